@@ -36,6 +36,13 @@ sealed record CheckStorage(bool ReadsAll = false) : StorageCommand;
 /// <summary>Confirms the deletion of the current <see cref="StorageStatusView.UnknownPieces"/>.</summary>
 sealed record DropUnknownPieces : StorageCommand;
 
+/// <summary>Joins a market, or changes the budget. Answer: <see cref="PurchaseView"/>.</summary>
+/// <param name="Json">The text of the market's file; null for the joined market.</param>
+sealed record JoinMarket(string? Json, UInt128 Budget) : StorageCommand;
+
+/// <summary>Answered with the joined market's client and the account's key.</summary>
+sealed record GetJoinedMarket : StorageCommand;
+
 /// <param name="Message">Names the value, the rule and the remedy.</param>
 sealed record StorageRefused(StorageRefusal Kind, string Message);
 

@@ -8,6 +8,7 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Stripes;
@@ -63,6 +64,9 @@ public sealed record NodePorts
 
     /// <summary>Null for the defaults of the genesis profile.</summary>
     internal StorageTuning? Storage { get; init; }
+
+    /// <summary>Verifies the answers of the market with this genesis.</summary>
+    internal Func<Genesis, MarketChecker> MarketCheck { get; init; } = MarketChecker.Real;
 
     /// <summary>The content of the root access key's file, which recovery points include.</summary>
     internal ReadOnlyMemory<byte> RootAccessKey { get; init; }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
@@ -14,6 +15,8 @@ sealed class StorageSupervisor : ReceiveActor
 {
     readonly StorageScope _scope;
     readonly NodeStewardPorts _ports;
+    readonly MarketAccess _market;
+    readonly Func<DealRound> _newDeals;
     readonly Queue<(StorageCommand Command, IActorRef Sender)> _changes = new();
     bool _isInUse;
 
@@ -25,6 +28,9 @@ sealed class StorageSupervisor : ReceiveActor
                 net, ports.Identity.PublicKey, account, ports.Genesis.AccountEpoch, ports.RandomBytes.Invoke),
             Context.ActorOf(CatalogActor.Props(ports, shards), "catalog"));
         _ports = new NodeStewardPorts(Context.System, _scope);
+        var (system, log) = (Context.System, Context.GetLogger());
+        _market = new MarketAccess(system, _scope, _ports);
+        _newDeals = () => new DealMaker(system, _scope, _ports, _market, log).RunAsync;
         Receive<StorageInUse>(_ => Activate());
         Receive<StorageCommand>(command =>
         {
@@ -44,7 +50,7 @@ sealed class StorageSupervisor : ReceiveActor
         Receive<StewardRoundEnded>(round => Recovery.Forward(round));
     }
 
-    IActorRef Steward => field ??= Context.ActorOf(StewardActor.Props(_ports), "steward");
+    IActorRef Steward => field ??= Context.ActorOf(StewardActor.Props(_ports, _newDeals), "steward");
 
     IActorRef Recovery => field ??= Context.ActorOf(RecoveryActor.Props(_scope, Steward), "recovery");
 
@@ -78,10 +84,10 @@ sealed class StorageSupervisor : ReceiveActor
 
     void Run(StorageCommand command)
     {
-        if (!_isInUse && AnswerWithoutHolders(command) is { } answer)
+        if ((CheckLevel(command) ?? (_isInUse ? null : AnswerWithoutHolders(command))) is { } answer)
             Sender.Tell(answer);
-        else if (command is GetStorageStatus or CheckStorage)
-            _ = Commands.RunAsync(command).PipeTo(Sender, failure: RefusalOf);
+        else if (command is GetStorageStatus or CheckStorage or GetJoinedMarket)
+            _ = ExecuteAsync(command).PipeTo(Sender, failure: RefusalOf);
         else
         {
             _changes.Enqueue((command, Sender));
@@ -90,9 +96,31 @@ sealed class StorageSupervisor : ReceiveActor
         }
     }
 
+    Task<object> ExecuteAsync(StorageCommand command) => command switch
+    {
+        JoinMarket join => _market.JoinAsync(join),
+        GetJoinedMarket => _market.FindAsync(),
+        _ => Commands.RunAsync(command),
+    };
+
+    /// <summary>Older members can neither read a rented holder nor dial through a relay.</summary>
+    static StorageRefused? CheckLevel(StorageCommand command)
+    {
+        var feature = command switch
+        {
+            JoinMarket => "markets",
+            AddHolder add when add.Address.Contains("/p2p-circuit", StringComparison.Ordinal) => "relayed holders",
+            _ => null,
+        };
+        return feature is null || LevelStatus.Of(Context.System).Level >= ChainLevel.Market ? null
+            : new StorageRefused(StorageRefusal.Conflict,
+                $"{feature} need chain level {ChainLevel.Market}; upgrade all members, then run `quil upgrade finish`");
+    }
+
     static object? AnswerWithoutHolders(StorageCommand command) => command switch
     {
         GetStorageStatus or DropUnknownPieces => new StorageStatusView(),
+        GetJoinedMarket => MarketAccess.NotJoined,
         CheckStorage => new StorageCheckView(new StorageStatusView(), [], IsTruncated: false),
         _ when LevelStatus.Of(Context.System).Level < ChainLevel.Stripes => new StorageRefused(StorageRefusal.Conflict,
             $"holders need chain level {ChainLevel.Stripes}; upgrade all members, then run `quil upgrade finish`"),
@@ -104,7 +132,7 @@ sealed class StorageSupervisor : ReceiveActor
     {
         if (_changes.TryPeek(out var next))
         {
-            _ = Commands.RunAsync(next.Command).PipeTo(Self, next.Sender,
+            _ = ExecuteAsync(next.Command).PipeTo(Self, next.Sender,
                 success: answer => new ChangeEnded(answer), failure: e => new ChangeEnded(RefusalOf(e)));
         }
     }

@@ -21,6 +21,9 @@ sealed record AccountStatusView(string Number, Bytes32 Key, uint Epoch)
     /// <summary>An address of each holder that has that recovery point. Any one is enough for a restore.</summary>
     public IReadOnlyList<string> RestoreFrom { get; init; } = [];
 
+    /// <summary>Null unless the account has joined a market.</summary>
+    public PurchaseView? Market { get; init; }
+
     /// <summary>What needs an operator's attention, each with its remedy.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 }
@@ -37,6 +40,6 @@ sealed record RecoveryPointView(
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    Converters = [typeof(HexConverter), typeof(InstantConverter)])]
+    Converters = [typeof(HexConverter), typeof(InstantConverter), typeof(UnitsConverter)])]
 [JsonSerializable(typeof(AccountStatusView))]
 sealed partial class AccountJson : JsonSerializerContext;

@@ -46,6 +46,9 @@ sealed record StorageStatusView
 
     public IReadOnlyList<StorageWorkView> Work { get; init; } = [];
 
+    /// <summary>Null unless the account has joined a market.</summary>
+    public PurchaseView? Market { get; init; }
+
     /// <summary>What needs an operator's attention, each with its remedy.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
@@ -116,7 +119,7 @@ sealed record UnreadableObjectView(string Bucket, string Key, string? Version);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, UseStringEnumConverter = true,
-    Converters = [typeof(HexConverter), typeof(InstantConverter)])]
+    Converters = [typeof(HexConverter), typeof(InstantConverter), typeof(UnitsConverter)])]
 [JsonSerializable(typeof(StorageStatusView))]
 [JsonSerializable(typeof(StorageCheckView))]
 sealed partial class StorageJson : JsonSerializerContext;

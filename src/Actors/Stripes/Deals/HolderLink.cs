@@ -10,7 +10,11 @@ namespace QuilActors.Actors.Stripes;
 /// <param name="Addresses">Multiaddresses; may be empty for a member.</param>
 sealed record HolderAddress(Bytes32 Key, IReadOnlyList<string> Addresses)
 {
-    public static implicit operator HolderAddress(HolderRecord holder) => new(holder.Key, holder.Addresses);
+    /// <summary>A stranger, which must never become a peer of the members.</summary>
+    public bool IsRented { get; init; }
+
+    public static implicit operator HolderAddress(HolderRecord holder)
+        => new(holder.Key, holder.Addresses) { IsRented = holder.IsRented };
 
     /// <summary>Null unless the text is a multiaddress that ends in the peer id of an Ed25519 key.</summary>
     public static HolderAddress? Parse(string text)
@@ -33,9 +37,12 @@ sealed class NetHolderLink(IActorRef net)
         {
             Rest = body,
         };
+        var visit = new SendVisitorRequest(request, holder.Addresses);
+        if (holder.IsRented)
+            visit = visit with { Foreign = ForeignPeer.Holder };
         try
         {
-            return await net.Ask<object>(new SendVisitorRequest(request, holder.Addresses), timeout) switch
+            return await net.Ask<object>(visit, timeout) switch
             {
                 ResponseReceived response => new HolderBytes(response.Payload, response.Lent),
                 SendResponse own => new HolderBytes(own.Payload, own.Lent),

@@ -115,7 +115,8 @@ sealed class AccountRestore(
     /// at the others, until the new steward reaches those.</summary>
     async Task<HeaderSurvey> FenceAsync(HeaderSurvey survey)
     {
-        var epoch = Math.Max(survey.Epoch, (await HeaderSurvey.TakeAsync(_reading, _cipher, survey.Reached)).Epoch) + 1;
+        var newest = await HeaderSurvey.TakeAsync(_reading, _cipher, survey.Reached);
+        var epoch = Math.Max(request.EpochMin, Math.Max(survey.Epoch, newest.Epoch)) + 1;
         var fenced = await HeaderSurvey.TakeAsync(clientOf(epoch), _cipher, survey.Reached);
         if (fenced.Epoch > epoch
             || fenced.Answers.Any(one => one.Epoch == epoch && one.Credential!.Member != member.PublicKey))

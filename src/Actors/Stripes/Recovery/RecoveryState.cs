@@ -13,6 +13,8 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
     public RecoveryHeader? Current
         => Survey.Newest is { } newest && RecoveryPins.IsCurrent(newest, Epoch, Pins) ? newest : null;
 
+    MarketChoice? Market { get; init; }
+
     public static RecoveryCipher CipherOf(NodePorts ports) => new(ports.ClusterKey.Span, ports.RandomBytes.Invoke);
 
     public static async Task<RecoveryState> ReadAsync(StorageScope scope)
@@ -21,7 +23,8 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
         var survey = await HeaderSurvey.TakeAsync(
             scope.Holders, CipherOf(scope.Ports), await scope.QueryAsync(static catalog => catalog.Holders));
         await scope.SyncAsync();
-        return await scope.QueryAsync(catalog => new RecoveryState(scope.Ports, survey, catalog.Code, catalog.Pins));
+        return await scope.QueryAsync(catalog
+            => new RecoveryState(scope.Ports, survey, catalog.Code, catalog.Pins) { Market = catalog.Market });
     }
 
     /// <summary>Why no recovery point can be made now; null if one can.</summary>
@@ -42,7 +45,8 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
         if (Code is not { } code || Survey.Answers.Count == 0)
         {
             return new(RecoveryFault.Conflict, "recovery points need holders and an erasure code",
-                "run `quil storage add ADDRESS` for each holder, then `quil storage code K/N`");
+                Market is null ? "run `quil storage add ADDRESS` for each holder, then `quil storage code K/N`"
+                : Code is null ? "run `quil storage code K/N`" : "wait until the first deals are open");
         }
         return Shortfall(Survey.Reached.Count(), code, Survey.Answers.Count);
     }
@@ -60,8 +64,12 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
             RecoveryPoint = Survey.Newest?.Point,
             Holders = Survey.Answers.Count,
             RestoreFrom = [.. Survey.Current.SelectMany(static holder => holder.Addresses.Take(1))],
+            Market = Market is null ? null : WithFigures(Market.ToView(key.PublicKey)),
             Problems = [.. Problems(failure)],
         };
+
+    PurchaseView WithFigures(PurchaseView view) => Ports.Feed.Storage.Market is { } known && known.Filter == view.Filter
+        ? known with { BudgetUnits = view.BudgetUnits } : view;
 
     IEnumerable<string> Problems(string? failure)
     {

@@ -22,6 +22,8 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
     /// <summary>Old or unknown pieces may be the only remaining copy of an unreadable stripe's blocks.</summary>
     bool IsPaused => survey.Backlog.Census.Unreadable.Count > 0 || Roster.IsCutOff;
 
+    public bool IsPruned => _confirmed == survey.UnknownSince;
+
     /// <summary>Allows dropping the unknown pieces, until further ones are found.</summary>
     public void ConfirmUnknown() => _confirmed = Roster.UnknownPieces > 0 ? survey.UnknownSince : null;
 
@@ -76,7 +78,7 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
 
     public async Task<bool> DropUnknownAsync()
     {
-        var isDue = _confirmed == survey.UnknownSince || (!IsPaused && !Roster.UnknownNeedConfirmation(survey.Catalog)
+        var isDue = IsPruned || (!IsPaused && !Roster.UnknownNeedConfirmation(survey.Catalog)
             && ports.Steady - survey.UnknownSince >= ports.Tuning.DeleteAfter);
         if (!isDue || Roster.All.Where(static holder => holder.IsReachable).SelectMany(holder => holder.Pieces.Unknown)
             .Take(PieceChanges.CountMax).ToArray() is not { Length: > 0 } roots)

@@ -19,8 +19,9 @@ sealed class Steward
     readonly Rebalancer _rebalancer;
     readonly PieceCollector _collector;
     readonly StorageStatusBuilder _status;
+    readonly DealSchedule _deals;
 
-    public Steward(IStewardPorts ports)
+    public Steward(IStewardPorts ports, DealRound? deals = null)
     {
         _ports = ports;
         _roster = new HolderRoster(ports.Tuning);
@@ -32,6 +33,7 @@ sealed class Steward
         _rebalancer = new Rebalancer(ports, _survey, _mover, _budget);
         _collector = new PieceCollector(ports, _survey);
         _status = new StorageStatusBuilder(_roster);
+        _deals = new DealSchedule(ports, _roster, deals);
     }
 
     public bool IsCutOff => _roster.IsCutOff;
@@ -50,9 +52,9 @@ sealed class Steward
             holder.Pieces.VerifyAll();
         var moves = _striper.Shortage is not null && _survey.Catalog.Code is { } code
             ? _rebalancer.PiecesToMove(code) : 0;
-        return _status.Build(
+        return await _deals.ApplyAsync(() => _status.Build(
             _ports.Name, _survey.Catalog, _survey.Backlog,
-            new StripingState(moves > 0 ? null : _striper.WaitsFor, moves));
+            new StripingState(moves > 0 ? null : _striper.WaitsFor, moves)));
     }
 
     /// <summary>Acts on the preceding survey. Earlier steps have priority for the transfer budget.</summary>
@@ -60,6 +62,7 @@ sealed class Steward
     public async Task<TimeSpan> WorkAsync()
     {
         var interval = _ports.Tuning.RoundInterval;
+        _deals.StartIfDue(_survey, isFull: _striper.Shortage is not null, _collector.IsPruned);
         if (_survey.Catalog.Code is not { } code)
             return !IsSuperseded && await _collector.DropUnknownAsync() ? TimeSpan.Zero : interval;
         _budget.Refill(_ports.Steady);

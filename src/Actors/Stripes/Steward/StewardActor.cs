@@ -17,6 +17,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
 
     readonly ILoggingAdapter _log = Context.GetLogger();
     readonly IStewardPorts _ports;
+    readonly Func<DealRound>? _newDeals;
     readonly List<(IActorRef Sender, StewardOrders Orders)> _waiting = [];
     readonly List<SuspectPiece> _suspects = [];
     readonly Queue<Job> _jobs = new();
@@ -25,9 +26,9 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
     (int Count, string Reason, Instant Until) _failures;
     bool _isElected, _isBusy;
 
-    StewardActor(IStewardPorts ports)
+    StewardActor(IStewardPorts ports, Func<DealRound>? newDeals)
     {
-        (_ports, _steward) = (ports, new Steward(ports));
+        (_ports, _newDeals, _steward) = (ports, newDeals, new Steward(ports, newDeals?.Invoke()));
         Receive<StewardElected>(OnElected);
         Receive<StewardRequest>(OnRequest);
         Receive<StripeBlocksNow>(_ => Enqueue(Flush()));
@@ -46,7 +47,8 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(IStewardPorts ports) => NodeProps.Of(() => new StewardActor(ports));
+    public static Props Props(IStewardPorts ports, Func<DealRound>? newDeals = null)
+        => NodeProps.Of(() => new StewardActor(ports, newDeals));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -62,7 +64,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
         if (_isElected && !wasElected)
             StartRound();
         else if (!_isElected && !_isBusy && _report is { IsEligible: true, Status.Steward: not null })
-            (_steward, _report) = (new Steward(_ports), StewardReport.Idle);
+            (_steward, _report) = (new Steward(_ports, _newDeals?.Invoke()), StewardReport.Idle);
     }
 
     void OnRequest(StewardRequest request)

@@ -72,7 +72,8 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
     }
 
     async Task<object> SetCodeAsync(CatalogSummary catalog, string text) => ErasureCode.TryParse(text, out var code)
-        ? await ChangeAsync(StorageChangeRules.CheckCode(catalog.Holders, code), StorageAtoms.SetCode(code))
+        ? await ChangeAsync(
+            catalog.Rents ? null : StorageChangeRules.CheckCode(catalog.Holders, code), StorageAtoms.SetCode(code))
         : new StorageRefused(StorageRefusal.Invalid, $"'{text}' is not valid: {ErasureCode.Rule}");
 
     async Task<object> AddAsync(CatalogSummary catalog, AddHolder add)
@@ -85,6 +86,7 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
         var known = catalog.Holders.FirstOrDefault(holder => holder.Key == found.Key);
         var record = new HolderRecord(found.Key, add.Name?.Trim() ?? known?.Name ?? found.Name, found.Addresses,
             (add.Zone?.Trim() ?? known?.Zone) is { Length: > 0 } zone ? zone : null, add.SizeBytes ?? known?.SizeBytes);
+        record = record with { IsRented = known is { IsRented: true } };
         if (StorageChangeRules.CheckValues(record) is { } invalid)
             return new StorageRefused(StorageRefusal.Invalid, invalid);
         var objection = StorageChangeRules.CheckHolder(catalog, record);
@@ -116,6 +118,11 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
 
     async Task<object> RemoveAsync(CatalogSummary catalog, HolderRecord holder, bool force)
     {
+        if (holder.IsRented)
+        {
+            return new StorageRefused(StorageRefusal.Conflict, $"{holder.Name} is rented; after `quil storage drain "
+                + $"{holder.Name}` its deal is ended and it is removed automatically");
+        }
         var status = force ? null
             : StorageStatusBuilder.Merge(catalog, (await OrderAsync(StewardOrders.Survey)).Status);
         return await ChangeAsync(status is null ? null : StorageChangeRules.CheckRemoval(status, holder.Key),

@@ -20,11 +20,17 @@ sealed record HolderRecord(
 {
     public const int AddressesMax = 16, TextBytesMax = 1024;
 
-    const byte Version = 1;
+    const byte Version = 1, RentedVersion = 2;
+
+    /// <summary>It has or had a deal on the account's market. This needs chain level 4.</summary>
+    public bool IsRented { get; init; }
+
+    public static HolderRecord Rented(Bytes32 key, IReadOnlyList<string> addresses)
+        => new(key, $"r-{key.ToShortString()}", addresses) { IsRented = true };
 
     public void Write(CanonicalWriter writer)
     {
-        writer.U8(Version);
+        writer.U8(IsRented ? RentedVersion : Version);
         writer.B32(Key);
         writer.Text(Name);
         writer.Count(Addresses.Count);
@@ -42,8 +48,8 @@ sealed record HolderRecord(
             reader.List(AddressesMax, 4, static (ref r) => r.Text(TextBytesMax)),
             reader.Text(TextBytesMax) is { Length: > 0 } zone ? zone : null,
             reader.I64() is >= 0 and var size ? size : null, (HolderState)reader.U8());
-        if (version != Version || holder.State > HolderState.Draining)
+        if (version is not (Version or RentedVersion) || holder.State > HolderState.Draining)
             reader.Fail();
-        return holder;
+        return holder with { IsRented = version == RentedVersion };
     }
 }

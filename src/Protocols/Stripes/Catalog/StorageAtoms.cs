@@ -14,7 +14,8 @@ sealed record StoragePin(Bytes32 Id, ulong Number, Instant? Completed = null);
 static class StorageAtoms
 {
     static readonly Bytes32 Holders = Property("holders"), Retired = Property("retired"), Record = Property("holder"),
-        Code = Property("code"), Completed = Property("completed");
+        Code = Property("code"), Completed = Property("completed"), Choice = Property("market"),
+        MarketAddress = new PrefixHash("QA/os/market/v1").Of(ReadOnlySpan<byte>.Empty);
 
     static readonly PrefixHash HolderAddress = new("QA/os/holder/v1");
 
@@ -56,6 +57,10 @@ static class StorageAtoms
     public static IReadOnlyList<OpBody> SetCode(ErasureCode code)
         => [AddRoot, new SetValue(Root, 0, Code, Value.OfText(code.ToString()))];
 
+    /// <summary>Needs chain level 4. It is a vertex of its own, which recovery points copy like any other.</summary>
+    public static IReadOnlyList<OpBody> SetMarket(MarketChoice market)
+        => [AddRoot, Add(MarketAddress, Vocabulary.StorageMarket, []), Set(MarketAddress, Choice, market.Write)];
+
     /// <summary>Like the other readers, null for an atom that is removed, malformed or of another type.</summary>
     public static Stripe? ReadStripe(AtomHistory? atom)
     {
@@ -83,6 +88,9 @@ static class StorageAtoms
 
     public static ErasureCode? ReadCode(AtomHistory? atom)
         => ErasureCode.TryParse(atom?.Get(Code)?.ToString(), out var code) ? code : null;
+
+    public static MarketChoice? ReadMarket(AtomHistory? atom)
+        => atom is { IsAlive: true } ? Parse(BytesOf(atom, Choice), MarketChoice.Read) : null;
 
     static Bytes32 Property(string name) => Names.PropertyId(Vocabulary.OsxPrefix + name);
 

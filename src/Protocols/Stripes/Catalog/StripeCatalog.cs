@@ -22,6 +22,8 @@ sealed class StripeCatalog(IOrderedIndex index)
 
     public ErasureCode? Code { get; private set; }
 
+    public MarketChoice? Market { get; private set; }
+
     /// <summary>An immutable list, by name.</summary>
     public IReadOnlyList<HolderRecord> Holders { get; private set; } = [];
 
@@ -59,6 +61,9 @@ sealed class StripeCatalog(IOrderedIndex index)
                 break;
             case Vocabulary.Storage when fact.Content.Key == StorageAtoms.Root:
                 Code = StorageAtoms.ReadCode(atom);
+                break;
+            case Vocabulary.StorageMarket:
+                Market = StorageAtoms.ReadMarket(atom);
                 break;
             default:
                 if (Rules.BlobOf(fact.Content) is { } blob && _blocks.Set(blob, address, atom))

@@ -1,13 +1,20 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Stripes;
 
-/// <param name="Holders">At least one. These addresses are tried before the recorded ones.</param>
+/// <param name="Holders">At least one, unless a market is given. Their addresses are tried first.</param>
 sealed record RestoreRequest(ReadOnlyMemory<byte> ClusterKey, IReadOnlyList<HolderRecord> Holders)
 {
     /// <summary>Accept a recovery point that may not be the newest, or that has unreadable stripes.</summary>
     public bool Force { get; init; }
+
+    /// <summary>The market whose deals name further holders.</summary>
+    public MarketFile? Market { get; init; }
+
+    /// <summary>An account epoch that is known to have been used.</summary>
+    public uint EpochMin { get; init; }
 
     /// <summary>Receives the bytes of metadata read so far, and their total.</summary>
     public Action<long, long>? Progress { get; init; }

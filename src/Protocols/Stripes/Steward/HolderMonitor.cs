@@ -43,12 +43,23 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
         || (_badPieces > 0 && (Pieces.UnverifiedCount > 0 || Pieces.DamagedCount > 0));
 
     /// <summary>The most that it can store for the account, given its disk.</summary>
-    public long Size => Math.Min(Record.SizeBytes ?? long.MaxValue, Math.Min(_offered, Pieces.Bytes + _free));
+    public long Offered => Math.Min(Record.SizeBytes ?? long.MaxValue, Math.Min(_offered, Pieces.Bytes + _free));
+
+    /// <summary>Null for an own holder, and until the market has answered.</summary>
+    public HolderQuota? Quota { get; set; }
+
+    public long Size => Math.Min(Offered, Quota?.Bytes ?? long.MaxValue);
+
+    /// <summary>Storing has failed at least four times in a row.</summary>
+    public bool RefusesPieces => _backoff >= 8;
 
     public HolderSpace Space => new(Key, Record.Zone, Size, Size - Pieces.Bytes, Describe().Condition)
     {
         TakesPieces = IsReachable && !IsDraining && _refusal.Left <= TimeSpan.Zero,
+        Withheld = Withheld,
     };
+
+    long Withheld => !Record.IsRented ? 0 : (Size - Quota?.NewDataBytes) ?? (Size / HolderQuota.RepairShare);
 
     public bool Lists(Bytes32 root) => IsReachable && Pieces.Contains(root);
 
@@ -61,10 +72,11 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
         if (!Pieces.IsKnown)
             return (HolderCondition.Unknown, null);
         var bad = _badPieces == 0 ? null : $"it recently lost or altered {_badPieces} of its pieces";
+        var reserve = Math.Max(Withheld, HolderSpace.ReserveOf(Size, tuning.PieceBytes));
         return IsFaulty ? (HolderCondition.Faulty, bad)
             : _refusal.Left > TimeSpan.Zero ? (_refusal.Condition, _refusal.Reason)
             : _slowness > TimeSpan.Zero ? (HolderCondition.Slow, "it transfers pieces much slower than the others")
-            : Size - Pieces.Bytes - HolderSpace.ReserveOf(Size, tuning.PieceBytes) < tuning.PieceBytes
+            : Size - Pieces.Bytes - reserve < tuning.PieceBytes
                 ? (HolderCondition.Full, "it has no room for new stripes")
                 : (HolderCondition.Healthy, bad);
     }

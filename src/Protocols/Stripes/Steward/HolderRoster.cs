@@ -63,7 +63,8 @@ sealed class HolderRoster(StorageTuning tuning)
         => (holder.Key, holder.Record.Zone, holder.IsReachable, holder.IsLost, holder.IsDraining, holder.IsLeaving));
 
     /// <summary>Whether a failed placement may succeed now, compared with the last call.</summary>
-    public bool TakeRoomChange() => Replace(ref _room, static holder => holder.Space with { Size = 0, Free = 0 });
+    public bool TakeRoomChange()
+        => Replace(ref _room, static holder => holder.Space with { Size = 0, Free = 0, Withheld = 0 });
 
     /// <summary>Compares parallel transfers with their median, so that a busy steward blames nobody.</summary>
     public static void CompareSpeeds(IReadOnlyList<(HolderMonitor Holder, TimeSpan PerPiece)> transfers)

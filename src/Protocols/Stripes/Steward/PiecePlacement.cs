@@ -13,11 +13,14 @@ sealed record HolderSpace(Bytes32 Key, string? Zone, long Size, long Free, Holde
     /// <summary>It answers, and is not being emptied.</summary>
     public bool TakesPieces { get; init; } = true;
 
+    /// <summary>Space at a rented holder that the budget keeps from new data.</summary>
+    public long Withheld { get; init; }
+
     /// <summary>Space that new data leaves free. Freeing space takes rewrites and recovery points, which need some.
     /// </summary>
     public static long ReserveOf(long size, int pieceBytes) => Math.Min(size / 8, Math.Max(size / 32, 2L * pieceBytes));
 
-    public long Reserve(int pieceBytes) => ReserveOf(Size, pieceBytes);
+    public long Reserve(int pieceBytes) => Math.Max(Withheld, ReserveOf(Size, pieceBytes));
 }
 
 /// <summary>Why a piece is stored, which decides how much of a holder's reserve it may use.</summary>
@@ -134,7 +137,7 @@ sealed class PiecePlacement(IEnumerable<HolderSpace> holders, int pieceBytes)
     {
         PiecePurpose.NewData => holder.Reserve(pieceBytes),
         PiecePurpose.RecoveryPoint => 0,
-        _ => holder.Reserve(pieceBytes) / 2,
+        _ => HolderSpace.ReserveOf(holder.Size, pieceBytes) / 2,
     };
 
     void Use(Bytes32 key, long bytes) => _holders[key] = _holders[key] with { Free = _holders[key].Free - bytes };

@@ -39,7 +39,7 @@ static class StorageChangeRules
 
     /// <summary>Refuses a drain that could never finish.</summary>
     public static string? CheckDrain(CatalogSummary catalog, HolderRecord holder)
-        => catalog.Code is { } code && holder.State != HolderState.Draining
+        => catalog.Code is { } code && !catalog.Rents && holder.State != HolderState.Draining
             && CheckCode(catalog.Holders.Where(other => other.Key != holder.Key), code) is { } reason
             ? $"without {holder.Name}, {reason}"
             : null;

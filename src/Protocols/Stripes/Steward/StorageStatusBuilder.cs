@@ -117,7 +117,8 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             yield return $"{TitleOf(work)} needs {work.WaitsFor}{hint}";
         foreach (var holder in status.Holders)
         {
-            if (RemedyFor(holder) is { } remedy)
+            // The steward replaces rented holders itself.
+            if (roster.Find(holder.Key) is not { Record.IsRented: true } && RemedyFor(holder) is { } remedy)
                 yield return $"holder {holder.Name} is {$"{holder.State}".ToLowerInvariant()}; {remedy}";
         }
         if (roster.UnknownNeedConfirmation(catalog))

@@ -1,0 +1,55 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Market;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>A steward's <see cref="DealRound"/>: it keeps the deals of the account's own holders on its own chain, and
+/// those of rented holders on its market.</summary>
+sealed class DealMaker(
+    ActorSystem system, StorageScope scope, IStewardPorts ports, MarketAccess access, ILoggingAdapter log)
+{
+    /// <summary>Deals of own holders change rarely, so they are read less often.</summary>
+    const int PollsPerOwnRound = 3;
+
+    readonly PendingRequests _pending = new();
+    (JoinedMarket Market, Purchaser Purchaser)? _joined;
+    MarketClient? _own;
+    Instant _ownDue;
+
+    public async Task<StorageSupply> RunAsync(StorageDemand demand)
+    {
+        if (LevelStatus.Of(system).Level < ChainLevel.Market)
+            return StorageSupply.None;
+        if (ports.Steady >= _ownDue && (_own is not null || demand.Holders.Any(static one => !one.Record.IsRented)))
+            await UpdateOwnAsync(demand);
+        if (demand.Catalog.Market is not { } choice)
+            return StorageSupply.None;
+        var market = access.Open(choice);
+        if (_joined is not { } joined || !ReferenceEquals(joined.Market, market))
+            _joined = joined = (market, new Purchaser(ports, market, scope.Ports.RandomBytes.Invoke, log));
+        return await joined.Purchaser.RunAsync(demand);
+    }
+
+    async Task UpdateOwnAsync(StorageDemand demand)
+    {
+        var (member, account) = (scope.Ports.Identity, scope.Account.PublicKey);
+        _ownDue = ports.Steady + (PollsPerOwnRound * ports.Tuning.PollInterval);
+        _own ??= MarketClient.Via(system, scope.Net, scope.Ports.Genesis, () => [member.PeerId],
+            MarketChecker.Trusting(scope.Ports.Signatures));
+        if (await _own.AccountAsync(account) is not { IsOk: true, Value: { } position })
+            return;
+        _pending.Update(position);
+        foreach (var request in OwnDeals.Plan(account, ports.AccountEpoch, demand, position))
+        {
+            if (!_pending.Contains(request) && await _own.SubmitAsync(
+                request, position.Head, member.PublicKey, unsigned => unsigned.Signed(member.Seed)) is null)
+                _pending.Add(request, position.Head);
+        }
+    }
+}
