@@ -5,16 +5,17 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Accounts;
 
-/// <summary><c>quil account</c>: the recovery phrase, and the recovery points that it restores.</summary>
+/// <summary><c>quil account</c>: the recovery phrase, recovery points, and the market that it rents on.</summary>
 static class AccountCommand
 {
     const int WordsPerLine = 4;
 
-    public static Command Build(CliContext context) => Verb.Group("account", "Recover an account from 24 words",
-        Status(context), Phrase(context), Backup(context), RestoreVerb.Build(context));
+    public static Command Build(CliContext context) => Verb.Group("account",
+        "Rent storage on a market, or recover an account from 24 words",
+        Status(context), JoinVerb.Build(context), Phrase(context), Backup(context), RestoreVerb.Build(context));
 
     static Command Status(CliContext context) => Verb.Ask(context, "status",
-        "Show the newest recovery point and the holders that have it", static async (_, admin, printer, cancel)
+        "Show the newest recovery point, and the rent on a market", static async (_, admin, printer, cancel)
             => Print(printer, await admin.GetAsync("account", AccountJson.Default.AccountStatusView, cancel)));
 
     static Command Phrase(CliContext context)
@@ -83,6 +84,7 @@ static class AccountCommand
             ("account", status.Number), ("epoch", $"{status.Epoch}{(status.IsSuperseded ? " (superseded)" : "")}"),
             .. RestoreVerb.Describe(printer, status.RecoveryPoint),
             .. status.RestoreFrom.Select(static address => ("restore from", address)),
+            .. JoinVerb.Describe(printer, status.Market),
             .. status.Problems.Select(static problem => ("problem", problem)),
         ]);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using QuilActors.Host.Accounts;
+using QuilActors.Host.Setup;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Cli.Accounts;
@@ -13,6 +14,8 @@ static class RestoreVerb
     {
         var holders = new Option<string[]>("--holder")
         { Description = "the address of any holder; repeat it for holders that have moved", HelpName = "address" };
+        var market = new Option<string>("--market")
+        { Description = "find the holders through the account's deals on this market", HelpName = "market.json" };
         var file = new Option<string>("--phrase-file")
         { Description = "read the words from a file instead of the terminal or standard input", HelpName = "file" };
         var dryRun = new Option<bool>("--dry-run")
@@ -23,7 +26,8 @@ static class RestoreVerb
             async (parsed, cancel) =>
         {
             RequireNoArguments(parsed);
-            var addresses = AddressesOf(parsed.GetValue(holders) ?? []);
+            var joined = parsed.GetValue(market) is { } path ? MarketSetup.Read(path) : null;
+            var addresses = AddressesOf(parsed.GetValue(holders) ?? [], areOptional: joined is not null);
             var home = parsed.GetValue(dryRun) ? null : context.HomeOf(parsed);
             if (home is not null)
             {
@@ -31,9 +35,9 @@ static class RestoreVerb
                 context.Say(parsed, "A restore supersedes the account's old members. To only test it, use --dry-run.");
             }
             var key = await PhraseInput.ReadKeyAsync(context, parsed.GetValue(file), cancel);
-            var request = new RestoreRequest(key, addresses) { Force = parsed.GetValue(force) };
+            var request = new RestoreRequest(key, addresses) { Force = parsed.GetValue(force), Market = joined };
             return Report(context, parsed, home, await RunAsync(request, home, new(context, parsed), cancel));
-        }, holders, file, dryRun, force);
+        }, holders, market, file, dryRun, force);
         // The usual error would repeat the words.
         verb.TreatUnmatchedTokensAsErrors = false;
         return verb;
@@ -57,8 +61,9 @@ static class RestoreVerb
             + "visible to other users and stays in the shell's history");
     }
 
-    static HolderRecord[] AddressesOf(string[] texts) => texts.Length == 0
-        ? throw new CliException(ExitCode.Usage, "Usage", "a restore needs the address of one holder", AddressHint)
+    static HolderRecord[] AddressesOf(string[] texts, bool areOptional) => texts.Length == 0 && !areOptional
+        ? throw new CliException(
+            ExitCode.Usage, "Usage", "a restore needs the address of one holder, or --market", AddressHint)
         : [.. texts.Select(static text => RestoreRequest.HolderAt(text)
             ?? throw new CliException(ExitCode.Usage, "Usage", $"'{text}' is not a holder's address", AddressHint))];
 

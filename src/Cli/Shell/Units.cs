@@ -14,6 +14,10 @@ static class Units
         return string.Create(CultureInfo.InvariantCulture, $"{units / UnitsPerQuil}.{fraction:D4} QUIL");
     }
 
+    /// <summary>Like <see cref="Quil"/>, with more decimals for a small amount such as the rent of a few MiB.</summary>
+    public static string FineQuil(UInt128 units) => units >= UnitsPerQuil / 100 ? Quil(units)
+        : string.Create(CultureInfo.InvariantCulture, $"{(decimal)units / UnitsPerQuil:0.0000######} QUIL");
+
     /// <summary>Date and time in the local time zone, as the dashboard shows them.</summary>
     public static string Time(Instant time) => Time(time, TimeZoneInfo.Local);
 

@@ -29,7 +29,7 @@ static class StorageReport
             return string.Create(CultureInfo.InvariantCulture, $"{code}: any {Units.Count(code.Parity, "holder")} may "
                 + $"be lost; {(double)code.N / code.K:0.##} bytes on disk for each byte");
         }
-        return "none; members store all blocks until you " + (status.Holders.Count < 2
+        return "none; members store all blocks until you " + (status is { Holders.Count: < 2, Market: null }
             ? "add holders with `quil storage add`"
             : "run `quil storage code K/N`");
     }
@@ -53,7 +53,8 @@ static class StorageReport
         yield return ("code", Code(status));
         if (status.Holders.Count == 0 && status.Stripes == 0)
             yield break;
-        yield return ("capacity", $"{Units.Bytes(status.CapacityBytes)}, {Units.Bytes(status.FreeBytes)} free");
+        yield return ("capacity", $"{Units.Bytes(status.CapacityBytes)}, {Units.Bytes(status.FreeBytes)} free"
+            + (status.Market is null ? "" : "; more is rented as needed, within the budget"));
         yield return ("striped", $"{Units.Bytes(status.StripedBytes)} in {Units.Count(status.Stripes, "stripe")}");
         yield return ("unstriped", Units.Bytes(status.UnstripedBytes));
         if (status.RetiredBytes > 0)

@@ -58,7 +58,9 @@ sealed class StorageVerbs(CliContext context)
                 var text = parsed.GetValue(code);
                 var status = await (text is null ? client.StatusAsync() : client.SetCodeAsync(text));
                 Print(print, status, StorageReport.Code(status)
-                    + (status.Code is null ? "" : $"; room for {Units.Bytes(status.CapacityBytes)}"));
+                    + (status.Code is null ? ""
+                        : status.Market is not null || status.Holders.Count == 0 ? "; holders are rented as needed"
+                        : $"; room for {Units.Bytes(status.CapacityBytes)}"));
             }, code);
     }
 
@@ -71,6 +73,7 @@ sealed class StorageVerbs(CliContext context)
             var (client, name) = (new StorageClient(admin, cancel), parsed.GetValue(holder)!);
             var status = await client.DrainAsync(name);
             name = Find(status, name)?.Name ?? name;
+            var isRented = status.Market?.Deals.Any(deal => deal.Name == name) == true;
             if (parsed.GetValue(noWait))
             {
                 Print(print, status, $"draining {name}; `quil storage status` shows the progress");
@@ -79,6 +82,11 @@ sealed class StorageVerbs(CliContext context)
             status = await new StorageProgress(context, parsed, client).FollowAsync(status,
                 work => work.Kind == StorageWorkKind.Drain && work.Holder == name,
                 now => Find(now, name)?.State is null or HolderCondition.Drained or HolderCondition.Healthy, cancel);
+            if (isRented && Find(status, name)?.State is null or HolderCondition.Drained)
+            {
+                Print(print, status, $"{name} is drained; its deal ends automatically");
+                return;
+            }
             if (Find(status, name)?.State != HolderCondition.Drained)
             {
                 throw new CliException(ExitCode.Conflict, "DrainCancelled",

@@ -23,6 +23,9 @@ static class StorageMetrics
         Gauge("quil_storage_recovery_point_timestamp_seconds",
             now => (now.RecoveryPoint?.Time.UnixMilliseconds ?? 0) / 1000,
             "When the newest recovery point was made; 0 if there is none.");
+        Gauge("quil_storage_money_ends_timestamp_seconds",
+            now => (now.Market?.MoneyEnds?.UnixMilliseconds ?? 0) / 1000,
+            "When the money for rented holders is used up; 0 if that is not in sight.");
         meter.CreateObservableGauge("quil_storage_holders", () => Enum.GetValues<HolderCondition>().Select(state
             => new Measurement<int>(feed.Storage.Holders.Count(holder => holder.State == state),
                 new KeyValuePair<string, object?>("state", $"{state}".ToLowerInvariant()))),

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Actors;
+using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
@@ -7,6 +8,7 @@ using QuilActors.Crypto.Sodium;
 using QuilActors.Host.Net;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
@@ -49,6 +51,11 @@ static class RestoreHost
         {
             var net = system.ActorOf(PeerManager.Props(new NetSettings { Listen = [] }, transport, member), "net");
             var account = new AccountKey(request.ClusterKey.Span);
+            if (request.Market is { } market)
+            {
+                var client = MarketClient.Over(system, net, market, MarketChecker.Real(market.Genesis));
+                request = await MarketDiscovery.CompleteAsync(request, client, account.PublicKey).WaitAsync(cancel);
+            }
             var restore = new AccountRestore(system, request, member,
                 epoch => new HolderClient(net, member.PublicKey, account, epoch, RandomNumberGenerator.GetBytes),
                 RandomNumberGenerator.GetBytes);

@@ -53,6 +53,7 @@ static class MetricCatalog
             new("quil_storage_unknown_pieces"),
             new("quil_storage_holders", "state", "`state` is as in `quil storage status`."),
             new("quil_storage_recovery_point_timestamp_seconds"),
+            new("quil_storage_money_ends_timestamp_seconds"),
         ]),
         new("Gateways", "A standby machine exports only `quil_gateway_*` and `quil_metrics_overflow_total`.",
         [

@@ -24,6 +24,8 @@ static class StorageRouteCatalog
                 .With(Flag("readAll", "Also start reading every piece in the background.")),
             Route("DELETE storage/unknown-pieces", "Delete the pieces that no known stripe lists", status),
             Route("GET account", "Get the newest recovery point", AccountJson.Default.AccountStatusView),
+            Route("PUT account/market", "Join a market, or change the budget", PurchaseJson.Default.PurchaseView)
+                .TakesJson(PurchaseJson.Default.JoinMarketRequest, "budgetUnits"),
             Route("POST account/recovery-points", "Make a recovery point", AccountJson.Default.AccountStatusView)
                 .With(Flag("force", "Replace a recovery point that is newer than the members' data.")),
         ];

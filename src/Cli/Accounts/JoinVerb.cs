@@ -1,0 +1,66 @@
+using System.Net.Http.Json;
+using QuilActors.Cli.Token;
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Cli.Accounts;
+
+/// <summary><c>quil account join</c>: lets the steward rent holders on a market.</summary>
+static class JoinVerb
+{
+    public static Command Build(CliContext context)
+    {
+        var file = new Argument<string?>("market")
+        { Description = "the market's market.json; omit it to change the budget", Arity = ArgumentArity.ZeroOrOne };
+        var budget = new Option<string>("--budget")
+        {
+            Description = "the most rent for 30 days (devnet: 10 minutes); 0 drains all rented holders",
+            HelpName = "QUIL",
+            Required = true,
+        };
+        return Verb.Ask(context, "join", "Rent holders on a market (experimental), or change the budget",
+            async (parsed, admin, printer, cancel) =>
+        {
+            var units = BudgetOf(parsed.GetValue(budget)!);
+            var json = parsed.GetValue(file) is { } path ? MarketSetup.Read(path).ToJson() : null;
+            using var body = JsonContent.Create(
+                new JoinMarketRequest(json, units), PurchaseJson.Default.JoinMarketRequest);
+            var view = await admin.UploadAsync(
+                HttpMethod.Put, "account/market", body, PurchaseJson.Default.PurchaseView, cancel);
+            printer.One(view, PurchaseJson.Default.PurchaseView, [.. Describe(printer, view)]);
+            if (units == 0)
+                context.Say(parsed, "Rent is paid until your own holders have the pieces; see `quil storage status`.");
+            else if (view.Deals.Count == 0)
+                context.Say(parsed, "Holders are rented once there is money and a code: `quil storage code K/N`.");
+        }, file, budget);
+    }
+
+    public static IEnumerable<(string, string)> Describe(Printer printer, PurchaseView? view)
+    {
+        if (view is null)
+            yield break;
+        var term = view.TermSeconds >= 86_400
+            ? Units.Count(view.TermSeconds / 86_400, "day") : Units.Count(view.TermSeconds / 60, "minute");
+        yield return ("market", $"{view.Filter.ToShortString()} (experimental), "
+            + (view.AsOf is { } time ? $"as of {printer.Time(time)}" : "not read yet"));
+        yield return ("pay to", view.Address);
+        yield return ("budget", $"{Units.FineQuil(view.BudgetUnits)} per {term}");
+        if (view.AsOf is not null)
+        {
+            yield return ("cost", $"{Units.FineQuil(view.CostUnits)} per {term}, for "
+                + $"{Units.Bytes(view.Deals.Sum(static deal => deal.PaidBytes))} in "
+                + Units.Count(view.Deals.Count(static deal => deal.LimitBytes > 0), "deal"));
+            yield return ("escrow balance", Units.FineQuil(view.BalanceUnits));
+            yield return ("rent paid", Units.FineQuil(view.PaidUnits));
+        }
+        if (view.ArrearsUnits > 0)
+            yield return ("rent overdue", Units.FineQuil(view.ArrearsUnits));
+        if (view.CostUnits > 0)
+            yield return ("money ends", view.MoneyEnds is { } end ? printer.Time(end) : "in over 100 years");
+        foreach (var problem in view.Problems)
+            yield return ("problem", problem);
+    }
+
+    static UInt128 BudgetOf(string text)
+        => decimal.TryParse(text, CultureInfo.InvariantCulture, out var quil) && quil == 0
+            ? UInt128.Zero : TokenCommand.Amount(text);
+}
