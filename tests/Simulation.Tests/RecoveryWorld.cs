@@ -3,12 +3,14 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Stripes;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Events;
@@ -17,21 +19,22 @@ using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests;
 
-/// <summary>An account with five holders at 2/4, and the machines on which it is restored.</summary>
+/// <summary>An account with its holders at 2/4, and the machines on which it is restored.</summary>
 sealed class RecoveryWorld : IDisposable
 {
     const string Bucket = "docs";
 
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    public RecoveryWorld(ulong seed = 1, int members = 1, int intervalSeconds = 5)
+    public RecoveryWorld(
+        ulong seed = 1, int members = 1, int intervalSeconds = 5, int level = ChainLevel.Stripes, int holders = 5)
     {
         // The built-in invariants assume one chain.
         World = World.Create(seed, new WorldOptions { BuiltIn = false });
         Network = HouseNetwork.Build(World, members, HouseSettings.Devnet with
         {
-            Level = ChainLevel.Stripes,
-            Holders = 5,
+            Level = level,
+            Holders = holders,
             ShardBits = 1,
             HasServices = true,
             Storage = StorageTuning.Devnet with
@@ -44,8 +47,9 @@ sealed class RecoveryWorld : IDisposable
         });
         Member = World.Nodes[0];
         Run(8);
-        SetUpStorage();
-        Ask(static actors => actors.Files, new CreateBucket(Bucket));
+        if (holders > 0)
+            SetUpStorage();
+        MakeBucket();
     }
 
     public World World { get; }
@@ -65,6 +69,8 @@ sealed class RecoveryWorld : IDisposable
     public void Dispose() => World.Dispose();
 
     public void Run(double seconds) => World.Run(TimeSpan.FromSeconds(seconds));
+
+    public void MakeBucket() => Ask(static actors => actors.Files, new CreateBucket(Bucket));
 
     public void SetUpStorage()
     {
@@ -99,17 +105,17 @@ sealed class RecoveryWorld : IDisposable
     public void KillMembers() => World.Core.ToList().ForEach(static node => node.Crash(CrashMode.LoseUnsynced));
 
     /// <summary>Restores the account on a new machine, which becomes <see cref="Member"/>.</summary>
-    public RestoreReport Restore(int from = 0, bool force = false, byte[]? key = null)
+    public RestoreReport Restore(int from = 0, bool force = false, byte[]? key = null, MarketFile? market = null)
     {
         var request = new RestoreRequest(
-            key ?? Network.ClusterKey, [RestoreRequest.HolderAt(Holders[from].Addition.Address)!]);
-        var (restore, genesis) = ((AccountRestore?)null, (Genesis?)null);
+            key ?? Network.ClusterKey, market is not null ? [] : [RestoreRequest.HolderAt(Holders[from].Addition.Address)!]);
+        var (restore, genesis) = ((Func<Task<AccountRestore>>?)null, (Genesis?)null);
         var node = World.AddNode(context =>
         {
-            if (genesis is null) restore = RestoreOn(context, request with { Force = force });
+            if (genesis is null) restore = RestoreOn(context, request with { Force = force, Market = market });
             else Network.Start(context, genesis);
         });
-        var (header, report) = World.Await(() => restore!.RunAsync(() =>
+        var (header, report) = World.Await(async () => await (await restore!()).RunAsync(() =>
         {
             node.Journal.Crash(CrashMode.WipeDisk);
             return Task.FromResult<IJournal>(node.Journal);
@@ -130,14 +136,19 @@ sealed class RecoveryWorld : IDisposable
 
     NodeActors Actors => ((HouseView)Member.View!).Actors;
 
-    AccountRestore RestoreOn(SimNodeContext context, RestoreRequest request)
+    Func<Task<AccountRestore>> RestoreOn(SimNodeContext context, RestoreRequest request)
     {
         var identity = Network.IdentityOf(context.Node);
-        var link = new NetHolderLink(context.System.ActorOf(PeerManager.Props(
+        var net = context.System.ActorOf(PeerManager.Props(
             new NetSettings { Listen = [], Signatures = Network.Signatures }, context.Transport(identity.PeerId),
-            identity), "net"));
+            identity), "net");
+        var link = new NetHolderLink(net);
         var account = new AccountKey(request.ClusterKey.Span, Network.Signatures);
-        return new AccountRestore(context.System, request, identity, epoch => new HolderClient(
+        return async () => Create(request.Market is not { } market ? request : await MarketDiscovery.CompleteAsync(
+            request, MarketClient.Over(context.System, net, market, MarketChecker.Trusting(Network.Signatures)),
+            account.PublicKey));
+
+        AccountRestore Create(RestoreRequest complete) => new(context.System, complete, identity, epoch => new HolderClient(
             (holder, head, body, timeout) =>
             {
                 BeforeRestoreRequest?.Invoke(epoch);

@@ -103,8 +103,12 @@ public sealed class SimNode
     /// <summary>Starts its actors.</summary>
     internal Action<SimNodeContext> Build { get; }
 
-    /// <summary>It only stores pieces, and does not follow the chain.</summary>
+    /// <summary>It does not follow the chain under test: a holder, or a node of another network.</summary>
     internal bool IsHolder { get; init; }
+
+    /// <summary>Set for a node of another network. It sees the node's messages in place of the world's checks, which
+    /// assume one chain.</summary>
+    internal Action<object>? ForeignObserver { get; set; }
 
     internal SimLsmStore Shelves { get; }
 

@@ -303,7 +303,10 @@ public sealed class World : IDisposable
             process.Burn(ticks);
         if (type.IsPromise && Options.BuiltIn)
             Checks.OnPromise(process.Node, (IPromise)message);
-        type.Tell(process.Node, message);
+        if (process.Node.ForeignObserver is { } observe)
+            observe(message);
+        else
+            type.Tell(process.Node, message);
         BeforeMessage?.Invoke(process.Node, receiver.Path.ToStringWithoutAddress(), message);
     }
 

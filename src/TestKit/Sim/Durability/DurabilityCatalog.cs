@@ -44,6 +44,8 @@ static class DurabilityCatalog
         ("holder-damage", HolderFault(faults => faults.DamageAsync())),
         ("holder-full-disks", HolderFault(faults => faults.FillAsync())),
         ("holder-drains", HolderFault(faults => faults.DrainAsync())),
+        (MarketFaults.Halts, HolderFault(faults => faults.Market.HaltAsync())),
+        (MarketFaults.Departures, HolderFault(faults => faults.Market.DepartAsync())),
     ];
 
     static readonly string[] HistoryCheckNames =
@@ -71,7 +73,7 @@ static class DurabilityCatalog
         Incidents.Left,
         StorageOperator.Upgraded, StorageOperator.Split, BlockLedger.Released, BlockLedger.Retired, BlockLedger.Removed,
         HolderFaults.Crashed, HolderFaults.Wiped, HolderFaults.RolledBack, HolderFaults.Damaged, HolderFaults.Full,
-        HolderFaults.Drained,
+        HolderFaults.Drained, MarketFaults.Halted, MarketFaults.Departed,
     ];
 
     public static void Register(
@@ -101,6 +103,7 @@ static class DurabilityCatalog
             : settings with
             {
                 HasServices = true,
+                Holders = MarketFaults.AreIn(run.Scenario) ? 0 : settings.Holders,
                 Talks = run.Scenario.Workload.Any(workload => workload.Kind == Chat),
                 Apps = run.Scenario.Workload.Any(one => one.Kind is AppActors or Triggers or Jobs) ? Code(run) : null,
                 FlushBytes = 8 << 10,

@@ -17,6 +17,8 @@ sealed class HolderFaults(Cluster cluster, StorageOperator storage)
 
     SimHolder[] Shuffled => _random.Shuffle(storage.Network.Holders.Where(holder => !holder.Node.IsRemoved));
 
+    public MarketFaults Market => storage.Market!;
+
     public void Add(WorkloadSettings settings, Func<HolderFaults, Task> fault)
     {
         if (_schedule.IsEmpty)

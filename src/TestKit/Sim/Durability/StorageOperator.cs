@@ -29,9 +29,13 @@ sealed class StorageOperator
         (_cluster, _scenario, _random) = (Cluster.Of(run), run.Scenario, run.World.Stream("operator"));
         Network = run.Part<HouseNetwork>();
         _ledger = new BlockLedger(run.World, Network.Holders);
+        Market = MarketFaults.AreIn(_scenario) ? new MarketFaults(_cluster, this) : null;
     }
 
     public HouseNetwork Network { get; }
+
+    /// <summary>Null unless the holders are rented.</summary>
+    public MarketFaults? Market { get; }
 
     public ErasureCode Code => _scenario.Code;
 
@@ -46,10 +50,15 @@ sealed class StorageOperator
         _ledger.Watch();
         _cluster.Spawn(async () =>
         {
-            if (_scenario.Level < ChainLevel.Stripes)
+            if (_scenario.Level < (Market is null ? ChainLevel.Stripes : ChainLevel.Market))
                 await UpgradeAsync();
             foreach (var holder in Network.Holders)
                 await CommandAsync(holder.Addition);
+            if (Market is not null)
+            {
+                await RepeatAsync(actors => actors.Storage, await Market.OpenAsync(_scenario.Holders),
+                    answer => answer is PurchaseView);
+            }
             await CommandAsync(new SetStorageCode($"{Code}"));
             _cluster.Note($"the code is {Code}");
             Activity = null;
@@ -87,7 +96,7 @@ sealed class StorageOperator
             return "the scenario has no holders";
         var answer = await AskAsync(actors => actors.Storage, new GetStorageStatus());
         var unmet = Activity is not null ? $"{Activity} waits for: {_waitsFor}"
-            : _ledger.Degraded() ?? _ledger.Unreleased();
+            : _ledger.Degraded() ?? _ledger.Unreleased() ?? Market?.Unsettled();
         return unmet is null && answer is StorageStatusView { Steward: not null, DegradedStripes: 0, UnstripedBytes: 0 }
             ? null : $"{unmet ?? "the disks are in order"}; status: {Describe(answer)}";
     }

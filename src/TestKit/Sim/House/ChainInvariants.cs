@@ -38,6 +38,8 @@ sealed class ChainInvariants
         };
         _world.AfterTurn += (node, queue) =>
         {
+            if (node.ForeignObserver is not null)
+                return;
             at = node;
             gauge("messages in one mailbox", queue.Count, _world.Options.MailboxMax);
             ActorBase? actor = queue.Cell is { } cell ? CellAccess.ActorOf(cell) : null;

@@ -9,6 +9,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Scoring;
@@ -80,13 +81,30 @@ public sealed class HouseNetwork
         return network;
     }
 
-    internal SimHolder StartHolder()
+    internal SimHolder StartHolder(SaleTerms? sale = null)
     {
         var account = new AccountKey(_clusterKey, Signatures);
         _signatures.Register(account);
         AddIdentity($"h{_holders.Count + 1}");
-        _holders.Add(new SimHolder(_world, _identities[^1], account));
+        _holders.Add(new SimHolder(_world, _identities[^1], account, sale));
         return _holders[^1];
+    }
+
+    /// <summary>Starts a devnet of one member, which shares no secret with this network.</summary>
+    internal (SimNode Node, Genesis Genesis, Bytes32 Account) StartForeign(string name)
+    {
+        AddIdentity(name);
+        var random = _world.Stream($"network:{name}");
+        var clusterKey = random.Bytes(KeyBytes);
+        var account = new AccountKey(clusterKey, Signatures);
+        _signatures.Register(account);
+        var genesis = new Genesis(HouseSettings.Devnet.Chain, new Bytes32(random.Bytes(KeyBytes)),
+            Genesis.TimeMs + (long)_world.Now.TotalMilliseconds, random.Bytes(KeyBytes), Vocabulary.App, 0,
+            [_identities[^1].PublicKey])
+        { Level = ChainLevel.Highest };
+        var node = _world.AddHolder(context => Start(context, genesis, clusterKey), name);
+        node.ForeignObserver = static _ => { };
+        return (node, genesis, account.PublicKey);
     }
 
     /// <summary>Makes this member publish two conflicting frames whenever it leads.</summary>
@@ -147,7 +165,7 @@ public sealed class HouseNetwork
     void Start(SimNodeContext context) => Start(context, Genesis);
 
     /// <remarks>The member of a restored account has its own, and dials no other member.</remarks>
-    internal void Start(SimNodeContext context, Genesis genesis)
+    internal void Start(SimNodeContext context, Genesis genesis, byte[]? foreignKey = null)
     {
         var (index, identity) = (context.Node.Index, IdentityOf(context.Node));
         var ports = new NodePorts
@@ -159,7 +177,8 @@ public sealed class HouseNetwork
             StateMarker = context.Node.StateMarker,
             Leases = context.Leases,
             SupportedLevel = () => _settings.SupportedLevel(context.Node),
-            ClusterKey = _clusterKey,
+            ClusterKey = foreignKey ?? _clusterKey,
+            MarketCheck = _ => MarketChecker.Trusting(Signatures),
             GarbageGrace = TimeSpan.FromSeconds(30),
             Keep = _settings.Keep,
             Mix = _settings.Mix,
@@ -195,7 +214,7 @@ public sealed class HouseNetwork
             Net = new NetSettings
             {
                 Listen = [SimNetwork.AddressOf(context.Node)],
-                Bootstrap = genesis.AccountEpoch > 0 ? [] : [.. DialsOf(index).Select(
+                Bootstrap = genesis.AccountEpoch > 0 || foreignKey is not null ? [] : [.. DialsOf(index).Select(
                     other => SimNetwork.AddressOf(other).WithPeer(_identities[other].PeerId))],
             },
         };

@@ -5,30 +5,55 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
 
+/// <summary>Makes a holder sell on a market.</summary>
+delegate HolderSale SaleTerms(IAccountDisks disks, string address);
+
 /// <summary>A simulated holder, which runs the production actors on the world's network and clock.</summary>
 sealed class SimHolder
 {
-    const long SizeBytes = 1L << 30;
+    public const int SizeBytes = 1 << 30;
 
-    public SimHolder(World world, NodeIdentity identity, AccountKey account)
+    readonly Bytes32 _account;
+    readonly bool _sells;
+
+    public SimHolder(World world, NodeIdentity identity, AccountKey account, SaleTerms? sale = null)
     {
-        Identity = identity;
+        (Identity, _account, _sells) = (identity, account.PublicKey, sale is not null);
         Node = world.AddHolder(context => HolderSupervisor.Start(
             context.System, identity, context.Transport(identity.PeerId),
             new NetSettings { Listen = [SimNetwork.AddressOf(context.Node)], Signatures = account.Signatures },
-            new HolderPorts(Disk) { Account = account.PublicKey, SizeBytes = SizeBytes }), identity.Name);
-        Node.Disk.OnWipe += () => Disk = new MemoryHolderDisk();
+            new HolderPorts(Disk)
+            {
+                Account = _sells ? null : _account,
+                SizeBytes = SizeBytes,
+                Sale = sale?.Invoke(Accounts, $"{SimNetwork.AddressOf(context.Node)}"),
+            }), identity.Name);
+        Node.Disk.OnWipe += () => Accounts = new MemoryAccountDisks();
     }
 
     public SimNode Node { get; }
 
     public NodeIdentity Identity { get; }
 
-    /// <summary>A replacement takes effect at the next start.</summary>
-    public MemoryHolderDisk Disk { get; set; } = new();
+    public MemoryAccountDisks Accounts { get; private set; } = new();
+
+    /// <summary>The part for the account under test. A replacement takes effect at the next start.</summary>
+    public MemoryHolderDisk Disk
+    {
+        get => _sells && !Accounts.Disks.ContainsKey(_account) ? new() : (MemoryHolderDisk)Accounts.Open(_account);
+        set => Accounts.Disks[_account] = value;
+    }
 
     /// <summary>The request that makes the members use it.</summary>
     public AddHolder Addition => new($"{SimNetwork.AddressOf(Node).WithPeer(Identity.PeerId)}", Node.Name);
+
+    /// <summary>Gives notice to its market.</summary>
+    public void Leave()
+    {
+        Node.Crash(CrashMode.KeepJournal);
+        Accounts.IsLeaving = true;
+        Node.Start();
+    }
 
     public bool HasIntact(Bytes32 root)
         => Disk.Pieces.TryGetValue(root, out var piece) && StripeCodec.RootOf(piece) == root;

@@ -1,0 +1,104 @@
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Market;
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.TestKit.Sim.House;
+
+/// <summary>A market of one member beside a simulated network. It earns coins for an object of its own, and hands them
+/// out by ordinary transfers. Its node must run during these calls.</summary>
+sealed class SimMarket
+{
+    public const string Invariant = "market-adds-up";
+
+    /// <summary>The rent for one MiB and one term, in units.</summary>
+    public const ulong RentPerMiB = 1_000;
+
+    const ulong BondPerTiB = 16 << 20;
+
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    readonly World _world;
+    readonly HouseNetwork _network;
+
+    public SimMarket(World world, HouseNetwork network)
+    {
+        (_world, _network) = (world, network);
+        (Node, var genesis, _) = network.StartForeign("market");
+        File = new MarketFile(genesis, [SimNetwork.AddressOf(Node).WithPeer(network.IdentityOf(Node).PeerId)]);
+        Node.ForeignObserver += message =>
+        {
+            if (message is not FinalMarketRead { Final: { } final })
+                return;
+            State = final.State.Market;
+            if (MarketChecks.SupplyFault(final.State) is { } fault)
+                world.Break(Invariant, $"frame {final.Header.Number} of the market {fault}");
+        };
+    }
+
+    public SimNode Node { get; }
+
+    public MarketFile File { get; }
+
+    /// <summary>The final state that it last served to a visitor.</summary>
+    public MarketState State { get; private set; } = MarketState.None;
+
+    NodeActors Actors => ((HouseView)Node.View!).Actors;
+
+    MarketChecker Checker => MarketChecker.Trusting(_network.Signatures);
+
+    public async Task OpenAsync()
+    {
+        var member = _network.IdentityOf(Node);
+        await RepeatAsync(async ()
+            => await Actors.Files.Ask<object>(new CreateBucket("seed"), Patience) is not FilesFailed);
+        await SimUpload.StoreAsync(Actors.Files, "seed", "seed", new byte[1_024], Patience);
+        var client = MarketClient.Via(Node.System!, Actors.Net, File.Genesis, () => [member.PeerId], Checker);
+        await RepeatAsync(async () => await client.AccountAsync(member.PublicKey) is { Value.Head: { } head }
+            && await client.SubmitAsync(
+                new MarketVote(BondPerTiB), head, member.PublicKey, request => request.Signed(member.Seed)) is null);
+        await RepeatAsync(() => TryOrderAsync(new ClaimOrder()));
+    }
+
+    /// <summary>Starts a holder and sends it its bond, with which it makes an offer.</summary>
+    public async Task AddSellerAsync()
+    {
+        var holder = _network.StartHolder((disks, address)
+            => new HolderSale(File, Checker, disks, RentPerMiB << 20, () => [address]));
+        await PayAsync(holder.Identity.PublicKey, File.Terms.OfferBond(SimHolder.SizeBytes, BondPerTiB));
+    }
+
+    public Task PayAsync(Bytes32 key, UInt128 units)
+        => RepeatAsync(() => TryOrderAsync(new PayOrder(ChainHashes.AddressOf(key), units)));
+
+    /// <summary>A term's rent if all of the account's holders were filled to their limits.</summary>
+    public UInt128 RentOfLimits(Bytes32 account) => State.Deals.Where(deal => deal.Account == account)
+        .Aggregate(UInt128.Zero, (sum, deal) => sum + File.Terms.RentPerTerm(deal.LimitBytes, deal.Price));
+
+    async Task<bool> TryOrderAsync(WalletOrder order)
+    {
+        var state = await Actors.Wallet.Ask<OrderState>(order, Patience);
+        await RepeatAsync(async () => (state = await Actors.Wallet.Ask<OrderState>(new GetOrder(state.Id), Patience))
+            .Phase != OrderPhase.Waiting);
+        return state.Phase == OrderPhase.Done;
+    }
+
+    /// <summary>Ends outside any node's turn, so that the caller may start and crash nodes.</summary>
+    async Task RepeatAsync(Func<Task<bool>> attempt)
+    {
+        for (var isDone = false; !isDone;)
+        {
+            isDone = await attempt();
+            var pause = new TaskCompletionSource();
+            _world.After(TimeSpan.FromSeconds(isDone ? 0 : 1), pause.SetResult);
+            await pause.Task;
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using QuilActors.Actors;
+using QuilActors.Actors.Market;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Durability;
+using QuilActors.TestKit.Sim.House;
+using QuilActors.TestKit.Sim.Scenarios;
+
+namespace QuilActors.Simulation.Tests;
+
+/// <summary>Accounts, holders and a market, each with the production actors.</summary>
+[Trait("speed", "slow")]
+public sealed class RentingTests
+{
+    const ulong Rent = SimMarket.RentPerMiB;
+
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
+
+    [Fact]
+    public void Two_accounts_rent_the_same_holders_and_one_is_restored_through_the_market()
+    {
+        using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 0);
+        var (market, first, key) = (Open(sim), sim.Member, KeyOf(sim));
+        (sim.Member, _, var other) = sim.Network.StartForeign("other");
+        var second = sim.Member;
+        Join(sim, market, other, 100 * Rent);
+        sim.MakeBucket();
+        sim.Put("a", "theirs");
+        sim.Member = first;
+        Join(sim, market, key, 100 * Rent);
+        sim.Put("a", "ours");
+
+        Until(sim, "rent is paid", status => status is { UnstripedBytes: 0, Problems: [], Holders.Count: 4 }
+            && status.Market!.PaidUnits > 0 && market.State.EscrowOf(other).RentPaid > 0);
+        Assert.All(sim.Holders, holder => Assert.Equal(2, holder.Accounts.Disks.Count));
+        Assert.NotNull(sim.Status.Market!.MoneyEnds);
+        var name = Status(sim).Holders[0].Name;
+        Assert.Equal(StorageRefusal.Conflict, sim.Storage<StorageRefused>(new RemoveHolder(name, Force: true)).Kind);
+        Assert.Equal(StorageRefusal.Conflict, sim.Storage<StorageRefused>(new JoinMarket(null, Rent)).Kind);
+
+        sim.Backup();
+        sim.KillMembers();
+        Assert.Equal(RecoveryFault.NotFound,
+            Assert.Throws<RecoveryException>(() => sim.Restore(key: new byte[32], market: market.File)).Fault);
+        Assert.Equal((1u, "ours"), (sim.Restore(market: market.File).Epoch, sim.Get("a")));
+        Until(sim, "the market knows the epoch", _ => market.State.EscrowOf(key).Epoch == 1);
+        Assert.Equal((UInt128)(20 * Rent), sim.Status.Market!.BudgetUnits);
+        sim.Member = second;
+        Assert.Equal("theirs", sim.Get("a"));
+    }
+
+    [Fact]
+    public void Repair_needs_no_market_and_lost_or_leaving_holders_are_replaced()
+    {
+        using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 0);
+        var market = Open(sim);
+        Join(sim, market, KeyOf(sim), 0);
+        sim.Put("a", "one");
+        Until(sim, "money is asked for", status => Mentions(status, "no money"));
+        Await(sim, () => market.PayAsync(KeyOf(sim), 100 * Rent));
+        Until(sim, "striped", status => status is { UnstripedBytes: 0, Problems: [], Holders.Count: 4 });
+
+        market.Node.Crash(CrashMode.KeepJournal);
+        var lost = sim.Holders.MaxBy(holder => holder.Disk.Pieces.Count)!;
+        sim.World.Remove(lost.Node);
+        sim.Put("b", "two");
+        Until(sim, "repaired", status => status is { UnstripedBytes: 0, DegradedStripes: 0 }
+            && status.Holders.Any(one => one.State == HolderCondition.Lost) && Mentions(status, "cannot change"));
+
+        market.Node.Start();
+        var leaving = sim.Holders.First(holder => holder != lost);
+        leaving.Leave();
+        Await(sim, market.AddSellerAsync);
+        Await(sim, market.AddSellerAsync);
+        var staying = sim.Holders.Except([lost, leaving]).Select(holder => holder.Identity.PublicKey).ToHashSet();
+        Until(sim, "replaced", status => status is { DegradedStripes: 0, Problems: [] }
+            && staying.SetEquals(status.Holders.Select(one => one.Key)));
+        sim.World.Remove(leaving.Node);
+        sim.World.Remove(sim.Holders.First(holder => !holder.Node.IsRemoved).Node);
+        Assert.Equal(("one", "two"), (sim.Get("a"), sim.Get("b")));
+    }
+
+    [Fact]
+    public void Own_holders_earn_on_the_own_chain()
+    {
+        using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 4);
+        var paid = 0;
+        sim.World.On<FinalMarketRead>((_, read)
+            => paid = read.Final?.State.Market.Escrows.Count(escrow => escrow.EmissionEarned > 0) ?? paid);
+        sim.Put("a", "one");
+        Until(sim, "all are paid", _ => paid == 4);
+    }
+
+    [Fact]
+    public void The_first_seed_of_the_campaign_passes()
+    {
+        var catalog = new SimCatalog();
+        var scenario = ScenarioReader.File(Path.Combine(AppContext.BaseDirectory, "sim", "market.conf"), catalog, []);
+        World? world = null;
+        var result = ScenarioRun.Execute(scenario, catalog, created => world = created);
+        Assert.True(result.Failure is null, result.Failure?.Report);
+        Assert.Contains(BlockLedger.Released, world!.Hits);
+    }
+
+    static Bytes32 KeyOf(RecoveryWorld sim) => new AccountKey(sim.Network.ClusterKey.Span).PublicKey;
+
+    static StorageStatusView Status(RecoveryWorld sim) => sim.Storage<StorageStatusView>(new GetStorageStatus());
+
+    static bool Mentions(StorageStatusView status, string text)
+        => status.Problems.Any(problem => problem.Contains(text, StringComparison.Ordinal));
+
+    static SimMarket Open(RecoveryWorld sim)
+    {
+        var market = new SimMarket(sim.World, sim.Network);
+        Await(sim, market.OpenAsync);
+        for (var i = 0; i < 4; i++)
+            Await(sim, market.AddSellerAsync);
+        Until(sim, "the market is open", _ => market.State.IsOpen);
+        return market;
+    }
+
+    static void Join(RecoveryWorld sim, SimMarket market, Bytes32 account, ulong money)
+    {
+        if (money > 0)
+            Await(sim, () => market.PayAsync(account, money));
+        sim.Storage<PurchaseView>(new JoinMarket(market.File.ToJson(), 20 * Rent));
+        sim.Storage<StorageStatusView>(new SetStorageCode("2/3"));
+    }
+
+    static void Await(RecoveryWorld sim, Func<Task> work) => sim.World.Await(async () =>
+    {
+        await work();
+        return true;
+    }, Patience);
+
+    static void Until(RecoveryWorld sim, string what, Func<StorageStatusView, bool> holds)
+    {
+        for (var end = sim.World.Now + Patience; Status(sim) is var status && !holds(status); sim.Run(2))
+        {
+            Assert.True(sim.World.Now < end, string.Join<object>('\n',
+                [what, status, .. status.Holders, .. status.Market?.Deals ?? [], .. sim.World.ToldLines]));
+        }
+    }
+}
