@@ -107,8 +107,8 @@ sealed class RecoveryWorld : IDisposable
     /// <summary>Restores the account on a new machine, which becomes <see cref="Member"/>.</summary>
     public RestoreReport Restore(int from = 0, bool force = false, byte[]? key = null, MarketFile? market = null)
     {
-        var request = new RestoreRequest(
-            key ?? Network.ClusterKey, market is not null ? [] : [RestoreRequest.HolderAt(Holders[from].Addition.Address)!]);
+        var request = new RestoreRequest(key ?? Network.ClusterKey,
+            market is not null ? [] : [RestoreRequest.HolderAt(Holders[from].Addition.Address)!]);
         var (restore, genesis) = ((Func<Task<AccountRestore>>?)null, (Genesis?)null);
         var node = World.AddNode(context =>
         {
@@ -148,7 +148,7 @@ sealed class RecoveryWorld : IDisposable
             request, MarketClient.Over(context.System, net, market, MarketChecker.Trusting(Network.Signatures)),
             account.PublicKey));
 
-        AccountRestore Create(RestoreRequest complete) => new(context.System, complete, identity, epoch => new HolderClient(
+        AccountRestore Create(RestoreRequest full) => new(context.System, full, identity, epoch => new HolderClient(
             (holder, head, body, timeout) =>
             {
                 BeforeRestoreRequest?.Invoke(epoch);

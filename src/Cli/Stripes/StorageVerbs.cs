@@ -59,7 +59,7 @@ sealed class StorageVerbs(CliContext context)
                 var status = await (text is null ? client.StatusAsync() : client.SetCodeAsync(text));
                 Print(print, status, StorageReport.Code(status)
                     + (status.Code is null ? ""
-                        : status.Market is not null || status.Holders.Count == 0 ? "; holders are rented as needed"
+                        : status.Market is not null ? "; holders are rented as needed"
                         : $"; room for {Units.Bytes(status.CapacityBytes)}"));
             }, code);
     }

@@ -64,12 +64,9 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
             RecoveryPoint = Survey.Newest?.Point,
             Holders = Survey.Answers.Count,
             RestoreFrom = [.. Survey.Current.SelectMany(static holder => holder.Addresses.Take(1))],
-            Market = Market is null ? null : WithFigures(Market.ToView(key.PublicKey)),
+            Market = Market?.ToView(key.PublicKey, Ports.Feed.Storage.Market),
             Problems = [.. Problems(failure)],
         };
-
-    PurchaseView WithFigures(PurchaseView view) => Ports.Feed.Storage.Market is { } known && known.Filter == view.Filter
-        ? known with { BudgetUnits = view.BudgetUnits } : view;
 
     IEnumerable<string> Problems(string? failure)
     {

@@ -52,8 +52,9 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
         var report = await directory.AskAsync(orders);
         if (report is null && orders != StewardOrders.None)
             report = await directory.AskAsync(StewardOrders.None);
-        return StorageStatusBuilder.Merge(
-            await ports.QueryAsync(CatalogSummary.Of), (report ?? StewardReport.Idle).Status);
+        var catalog = await ports.QueryAsync(CatalogSummary.Of);
+        var status = StorageStatusBuilder.Merge(catalog, (report ?? StewardReport.Idle).Status);
+        return status with { Market = catalog.Market?.ToView(scope.Account.PublicKey, status.Market) };
     }
 
     async Task<StewardReport> OrderAsync(StewardOrders orders) => await directory.AskAsync(orders) switch

@@ -15,10 +15,12 @@ sealed record MarketChoice(string Json, UInt128 Budget)
 
     public MarketFile Parse() => MarketFile.Parse(Json);
 
-    /// <summary>The part of the status that needs no answer from the market.</summary>
-    public PurchaseView ToView(Bytes32 account)
+    /// <param name="reported">The steward's figures, which may be from before this choice.</param>
+    public PurchaseView ToView(Bytes32 account, PurchaseView? reported = null)
     {
         var file = Parse();
+        if (reported?.Filter == file.Filter)
+            return reported with { BudgetUnits = Budget };
         return new PurchaseView(file.Genesis.Filter, CoinAddress.Format(ChainHashes.AddressOf(account)), Budget,
             (long)file.Terms.TermFrames * file.Genesis.Profile.SlotMilliseconds / 1000);
     }
