@@ -56,7 +56,7 @@ static class MarketCommand
             new("STATE", deal => deal.State),
             new("SIZE", deal => Units.Bytes(deal.PaidBytes), Right: true),
             new("LIMIT", deal => Units.Bytes(deal.LimitBytes), Right: true),
-            new("RENT/TERM", deal => Units.Quil(deal.CostUnits), Right: true)));
+            new("RENT/TERM", deal => Units.FineQuil(deal.CostUnits), Right: true)));
 
     static Command Open(CliContext context)
     {

@@ -111,9 +111,9 @@ sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClien
 
     void Print(MarketBalanceView view) => context.Printer(parsed).One(view, MarketJson.Default.MarketBalanceView,
         ("address", CoinAddress.Format(view.Address)),
-        ("coins", $"{Units.Quil(view.CoinUnits)}  ({Units.Count(view.Coins.Count, "coin")})"),
-        ("escrow", Units.Quil(view.EscrowUnits)),
-        ("to claim", Units.Quil(view.ClaimableUnits)),
-        ("bond", Units.Quil(view.BondUnits)),
+        ("coins", $"{Units.FineQuil(view.CoinUnits)}  ({Units.Count(view.Coins.Count, "coin")})"),
+        ("escrow", Units.FineQuil(view.EscrowUnits)),
+        ("to claim", Units.FineQuil(view.ClaimableUnits)),
+        ("bond", Units.FineQuil(view.BondUnits)),
         ("frame", $"{view.Frame} of the market, final"));
 }

@@ -59,7 +59,8 @@ static class TokenCommand
         { Description = "recipient's address, shown by `quil token balance` on its node" };
         var amount = new Argument<string>("amount") { Description = "amount in QUIL, e.g. 1.5" };
         var yes = new Option<bool>("--yes") { Description = "do not ask before paying an unknown address" };
-        var verb = OrderVerbs.Placing(context, "transfer", "Send coins to another node", async (parsed, admin, cancel) =>
+        var verb = OrderVerbs.Placing(context, "transfer", "Send coins to another node", async (
+            parsed, admin, cancel) =>
         {
             var (payee, units) = (Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!));
             if (context.IsInteractive && !parsed.GetValue(yes)
