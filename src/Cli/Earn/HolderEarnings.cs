@@ -24,10 +24,10 @@ static class HolderEarnings
 
     public static void Now(Printer print, HolderMarketView view) => print.One(
         view, HolderProcessJson.Default.HolderMarketView,
-        ("total", Units.Quil(view.RentUnits + view.EmissionUnits)),
-        ("rent", Units.Quil(view.RentUnits)),
-        ("emission", Units.Quil(view.EmissionUnits)),
-        ("to claim", Units.Quil(view.AvailableUnits)),
+        ("total", Units.FineQuil(view.RentUnits + view.EmissionUnits)),
+        ("rent", Units.FineQuil(view.RentUnits)),
+        ("emission", Units.FineQuil(view.EmissionUnits)),
+        ("to claim", Units.FineQuil(view.AvailableUnits)),
         ("paid for", Units.Bytes(view.Deals.Sum(static deal => (double)deal.PaidBytes))),
         ("frame", $"{view.Frame}  (final)"));
 
@@ -53,7 +53,8 @@ static class HolderEarnings
             new("ARREARS", row => $"{row.Deal.ArrearsUnits}", Right: true),
             new("PROOF", row => row.Last.IsProved ? "final" : row.Last.HasFailed ? "failed" : "pending"));
 
-        static (string, string) Line(string name, UInt128 units) => (name, $"{units,16} units  {Units.Quil(units)}");
+        static (string, string) Line(string name, UInt128 units)
+            => (name, $"{units,16} units  {Units.FineQuil(units)}");
     }
 
     static async Task<HolderProcessView?> FindAsync(CliContext context, ParseResult parsed, CancellationToken cancel)

@@ -51,7 +51,7 @@ static class HolderReport
         }
         if (market.BondUnits > 0)
         {
-            yield return ("bond", Units.Quil(market.BondUnits)
+            yield return ("bond", Units.FineQuil(market.BondUnits)
                 + (market.BondUnlocksAt is { } frame ? $"; returns {When(market, frame)} at the earliest" : ""));
         }
         if (market.Frame > 0)
