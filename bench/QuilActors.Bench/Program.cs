@@ -7,6 +7,7 @@ using QuilActors.Bench.Gossip;
 using QuilActors.Bench.Hypergraph;
 using QuilActors.Bench.Idle;
 using QuilActors.Bench.Journal;
+using QuilActors.Bench.Market;
 using QuilActors.Bench.Mix;
 using QuilActors.Bench.Net;
 using QuilActors.Bench.Objects;
@@ -34,6 +35,7 @@ IBenchSuite[] suites =
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
     new HypergraphSuite(), new OsSuite(), new MqttSuite(), new AppsSuite(), new StorageSuite(),
     new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000), new MemorySuite(), new BacklogSuite(),
+    .. MarketSuite.All,
 ];
 var json = args.Length == 3 && args[1] == "-o" && args[2] == "json";
 if (args.Length is not (1 or 3) || (args.Length == 3 && !json)
