@@ -33,6 +33,8 @@ static class EconomicsRows
             yield return Percent($"many-keys-{name}", trials.Share(Accounts));
             yield return Percent($"many-keys-churn-{name}", trials.ShareUnderChurn(Replacements));
         }
+        yield return Percent(
+            "many-keys-staying", new DrawTrials(DrawTrials.Even(1_000)).ShareByStaying(DrawTrials.Deals, 100));
         foreach (var percent in (int[])[10, 20, 33, 50])
         {
             var trials = new DrawTrials(DrawTrials.Even(1_000), percent / 100.0);

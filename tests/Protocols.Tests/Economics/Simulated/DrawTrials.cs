@@ -45,6 +45,18 @@ sealed class DrawTrials
         });
     }
 
+    /// <summary>Its share after this many replacements, if only the other holders ever leave.</summary>
+    public double ShareByStaying(int replacements, int accounts) => Enumerable.Range(0, accounts).Average(_ =>
+    {
+        var holders = Draw([], Deals);
+        for (var i = 0; i < replacements; i++)
+        {
+            holders.Remove(holders.First(key => !_operator.Contains(key)));
+            holders.AddRange(Draw([.. holders], 1));
+        }
+        return ShareOf(holders);
+    });
+
     /// <summary>The share of accounts at which the operator has more than n - k of the n + n / 3 holders. At all
     /// others it cannot destroy a stripe, wherever the pieces are placed.</summary>
     public double Exposed(int k, int n, int accounts) => Enumerable.Range(0, accounts)
