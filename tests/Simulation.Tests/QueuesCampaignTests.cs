@@ -14,6 +14,6 @@ public sealed class QueuesCampaignTests
         var result = new Campaign(scenario, catalog).Run(1, 1);
 
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
-        Assert.DoesNotContain("message-delivered", result.NeverHit);
+        Assert.Empty(result.NeverHit.Intersect(["message-delivered", "retained-read", "role-read"]));
     }
 }

@@ -23,6 +23,8 @@ static class DurabilityCatalog
         ("paged-queue", (run, settings) => Services(run).AddPagedQueue(settings)),
         ("keys", (run, settings) => Services(run).AddKeys(settings)),
         ("leases", (run, settings) => Services(run).AddLeases(settings)),
+        ("retained", (run, settings) => new RecordWorkloads(Cluster.Of(run)).AddRetained(settings)),
+        ("roles", (run, settings) => new RecordWorkloads(Cluster.Of(run)).AddRoles(settings)),
         ("graph-transfers", (run, settings) => Graphs(run).AddTransfers(settings)),
         ("seats", (run, settings) => Graphs(run).AddSeats(settings)),
         (Chat, (run, settings) => new ChatWorkload(Cluster.Of(run), IncidentsOf(run)).Add(settings)),
@@ -50,7 +52,7 @@ static class DurabilityCatalog
     [
         ObjectClient.Survive, ObjectClient.Intact, ObjectClient.WritesLinearizable, ObjectClient.ReadsLinearizable,
         ObjectWorkloads.OneWinner, ServiceWorkloads.InOrder, ServiceWorkloads.KeysSurvive, ServiceWorkloads.TokensRise,
-        ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder,
+        ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder, RecordWorkloads.Survive,
         GraphWorkloads.SumKept, GraphWorkloads.BookedOnce, GraphWorkloads.Survive,
     ];
 
@@ -58,7 +60,7 @@ static class DurabilityCatalog
     [
         ObjectWorkloads.Stored, ObjectWorkloads.Swapped, ObjectWorkloads.Conflicted, ObjectWorkloads.Retried,
         ObjectWorkloads.BucketKept, ObjectWorkloads.BucketGone, ObjectWorkloads.LifecycleRan,
-        ObjectWorkloads.Completed, ObjectWorkloads.Aborted,
+        ObjectWorkloads.Completed, ObjectWorkloads.Aborted, RecordWorkloads.RetainedRead, RecordWorkloads.RoleRead,
         ServiceWorkloads.Delivered, ServiceWorkloads.KeyUsed, ServiceWorkloads.Granted, ChatWorkload.Delivered,
         ActorWorkload.Called, ActorWorkload.Sent, ActorWorkload.AlarmFired, ActorWorkload.RolledBack,
         ActorWorkload.RanAgain, TriggerWorkload.MessageHandled, TriggerWorkload.UploadHandled, TriggerWorkload.Retried,
