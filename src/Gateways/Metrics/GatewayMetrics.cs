@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 
@@ -6,6 +7,10 @@ namespace QuilActors.Gateways.Metrics;
 /// <summary>Request counts and durations of the S3 and service gateways.</summary>
 public sealed class GatewayMetrics(Meter meter)
 {
+    const int OperationsMax = 512, OperationCharsMax = 64;
+
+    readonly ConcurrentDictionary<string, bool> _operations = new(StringComparer.Ordinal);
+
     readonly Counter<long> _requests = meter.CreateCounter<long>(
         "quil_gateway_requests_total", description: "Requests by service, operation and HTTP status.");
 
@@ -14,8 +19,20 @@ public sealed class GatewayMetrics(Meter meter)
 
     public void Request(string service, string operation, int status, double seconds)
     {
+        operation = LabelOf(operation, status);
         _requests.Add(1, new("service", service), new("op", operation),
             new KeyValuePair<string, object?>("code", status.ToString(CultureInfo.InvariantCulture)));
         _seconds.Record(seconds, new("service", service), new KeyValuePair<string, object?>("op", operation));
+    }
+
+    /// <summary>A request can be refused before its action is looked up, so the client may have invented it.</summary>
+    string LabelOf(string operation, int status)
+    {
+        if (_operations.ContainsKey(operation))
+            return operation;
+        if (status >= 400 && (operation.Length > OperationCharsMax || _operations.Count >= OperationsMax))
+            return "Unknown";
+        _operations[operation] = true;
+        return operation;
     }
 }
