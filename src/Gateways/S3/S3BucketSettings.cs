@@ -45,7 +45,7 @@ sealed record BucketDocument(BucketSetting Setting, string Name, string Unset)
 
 /// <summary>Gets and sets the documents of <see cref="BucketDocument"/>. <see cref="BucketRules"/> validates them; only
 /// checks that need the account or its queues are here.</summary>
-sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
+sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<ServicesClient?> services)
 {
     const string VersioningRoot = "VersioningConfiguration";
     const string TransitionHeader = "x-amz-transition-default-minimum-object-size";
@@ -158,8 +158,7 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
     Task RequireOwnershipLevelAsync(S3Request request) => services()?.RequireLevelAsync(
         ChainLevel.Deployments, "a bucket's object ownership", request.Aborted) ?? Task.CompletedTask;
 
-    /// <summary>Clients send the region that they sign for as the location, so any location is accepted.</summary>
-    static string TagsOfNewBucket(string configuration)
+    string TagsOfNewBucket(string configuration)
     {
         if (configuration.Length == 0)
             return "";
@@ -168,6 +167,13 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
             throw SettingXml.Malformed("the root element must be CreateBucketConfiguration");
         if ((root.Child("Bucket") ?? root.Child("Location")) is { HasChildNodes: true })
             throw SettingXml.NotOffered("a directory bucket");
+        // Clients send the region that they sign for, and us-east-1 is always valid for signing.
+        if (root.Child("LocationConstraint")?.InnerText.Trim() is { } location
+            && location != CredentialScope.FirstRegion && !gateway.IsInRegion(location))
+        {
+            throw new S3Exception(new S3Error(
+                "IllegalLocationConstraintException", 400, $"buckets can be created only in {gateway.Region}"));
+        }
         return root.Child("Tags") is { } tags ? TagList.Write(S3Tags.ReadSet(tags, TagList.BucketTagsMax)) : "";
     }
 

@@ -32,7 +32,7 @@ sealed class S3Operations(
 
     public S3Cors Cors { get; } = new(files);
 
-    public S3BucketSettings Settings { get; } = new(files, services);
+    public S3BucketSettings Settings { get; } = new(settings, files, services);
 
     public async Task ListBucketsAsync(S3Request request)
     {
@@ -41,7 +41,8 @@ sealed class S3Operations(
         var (prefix, after) = (request.Item("prefix"), S3Listings.ReadToken(request.Item("continuation-token")));
         var list = await files.AskAsync<BucketList>(
             new ListBuckets { IsEventual = request.IsEventual }, request.Aborted);
-        var found = list.Items.Where(bucket => string.CompareOrdinal(bucket.Name, after) > 0
+        var isHere = settings.IsInRegion(request.Item("bucket-region"));
+        var found = list.Items.Where(bucket => isHere && string.CompareOrdinal(bucket.Name, after) > 0
             && bucket.Name.StartsWith(prefix, StringComparison.Ordinal)).Take(max + 1).ToArray();
         await S3Xml.SendAsync(request.Http, S3Xml.Build("ListAllMyBucketsResult", xml =>
         {

@@ -12,6 +12,9 @@ public sealed record S3Settings
     /// <summary>Null accepts signatures for any region.</summary>
     internal string? FixedRegion { get; init; }
 
+    /// <summary>Unless the operator has fixed one, every region name means this network.</summary>
+    internal bool IsInRegion(string region) => FixedRegion is null || region.Length == 0 || region == FixedRegion;
+
     /// <summary>Whether presigned URLs and POST forms may use Signature Version 2.</summary>
     internal bool AcceptsSignatureV2 { get; init; } = true;
 

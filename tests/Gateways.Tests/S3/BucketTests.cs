@@ -75,6 +75,23 @@ public class BucketTests : IAsyncLifetime
         Assert.Equal("204", await _client.TryAsync("DELETE", "/one"));
     }
 
+    [Theory]
+    [InlineData(null, "200", 1)]
+    [InlineData("eu-west-2", "200", 1)]
+    [InlineData("ap-south-1", "400 IllegalLocationConstraintException", 0)]
+    public async Task Buckets_are_in_every_region_unless_one_is_fixed(string? region, string created, int listed)
+    {
+        await using var server = await S3Server.StartAsync(new() { FixedRegion = region });
+        using var client = server.Client();
+        Assert.Equal("200", await client.TryAsync("PUT", "/one"));
+
+        var (_, list) = await client.XmlAsync("GET", "/?bucket-region=eu-west-2");
+
+        Assert.Equal(listed, S3Client.All(list!, "Bucket").Count());
+        Assert.Equal(created, await client.TryAsync("PUT", "/two", [.. "<CreateBucketConfiguration>"u8
+            + "<LocationConstraint>eu-west-2</LocationConstraint></CreateBucketConfiguration>"u8]));
+    }
+
     [Fact]
     public async Task Location_versioning_and_acl_are_canned()
     {
