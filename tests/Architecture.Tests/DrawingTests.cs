@@ -7,7 +7,11 @@ public sealed partial class DrawingTests
 {
     /// <summary>Names from AWS that the source builds from parts, spells in lower case or leaves to clients.</summary>
     static readonly string[] ExternalNames =
-        ["CallerAccount", "EpochTime", "GetObjectVersion", "PrincipalAccount", "PrincipalArn", "QueueConfigurations"];
+    [
+        "CallerAccount", "EpochTime", "GetObjectVersion", "MultiFactorAuthAge", "MultiFactorAuthPresent", "OfficeOnly",
+        "PrincipalAccount", "PrincipalArn", "PrincipalServiceName", "PrincipalType", "QueueConfigurations",
+        "ResourceAccount", "ResourceAliases", "SourceOwner",
+    ];
 
     /// <summary>A name must occur in a file name or in the source, outside comment lines.</summary>
     [Fact]
