@@ -10,6 +10,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Market;
