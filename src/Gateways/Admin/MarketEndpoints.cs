@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
