@@ -249,17 +249,33 @@ public sealed class SettingsLoaderTests : IDisposable
     {
         var keys = new List<string>();
         Paths((HoconObject)SettingsLoader.LoadTree([], [], _ => null).Find("quil")!, "", keys);
-        // Other tests compare gossip, score, comms, mix, apps, holder, storage, queues and the scrub with
-        // the reference. Links are no setting.
+        // Other tests compare gossip, score, comms, mix, apps, holder, storage and the keys of internal properties
+        // with the reference. Links are no setting.
+        string[] internalKeys =
+        [
+            "queues", "files.scrub", "gateway.domain", "gateway.region", "gateway.signature-v2",
+            "gateway.trusted-proxies", "mqtt.subscriptions-max",
+        ];
         Assert.Equal(
             Properties(typeof(NodeSettings), "")
                 .Where(p => p is not ("gossip" or "links" or "comms" or "passphrasefile" or "mix"))
                 .Order(StringComparer.Ordinal),
             keys.Where(k => k.Split('.')[0]
                     is not ("blossomsub" or "score" or "comms" or "mix" or "apps" or "holder" or "storage"))
-                .Where(k => !k.StartsWith("queues.", StringComparison.Ordinal))
-                .Where(k => !k.StartsWith("files.scrub", StringComparison.Ordinal))
+                .Where(k => !internalKeys.Any(prefix => k.StartsWith(prefix, StringComparison.Ordinal)))
                 .Select(k => k.Replace("-", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void The_domain_the_proxies_and_the_subscription_limit_reach_their_properties()
+    {
+        var set = SettingsLoader.Read(SettingsLoader.LoadTree([],
+            [
+                "quil.gateway.domain=s3.example", "quil.gateway.trusted-proxies=[\"10.0.0.0/24\"]",
+                "quil.mqtt.subscriptions-max=7",
+            ], _ => null));
+        Assert.Equal(("s3.example", "10.0.0.0/24", 7),
+            (set.Gateway.Domain, Assert.Single(set.Gateway.TrustedProxies).ToString(), set.Mqtt.SubscriptionsMax));
     }
 
     [Fact]
