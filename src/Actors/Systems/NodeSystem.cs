@@ -69,9 +69,10 @@ public static class NodeSystem
         return system.Inspected();
     }
 
-    /// <summary>Starts a system without persistent actors, and loads no persistence plugin.</summary>
-    internal static ActorSystem CreateWithoutJournal(string name, Config settings) => ActorSystem.Create(name,
-        BootstrapSetup.Create().WithConfig(settings.WithFallback(Common)).And(new NodeSystemSetup())).Inspected();
+    /// <summary>Starts a system without persistent actors, and loads no persistence plugin. It passes no setup,
+    /// because Akka.NET would then load System.Configuration and an XML parser.</summary>
+    internal static ActorSystem CreateWithoutJournal(string name, Config settings)
+        => ActorSystem.Create(name, settings.WithFallback(Common)).Inspected();
 
     /// <summary>Enables inspection. Call it before creating any actor.</summary>
     public static ActorSystem Inspected(this ActorSystem system)

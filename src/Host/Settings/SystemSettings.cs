@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Configuration;
+using Akka.Serialization;
 
 namespace QuilActors.Host.Settings;
 
@@ -10,9 +12,12 @@ static class SystemSettings
         quil.dispatchers.prover.dedicated-thread-pool.thread-count = {{settings.Vdf.Threads}}
         """);
 
-    /// <summary>A holder has no short timers, and the scheduler's ticks would be most of its idle work.</summary>
-    public static Config OfHolder(NodeSettings settings)
-        => ConfigurationFactory.ParseString("akka.scheduler.tick-duration = 250ms").WithFallback(Of(settings));
+    /// <summary>A holder has no short timers, and the scheduler's ticks would be most of its idle work. It
+    /// serializes no message, so it need not load the JSON serializer.</summary>
+    public static Config OfHolder(NodeSettings settings) => ConfigurationFactory.ParseString($"""
+        akka.scheduler.tick-duration = 250ms
+        akka.actor.serializers.json = "{typeof(NoSerializer).AssemblyQualifiedName}"
+        """).WithFallback(Of(settings));
 
     static string Level(LogLevelSetting level) => level switch
     {
@@ -21,4 +26,23 @@ static class SystemSettings
         LogLevelSetting.Warning => "WARNING",
         _ => "ERROR",
     };
+
+    /// <summary>Akka.NET constructs it with the settings of the serializer that it replaces.</summary>
+    sealed class NoSerializer : Serializer
+    {
+        public NoSerializer(ExtendedActorSystem system, Config _)
+            : base(system)
+        {
+        }
+
+        public override int Identifier => 1_000;
+
+        public override bool IncludeManifest => false;
+
+        public override byte[] ToBinary(object obj) => throw Unused();
+
+        public override object FromBinary(byte[] bytes, Type type) => throw Unused();
+
+        static NotSupportedException Unused() => new("a holder's actors are local and have no journal");
+    }
 }

@@ -52,6 +52,21 @@ public sealed class HolderAccountsTests
     }
 
     [Fact]
+    public void Empty_deals_give_way_when_there_are_too_many_accounts()
+    {
+        var (account, random, key) = (_holder.Account(), new Random(1), new byte[Bytes32.Length]);
+        var piece = _holder.Store(account, 1)[0];
+        for (var i = 0; i < HolderAccounts.CountMax + 8; i++)
+        {
+            random.NextBytes(key);
+            key[0] = byte.MaxValue;
+            Assert.NotNull(_holder.Accounts.Admit(new Bytes32(key)));
+        }
+        Assert.Equal(HolderAccounts.CountMax, _holder.Disks.Disks.Count);
+        Assert.Equal(HolderFault.None, _holder.Get(account, piece));
+    }
+
+    [Fact]
     public void A_damaged_list_affects_only_its_account()
     {
         var (damaged, intact) = (_holder.Account(), _holder.Account());

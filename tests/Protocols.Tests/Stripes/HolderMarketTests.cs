@@ -2,6 +2,7 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Tests.Consensus;
+using QuilActors.Protocols.Wire;
 using static QuilActors.Protocols.Tests.Consensus.TestMarket;
 
 namespace QuilActors.Protocols.Tests.Stripes;
@@ -83,6 +84,21 @@ public sealed class HolderMarketTests
     }
 
     [Fact]
+    public void Frames_alone_do_not_end_a_notice()
+    {
+        var holder = new TestHolder { StoppedClock = new Instant(TimeSpan.TicksPerDay) };
+        var account = holder.Account();
+        var piece = holder.Store(account, 3)[0];
+        holder.Chain.Apply(account, Limit(account, holder.Party, 1));
+        holder.Run(1);
+        holder.Restart();
+        holder.Run(2 * Term);
+        Assert.Equal(HolderFault.None, holder.Get(account, piece));
+        holder.StoppedClock += TimeSpan.FromSeconds(Term);
+        holder.RunUntil(() => holder.Disks.Disks.Count == 0);
+    }
+
+    [Fact]
     public void Paying_the_arrears_withdraws_the_notice()
     {
         var holder = new TestHolder();
@@ -98,10 +114,11 @@ public sealed class HolderMarketTests
     [Fact]
     public void A_briefly_raised_limit_does_not_restart_the_notice()
     {
-        var lifted = default(DealStanding).Next(1, DealNotice.OverLimit, 100).Next(9, DealNotice.None, 600);
-        Assert.Equal(120UL, lifted.Next(1, DealNotice.OverLimit, 610).NoticeAt);
-        Assert.Equal(1_200UL, lifted.Next(1, DealNotice.OverLimit, 1_200).NoticeAt);
-        Assert.Equal(610UL, lifted.Next(9, DealNotice.Leaving, 610).NoticeAt);
+        var lifted = default(DealStanding)
+            .Next(1, DealNotice.OverLimit, 100, default).Next(9, DealNotice.None, 600, default);
+        Assert.Equal(120UL, lifted.Next(1, DealNotice.OverLimit, 610, default).NoticeAt);
+        Assert.Equal(1_200UL, lifted.Next(1, DealNotice.OverLimit, 1_200, default).NoticeAt);
+        Assert.Equal(610UL, lifted.Next(9, DealNotice.Leaving, 610, default).NoticeAt);
     }
 
     [Fact]

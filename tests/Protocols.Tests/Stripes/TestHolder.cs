@@ -38,6 +38,9 @@ sealed class TestHolder
 
     public List<string> Warnings { get; } = [];
 
+    /// <summary>While null, the clock keeps pace with the frames.</summary>
+    public Instant? StoppedClock { get; set; }
+
     public Escrow Escrow => Chain.EscrowOf(Party);
 
     public void Restart()
@@ -124,7 +127,8 @@ sealed class TestHolder
         var position = new MarketPosition(new MarketHead(Chain.Head.Number, default, state.Summary), Escrow,
             state.OfferOf(Party.Key), [.. state.Deals.Where(deal => asked.Contains(deal.Account))],
             [.. Chain.Head.State.Coins.Where(coin => coin.Owner == Party.Address)]);
-        Market.Observe(position, asked).ForEach(static step => step.RunToEnd());
+        var now = StoppedClock ?? new Instant((long)Chain.Head.Number * TimeSpan.TicksPerSecond);
+        Market.Observe(position, asked, now).ForEach(static step => step.RunToEnd());
         Market.Offer(TestMarket.Price, ["/ip4/192.0.2.1/tcp/8670"]);
         foreach (var deal in Accounts.Deals)
             deal.Core.Maintain(default);

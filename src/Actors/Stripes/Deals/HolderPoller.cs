@@ -108,7 +108,7 @@ sealed class HolderPoller(
     {
         if (answer.IsOk)
         {
-            _market!.Observe(answer.Value, page).ForEach(run);
+            _market!.Observe(answer.Value, page, Clock.Now(system)).ForEach(run);
             if (ports.Sale is { } sale)
                 Offer(sale);
             else if (ports.MemberOf is not null)

@@ -17,12 +17,16 @@ enum DealNotice : byte
 /// notice period nor stops writes while the market is unreachable.</summary>
 /// <param name="NoticeAt">The final frame in which the current or last notice period began.</param>
 /// <param name="LiftedAt">The final frame in which the last notice was withdrawn.</param>
-readonly record struct DealStanding(ulong LimitBytes, DealNotice Notice, ulong NoticeAt, ulong LiftedAt)
+/// <param name="NoticeTime">When the notice began, by the holder's own clock.</param>
+readonly record struct DealStanding(
+    ulong LimitBytes, DealNotice Notice, ulong NoticeAt, ulong LiftedAt, Instant NoticeTime)
 {
     /// <summary>The standing after an observation at this final frame.</summary>
-    public DealStanding Next(ulong limitBytes, DealNotice notice, ulong frame)
+    public DealStanding Next(ulong limitBytes, DealNotice notice, ulong frame, Instant now)
     {
-        var next = this with { LimitBytes = limitBytes, Notice = notice };
+        // A clock that was far ahead must not keep unpaid pieces forever.
+        var time = now < NoticeTime ? now : NoticeTime;
+        var next = this with { LimitBytes = limitBytes, Notice = notice, NoticeTime = time };
         if ((notice == DealNotice.None) == (Notice == DealNotice.None))
             return next;
         // After a restart, the first head can be older than the last one before it.
@@ -31,7 +35,8 @@ readonly record struct DealStanding(ulong LimitBytes, DealNotice Notice, ulong N
             return next with { LiftedAt = frame };
         // Bytes above the limit are never billed. Raising the limit for a moment must not buy another free term.
         var (unpaid, paid) = (LiftedAt - NoticeAt, frame - LiftedAt);
-        return next with { NoticeAt = notice == DealNotice.OverLimit && unpaid > paid ? frame - unpaid + paid : frame };
+        return notice == DealNotice.OverLimit && unpaid > paid
+            ? next with { NoticeAt = frame - unpaid + paid } : next with { NoticeAt = frame, NoticeTime = now };
     }
 
     public void Write(CanonicalWriter writer)
@@ -40,11 +45,13 @@ readonly record struct DealStanding(ulong LimitBytes, DealNotice Notice, ulong N
         writer.U8((byte)Notice);
         writer.U64(NoticeAt);
         writer.U64(LiftedAt);
+        writer.I64(NoticeTime.Ticks);
     }
 
     public static DealStanding Read(ref CanonicalReader reader)
     {
-        var standing = new DealStanding(reader.U64(), (DealNotice)reader.U8(), reader.U64(), reader.U64());
+        var standing = new DealStanding(
+            reader.U64(), (DealNotice)reader.U8(), reader.U64(), reader.U64(), new Instant(reader.I64()));
         if (standing.Notice > DealNotice.Leaving)
             reader.Fail();
         return standing;

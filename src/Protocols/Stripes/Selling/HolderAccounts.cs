@@ -84,6 +84,9 @@ sealed class HolderAccounts
     /// <summary>Starts to serve an account of the market; null if that is not possible.</summary>
     public HeldDeal? Admit(Bytes32 account)
     {
+        // Empty deals pay no rent, so they give way. Such an account is admitted again when it next calls.
+        if (_deals.Count >= CountMax && Deals.FirstOrDefault(static deal => deal.DiskBytes == 0) is { } empty)
+            Remove(empty.Core.Account!.Value);
         if (_deals.Count >= CountMax || _unreadable.ContainsKey(account))
             return null;
         try

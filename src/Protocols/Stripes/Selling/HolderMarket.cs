@@ -7,7 +7,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Stripes;
 
 /// <summary>Reconciles a holder with the final state of its chain: its offer, and each deal's list, proof and notice.
-/// Deadlines count final frames, so neither a wrong clock nor a halted market deletes anything.</summary>
+/// A notice lasts a term both in final frames and by the holder's clock, so neither a wrong clock nor forged frames
+/// can shorten it, and a halted market deletes nothing.</summary>
 /// <param name="send">Submits a request, which may be lost.</param>
 /// <param name="warn">Tells the operator.</param>
 sealed class HolderMarket(
@@ -20,6 +21,7 @@ sealed class HolderMarket(
     const ulong ResendFrames = 40;
 
     readonly Dictionary<(RequestKind Kind, Bytes32 Subject), ulong> _resendAt = [];
+    Instant _now;
 
     public ConsensusProfile Profile => profile;
 
@@ -34,9 +36,9 @@ sealed class HolderMarket(
     ulong Frame => Position!.Head.Frame;
 
     /// <summary>Takes the answer to a poll of these accounts, and returns the steps that act on it.</summary>
-    public List<HolderStep> Observe(MarketPosition position, IReadOnlyList<Bytes32> asked)
+    public List<HolderStep> Observe(MarketPosition position, IReadOnlyList<Bytes32> asked, Instant now)
     {
-        Position = position;
+        (Position, _now) = (position, now);
         foreach (var (key, _) in _resendAt.Where(pair => pair.Value <= Frame).ToList())
             _resendAt.Remove(key);
         if (position.Head.Totals.BondPerTiB is > 0 and var bond)
@@ -99,13 +101,14 @@ sealed class HolderMarket(
     void Enforce(Bytes32 account, HolderLog log, ChainDeal? record)
     {
         var (before, notice, count) = (log.Standing, NoticeOf(record, log.Deal.Pieces), log.Deal.Pieces.Count);
-        log.SetStanding(before.Next(record?.LimitBytes ?? 0, notice, Frame));
+        log.SetStanding(before.Next(record?.LimitBytes ?? 0, notice, Frame, _now));
         if (notice == DealNotice.None)
             return;
         var deadline = log.Standing.NoticeAt + Terms.TermFrames;
         if (before.Notice == DealNotice.None && count > 0)
             warn($"account {account}: {HolderViews.Describe(notice)}; its pieces are kept until frame {deadline}");
-        if (count > 0 && Frame < deadline)
+        var term = TimeSpan.FromMilliseconds(profile.SlotMilliseconds) * Terms.TermFrames;
+        if (count > 0 && (Frame < deadline || _now - log.Standing.NoticeTime < term))
             return;
         if (record is null || (notice == DealNotice.OverLimit && record.OpenedAt > deadline))
         {
