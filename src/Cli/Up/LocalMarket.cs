@@ -4,8 +4,13 @@ using QuilActors.Host.Setup;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Up;
+
+/// <summary>The first money of a holder or account, which has this public key.</summary>
+sealed record MarketGrant(NodeLayout Node, Bytes32 Key, UInt128 Units);
 
 /// <summary>The files of <c>quil up --market</c>. The home's own network is the market. Each account is a network of
 /// one node with a home of its own, and shares no key with the others or the holders.</summary>
@@ -13,6 +18,9 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
 {
     /// <summary>For one TiB. The price is high enough for the rent of a few megabytes to be visible.</summary>
     public const ulong Bond = 10 * Emission.UnitsPerQuil, Price = 300 * Emission.UnitsPerQuil;
+
+    /// <summary>What each account gets, and each holder beyond its bond.</summary>
+    const ulong Funds = 10 * Emission.UnitsPerQuil;
 
     const int DefaultHolders = 4, HoldersMin = 2;
 
@@ -26,8 +34,9 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
     static readonly string[] AccountNames = ["a1", "a2"];
 
     /// <summary>The accounts' nodes, named after their homes.</summary>
-    public IReadOnlyList<NodeLayout> AccountNodes
-        => [.. Accounts.Select(static account => account.Nodes[0] with { Name = Path.GetFileName(account.Home) })];
+    public IReadOnlyList<NodeLayout> AccountNodes => [.. Accounts.Select(NodeOf)];
+
+    public IReadOnlyList<MarketGrant> Grants { get; init; } = [];
 
     public static bool IsIn(string home) => Path.Exists(MarkerIn(home));
 
@@ -61,19 +70,26 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
         }
         var all = HolderFiles.Local(layout.Home, layout.BasePort).Where(static one => IsNew(one) || IsOurs(one));
         var holders = (count is null && all.Any(IsOurs) ? all.Where(IsOurs) : all.Take(count ?? DefaultHolders))
-            .Select(holder => PrepareHolder(holder, holderBytes)).ToList();
-        foreach (var folder in holders.Select(static holder => holder.Folder).Append(layout.Home))
+            .Select(holder => PrepareHolder(holder, holderBytes, file)).ToList();
+        foreach (var folder in holders.Select(static holder => holder.Node.Folder).Append(layout.Home))
             SettingsFile.Write(Path.Combine(folder, MarketFile.Name), Encoding.UTF8.GetBytes(file.ToJson()));
-        return new LocalMarket(file, accounts, holders);
+        return new LocalMarket(file, accounts, [.. holders.Select(static holder => holder.Node)])
+        {
+            Grants = [.. holders, .. accounts.Select(static account => new MarketGrant(
+                NodeOf(account), new AccountKey(SecretFile.ReadKey(account.ClusterKeyFile)).PublicKey, Funds))],
+        };
     }
 
-    static NodeLayout PrepareHolder(HolderFiles holder, long? bytes)
+    static NodeLayout NodeOf(DevnetLayout account) => account.Nodes[0] with { Name = Path.GetFileName(account.Home) };
+
+    static MarketGrant PrepareHolder(HolderFiles holder, long? bytes, MarketFile file)
     {
         foreach (var port in holder.Layout.Ports)
             FreePort.Require(IPAddress.Loopback, port, holder.Name, "choose others with --base-port N");
-        bytes ??= IsNew(holder) ? DefaultHolderBytes : LocalHolders.SizeOf(holder);
-        (holder with { Heading = Heading, SizeBytes = bytes, Price = Price }).Write();
-        return holder.Layout;
+        var size = bytes ?? (IsNew(holder) ? null : LocalHolders.SizeOf(holder)) ?? DefaultHolderBytes;
+        (holder with { Heading = Heading, SizeBytes = size, Price = Price }).Write();
+        var key = NodeKeys.PublicKeyOf(holder.Layout.KeyFile);
+        return new MarketGrant(holder.Layout, key, file.Terms.OfferBond((ulong)size, Bond) + Funds);
     }
 
     static bool IsNew(HolderFiles holder) => !Path.Exists(holder.Layout.ConfigFile);

@@ -3,8 +3,8 @@ using System.Net.Http.Json;
 using QuilActors.Cli.Market;
 using QuilActors.Cli.Stripes;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Up;
 
@@ -12,9 +12,9 @@ namespace QuilActors.Cli.Up;
 /// member. It does only what is missing, so it can follow an interrupted start.</summary>
 sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say, CancellationToken cancel)
 {
-    const ulong Budget = Emission.UnitsPerQuil, AccountFunds = 5 * Budget;
+    const ulong Budget = Emission.UnitsPerQuil;
 
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(5), Pause = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(5), Pause = TimeSpan.FromMilliseconds(500);
 
     NodeLayout Payer => devnet.Layout.Nodes[0];
 
@@ -22,47 +22,50 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
     public async Task RunAsync()
     {
         say("opening the market; a first start takes a few minutes, because each step waits for finality ...");
-        await Task.WhenAll(devnet.Layout.Nodes.Select(
-            node => UntilAsync(node, admin => MarketCommand.VoteAsync(admin, LocalMarket.Bond, cancel))));
-        var payments = new List<(NodeLayout Node, Bytes32 To, UInt128 Units)>();
-        foreach (var account in market.AccountNodes)
-        {
-            await UntilAsync(account, JoinAsync);
-            if (await UntilAsync(account, BalanceAsync) is var money && money.FundedUnits + money.CoinUnits == 0)
-                payments.Add((account, money.Address, AccountFunds));
-        }
-        foreach (var holder in market.Holders)
-        {
-            var offer = await UntilAsync(holder, OfferAsync,
-                static view => view.State is not (OfferStates.Connecting or OfferStates.Closed));
-            if (offer.NeededUnits > 0)
-                payments.Add((holder, (await UntilAsync(holder, BalanceAsync)).Address, offer.NeededUnits));
-        }
-        if (payments.Count > 0)
-            await PayAsync(payments);
-    }
-
-    async Task PayAsync(List<(NodeLayout Node, Bytes32 To, UInt128 Units)> payments)
-    {
-        var total = payments.Aggregate(UInt128.Zero, static (sum, payment) => sum + payment.Units);
-        say($"sending {Units.Quil(total)} of {Payer.Name}'s earnings to the accounts and holders ...");
-        var own = await UntilAsync(Payer, admin => admin.GetAsync("token", AdminJson.Default.BalanceView, cancel),
-            view => view.Units + (view.ClaimableUnits ?? 0) >= total);
-        if (own.Units < total)
-            await OrderAsync("claim", null);
-        foreach (var (_, to, units) in payments)
-        {
-            using var body = JsonContent.Create(new TransferRequest(to, units), AdminJson.Default.TransferRequest);
-            await OrderAsync("transfer", body);
-        }
-        say("waiting for the holders' offers ...");
-        foreach (var (node, _, _) in payments)
+        var unpaid = market.Grants.Where(static grant => !File.Exists(MarkerOf(grant))).ToList();
+        await Task.WhenAll(OpenAsync(), unpaid.Count > 0 ? PayAsync(unpaid) : Task.CompletedTask);
+        foreach (var (node, _, _) in unpaid)
         {
             if (market.Holders.Contains(node))
-                await UntilAsync(node, OfferAsync, static view => view.State == OfferStates.Offered);
+                await UntilAsync(node, HolderAsync, static view => view.Market?.State == OfferStates.Offered);
             else
                 await UntilAsync(node, BalanceAsync, static view => view.FundedUnits > 0);
         }
+    }
+
+    static string MarkerOf(MarketGrant grant) => Path.Combine(grant.Node.Folder, "funded");
+
+    async Task OpenAsync()
+    {
+        await Task.WhenAll(devnet.Layout.Nodes.Select(
+            node => UntilAsync(node, admin => MarketCommand.VoteAsync(admin, LocalMarket.Bond, cancel))));
+        foreach (var account in market.AccountNodes)
+            await UntilAsync(account, JoinAsync);
+    }
+
+    async Task PayAsync(List<MarketGrant> grants)
+    {
+        var total = grants.Aggregate(UInt128.Zero, static (sum, grant) => sum + grant.Units);
+        await UntilAsync(Payer, admin => admin.GetAsync("token", AdminJson.Default.BalanceView, cancel),
+            view => view.ClaimableUnits > total);
+        say($"sending {Units.Quil(total)} of {Payer.Name}'s earnings to the holders and accounts ...");
+        await OrderAsync("claim", null);
+        // One split for all, since each transfer would otherwise wait for its own.
+        var coins = await UntilAsync(Payer, admin => admin.GetAsync("token/coins", AdminJson.Default.Coins, cancel));
+        if (coins.Items.FirstOrDefault(one => one.Units > total) is { } coin)
+        {
+            var split = new SplitRequest(coin.Id, [.. grants.Select(static grant => grant.Units), coin.Units - total]);
+            using var body = JsonContent.Create(split, AdminJson.Default.SplitRequest);
+            await OrderAsync("split", body);
+        }
+        foreach (var grant in grants)
+        {
+            using var body = JsonContent.Create(
+                new TransferRequest(ChainHashes.AddressOf(grant.Key), grant.Units), AdminJson.Default.TransferRequest);
+            await OrderAsync("transfer", body);
+            SettingsFile.WriteIfRoom(MarkerOf(grant), grant.Key.ToArray());
+        }
+        say("waiting until the payments and the holders' offers are final ...");
     }
 
     async Task OrderAsync(string verb, HttpContent? body)
@@ -92,9 +95,8 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
     Task<MarketBalanceView> BalanceAsync(AdminClient admin)
         => admin.GetAsync("market/token", MarketJson.Default.MarketBalanceView, cancel);
 
-    async Task<HolderMarketView> OfferAsync(AdminClient admin)
-        => (await admin.GetAsync("holder", HolderProcessJson.Default.HolderProcessView, cancel)).Market
-            ?? new HolderMarketView(OfferStates.Connecting, "", 0);
+    Task<HolderProcessView> HolderAsync(AdminClient admin)
+        => admin.GetAsync("holder", HolderProcessJson.Default.HolderProcessView, cancel);
 
     /// <summary>Repeats a call while its node or the market is starting, or the result is not the awaited one.
     /// </summary>

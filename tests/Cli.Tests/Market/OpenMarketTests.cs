@@ -14,7 +14,7 @@ namespace QuilActors.Cli.Tests.Market;
 /// has its own home, and gets only market.json. The last holder has no listener; the market's node relays for it.
 /// </summary>
 [Trait("speed", "slow")]
-public sealed class OpenMarketTests : IDisposable
+public sealed class OpenMarketTests : IAsyncLifetime
 {
     const string Url = "fs://docs/object";
     const int ObjectBytes = 8 << 20, RelayPort = 8338;
@@ -29,62 +29,76 @@ public sealed class OpenMarketTests : IDisposable
 
     string LocalFile => Path.Combine(_root, "object");
 
-    public void Dispose() => Directory.Delete(_root, recursive: true);
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await Task.WhenAll(_nodes.Values.Select(static node => node.KillAsync(CancellationToken.None)));
+        foreach (var node in _nodes.Values)
+            node.Dispose();
+        Directory.Delete(_root, recursive: true);
+    }
+
+    [MachinesFact]
+    public async Task An_account_and_a_holder_join_with_the_public_file_and_become_no_peers()
+    {
+        using var machines = new Machines(Everyone.Length);
+        await StartAsync(machines, ["a1"], ["h4"]);
+
+        await UntilAsync("a1", "market status", MarketJson.Default.MarketView,
+            static view => view is { IsOpen: true, IsOwn: false });
+        await UntilAsync("h4", "holder status", HolderProcessJson.Default.HolderProcessView,
+            static view => view.Market?.State == OfferStates.Unfunded);
+        Assert.Contains("nothing to claim", (await RunAsync("h4", "token claim")).Error, StringComparison.Ordinal);
+        foreach (var name in (string[])["market", "a1"])
+        {
+            using var admin = AdminClient.ForSocket(LayoutOf(name).AdminSocket, Hang.Limit);
+            Assert.Empty((await admin.GetAsync("peers", AdminJson.Default.Peers, CancellationToken.None)).Items);
+        }
+    }
 
     [MachinesSoakFact]
     public async Task Strangers_store_for_each_other_and_the_rent_paid_is_the_rent_received()
     {
         using var machines = new Machines(Everyone.Length);
-        try
-        {
-            await StartAsync(machines);
-            await FundAsync();
-            foreach (var account in Accounts)
-                await UntilStripedAsync(account);
-            await UntilRentIsPaidAsync();
-            var keys = Directory.GetFiles(_root, "*.key", SearchOption.AllDirectories);
-            Assert.True(keys.Length >= Everyone.Length + 3);
-            Assert.Distinct(keys.Select(static path => Convert.ToHexString(File.ReadAllBytes(path))));
-            Assert.DoesNotContain("12D3", await OkAsync("market", "node peers -o json"), StringComparison.Ordinal);
+        await StartAsync(machines, Accounts, Holders);
+        await FundAsync();
+        foreach (var account in Accounts)
+            await UntilStripedAsync(account);
+        await Task.WhenAll(UntilRentIsPaidAsync(), PayOutAsync("h4"));
+        var keys = Directory.GetFiles(_root, "*.key", SearchOption.AllDirectories);
+        Assert.True(keys.Length >= Everyone.Length + 3);
+        Assert.Distinct(keys.Select(static path => Convert.ToHexString(File.ReadAllBytes(path))));
 
-            await RequireOwnObjectAsync("a2");
-            await OkAsync("a2", $"fs rm {Url}");
-            await PayOutAsync("h4");
-            await _nodes["h1"].KillAsync(CancellationToken.None);
-            await RequireOwnObjectAsync("a1");
-        }
-        finally
-        {
-            await Task.WhenAll(_nodes.Values.Select(static node => node.KillAsync(CancellationToken.None)));
-            foreach (var node in _nodes.Values)
-                node.Dispose();
-        }
+        await _nodes["h1"].KillAsync(CancellationToken.None);
+        foreach (var account in Accounts)
+            await RequireOwnObjectAsync(account);
     }
 
-    async Task StartAsync(Machines machines)
+    async Task StartAsync(Machines machines, string[] accounts, string[] holders)
     {
         foreach (var (machine, name) in Everyone.Except(Holders).Index())
             await OkAsync(name, $"init --nodes 1 --addresses {machines.Hosts[machine]}");
         SecretFile.ReadOrCreateKey(LayoutOf("h4").KeyFile);
         Start(machines, "market", $"quil.p2p.relay.listen=\"0.0.0.0:{RelayPort}\"",
             $"quil.p2p.relay.allow=\"{NodeKeys.PeerOf(LayoutOf("h4").KeyFile)}\"");
-        foreach (var account in Accounts)
+        foreach (var account in accounts)
             Start(machines, account, "quil.storage.stripe-after=2s", "quil.files.gc.grace=1s");
         await OkAsync("market", "market open --bond 100/TiB");
         await File.WriteAllTextAsync(PublicFile, await OkAsync("market", "market file"));
         var relay = MarketSetup.Read(PublicFile).Nodes[0] with { Port = RelayPort };
-        foreach (var holder in Holders)
+        foreach (var holder in holders)
         {
             var reach = holder == "h4" ? $"--relay {relay}" : "--listen 0.0.0.0:8336";
             await OkAsync(holder, $"holder init --market {PublicFile} --size 1GiB --price 300 {reach}");
             Start(machines, holder);
         }
+        foreach (var account in accounts)
+            await OkAsync(account, $"account join {PublicFile} --budget 1");
     }
 
     async Task FundAsync()
     {
-        foreach (var account in Accounts)
-            await OkAsync(account, $"account join {PublicFile} --budget 1");
         await OkAsync("market", "token claim");
         foreach (var name in Holders.Concat(Accounts))
         {
