@@ -69,7 +69,8 @@ function costOf(purchase: Purchase): HTMLElement[] {
       "balance, QUIL": quil(purchase.balanceUnits), "cost per term": quil(purchase.costUnits),
       "budget per term": quil(purchase.budgetUnits), "rent paid": quil(purchase.paidUnits),
     }),
-    el("p", {}, ...purchase.moneyEnds ? ["At this cost the money ends on ", el("b", {}, time(purchase.moneyEnds))]
+    el("p", {}, ...purchase.moneyEnds
+      ? ["At this cost the money ends on ", el("b", { class: "figure" }, time(purchase.moneyEnds))]
       : ["At this cost the money does not run out."]),
     note(`Pay to ${purchase.address}`), ...problems,
   ];
