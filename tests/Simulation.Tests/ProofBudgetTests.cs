@@ -55,11 +55,18 @@ public sealed class ProofBudgetTests : IDisposable
         Assert.All(_frames, frame => Assert.Empty(frame.Missed));
     }
 
-    void Start(int members, int shardBits, int objects, int slowdown = 1)
+    [Fact]
+    public void Salted_challenges_are_answered_in_time_on_a_slow_machine()
+    {
+        Start(members: 3, shardBits: 0, objects: 1, slowdown: 6, ChainLevel.Market);
+        AssertOneCycle(3, 1);
+    }
+
+    void Start(int members, int shardBits, int objects, int slowdown = 1, int level = ChainLevel.Stripes)
     {
         HouseNetwork.Build(_world, members, HouseSettings.Devnet with
         {
-            Level = ChainLevel.Stripes,
+            Level = level,
             ShardBits = shardBits,
             SquaringTime = HouseSettings.Devnet.SquaringTime * slowdown,
             Dials = members / 2,
