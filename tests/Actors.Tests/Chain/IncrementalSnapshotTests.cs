@@ -1,10 +1,12 @@
 using Akka.Actor;
+using QuilActors.Actors.Admin.Journal;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Tests.Chain;
 
@@ -72,6 +74,16 @@ public sealed class IncrementalSnapshotTests
         Restart(world, node, from: node.Snapshots.NumbersOf(node.ChainId)[0]);
         Assert.Equal(damaged + 1, NewestOf(node).Pages.First);
         Restart(world, node);
+    }
+
+    [Fact]
+    public void The_journal_check_reports_a_snapshot_whose_pages_are_missing()
+    {
+        using var world = World(members: 1, running: 1);
+        var node = world.Nodes[0];
+        var (stores, row) = (node.System!.Events(), node.Snapshots.Newest(node.ChainId));
+        Assert.Null(node.Wait(() => StreamCheck.UnreadableAsync(stores, node.Journal, row)));
+        Assert.NotNull(node.Wait(() => StreamCheck.UnreadableAsync(stores, new MemoryJournal(), row)));
     }
 
     [Fact]

@@ -32,7 +32,7 @@ static class StreamCheck
         }
         await foreach (var row in SnapshotShelf.AllAsync(store, stream.Id))
         {
-            if (Unreadable(store, row.Identifier, row.Manifest, row.Snapshot) is { } why)
+            if (await UnreadableAsync(store, journal, row) is { } why)
                 Fault($"snapshot {row.SequenceNumber} cannot be read: {why}");
         }
         if (more > 0)
@@ -45,6 +45,21 @@ static class StreamCheck
                 faults.Add(text);
             else
                 more++;
+        }
+    }
+
+    /// <summary>Why recovery would pass over a snapshot; null if it would not.</summary>
+    public static async Task<string?> UnreadableAsync(EventStores store, IJournal journal, SnapshotRow row)
+    {
+        try
+        {
+            if (store.Decode(row.Identifier, row.Manifest, row.Snapshot) is IIncrementalSnapshot part)
+                await part.CompleteAsync(journal);
+            return null;
+        }
+        catch (Exception e)
+        {
+            return e.Message;
         }
     }
 
