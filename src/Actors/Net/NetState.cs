@@ -58,7 +58,8 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
 
     internal bool IsForeign(PeerId peer) => _foreign.ContainsKey(peer);
 
-    internal void Trust(PeerId peer) => _trusted = _trusted.Add(peer);
+    internal void Trust(PeerId peer, bool isTrusted)
+        => _trusted = isTrusted ? _trusted.Add(peer) : _trusted.Remove(peer);
 
     /// <summary>Whether this node is a visitor to which the peer has not authenticated.</summary>
     internal bool IsStranger(PeerId peer) => Settings.IsVisitor && !_trusted.Contains(peer);

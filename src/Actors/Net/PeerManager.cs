@@ -63,7 +63,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Receive<SendRequest>(OnSendRequest);
         Receive<SendVisitorRequest>(OnVisitorRequest);
         Receive<DialEnded>(OnVisitorDialEnded);
-        Receive<TrustPeer>(trust => _state.Trust(trust.Peer));
+        Receive<TrustPeer>(trust => _state.Trust(trust.Peer, trust.IsTrusted));
         Receive<OpenChannel>(OnOpenChannel);
         Receive<SendFrame>(OnSendFrame);
         Receive<CloseChannel>(close => SessionOf(close.Peer)?.Forward(close));

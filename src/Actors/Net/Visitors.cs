@@ -23,7 +23,8 @@ enum ForeignPeer
 }
 
 /// <summary>To /user/net of a visitor: this peer has authenticated, so the limits for strangers do not apply.</summary>
-sealed record TrustPeer(PeerId Peer);
+/// <param name="IsTrusted">False revokes it.</param>
+sealed record TrustPeer(PeerId Peer, bool IsTrusted = true);
 
 /// <summary>The peer manager's record of visitors: holders, and the nodes and clients of a market. They appear
 /// in no peer list or event, so they take no part in gossip, sync or clock agreement.</summary>

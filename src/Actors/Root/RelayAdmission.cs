@@ -26,7 +26,8 @@ sealed class RelayAdmission : ReceiveActor, IWithTimers, IInspectable
         {
             node.Consensus.Tell(GetMembers.Instance);
             Context.ActorSelection(node.Storage.Path / "catalog").Tell(new CatalogQuery(
-                static (catalog, _) => new HoldersRead([.. catalog.Holders.Select(static one => one.Key)])), Self);
+                static (catalog, _) => new HoldersRead(
+                    [.. catalog.Holders.Where(static one => !one.IsRented).Select(static one => one.Key)])), Self);
         });
         Receive<MemberStanding>(standing => Update(standing.CurrentKeys, _holders));
         Receive<HoldersRead>(read => Update(_members, read.Keys));

@@ -67,6 +67,19 @@ public sealed class HolderAccountsTests
     }
 
     [Fact]
+    public void A_few_nodes_of_an_account_are_trusted_while_it_stores_pieces()
+    {
+        var (account, accounts) = (_holder.Account(), _holder.Accounts);
+        var deal = accounts.Find(account.Key)!;
+        Assert.False(accounts.TryTrust(account.Key, deal));
+        var trusted = _holder.Store(account, 8).Append(account.Key).Where(key => accounts.TryTrust(key, deal)).ToList();
+        Assert.Equal(HolderAccounts.TrustedPerAccountMax, trusted.Count);
+        Assert.Empty(accounts.RevokeTrust());
+        accounts.Remove(account.Key);
+        Assert.Equal(trusted, accounts.RevokeTrust());
+    }
+
+    [Fact]
     public void A_damaged_list_affects_only_its_account()
     {
         var (damaged, intact) = (_holder.Account(), _holder.Account());

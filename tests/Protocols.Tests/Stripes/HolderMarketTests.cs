@@ -112,11 +112,12 @@ public sealed class HolderMarketTests
     }
 
     [Fact]
-    public void A_briefly_raised_limit_does_not_restart_the_notice()
+    public void A_briefly_raised_limit_or_reopened_deal_does_not_restart_the_notice()
     {
         var lifted = default(DealStanding)
             .Next(1, DealNotice.OverLimit, 100, default).Next(9, DealNotice.None, 600, default);
         Assert.Equal(120UL, lifted.Next(1, DealNotice.OverLimit, 610, default).NoticeAt);
+        Assert.Equal(120UL, lifted.Next(0, DealNotice.Ended, 610, default).NoticeAt);
         Assert.Equal(1_200UL, lifted.Next(1, DealNotice.OverLimit, 1_200, default).NoticeAt);
         Assert.Equal(610UL, lifted.Next(9, DealNotice.Leaving, 610, default).NoticeAt);
     }

@@ -29,9 +29,6 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Each long job has a thread. The network's limits bound those that wait.</summary>
     const int LongJobsMax = 32;
 
-    /// <summary>An account can sign credentials for any number of keys.</summary>
-    const int TrustedPerAccountMax = 8;
-
     static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1), ProblemLasts = TimeSpan.FromMinutes(10);
 
     readonly string _name;
@@ -111,7 +108,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
         _lastRequest = Clock.Now(Context.System);
         _poller.Value.OnCalled(request.From);
-        if ((_ports.Sale is null || caller.Trusted.Count < TrustedPerAccountMax) && caller.Trusted.Add(from))
+        if (_accounts.Value.TryTrust(from, caller))
             _net.Tell(new TrustPeer(request.From));
         return step;
     }));
@@ -136,6 +133,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         else
             Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
         _poller.Value.OnTick(Now);
+        foreach (var node in accounts.RevokeTrust())
+            _net.Tell(new TrustPeer(PeerId.FromEd25519(node.ToArray()), IsTrusted: false));
         var hasDamage = accounts.Deals.Any(static deal => deal.Core.Log.Damaged.Count > 0);
         if (hasDamage && !_hasDamage)
             Context.GetLogger().Warning("pieces are damaged or missing; the account repairs them, but check the disk");

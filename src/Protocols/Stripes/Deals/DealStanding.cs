@@ -21,7 +21,10 @@ enum DealNotice : byte
 readonly record struct DealStanding(
     ulong LimitBytes, DealNotice Notice, ulong NoticeAt, ulong LiftedAt, Instant NoticeTime)
 {
-    /// <summary>The standing after an observation at this final frame.</summary>
+    /// <summary>After a restart, the first head can be older than the last one before it.</summary>
+    public bool IsNewerThan(ulong frame) => frame < Math.Max(NoticeAt, LiftedAt);
+
+    /// <summary>The standing after an observation at a final frame that is not older.</summary>
     public DealStanding Next(ulong limitBytes, DealNotice notice, ulong frame, Instant now)
     {
         // A clock that was far ahead must not keep unpaid pieces forever.
@@ -29,13 +32,11 @@ readonly record struct DealStanding(
         var next = this with { LimitBytes = limitBytes, Notice = notice, NoticeTime = time };
         if ((notice == DealNotice.None) == (Notice == DealNotice.None))
             return next;
-        // After a restart, the first head can be older than the last one before it.
-        frame = Math.Max(frame, Math.Max(NoticeAt, LiftedAt));
         if (notice == DealNotice.None)
             return next with { LiftedAt = frame };
-        // Bytes above the limit are never billed. Raising the limit for a moment must not buy another free term.
+        // That time is never billed, so a briefly raised limit or reopened deal must not buy another free term.
         var (unpaid, paid) = (LiftedAt - NoticeAt, frame - LiftedAt);
-        return notice == DealNotice.OverLimit && unpaid > paid
+        return notice is DealNotice.OverLimit or DealNotice.Ended && unpaid > paid
             ? next with { NoticeAt = frame - unpaid + paid } : next with { NoticeAt = frame, NoticeTime = now };
     }
 

@@ -21,9 +21,6 @@ sealed class HeldDeal(HolderCore core)
     /// <summary>Null if the deal is not on the chain, or the chain has not been read.</summary>
     public ChainDeal? Record { get; private set; }
 
-    /// <summary>The nodes of the account for which the limits on strangers' connections are lifted.</summary>
-    public HashSet<Bytes32> Trusted { get; } = [];
-
     /// <summary>The seed of the last challenge that could not be answered.</summary>
     public Bytes32? FailedSeed { get; private set; }
 

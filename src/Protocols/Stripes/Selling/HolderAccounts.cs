@@ -7,10 +7,11 @@ namespace QuilActors.Protocols.Stripes;
 /// requests, divides the space among them, and schedules their background work.</summary>
 sealed class HolderAccounts
 {
-    public const int CountMax = 4_096;
+    public const int CountMax = 4_096, TrustedPerAccountMax = 8;
 
     readonly SortedList<Bytes32, HeldDeal> _deals = [];
     readonly SortedDictionary<Bytes32, string> _unreadable = [];
+    readonly Dictionary<Bytes32, HeldDeal> _trusted = [];
     readonly IAccountDisks? _disks;
     readonly MarketTerms? _terms;
     bool _needsPurge;
@@ -79,6 +80,22 @@ sealed class HolderAccounts
         if (kind is HolderRequest.Kind.Status or HolderRequest.Kind.Amend && deal.Core.Account is { } account)
             Lookups.Add(account);
         return step;
+    }
+
+    /// <summary>True if the limits on strangers' connections are now lifted for this node. Keys and empty deals cost
+    /// nothing, so a market's account gets this only for a few nodes, and only while it stores pieces.</summary>
+    public bool TryTrust(Bytes32 node, HeldDeal deal) => !_trusted.ContainsKey(node)
+        && (deal == Own || (deal.DiskBytes > 0 && _trusted.Values.Count(one => one == deal) < TrustedPerAccountMax))
+        && _trusted.TryAdd(node, deal);
+
+    /// <summary>Forgets and returns the trusted nodes of accounts that store nothing any more.</summary>
+    public List<Bytes32> RevokeTrust()
+    {
+        var nodes = _trusted.Where(pair => pair.Value != Own
+                && (pair.Value.DiskBytes == 0 || Find(pair.Value.Core.Account!.Value) != pair.Value))
+            .Select(static pair => pair.Key).ToList();
+        nodes.ForEach(node => _trusted.Remove(node));
+        return nodes;
     }
 
     /// <summary>Starts to serve an account of the market; null if that is not possible.</summary>

@@ -93,7 +93,7 @@ sealed class HolderMarket(
                 send(deal.Commit(Frame));
         }
         // The chain never makes a holder delete the pieces of its own account.
-        if (accounts.Own is null)
+        if (accounts.Own is null && !deal.Core.Log.Standing.IsNewerThan(Frame))
             Enforce(account, deal.Core.Log, record);
         return HolderStep.Done;
     }
