@@ -86,7 +86,10 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         ReportProgress();
         if (_fetch is not null || _poll.Agreed is not { } agreed)
             return null;
-        _fetch = new Fetch(agreed.Givers[0], agreed.Digest);
+        // The poll does not cover the size. The median keeps a single member from prolonging the download.
+        uint[] sizes = [.. agreed.Givers.Select(giver => _parts[giver].BytesTotal).Order()];
+        var size = sizes[(sizes.Length - 1) / 2];
+        _fetch = new Fetch(agreed.Givers.First(giver => _parts[giver].BytesTotal == size), agreed.Digest, size);
         return AppendPart(_fetch, _parts[_fetch.From]);
     }
 
@@ -95,7 +98,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         if (part.Digest != fetch.Digest || part.Offset != fetch.Bytes.Length || part.Bytes.IsEmpty)
             return null;
         fetch.Bytes.Write(part.Bytes.Span);
-        if (fetch.Bytes.Length < part.BytesTotal)
+        if (fetch.Bytes.Length < fetch.BytesTotal)
         {
             Ask(fetch.From, (int)fetch.Bytes.Length);
             return null;
@@ -109,7 +112,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
     void ReportProgress() => Context.Parent.Tell(new StartSought(_poll.Alike, _poll.Needed));
 
     /// <summary>A download in progress from one of the members that agree.</summary>
-    sealed record Fetch(PeerId From, Bytes32 Digest)
+    sealed record Fetch(PeerId From, Bytes32 Digest, uint BytesTotal)
     {
         long _checkedBytes;
 
