@@ -53,6 +53,8 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
 
     async Task<object> JoinAsync(CatalogSummary catalog, MarketChoice choice)
     {
+        if (choice.Budget == 0 && StorageChangeRules.CheckLeaving(catalog) is { } reason)
+            return Conflict(reason);
         var market = choice.Json == catalog.Market?.Json ? Open(choice) : Connect(choice.Parse());
         if (catalog.Market is { } old && !IsSameChain(old.Parse(), market.File)
             && catalog.Holders.Any(static holder => holder.IsRented))

@@ -148,6 +148,7 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
     HolderFailure Explain(HolderFault fault, ReadOnlySpan<byte> body, HolderAddress holder) => fault switch
     {
         HolderFault.Malformed => new(fault, "it did not understand the request; upgrade it"),
+        HolderFault.Unauthorized when holder.IsRented => new(fault, "it knows of no deal with this account"),
         HolderFault.Unauthorized => new(fault, "it does not serve this account; if it is a new holder, set "
             + $"quil.holder.account = \"{account.PublicKey}\" there and restart it"),
         HolderFault.Superseded when Decode(body, HolderCredential.Read) is { } proof && proof.Epoch > epoch

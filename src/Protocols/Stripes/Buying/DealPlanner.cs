@@ -77,7 +77,8 @@ sealed class DealPlanner(Bytes32 account, uint epoch, MarketTerms terms, int pie
         if (escrow.Epoch < epoch && portfolio.Rentals.FirstOrDefault(static one => one.IsOpen)?.Deal is { } deal)
             requests.Add(new SetDeal(account, deal.Holder, epoch, deal.Price, deal.LimitBytes));
         // A coin that an operator has withdrawn stays a coin unless the rent needs it.
-        if (portfolio.Budget > 0 && (escrow.Withdrawn == 0 || escrow.Balance < portfolio.Budget))
+        if ((portfolio.Budget > 0 && escrow.Withdrawn == 0)
+            || escrow.Balance < UInt128.Max(portfolio.Budget, escrow.Reserved))
             requests.AddRange(portfolio.Position.Coins.Select(coin => new FundEscrow(coin.Id, escrow.Owner)));
         UpdateQuotas(portfolio, budget, changes.ToDictionary(static one => one.Slot.Holder, static one => one.Limit));
         return [.. requests.DistinctBy(static request => request.Subject).Where(request => !Pending.Contains(request))];

@@ -44,6 +44,13 @@ static class StorageChangeRules
             ? $"without {holder.Name}, {reason}"
             : null;
 
+    /// <summary>Refuses to leave a market if the rented holders could never be drained.</summary>
+    public static string? CheckLeaving(CatalogSummary catalog)
+        => catalog.Code is { } code && catalog.Holders.Any(static holder => holder.IsRented)
+            && CheckCode(catalog.Holders.Where(static holder => !holder.IsRented), code) is { } reason
+            ? $"without the rented holders, {reason}"
+            : null;
+
     public static string? CheckCode(IEnumerable<HolderRecord> holders, ErasureCode code)
     {
         HolderRecord[] inUse = [.. holders.Where(static holder => holder.State == HolderState.InUse)];

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
@@ -87,6 +88,21 @@ public sealed class DealPlannerTests
         _market.RunUntil(() => _market.State.Deals.Count == 0);
         Step();
         Assert.Equal(_uses.Select(use => use.Record.Key), _market.State.Deals.Select(deal => deal.Holder));
+    }
+
+    [Fact]
+    public void Leaving_needs_own_holders_and_coins_still_pay_the_rent_meanwhile()
+    {
+        _budget = 0;
+        var (portfolio, coin) = (Review(), Coin.Of(default, 0, Budget, _account.Address, 0));
+        var catalog = portfolio.Demand.Catalog with { Holders = [.. _uses.Select(use => use.Record)] };
+        Assert.Contains("3 more holders", StorageChangeRules.CheckLeaving(catalog), StringComparison.Ordinal);
+        Assert.False(Funds(Position.Escrow));
+        Assert.True(Funds(Position.Escrow with { RentPaid = Position.Escrow.Funded }));
+
+        bool Funds(Escrow escrow) => _planner.Requests(
+            portfolio with { Position = Position with { Escrow = escrow, Coins = [coin] } }, portfolio.ToBudget())
+            .Any(request => request is FundEscrow);
     }
 
     [Theory]
