@@ -55,7 +55,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         Receive<RequestReceived>(OnRequest);
         Receive<Resume>(OnResume);
         Receive<Tick>(_ => OnTick());
-        Receive<GetHolderView>(get => Sender.Tell(View(get)));
+        Receive<GetHolderView>(OnGetView);
         Receive<GetHolderChain>(_ => Sender.Tell(new HolderChain(_poller.Value.Client)));
     }
 
@@ -135,6 +135,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         _poller.Value.OnTick(Now);
         foreach (var node in accounts.RevokeTrust())
             _net.Tell(new TrustPeer(PeerId.FromEd25519(node.ToArray()), IsTrusted: false));
+        if (accounts.Problem is { } unreadable)
+            Report(unreadable);
         var hasDamage = accounts.Deals.Any(static deal => deal.Core.Log.Damaged.Count > 0);
         if (hasDamage && !_hasDamage)
             Context.GetLogger().Warning("pieces are damaged or missing; the account repairs them, but check the disk");
@@ -211,7 +213,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         Context.GetLogger().Error("cannot use the stored pieces: {0}", problem);
     }
 
-    object View(GetHolderView get)
+    void OnGetView(GetHolderView get)
     {
         try
         {
@@ -221,11 +223,12 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
                 _poller.Value.Refresh();
             if (_ports.Sale is not null)
                 _poller.Value.OnTick(Now);
-            return HolderViews.Of(_name, _accounts.Value, _lastRequest, Problem) with { Market = _poller.Value.View };
+            var view = HolderViews.Of(_name, _accounts.Value, _lastRequest, Problem);
+            Sender.Tell(view with { Market = _poller.Value.View });
         }
         catch (HolderDiskException e)
         {
-            return new Status.Failure(e);
+            Sender.Tell(new Status.Failure(e));
         }
     }
 
