@@ -28,6 +28,7 @@ public static class EventPlugins
         """).WithFallback(Common);
 
     // Timeouts are long so that an unresponsive database trips the circuit breakers but a busy machine does not.
+    // Loading a snapshot also compiles the first query and assembles a paged state, so it gets longer.
     static readonly Config Sql = ConfigurationFactory.ParseString($$"""
         akka.actor {
           serializers {
@@ -53,7 +54,7 @@ public static class EventPlugins
             class = "{{NameOf<SqlSnapshotPlugin>()}}"
             serializer = quil-events
             auto-initialize = off
-            circuit-breaker { call-timeout = 60s, reset-timeout = 5s }
+            circuit-breaker { call-timeout = 280s, reset-timeout = 5s }
           }
         }
         """).WithFallback(Common);
