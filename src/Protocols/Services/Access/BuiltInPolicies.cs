@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -20,7 +21,7 @@ static class BuiltInPolicies
     const string ReadKeys = "kms:Describe* kms:Get* kms:List*", ReadRoles = "iam:GetRole iam:ListRoles";
     const string WriteLogs = "logs:CreateLogGroup logs:CreateLogStream logs:PutLogEvents";
 
-    static readonly Dictionary<string, BuiltInPolicy> ByArn = new[]
+    static readonly ImmutableSortedDictionary<string, BuiltInPolicy> ByArn = new[]
     {
         Of(null, "AdministratorAccess", Allow("*")),
         Of(null, "PowerUserAccess", Allow("iam:*", "NotAction"), Allow("iam:ListRoles")),
@@ -45,7 +46,7 @@ static class BuiltInPolicies
         Of(ServiceRole, "AWSLambdaRole", Allow("lambda:InvokeFunction")),
         Of(ServiceRole, "AWSLambdaSQSQueueExecutionRole",
             Allow($"{WriteLogs} sqs:ReceiveMessage sqs:DeleteMessage sqs:GetQueueAttributes")),
-    }.ToDictionary(policy => ArnOf(policy.Row));
+    }.ToImmutableSortedDictionary(policy => ArnOf(policy.Row), policy => policy, StringComparer.Ordinal);
 
     public static IEnumerable<BuiltInPolicy> All => ByArn.Values;
 

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
@@ -25,7 +26,7 @@ static class ConditionKeys
     /// <summary>Those that key policies may use at every chain level.</summary>
     public static readonly string[] InitialOfKms = [.. Initial, "kms:calleraccount", EncryptionContext];
 
-    static readonly HashSet<string> OfPrincipal =
+    static readonly FrozenSet<string> OfPrincipal =
     [
         "aws:username", "aws:userid", "aws:principalarn", "aws:principalaccount", "aws:principaltype", PrincipalTag,
         "aws:principalisawsservice", "aws:principalservicename", "aws:sourcearn", "aws:sourceaccount",
@@ -33,7 +34,7 @@ static class ConditionKeys
         "aws:multifactorauthpresent", "aws:multifactorauthage",
     ];
 
-    static readonly HashSet<string> All =
+    static readonly FrozenSet<string> All =
     [
         .. InitialOfS3, .. InitialOfKms, .. OfPrincipal, "aws:viaawsservice", ResourceTag, RequestTag, TagKeys,
         "kms:viaservice", "kms:encryptioncontextkeys", "kms:keyspec", "kms:keyusage", "kms:resourcealiases",
