@@ -87,7 +87,7 @@ public class BucketTests : IAsyncLifetime
 
         var (_, list) = await client.XmlAsync("GET", "/?bucket-region=eu-west-2");
 
-        Assert.Equal(listed, S3Client.All(list!, "Bucket").Count());
+        Assert.Equal(listed, S3Client.All(list!, "Buckets").Single().Elements().Count());
         Assert.Equal(created, await client.TryAsync("PUT", "/two", [.. "<CreateBucketConfiguration>"u8
             + "<LocationConstraint>eu-west-2</LocationConstraint></CreateBucketConfiguration>"u8]));
     }
