@@ -7,6 +7,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -146,9 +147,12 @@ public sealed class EntryTests
         return updates;
     }
 
+    /// <summary>A majority can commit an entry while this node is still fetching its blocks, so it may have to be
+    /// challenged again.</summary>
     internal static async Task ProvesAsync(TestNode node, ShardUpdate update, byte challenge)
     {
-        var proved = Assert.IsType<StorageProved>(await AskAsync(node, update, challenge));
+        var proved = Assert.IsType<StorageProved>(await Eventually.ReadAsync(() => AskAsync(node, update, challenge),
+            one => one is not StorageMissing { Reason: "blocks are missing" or "this node is still catching up" }));
         var seed = StorageChallenge.SeedOf(new[] { challenge }, default, update.Entry.ShardId, Prover(node));
         Assert.Equal(WorkReject.None, StorageProofRules.Verify(proved.Body, update.Entry, seed, 64));
     }
