@@ -19,6 +19,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
 
     readonly ChainSettings _settings;
     readonly Dictionary<PeerId, StartPart> _parts = [];
+    readonly Dictionary<PeerId, int> _failedDownloads = [];
     ProverRing? _members;
     IReadOnlyList<PeerId> _others = [];
     StartPoll _poll = new([]);
@@ -32,6 +33,8 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         {
             if (_fetch?.HasAdvanced() == true)
                 return;
+            if (_fetch is { From: var source })
+                _failedDownloads[source] = _failedDownloads.GetValueOrDefault(source) + 1;
             _fetch = null;
             foreach (var member in _others)
                 Ask(member, 0);
@@ -65,6 +68,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
             .Select(member => PeerId.FromEd25519(member.Member.PublicKey.ToArray()))];
         _poll = new StartPoll(_others);
         _parts.Clear();
+        _failedDownloads.Clear();
         _fetch = null;
         if (members is null)
             Timers.Cancel(nameof(AskAll));
@@ -89,7 +93,10 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         // The poll does not cover the size. The median keeps a single member from prolonging the download.
         uint[] sizes = [.. agreed.Givers.Select(giver => _parts[giver].BytesTotal).Order()];
         var size = sizes[(sizes.Length - 1) / 2];
-        _fetch = new Fetch(agreed.Givers.First(giver => _parts[giver].BytesTotal == size), agreed.Digest, size);
+        // A member can announce the right digest and send other bytes, so the next download tries another.
+        var source = agreed.Givers.Where(giver => _parts[giver].BytesTotal == size)
+            .MinBy(giver => _failedDownloads.GetValueOrDefault(giver))!;
+        _fetch = new Fetch(source, agreed.Digest, size);
         return AppendPart(_fetch, _parts[_fetch.From]);
     }
 

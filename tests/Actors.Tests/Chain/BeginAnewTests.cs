@@ -159,6 +159,17 @@ public class BeginAnewTests
         AssertSameBooks(world);
     }
 
+    [Fact]
+    public void A_member_that_sends_wrong_bytes_under_the_right_digest_does_not_block_the_sync()
+    {
+        using var world = World(3);
+        // The download starts with the lowest peer id.
+        world.Nodes.Take(2).MinBy(node => node.Identity.PeerId)!.Lie = message
+            => message is StartPart part ? part with { Bytes = new byte[part.Bytes.Length] } : message;
+        world.Start(2);
+        Assert.True(world.Run(60, () => IsInStep(world)), world.Nodes[2].Status().ToString());
+    }
+
     static StartPart Forged(StartPart part, ChainStart start)
     {
         var bytes = Canonical.ToArray(start with
