@@ -58,7 +58,8 @@ public sealed record IdentifyInfo
             Observed = Multiaddr.TryDecode(message.ObservedAddr.Span, out var observed) ? observed : null,
             ProtocolVersion = message.HasProtocolVersion ? message.ProtocolVersion : null,
             Agent = message.HasAgentVersion ? message.AgentVersion : null,
-            SignedRecord = message.HasSignedPeerRecord ? message.SignedPeerRecord.Memory : null,
+            // Without the cast, null would convert to an empty record.
+            SignedRecord = message.HasSignedPeerRecord ? (ReadOnlyMemory<byte>?)message.SignedPeerRecord.Memory : null,
         };
         return true;
     }

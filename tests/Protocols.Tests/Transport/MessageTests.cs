@@ -30,6 +30,7 @@ public sealed class MessageTests
         Assert.Equal(["/c"], after.Protocols);
         Assert.Equal("quil/1", after.Agent);
         Assert.Equal(info.Listening, after.Listening);
+        Assert.Equal([1, 2], after.SignedRecord?.ToArray());
     }
 
     [Fact]
