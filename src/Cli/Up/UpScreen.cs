@@ -78,10 +78,11 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
     [
         $"{Quil("app new hello", layout)}, then {Quil("app deploy hello", layout)}",
         Quil("actor tree", layout),
-        $"{Quil($"lab kill {NodeToKill}", layout)}, then {Quil($"lab restart {NodeToKill}", layout)}",
+        KillAndRestart(Storage is not null ? "h1" : layout.NodeCount > 1 ? "n2" : "n1", layout),
     ];
 
-    string NodeToKill => Storage is null ? "n2" : "h1";
+    string KillAndRestart(string node, DevnetLayout layout)
+        => $"{Quil($"lab kill {node}", layout)}, then {Quil($"lab restart {node}", layout)}";
 
     /// <summary>Lists the nodes that are still starting: continuously on a terminal, otherwise periodically.</summary>
     public void ShowWait(StartWait wait, bool isLive)

@@ -23,5 +23,7 @@ public sealed class UpScreenTests
                 $"{quil} actor tree{option}", $"{quil} lab kill n2{option}, then {quil} lab restart n2{option}",
             ],
             screen.Suggestions(new DevnetLayout(home, 3, DevnetLayout.DefaultBasePort)));
+        Assert.DoesNotContain(screen.Suggestions(new DevnetLayout(home, 1, DevnetLayout.DefaultBasePort)),
+            command => command.Contains("n2", StringComparison.Ordinal));
     }
 }
