@@ -144,7 +144,7 @@ public sealed class Node : IAsyncDisposable
             GarbageGrace = settings.Files.Gc.Grace,
             Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
             QueueQuotas = settings.Queues,
-            SpareBytes = () => DiskUsage.Of(settings.Node.Data).Free - BlobFolder.ReserveBytes,
+            SpareBytes = () => DiskUsage.SpareOf(settings.Node.Data),
             Scrub = settings.Files.Scrub,
             ReplacedKeys = () => home.ReplacedKeys,
             Keep = settings.Journal.Keep,

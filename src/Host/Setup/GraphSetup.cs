@@ -26,6 +26,7 @@ static class GraphSetup
                 Salt = HMACSHA256.HashData(ports.ClusterKey.Span, "qa/hg/index/v1"u8)[..16],
             }, new NetworkTimeProvider(system), line => system.Log.Warning("{0}", line))
         {
+            IsDiskFull = () => ports.SpareBytes() <= 0,
             Services = () => ReadTableAsync(system),
             Transactions = new GraphTransactions(system, shards, os, ports.RandomBytes),
         };

@@ -39,7 +39,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     {
         _root = Path.GetFullPath(root);
         _files = new BlobFiles(_root, LackOfRoom, forget ?? (static _ => { }));
-        _reserveBytes = reserveBytes ?? Math.Min(ReserveBytes, new DriveInfo(_root).TotalSize / 4);
+        _reserveBytes = reserveBytes ?? ReserveOf(new DriveInfo(_root).TotalSize);
         _packs = new BlobPacks(Path.Combine(_root, "packs"), LackOfRoom, TimeProvider.System);
         _notes = new BlobNotes(Path.Combine(_root, "notes"), LackOfRoom);
     }
@@ -164,6 +164,8 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         if (fault is not null)
             throw fault as BlobStoreException ?? Fault(hash, fault);
     }
+
+    internal static long ReserveOf(long diskBytes) => Math.Min(ReserveBytes, diskBytes / 4);
 
     BlobStoreException? LackOfRoom(long bytes)
         => new DriveInfo(_root).AvailableFreeSpace >= bytes + _reserveBytes ? null : new BlobStoreException(

@@ -64,6 +64,9 @@ public sealed class GraphDatabase : IAsyncDisposable
     /// <summary>Null where there is no service table.</summary>
     internal IGraphTransactions? Transactions { get; init; }
 
+    /// <summary>Whether only the journal's reserve is left on the disk. Updates may then only delete.</summary>
+    internal Func<bool> IsDiskFull { get; init; } = static () => false;
+
     internal GraphLookups Lookups { get; }
 
     internal TimeProvider Time { get; }
@@ -120,6 +123,11 @@ public sealed class GraphDatabase : IAsyncDisposable
         async Task<WriteSet> EvaluateAsync(IQuadSource source, GraphView view, bool canCommit)
         {
             var changes = await change(source);
+            if (changes.Inserted.Any() && IsDiskFull())
+            {
+                throw new GraphException(GraphFault.DiskFull, "the disk is full, except for the journal's reserve",
+                    "free space on the node's disk, or delete objects or statements");
+            }
             var writes = canCommit ? GraphWriter.WriteSetOf(changes, view, atomicity) : null;
             stored = writes is null
                 ? await _writer.WriteBatchesAsync(changes, view)

@@ -15,6 +15,7 @@ public sealed class GraphDatabaseTests : IDisposable
     readonly TemporaryFolder _folder = new();
     readonly MemoryShards _shards = new();
     readonly List<string> _warnings = [];
+    bool _isDiskFull;
 
     string IndexFolder => Path.Combine(_folder.Path, "index");
 
@@ -31,6 +32,18 @@ public sealed class GraphDatabaseTests : IDisposable
         await UpdateAsync(
             graphs, "INSERT { :a :p ?m } WHERE { SELECT ?m { :a :p ?n FILTER(?n = 1) BIND(?n + 1 AS ?m) } };");
         Assert.Equal("1|2", await AskAsync(graphs));
+    }
+
+    [Fact]
+    public async Task A_full_disk_refuses_a_whole_update_that_inserts_but_allows_deletes()
+    {
+        await using var graphs = Open();
+        await UpdateAsync(graphs, "INSERT DATA { :a :p 1, 2 }");
+        _isDiskFull = true;
+        var refused = await Assert.ThrowsAsync<GraphException>(
+            () => UpdateAsync(graphs, "DELETE DATA { :a :p 1 }; INSERT DATA { :a :p 3 }"));
+        await UpdateAsync(graphs, "DELETE DATA { :a :p 2 }");
+        Assert.Equal((GraphFault.DiskFull, "1"), (refused.Fault, await AskAsync(graphs)));
     }
 
     [Fact]
@@ -176,5 +189,8 @@ public sealed class GraphDatabaseTests : IDisposable
     }
 
     GraphDatabase Open(int atOnce = 4) => new(IndexFolder, _shards,
-        new GraphSettings(new QueryLimits(), atOnce), TimeProvider.System, _warnings.Add);
+        new GraphSettings(new QueryLimits(), atOnce), TimeProvider.System, _warnings.Add)
+    {
+        IsDiskFull = () => _isDiskFull,
+    };
 }
