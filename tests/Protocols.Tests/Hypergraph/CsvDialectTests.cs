@@ -16,6 +16,7 @@ public sealed class CsvDialectTests
     [InlineData(",count\nred,5\nblue,7\n", "column1=<red> count=5 / column1=<blue> count=7")]
     [InlineData("a,b\n-inf,True\n-.75,False\n", "a=-INF b=true / a=-0.75 b=false")]
     [InlineData("a\tb\n1\t'x\ny'\n2\t'12'' single'\n", "a=1 b=<x\ny> / a=2 b=<12' single>")]
+    [InlineData("a,b\n1,'x, y\nz'\n", "a=1 b=<x, y\nz>")]
     // R
     [InlineData("'','land'\n'1','NA'\n'2',NA\n", "column1=1 land=<NA> / column1=2")]
     [InlineData("'';'x'\n'a';1,5\n'b';1e+05\n", "column1=<a> x=1.5 / column1=<b> x=1e+05")]
@@ -54,6 +55,7 @@ public sealed class CsvDialectTests
     [InlineData("a\tb\nx\\ny\t1\n", "a=<x\\ny> b=1", "--quotes postgres")]
     [InlineData("a,b\nx,1\ny,NA\n", "a=<x> b=1 / a=<y>", "read as missing in line 3")]
     [InlineData("a\tb\n'x\t1\ny\nz'\t2\n", "a=<x\t1\ny\nz> b=2", "may be several rows")]
+    [InlineData("a,b\n1,'\n2,x\n3,'\n", "a=1 b=<\n2,x\n3,>", "may be several rows")]
     [InlineData("land\nDE\nNA\n", "land=<DE> / land=<NA>", "read as text in line 3")]
     [InlineData("a|b\nx|y\n(1 row)\n", "a=<x> b=<y> / a=<(1 row)>", "is not 2 in line 3")]
     [InlineData(":ID,a\n7,x\n7,y\n", "a=<x> a=<y>", "node is repeated in line 3")]

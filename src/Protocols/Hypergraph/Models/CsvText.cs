@@ -50,7 +50,7 @@ sealed class CsvText
     /// <summary>Visits <see cref="Rows"/>, and reports their number and the lines that are empty or uneven.</summary>
     public void Survey(Action<CsvRow> visit)
     {
-        var (empty, uneven) = (new LineTally(), new LineTally());
+        var (empty, uneven, joined) = (new LineTally(), new LineTally(), new LineTally());
         foreach (var row in Body())
         {
             if (row.Filled == 0)
@@ -60,6 +60,8 @@ sealed class CsvText
             }
             if (row.Width < Header.Width || row.Width > _width)
                 uneven.Add(row.Line);
+            if (MayBeSeveralRows(row))
+                joined.Add(row.Line);
             _report.Count++;
             visit(row);
         }
@@ -69,7 +71,19 @@ sealed class CsvText
             _report.Warn($"the number of cells is not {_width} in {uneven.Lines}",
                 "cells fill the columns from the left, so check for a footer, a broken row or a wrong --separator");
         }
+        if (joined.Count > 0)
+        {
+            _report.Warn($"a quoted cell in {joined.Lines} spans complete lines, and may be several rows",
+                "use --quotes none if the quotes are text, or confirm with --quotes double");
+        }
     }
+
+    /// <summary>Two stray quotes, such as ditto marks, enclose the rows between them. <see cref="TabQuoting"/> checks
+    /// this for tabs.</summary>
+    bool MayBeSeveralRows(CsvRow row) => _options.Quoting is null && Separator != '\t' && _width > 1
+        && Array.Exists(row.Cells, static cell => cell.IsQuoted && cell.Text.Contains('\n', StringComparison.Ordinal))
+        && string.Join(Separator, row.Cells.Select(static cell => cell.Text)).Split('\n')
+            .All(line => line.AsSpan().Count(Separator) == _width - 1);
 
     static CsvRow WellFormed(CsvRow row) => row.Fault is null ? row
         : throw new GraphException(GraphFault.Syntax, $"line {row.Line} {row.Fault}",
