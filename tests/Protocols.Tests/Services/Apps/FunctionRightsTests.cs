@@ -87,6 +87,7 @@ public sealed class FunctionRightsTests
         Deploy(role.Arn).Open();
         Assert.False(Deploy(role.Arn, user: ann).IsRefusal);
         Assert.Equal(Refusal.Invalid, Deploy(role.Arn + "-mistyped").Code);
+        Assert.Equal(Refusal.Invalid, Deploy(role.Arn + "-mistyped", "new").Code);
     }
 
     bool MayInvoke(TestUser user, string action = Action)

@@ -10,7 +10,8 @@ public sealed class FunctionTests
     const string FunctionName = "My_Function";
 
     static readonly AppManifest Manifest = FunctionManifests.WithMain(FunctionManifests.Create(new(FunctionName),
-        Input.Parse("""{"Runtime":"nodejs22.x","Handler":"lib/a.b.run","Role":"r"}""")), path => path == "lib/a.b.mjs");
+        Input.Parse("""{"Runtime":"nodejs22.x","Handler":"lib/a.b.run","Role":"none"}""")),
+        path => path == "lib/a.b.mjs");
 
     readonly Caller _lambda = new(new TableWorld(1), FunctionService.Service);
 

@@ -61,9 +61,10 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
     {
         var live = _old is null ? null : AppRows.Version(tx, app.Serial, app.Version).Role;
         var arn = manifest.Function?.Role;
-        var role = FunctionRoles.Bind(tx, app, manifest, version.Role ?? (_old?.Function?.Role == arn ? live : null));
-        // A typing mistake must not remove the limit.
-        return role is null && live is not null && arn is not (null or "none")
+        var isUnchanged = _old?.Function?.Role == arn;
+        var role = FunctionRoles.Bind(tx, app, manifest, version.Role ?? (isUnchanged ? live : null));
+        // A typing mistake must not leave the function without a limit.
+        return role is null && !isUnchanged && arn is not (null or "none")
             ? throw Input.Wrong($"the role '{arn}'", "the ARN of an existing role, or 'none' for no limit") : role;
     }
 
