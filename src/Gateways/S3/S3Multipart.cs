@@ -1,3 +1,4 @@
+using System.Xml;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Wire;
@@ -144,8 +145,7 @@ sealed class S3Multipart(
 
     public async Task ListUploadsAsync(S3Request request)
     {
-        if (request.Item("delimiter").Length > 0)
-            throw new S3Exception(S3Error.NotImplemented("ListMultipartUploads with a delimiter"));
+        var (prefix, delimiter) = (request.Item("prefix"), request.Item("delimiter"));
         var (keyMarker, idMarker) = (request.Item("key-marker"), request.Item("upload-id-marker"));
         Bytes32? afterId = null;
         if (keyMarker.Length > 0 && idMarker.Length > 0)
@@ -154,7 +154,7 @@ sealed class S3Multipart(
         var max = Math.Min(
             request.Number("max-uploads", 1, int.MaxValue, FilesLimits.UploadItemsMax),
             FilesLimits.UploadItemsMax);
-        var list = await files.AskAsync<UploadList>(new ListUploads(request.Bucket, request.Item("prefix"), max)
+        var list = await files.AskAsync<UploadList>(new ListUploads(request.Bucket, prefix, max)
         {
             KeyMarker = keyMarker,
             UploadIdMarker = afterId,
@@ -170,22 +170,45 @@ sealed class S3Multipart(
                 xml.Element("NextKeyMarker", encode(list.Items[^1].Key));
                 xml.Element("NextUploadIdMarker", list.Items[^1].UploadId.ToString());
             }
-            xml.Element("Prefix", encode(request.Item("prefix")));
+            xml.Element("Prefix", encode(prefix));
+            if (delimiter.Length > 0)
+                xml.Element("Delimiter", encode(delimiter));
             xml.Element("MaxUploads", max);
             if (request.Item("encoding-type") is { Length: > 0 } encoding)
                 xml.Element("EncodingType", encoding);
             xml.Element("IsTruncated", list.IsTruncated);
-            foreach (var upload in list.Items)
-            {
-                xml.WriteStartElement("Upload");
-                xml.Element("Key", encode(upload.Key));
-                xml.Element("UploadId", upload.UploadId.ToString());
-                xml.Owner(settings.OwnerId);
-                xml.Element("StorageClass", StorageClass.Of(upload.Metadata.ToDictionary()));
-                xml.Element("Initiated", upload.Begun);
-                xml.WriteEndElement();
-            }
+            WriteUploads(xml, request, list.Items);
         }));
+    }
+
+    /// <summary>Groups one page of uploads by the delimiter, so a page can have fewer entries than were asked for.
+    /// </summary>
+    void WriteUploads(XmlWriter xml, S3Request request, IReadOnlyList<UploadInfo> uploads)
+    {
+        var (prefix, delimiter) = (request.Item("prefix"), request.Item("delimiter"));
+        var encode = S3Listings.Encoder(request);
+        foreach (var upload in uploads.Where(upload => CommonPrefixOf(upload.Key) is null))
+        {
+            xml.WriteStartElement("Upload");
+            xml.Element("Key", encode(upload.Key));
+            xml.Element("UploadId", upload.UploadId.ToString());
+            xml.Owner(settings.OwnerId);
+            xml.Element("StorageClass", StorageClass.Of(upload.Metadata.ToDictionary()));
+            xml.Element("Initiated", upload.Begun);
+            xml.WriteEndElement();
+        }
+        // An earlier page has listed the common prefix of the marker.
+        foreach (var common in uploads.Select(upload => CommonPrefixOf(upload.Key)).OfType<string>().Distinct()
+            .Where(common => !request.Item("key-marker").StartsWith(common, StringComparison.Ordinal)))
+        {
+            xml.WriteStartElement("CommonPrefixes");
+            xml.Element("Prefix", encode(common));
+            xml.WriteEndElement();
+        }
+
+        string? CommonPrefixOf(string key)
+            => delimiter.Length > 0 && key.IndexOf(delimiter, prefix.Length, StringComparison.Ordinal) is >= 0 and var i
+                ? key[..(i + delimiter.Length)] : null;
     }
 
     static void RequireKey(S3Request request, string bucket, string key)

@@ -91,6 +91,22 @@ public class MultipartTests : DocsBucketTests
     }
 
     [Fact]
+    public async Task A_delimiter_lists_each_common_prefix_on_one_page()
+    {
+        foreach (var key in (string[])["a", "b-1", "b-2", "c-1", "c-2"])
+            await Client.XmlAsync("POST", $"/docs/{key}?uploads");
+        var (_, first) = await Client.XmlAsync("GET", "/docs?delimiter=-&max-uploads=2&uploads");
+        var marker = S3Client.Text(first!, "NextKeyMarker");
+        var (_, second) = await Client.XmlAsync("GET", $"/docs?delimiter=-&key-marker={marker}&uploads");
+        Assert.Equal(["a", "b-"], Entries(first!));
+        Assert.Equal(["c-"], Entries(second!));
+
+        static IEnumerable<string?> Entries(XElement page)
+            => S3Client.All(page, "Upload").Select(one => S3Client.Text(one, "Key"))
+                .Concat(S3Client.All(page, "CommonPrefixes").Select(one => S3Client.Text(one, "Prefix")));
+    }
+
+    [Fact]
     public async Task What_does_not_fit_together_is_refused()
     {
         var upload = await BeginAsync();
