@@ -1,4 +1,5 @@
 using QuilActors.Gateways.Files;
+using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;
 
@@ -11,6 +12,8 @@ sealed class S3Encryption(DataKeys keys)
     public const string Header = "x-amz-server-side-encryption";
 
     const string KeyHeader = Header + "-aws-kms-key-id", ContextHeader = Header + "-context";
+    const string BucketKeyHeader = Header + "-bucket-key-enabled";
+    const string BucketKeyNote = ObjectRules.NotePrefix + "bucket-key";
 
     /// <summary>The headers that describe an object's encryption.</summary>
     public static (string Name, string Value)[] HeadersOf(IReadOnlyDictionary<string, string> metadata)
@@ -22,6 +25,8 @@ sealed class S3Encryption(DataKeys keys)
     {
         foreach (var (name, value) in HeadersOf(metadata))
             response.Headers[name] = value;
+        if (metadata.TryGetValue(BucketKeyNote, out var isEnabled))
+            response.Headers[BucketKeyHeader] = isEnabled;
     }
 
     /// <summary>Adds a data key to the upload if the request or the bucket names a KMS key.</summary>
@@ -41,7 +46,8 @@ sealed class S3Encryption(DataKeys keys)
         if (keyId is null && request.Signed.Header(ContextHeader).Length > 0)
             throw new S3Exception(S3Error.InvalidArgument($"{ContextHeader} requires a KMS key"));
         return keyId is null ? begin : await keys.SealAsync(
-            UserOf(request), keyId, begin, request.Signed.Header(ContextHeader), request.Aborted);
+            UserOf(request), keyId, WithBucketKey(request, begin), request.Signed.Header(ContextHeader),
+            request.Aborted);
     }
 
     /// <summary>Adds the data key needed to read an SSE-KMS object.</summary>
@@ -57,6 +63,18 @@ sealed class S3Encryption(DataKeys keys)
         {
             DataKey = await keys.OpenAsync(UserOf(request), named, (upload.Bucket, upload.Key), request.Aborted),
         };
+
+    /// <summary>Records the flag for clients that compare it with their configuration.</summary>
+    static BeginUpload WithBucketKey(S3Request request, BeginUpload begin)
+    {
+        var isEnabled = bool.TryParse(request.Signed.Header(BucketKeyHeader), out var asked)
+            ? asked : request.Rules.Encryption is { HasBucketKey: true };
+        // With all tags and a storage class, the notes for checksums and locks need the rest of ObjectRules.NotesMax.
+        var isCrowded = StorageClass.Named(begin.Metadata) is not null && TagList.ObjectTagsMax
+            == begin.Metadata.Keys.Count(static name => name.StartsWith(TagList.Note, StringComparison.Ordinal));
+        return !isEnabled || isCrowded ? begin
+            : begin with { Metadata = begin.Metadata.Append(new(BucketKeyNote, "true")).ToDictionary() };
+    }
 
     static Signer UserOf(S3Request request) => request.IsAnonymous
         ? throw new S3Exception(S3Error.Denied("an object encrypted with a KMS key requires a signed request"))

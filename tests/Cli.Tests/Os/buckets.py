@@ -88,8 +88,11 @@ def named_key():
     assert guest.head_object(**here, Key="secret/a")["SSEKMSKeyId"] == key
     refused("403 AccessDenied", guest.get_object, Key="secret/a")
     two.put_bucket_encryption(**here, ServerSideEncryptionConfiguration={"Rules": [
-        {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key}}]})
+        {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key}, "BucketKeyEnabled": True}]})
+    two.put_object(**here, Key="b", BucketKeyEnabled=False)
+    assert "BucketKeyEnabled" not in one.head_object(**here, Key="b")
     assert two.copy_object(**here, Key="b", CopySource=f"{name}/a")["SSEKMSKeyId"] == key
+    assert one.head_object(**here, Key="b")["BucketKeyEnabled"]
     kms.disable_key(KeyId=key)
     refused("400 KMS.DisabledException", three.get_object, Key="b")
     two.delete_bucket_encryption(**here)

@@ -39,18 +39,20 @@ public sealed record DefaultEncryption(string? Key)
 {
     public const string Plain = "AES256", Named = "aws:kms";
 
+    internal bool HasBucketKey { get; init; }
+
     public static DefaultEncryption Parse(string text)
     {
         const string Element = "ApplyServerSideEncryptionByDefault";
-        var rule = SettingXml.Parse(text, "ServerSideEncryptionConfiguration").Only("Rule").One("Rule")
-            ?.Only(Element, "BucketKeyEnabled", "BlockedEncryptionTypes").One(Element)
-            ?? throw SettingXml.Malformed($"a Rule with {Element} is needed");
+        var options = SettingXml.Parse(text, "ServerSideEncryptionConfiguration").Only("Rule").One("Rule")
+            ?.Only(Element, "BucketKeyEnabled", "BlockedEncryptionTypes");
+        var rule = options?.One(Element) ?? throw SettingXml.Malformed($"a Rule with {Element} is needed");
         var key = rule.Only("SSEAlgorithm", "KMSMasterKeyID").Word("KMSMasterKeyID") is { Length: > 0 } id ? id : null;
         return (rule.Choice("SSEAlgorithm", Plain, Named), key) switch
         {
             (Named, null) => throw SettingXml.NotOffered($"{Named} without a KMS key id"),
             (Plain, not null) => throw SettingXml.Invalid($"KMSMasterKeyID requires the SSEAlgorithm {Named}"),
-            _ => new DefaultEncryption(key),
+            _ => new DefaultEncryption(key) { HasBucketKey = options.Word("BucketKeyEnabled") == "true" },
         };
     }
 }
