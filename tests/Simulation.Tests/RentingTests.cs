@@ -84,6 +84,26 @@ public sealed class RentingTests
     }
 
     [Fact]
+    public void A_budget_for_only_the_smallest_deals_stores_data_and_still_replaces_a_leaving_holder()
+    {
+        using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 0);
+        var (market, key) = (Open(sim), KeyOf(sim));
+        Join(sim, market, key, 100 * Rent, budget: 3 * Rent);
+        sim.Put("a", "one");
+        Until(sim, "rent is paid", status => status is { UnstripedBytes: 0, StripedBytes: > 0, Holders.Count: 3 }
+            && status.Market!.PaidUnits > 0);
+
+        var leaving = sim.Holders.First(holder => holder.Disk.Pieces.Count > 0);
+        leaving.Leave();
+        Until(sim, "replaced", status => status is { DegradedStripes: 0, Holders.Count: 3 }
+            && status.Holders.All(one => one.Key != leaving.Identity.PublicKey));
+        Assert.Equal(3 * Rent, market.RentOfLimits(key));
+        sim.World.Remove(leaving.Node);
+        sim.World.Remove(sim.Holders.First(holder => !holder.Node.IsRemoved).Node);
+        Assert.Equal("one", sim.Get("a"));
+    }
+
+    [Fact]
     public void Own_holders_earn_on_the_own_chain()
     {
         using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 4);
@@ -122,11 +142,11 @@ public sealed class RentingTests
         return market;
     }
 
-    static void Join(RecoveryWorld sim, SimMarket market, Bytes32 account, ulong money)
+    static void Join(RecoveryWorld sim, SimMarket market, Bytes32 account, ulong money, ulong budget = 20 * Rent)
     {
         if (money > 0)
             Await(sim, () => market.PayAsync(account, money));
-        sim.Storage<PurchaseView>(new JoinMarket(market.File.ToJson(), 20 * Rent));
+        sim.Storage<PurchaseView>(new JoinMarket(market.File.ToJson(), budget));
         sim.Storage<StorageStatusView>(new SetStorageCode("2/3"));
     }
 

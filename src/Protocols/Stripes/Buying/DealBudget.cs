@@ -34,7 +34,9 @@ sealed record DealBudget(
     public ulong NewDataLevel(UInt128 otherRent)
     {
         var money = UInt128.Min(Budget - UInt128.Min(Budget, otherRent), Funds);
-        return LevelFor(money - (money / HolderQuota.RepairShare));
+        // Using less of a minimum deal saves no money, so the share for repairs is kept in bytes instead.
+        var least = CostAt(Terms.DealBytesMin) <= money ? Terms.DealBytesMin : 0;
+        return Math.Max(LevelFor(money - (money / HolderQuota.RepairShare)), least - (least / HolderQuota.RepairShare));
     }
 
     /// <summary>The limits to change now. A raise waits until the reductions that pay for it have taken effect, and

@@ -67,6 +67,11 @@ static class PurchaseStatus
                 ? $"{Math.Ceiling(left.TotalDays)} days" : $"{Math.Max(2, Math.Ceiling(left.TotalMinutes))} minutes";
             return $"the money for rent ends within {span}; {Remedy(view.Address)}";
         }
+        if (view.BudgetUnits > 0 && view.CostUnits > view.BudgetUnits)
+        {
+            return "the rent exceeds the budget; wait until any holder being replaced is gone, delete objects, or "
+                + "raise the budget with `quil account join --budget QUIL`";
+        }
         return view.BudgetUnits > 0 && view.BalanceUnits == 0 && position.Coins.Count == 0
             ? $"the account has no money for rent; {Remedy(view.Address)}" : null;
     }

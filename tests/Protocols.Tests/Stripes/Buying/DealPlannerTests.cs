@@ -53,7 +53,27 @@ public sealed class DealPlannerTests
         Step();
         Step();
         Assert.Equal<ulong>([8, 4, 4, 4], _market.State.Deals.Select(deal => deal.LimitBytes / Piece));
-        Assert.All(_planner.Quotas.Values, quota => Assert.Equal(0, quota.NewDataBytes));
+        Assert.All(_planner.Quotas.Values, quota => Assert.InRange(quota.NewDataBytes, 0, Piece));
+    }
+
+    [Theory]
+    [InlineData(3 * RentPerPiece, Piece - (Piece / 5))]
+    [InlineData((3 * RentPerPiece) - 1, 0)]
+    public void Money_that_just_covers_the_smallest_deals_lets_new_data_use_them(ulong money, long level)
+    {
+        var slots = _market.State.Offers.Take(3).Select(offer => DealSlot.Of(offer));
+        Assert.Equal(level, (long)new DealBudget(TestMarket.Terms, money, money, 0, [.. slots]).NewDataLevel(0));
+    }
+
+    [Theory]
+    [InlineData(4, 0)]
+    [InlineData(3, 1)]
+    [InlineData(0, 0)]
+    public void The_operator_is_warned_while_the_rent_exceeds_the_budget_unless_leaving(uint pieces, int problems)
+    {
+        var position = Position with { Deals = [Position.Deals[0] with { Content = new(1, default, 1, 4 * Piece) }] };
+        var view = PurchaseStatus.With(new(default, "", pieces * RentPerPiece, 600), position, TestMarket.Terms, []);
+        Assert.Equal(problems, view.Problems.Count(text => text.Contains("exceeds", StringComparison.Ordinal)));
     }
 
     [Fact]
