@@ -14,6 +14,7 @@ public sealed class QueuesCampaignTests
         var result = new Campaign(scenario, catalog).Run(1, 1);
 
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
-        Assert.Empty(result.NeverHit.Intersect(["message-delivered", "retained-read", "role-read"]));
+        Assert.Empty(result.NeverHit.Intersect(
+            ["message-delivered", "session-delivered", "retained-read", "role-read"]));
     }
 }
