@@ -15,7 +15,7 @@ static class SystemSettings
     /// <summary>A holder has no short timers, and the scheduler's ticks would be most of its idle work. It
     /// serializes no message, so it need not load the JSON serializer.</summary>
     public static Config OfHolder(NodeSettings settings) => ConfigurationFactory.ParseString($"""
-        akka.scheduler.tick-duration = 250ms
+        akka.scheduler.tick-duration = 500ms
         akka.actor.serializers.json = "{typeof(NoSerializer).AssemblyQualifiedName}"
         """).WithFallback(Of(settings));
 

@@ -269,13 +269,9 @@ sealed class HolderCore
         var piece = new PieceEntry(request.Root, length);
         if (request.Chunk >= piece.Chunks)
             return HolderFault.Malformed;
-        return new HolderStep.DiskWork(() =>
-        {
-            HolderStep reply = HolderFault.Missing;
-            var isIntact = Scrub.Verify(
-                piece, bytes => reply = HolderStep.Success(PieceProof.Create(bytes, request.Chunk).Write));
-            return Record(piece.Root, !isIntact, reply);
-        });
+        return new HolderStep.DiskWork(() => Scrub.Prove(piece, request.Chunk) is { } proof
+            ? Record(piece.Root, isDamaged: false, HolderStep.Success(proof.Write))
+            : Record(piece.Root, isDamaged: true, HolderFault.Missing));
     }
 
     HolderStep PutHeader(HolderRequest.PutHeader request, uint epoch)

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
@@ -7,7 +9,7 @@ namespace QuilActors.Protocols.Stripes;
 /// and verifies every piece once per interval.</summary>
 sealed class HolderScrub(IHolderDisk disk, HolderLog log, UnlistedPieces unlisted, TimeSpan interval)
 {
-    const int PiecesPerStepMax = 32, PrefixShift = 56;
+    const int PiecesPerStepMax = 32, PrefixShift = 56, SegmentChunks = 128, ChunkBytes = FrameLimits.ChunkBytesMax;
 
     static readonly TimeSpan ListingInterval = TimeSpan.FromDays(1);
 
@@ -27,25 +29,38 @@ sealed class HolderScrub(IHolderDisk disk, HolderLog log, UnlistedPieces unliste
         return _piecesDue >= 1 ? VerifyPieces() : null;
     }
 
-    /// <summary>Reads a piece and gives it to <paramref name="use"/> if it is intact. Thread-safe.</summary>
-    public bool Verify(PieceEntry piece, Action<ReadOnlyMemory<byte>>? use = null)
+    /// <summary>Verifies a whole piece and proves one of its chunks; null if it is damaged. Thread-safe.</summary>
+    public PieceProof? Prove(PieceEntry piece, uint chunk)
+        => Read(piece, chunk) is var (leaves, bytes) ? new PieceProof(bytes, MultiProof.Create(leaves, [chunk])) : null;
+
+    /// <summary>Returns the leaf hashes of an intact piece and one chunk. It reads in segments, so that audits do not
+    /// make an idle holder allocate whole pieces.</summary>
+    (Bytes32[] Leaves, byte[] Chunk)? Read(PieceEntry piece, uint chunk = 0)
     {
-        var lent = piece.Length > LentBytes.Length / 16 ? LentBytes.Take() : null;
-        var bytes = lent?.Memory[..piece.Length] ?? new byte[piece.Length];
+        var (leaves, kept) = (new Bytes32[piece.Chunks], Array.Empty<byte>());
+        Span<byte> buffer = stackalloc byte[Math.Min(piece.Length, SegmentChunks * ChunkBytes)];
+        for (var first = 0; first < leaves.Length; first += SegmentChunks)
+        {
+            var segment = buffer[..Math.Min(buffer.Length, piece.Length - (first * ChunkBytes))];
+            if (!TryRead(piece.Root, first * ChunkBytes, segment))
+                return null;
+            MerkleHash.ListLeaves(
+                (uint)first, segment, ChunkBytes, leaves.AsSpan(first, Math.Min(SegmentChunks, leaves.Length - first)));
+            if (((int)chunk - first) * ChunkBytes is >= 0 and var at && at < segment.Length)
+                kept = segment.Slice(at, Math.Min(ChunkBytes, segment.Length - at)).ToArray();
+        }
+        return ListRoot.OfLeafHashes(leaves) == piece.Root ? (leaves, kept) : null;
+    }
+
+    bool TryRead(Bytes32 root, int offset, Span<byte> destination)
+    {
         try
         {
-            if (!disk.TryRead(piece.Root, 0, bytes.Span) || StripeCodec.RootOf(bytes) != piece.Root)
-                return false;
-            use?.Invoke(bytes);
-            return true;
+            return disk.TryRead(root, offset, destination);
         }
         catch (HolderDiskException)
         {
             return false;
-        }
-        finally
-        {
-            lent?.GiveBack();
         }
     }
 
@@ -79,7 +94,7 @@ sealed class HolderScrub(IHolderDisk disk, HolderLog log, UnlistedPieces unliste
         _position = pieces.Count < wanted ? default : pieces[^1].Root;
         return new(() =>
         {
-            var byIntegrity = pieces.ToLookup(piece => Verify(piece), static piece => piece.Root);
+            var byIntegrity = pieces.ToLookup(piece => Read(piece) is not null, static piece => piece.Root);
             return new HolderStep.Update(() =>
             {
                 log.Mark(byIntegrity[false], isDamaged: true);

@@ -84,8 +84,8 @@ sealed class HeldDeal(HolderCore core)
 
     PieceProof? Open(PieceEntry piece, uint chunk, List<Bytes32> damaged)
     {
-        PieceProof? proof = null;
-        if (!core.Scrub.Verify(piece, bytes => proof = PieceProof.Create(bytes, chunk)))
+        var proof = core.Scrub.Prove(piece, chunk);
+        if (proof is null)
             damaged.Add(piece.Root);
         return proof;
     }
