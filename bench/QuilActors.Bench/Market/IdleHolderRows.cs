@@ -1,66 +1,54 @@
 using System.Diagnostics;
-using System.Net;
 using System.Security.Cryptography;
 using QuilActors.Bench.Idle;
 using QuilActors.Bench.S3;
-using QuilActors.Host.Setup;
-using QuilActors.Protocols.Market;
-using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Bench.Market;
 
-/// <summary>Compares the costliest of three idle holders with the mean of three idle members. Two holders store pieces
-/// and prove them on the members' chain. The third verifies that chain as a market's holder does, but has no deal,
-/// which would take minutes to fund. Needs Linux.</summary>
+/// <summary>Compares the costliest of a local market's four holders with the mean of its three members. Each holder
+/// has a deal with both accounts, and answers their audits and the chain's challenges. Needs Linux.</summary>
 static class IdleHolderRows
 {
     const int ObjectBytes = 8 << 20;
 
-    /// <summary>The window is one period of a deal.</summary>
-    static readonly TimeSpan Settling = TimeSpan.FromSeconds(45), Window = TimeSpan.FromSeconds(64);
+    /// <summary>The window is two periods of a deal.</summary>
+    static readonly TimeSpan Settling = TimeSpan.FromSeconds(30), Window = TimeSpan.FromSeconds(128);
+
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(15), RentWaitMax = TimeSpan.FromMinutes(10);
 
     public static IReadOnlyList<BenchResult> Run(Action<string> note)
     {
-        note("starting three members and three holders");
-        using var network = new LocalNetwork(3, "--holders", "2");
-        using var seller = StartSeller(network);
-        try
+        note("starting a market of three members, two accounts and four holders");
+        using var network = new LocalNetwork(3, "--market");
+        Store(network);
+        note("waiting for the first rent");
+        for (var watch = Stopwatch.StartNew(); !IsPaid(network); Thread.Sleep(PollInterval))
         {
-            Store(network);
-            note($"waiting {Settling.TotalSeconds} s, then measuring for {Window.TotalSeconds} s");
-            Thread.Sleep(Settling);
-            var byRole = ProcessUsage.ChildrenOf(network.ProcessId).Append(seller.Id).ToLookup(id => File
-                .ReadAllText($"/proc/{id}/cmdline").Contains($"{network.Folder}/h", StringComparison.Ordinal));
-            var rows = Measure([.. byRole[true]], [.. byRole[false]]);
-            return (long?)network.Ask("holder", "status", "--node", "h1")["market"]?["deals"]?[0]?["paidBytes"] > 0
-                && (long?)network.Ask("holder", "status", "--node", "h3")["market"]?["frame"] > 0 ? rows
-                : throw new InvalidOperationException("the benchmark is void: the holders did not use the chain");
+            if (watch.Elapsed > RentWaitMax)
+                throw new InvalidOperationException("the benchmark is void: the holders were not paid for the object");
         }
-        finally
-        {
-            seller.Kill();
-            seller.WaitForExit();
-        }
-    }
+        note($"waiting {Settling.TotalSeconds} s, then measuring for {Window.TotalSeconds} s");
+        Thread.Sleep(Settling);
+        return Measure(ProcessesIn("h"), ProcessesIn("n"));
 
-    static Process StartSeller(LocalNetwork network)
-    {
-        var member = network.FirstNode;
-        var files = HolderFiles.Local(network.Folder, member.Ports.Min()).ElementAt(2);
-        (files with { SizeBytes = 1 << 30, Price = 1 }).Write();
-        var market = new MarketFile(GenesisSetup.Read(Path.Combine(network.Folder, "genesis.json")),
-            [Multiaddr.Tcp(IPAddress.Loopback, (ushort)member.P2pPort, NodeKeys.PeerOf(member.KeyFile))]);
-        File.WriteAllText(Path.Combine(files.Layout.Folder, MarketFile.Name), market.ToJson());
-        return network.Quil("run", "--config", files.Layout.ConfigFile);
+        int[] ProcessesIn(string prefix) => [.. ProcessUsage.ChildrenOf(network.ProcessId).Where(id => File
+            .ReadAllText($"/proc/{id}/cmdline").Contains($"{network.Folder}/{prefix}", StringComparison.Ordinal))];
     }
 
     static void Store(LocalNetwork network)
     {
-        using var s3 = network.Connect();
-        s3.CreateBucket("idle");
-        s3.Put("/idle/object", new Content(RandomNumberGenerator.GetBytes(ObjectBytes)));
-        network.Ask("storage", "code", "1/2");
+        var file = Path.Combine(network.Folder, "object");
+        File.WriteAllBytes(file, RandomNumberGenerator.GetBytes(ObjectBytes));
+        LocalNetwork.RunIn(AccountOf(network), "fs", "mb", "idle");
+        LocalNetwork.RunIn(AccountOf(network), "fs", "cp", file, "fs://idle/object");
     }
+
+    static bool IsPaid(LocalNetwork network)
+        => LocalNetwork.AskIn(AccountOf(network), "account", "status")["market"] is { } market
+            && $"{market["paidUnits"]}" is not ("" or "0")
+            && market["deals"]!.AsArray().Sum(static deal => (long)deal!["paidBytes"]!) > ObjectBytes;
+
+    static string AccountOf(LocalNetwork network) => Path.Combine(network.Folder, "a1");
 
     static BenchResult[] Measure(int[] holders, int[] members)
     {

@@ -10,7 +10,7 @@ namespace QuilActors.Bench.S3;
 sealed class LocalNetwork : IDisposable
 {
     const int FirstPort = 37_000, PortsEach = 200;
-    static readonly TimeSpan StartMax = TimeSpan.FromMinutes(2), StopMax = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan StartMax = TimeSpan.FromMinutes(6), StopMax = TimeSpan.FromSeconds(10);
 
     readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("quil-bench-");
     readonly Lock _ending = new();
@@ -83,14 +83,26 @@ sealed class LocalNetwork : IDisposable
     }
 
     /// <summary>Runs a command and returns the first JSON value that it prints.</summary>
-    public JsonNode Ask(params string[] words)
+    public JsonNode Ask(params string[] words) => AskIn(Folder, words);
+
+    public static JsonNode AskIn(string home, params string[] words)
     {
-        using var quil = Quil([.. words, "-o", "jsonl"]);
+        using var quil = Start(home, [.. words, "-o", "jsonl"]);
         return JsonNode.Parse(quil.StandardOutput.ReadLine()
             ?? throw new InvalidOperationException($"quil {string.Join(' ', words)} failed"))!;
     }
 
-    public Process Quil(params string[] words) => Process.Start(new ProcessStartInfo(
-        Environment.ProcessPath!, [Path.Combine(AppContext.BaseDirectory, "quil.dll"), .. words, "--home", Folder])
+    public static void RunIn(string home, params string[] words)
+    {
+        using var quil = Start(home, [.. words, "--quiet"]);
+        quil.WaitForExit();
+        if (quil.ExitCode != 0)
+            throw new InvalidOperationException($"quil {string.Join(' ', words)} failed");
+    }
+
+    public Process Quil(params string[] words) => Start(Folder, words);
+
+    static Process Start(string home, string[] words) => Process.Start(new ProcessStartInfo(
+        Environment.ProcessPath!, [Path.Combine(AppContext.BaseDirectory, "quil.dll"), .. words, "--home", home])
     { RedirectStandardOutput = true })!;
 }
