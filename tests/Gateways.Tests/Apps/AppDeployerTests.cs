@@ -107,7 +107,7 @@ public sealed class AppDeployerTests
     public async Task The_sweep_keeps_shared_files_older_versions_and_function_archives()
     {
         await using var rig = new DeployRig();
-        var function = Shop with { Function = new("nodejs22.x", "index.handler", "", "", new("", "", 0)) };
+        var function = Shop with { Function = new("nodejs22.x", "index.handler", "none", "", new("", "", 0)) };
         await rig.DeployAsync(function, Script);
         await rig.DeployAsync(Shop, TestZip.Of(("index.js", "new")));
         var kept = await rig.Files.ListAsync("", default);
