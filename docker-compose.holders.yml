@@ -9,6 +9,9 @@ x-holder: &holder
   build: .
   image: quilactors
   restart: unless-stopped
+  environment:
+    DOTNET_TieredCompilation: "0"
+    MALLOC_ARENA_MAX: "2"
   depends_on:
     init-holders:
       condition: service_completed_successfully

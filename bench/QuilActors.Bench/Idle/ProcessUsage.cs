@@ -23,6 +23,14 @@ sealed record ProcessUsage(long SentBytes, long WrittenBytes, long ReadBytes, Ti
             sent, Counter(io, "write_bytes"), Counter(io, "rchar"), process.TotalProcessorTime, process.WorkingSet64);
     }
 
+    /// <summary>Resident memory without mapped files, which processes share and the kernel can evict. The runtime's
+    /// compiled code counts as shared memory.</summary>
+    public static long PrivateBytesOf(int id)
+    {
+        var status = File.ReadAllText($"/proc/{id}/status");
+        return (Counter(status, "RssAnon") + Counter(status, "RssShmem")) << 10;
+    }
+
     public static int[] ChildrenOf(int id)
         => [.. LinesOf("pgrep", $"-P {id}").Select(line => int.Parse(line, CultureInfo.InvariantCulture))];
 
@@ -30,8 +38,9 @@ sealed record ProcessUsage(long SentBytes, long WrittenBytes, long ReadBytes, Ti
     public static long LoopbackBytes() => NetworkInterface.GetAllNetworkInterfaces()
         .First(one => one.NetworkInterfaceType == NetworkInterfaceType.Loopback).GetIPStatistics().BytesSent;
 
-    static long Counter(string text, string name) => Regex.Match(text, $@"\b{name}: ?(\d+)") is { Success: true } found
-        ? long.Parse(found.Groups[1].Value, CultureInfo.InvariantCulture) : 0;
+    static long Counter(string text, string name)
+        => Regex.Match(text, $@"\b{name}:\s*(\d+)") is { Success: true } found
+            ? long.Parse(found.Groups[1].Value, CultureInfo.InvariantCulture) : 0;
 
     static string[] LinesOf(string program, string arguments)
     {

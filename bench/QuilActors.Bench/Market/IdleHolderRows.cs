@@ -60,6 +60,7 @@ static class IdleHolderRows
         return
         [
             .. Compare("memory", "MiB", 0.5, id => after[id].ResidentBytes / (double)(1 << 20)),
+            .. Compare("private", "MiB", 0.5, id => ProcessUsage.PrivateBytesOf(id) / (double)(1 << 20)),
             .. Compare("processor", "% of a core", 0.1,
                 id => 100 * (after[id].Processor - before[id].Processor) / elapsed),
         ];

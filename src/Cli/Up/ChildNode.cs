@@ -32,6 +32,8 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     /// <summary>An optional command prefix that runs the node, for example in another network namespace.</summary>
     public IReadOnlyList<string> On { get; init; } = [];
 
+    public bool IsHolder { get; init; }
+
     public bool IsRunning => Running is not null;
 
     public int? ProcessId
@@ -154,6 +156,9 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         // Several nodes share one computer. Variables that the user has set take precedence.
         foreach (var (name, value) in MemorySettings)
             start.Environment.TryAdd(name, value);
+        // A holder runs little code, so compiling it once costs less memory and processor time than tiers do.
+        if (IsHolder)
+            start.Environment.TryAdd("DOTNET_TieredCompilation", "0");
         var process = Process.Start(start)!;
         process.OutputDataReceived += (_, e) => Keep(e.Data, isError: false);
         process.ErrorDataReceived += (_, e) => Keep(e.Data, isError: true);

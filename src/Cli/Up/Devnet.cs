@@ -27,7 +27,7 @@ sealed class Devnet(
         .Select(n => new ChildNode(n, allowWrite, sets))];
 
     public IReadOnlyList<ChildNode> Holders { get; } = [.. (holders ?? [])
-        .Select(holder => new ChildNode(holder, allowWrite: false, sets))];
+        .Select(holder => new ChildNode(holder, allowWrite: false, sets) { IsHolder = !holder.HasGateway })];
 
     IEnumerable<ChildNode> All => Nodes.Concat(Holders);
 

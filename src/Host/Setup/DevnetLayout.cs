@@ -82,6 +82,9 @@ public sealed record NodeLayout(string Name, string Folder, int GatewayPort, int
 
     public string MqttTlsUrl => $"mqtts://127.0.0.1:{MqttTlsPort}";
 
+    /// <summary>False for a holder, whose layout repeats its admin port.</summary>
+    internal bool HasGateway => GatewayPort != AdminPort;
+
     internal int AppsPort => GatewayPort + Settings.AppsSettings.PortOffset;
 
     /// <summary>The ports that the node needs in order to start.</summary>
