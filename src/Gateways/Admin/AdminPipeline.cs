@@ -91,7 +91,7 @@ sealed class AdminPipeline(
         var key = AdmitKey is null ? null : _guard.KeyIn(http);
         // As with MQTT, an access key works under any host name. Some clients send it only after a challenge.
         var isForOthers = about?.GetMetadata<AllowAnyHost>() is not null || key is not null
-            || AdminGuard.NeedsBasicChallenge(http);
+            || (AdmitKey is not null && AdminGuard.NeedsBasicChallenge(http));
         if (!isOpenToOthers || !isForOthers)
             AdminGuard.CheckHost(http);
         if (key is var (id, secret))
