@@ -149,10 +149,16 @@ public sealed class EntryTests
 
     /// <summary>A majority can commit an entry while this node is still fetching its blocks, so it may have to be
     /// challenged again.</summary>
-    internal static async Task ProvesAsync(TestNode node, ShardUpdate update, byte challenge)
-    {
-        var proved = Assert.IsType<StorageProved>(await Eventually.ReadAsync(() => AskAsync(node, update, challenge),
+    internal static async Task ProvesOnceCaughtUpAsync(TestNode node, ShardUpdate update, byte challenge)
+        => AssertProof(node, update, challenge, await Eventually.ReadAsync(() => AskAsync(node, update, challenge),
             one => one is not StorageMissing { Reason: "blocks are missing" or "this node is still catching up" }));
+
+    static async Task ProvesAsync(TestNode node, ShardUpdate update, byte challenge)
+        => AssertProof(node, update, challenge, await AskAsync(node, update, challenge));
+
+    static void AssertProof(TestNode node, ShardUpdate update, byte challenge, object answer)
+    {
+        var proved = Assert.IsType<StorageProved>(answer);
         var seed = StorageChallenge.SeedOf(new[] { challenge }, default, update.Entry.ShardId, Prover(node));
         Assert.Equal(WorkReject.None, StorageProofRules.Verify(proved.Body, update.Entry, seed, 64));
     }

@@ -66,8 +66,9 @@ public sealed class LostBlockTests
         await CommitsAsync(Others * BlobBytes);
         foreach (var entry in chain.Committed.Where(one => one.Entry.LeafCount > 0))
         {
-            await EntryTests.ProvesAsync(cluster[2], ShardUpdate.Assemble(entry.Entry, entry.BaseFrame, entry.Cut, [],
-                new SortedDictionary<Protocols.Wire.Bytes32, ReadOnlyMemory<byte>>()), 1);
+            var update = ShardUpdate.Assemble(entry.Entry, entry.BaseFrame, entry.Cut, [],
+                new SortedDictionary<Protocols.Wire.Bytes32, ReadOnlyMemory<byte>>());
+            await EntryTests.ProvesOnceCaughtUpAsync(cluster[2], update, 1);
         }
 
         Task CommitsAsync(long bytes) => PastTests.GoOnAsync(

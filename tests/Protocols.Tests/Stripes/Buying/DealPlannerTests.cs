@@ -53,7 +53,7 @@ public sealed class DealPlannerTests
         Step();
         Step();
         Assert.Equal<ulong>([8, 4, 4, 4], _market.State.Deals.Select(deal => deal.LimitBytes / Piece));
-        Assert.All(_planner.Quotas.Values, quota => Assert.InRange(quota.NewDataBytes, 0, Piece));
+        Assert.All(_planner.Quotas.Values, quota => Assert.Equal(Piece - (Piece / 5), quota.NewDataBytes));
     }
 
     [Theory]
