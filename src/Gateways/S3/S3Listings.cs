@@ -125,7 +125,12 @@ sealed class S3Listings(S3Settings settings, FilesClient files)
                 xml.Owner(ownerId);
             xml.WriteEndElement();
         }
-        foreach (var prefix in page.CommonPrefixes)
+        WriteCommonPrefixes(xml, page.CommonPrefixes, encode);
+    }
+
+    internal static void WriteCommonPrefixes(XmlWriter xml, IEnumerable<string> prefixes, Func<string, string> encode)
+    {
+        foreach (var prefix in prefixes)
         {
             xml.WriteStartElement("CommonPrefixes");
             xml.Element("Prefix", encode(prefix));

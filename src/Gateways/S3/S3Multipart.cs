@@ -198,13 +198,9 @@ sealed class S3Multipart(
             xml.WriteEndElement();
         }
         // An earlier page has listed the common prefix of the marker.
-        foreach (var common in uploads.Select(upload => CommonPrefixOf(upload.Key)).OfType<string>().Distinct()
-            .Where(common => !request.Item("key-marker").StartsWith(common, StringComparison.Ordinal)))
-        {
-            xml.WriteStartElement("CommonPrefixes");
-            xml.Element("Prefix", encode(common));
-            xml.WriteEndElement();
-        }
+        var prefixes = uploads.Select(upload => CommonPrefixOf(upload.Key)).OfType<string>().Distinct()
+            .Where(common => !request.Item("key-marker").StartsWith(common, StringComparison.Ordinal));
+        S3Listings.WriteCommonPrefixes(xml, prefixes, encode);
 
         string? CommonPrefixOf(string key)
             => delimiter.Length > 0 && key.IndexOf(delimiter, prefix.Length, StringComparison.Ordinal) is >= 0 and var i
