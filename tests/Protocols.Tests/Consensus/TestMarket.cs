@@ -114,7 +114,13 @@ sealed class TestMarket
         Assert.All(opened.Concat(committed), result => Assert.Equal(RequestResult.Applied, result));
     }
 
-    public PieceProof Open(PieceEntry piece, uint chunk) => PieceProof.Create(_pieces[piece.Root], chunk);
+    public PieceProof Open(PieceEntry piece, uint chunk)
+    {
+        ReadOnlyMemory<byte> bytes = _pieces[piece.Root];
+        var rest = bytes[((int)chunk * FrameLimits.ChunkBytesMax)..];
+        return new PieceProof(rest[..Math.Min(rest.Length, FrameLimits.ChunkBytesMax)].ToArray(),
+            MultiProof.Create(ListRoot.LeafHashes(0, bytes.Span, FrameLimits.ChunkBytesMax), [chunk]));
+    }
 
     /// <summary>Runs until the deal has an open challenge that is final, and returns the answer.</summary>
     public ProveDeal NextProof(TestParty account, TestParty holder)

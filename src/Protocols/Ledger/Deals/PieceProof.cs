@@ -7,13 +7,6 @@ namespace QuilActors.Protocols.Ledger.Deals;
 /// <summary>One chunk, and its path to the piece's root.</summary>
 sealed record PieceProof(ReadOnlyMemory<byte> Chunk, MultiProof Path)
 {
-    public static PieceProof Create(ReadOnlyMemory<byte> piece, uint chunk)
-    {
-        var rest = piece[((int)chunk * FrameLimits.ChunkBytesMax)..];
-        return new PieceProof(rest[..Math.Min(rest.Length, FrameLimits.ChunkBytesMax)].ToArray(),
-            MultiProof.Create(ListRoot.LeafHashes(0, piece.Span, FrameLimits.ChunkBytesMax), [chunk]));
-    }
-
     public bool Proves(PieceEntry piece, uint chunk) => Path.Indices is [var index] && index == chunk
         && Path.Verify(piece.Root, piece.Chunks, [Chunk]) == MultiProofReject.None;
 
