@@ -21,7 +21,10 @@ static class ChainLevel
     /// <summary>Deals on the chain, the open storage market, and the salt of the <see cref="FrameBeacon"/>.</summary>
     public const int Market = 4;
 
-    public const int Highest = Market;
+    /// <summary>Further condition keys, and the extended records of recovery points, credentials and apps.</summary>
+    public const int Safety = 5;
+
+    public const int Highest = Safety;
 
     /// <summary>A level is encoded in one byte.</summary>
     public const int Max = byte.MaxValue;
