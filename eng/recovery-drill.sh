@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Rehearses docs/RECOVERY.md on a temporary network. `aws s3 sync` uploads a folder, again and again under new prefixes,
+# Rehearses docs/operations/recovery.md on a temporary network. `aws s3 sync` uploads a folder, again and again under new prefixes,
 # while a node is killed, a disk is wiped, a member is replaced and a backup is taken. Every file must then come back
 # byte for byte through each node, and from the backup after it is restored into an empty home.
 #   eng/recovery-drill.sh [FOLDER]    default: the committed files of this repository

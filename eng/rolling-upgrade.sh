@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Rehearses docs/UPGRADE.md on a temporary network. Four nodes of an old program are replaced one at a time while a client
+# Rehearses docs/operations/upgrades.md on a temporary network. Four nodes of an old program are replaced one at a time while a client
 # writes through all of them, and one is put back. Every acknowledged object must then be readable through each node.
 #   eng/rolling-upgrade.sh OLD NEW    each a built checkout, or a quil executable
 #   BASE_PORT=18600  PAUSE=1 (seconds between writes)  PATIENCE=600 (seconds per step)  KEEP=

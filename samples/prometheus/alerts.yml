@@ -1,4 +1,4 @@
-# Alert rules for nodes scraped as the job "quil". See docs/MONITORING.md.
+# Alert rules for nodes scraped as the job "quil". See docs/operations/monitoring.md.
 groups:
   - name: quil
     rules:

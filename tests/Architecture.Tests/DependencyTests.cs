@@ -4,7 +4,8 @@ using System.Xml.Linq;
 
 namespace QuilActors.Architecture.Tests;
 
-/// <summary>The allowed dependencies between projects and between folders; see docs/ARCHITECTURE.md.</summary>
+/// <summary>The allowed dependencies between projects and between folders; see
+/// docs/internals/architecture.md.</summary>
 public sealed partial class DependencyTests
 {
     static readonly Dictionary<string, string[]> Allowed = new()

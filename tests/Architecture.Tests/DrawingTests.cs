@@ -36,8 +36,8 @@ public sealed partial class DrawingTests
     }
 
     [Theory]
-    [InlineData("docs/ARCHITECTURE.md")]
-    [InlineData("docs/PROTOCOL.md")]
+    [InlineData("docs/internals/architecture.md")]
+    [InlineData("docs/reference/protocol.md")]
     public void Drawings_and_tables_name_types_that_exist(string document)
     {
         var declared = Repository.CSharp.Where(file => file.Path.StartsWith("src/", StringComparison.Ordinal))

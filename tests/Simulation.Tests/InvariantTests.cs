@@ -13,8 +13,8 @@ using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests;
 
-/// <summary>Each check of docs/INVARIANTS.md can fail: three sound nodes run, then one thing is made wrong at the first
-/// of them. No test switches a check on.</summary>
+/// <summary>Each check of docs/internals/invariants.md can fail: three sound nodes run, then one thing is made wrong at
+/// the first of them. No test switches a check on.</summary>
 public sealed class InvariantTests : IDisposable
 {
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

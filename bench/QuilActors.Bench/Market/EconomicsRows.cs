@@ -2,7 +2,7 @@ using QuilActors.Protocols.Tests.Economics;
 
 namespace QuilActors.Bench.Market;
 
-/// <summary>The figures of docs/ECONOMICS.md. They are seeded, and do not depend on the machine.</summary>
+/// <summary>The figures of docs/concepts/economics.md. They are seeded, and do not depend on the machine.</summary>
 static class EconomicsRows
 {
     const int Deals = 32, Periods = 16, Accounts = 1_000, Replacements = 5_000;

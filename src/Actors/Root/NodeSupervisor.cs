@@ -25,8 +25,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors;
 
-/// <summary>Starts a node's actors under /user in dependency order. docs/ARCHITECTURE.md describes the tree and its
-/// failure handling.</summary>
+/// <summary>Starts a node's actors under /user in dependency order. docs/internals/architecture.md describes the tree
+/// and its failure handling.</summary>
 public static class NodeSupervisor
 {
     public static NodeActors Start(ActorSystem system, NodePorts ports)

@@ -90,7 +90,7 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
         }
         catch (Refusal wrong)
         {
-            throw new CliException(ExitCode.Usage, wrong.Code, wrong.Message, "see docs/POLICIES.md");
+            throw new CliException(ExitCode.Usage, wrong.Code, wrong.Message, "see docs/guides/access/policies.md");
         }
     }
 

@@ -70,7 +70,8 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         {
             throw new CliException(ExitCode.Unavailable, "NoQuorum",
                 $"only {plan.Survivors.Count} of {active.Length} members are left, so they may lack acknowledged data",
-                "bring a lost member back with `quil backup restore BACKUP --node NAME`; see docs/RECOVERY.md");
+                "bring a lost member back with `quil backup restore BACKUP --node NAME`; "
+                + "see docs/operations/recovery.md");
         }
         var isLocal = !plan.Survivors.Except(KeysOf(answers.Select(static one => one.Node))).Any();
         var recovery = plan.Step == ReplacementStep.Recover
@@ -188,7 +189,7 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
             {
                 throw new CliException(ExitCode.Failed, "NotAdopted",
                     $"{late.Name} did not read {GenesisSetup.RecoveryFile} before frame {recovery.From}",
-                    $"`quil status --node {late.Name}` says why; see docs/RECOVERY.md");
+                    $"`quil status --node {late.Name}` says why; see docs/operations/recovery.md");
             }
             await Task.Delay(PollEvery, cancel);
         }

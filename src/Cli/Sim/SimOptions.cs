@@ -66,7 +66,8 @@ sealed class SimOptions
                 ? $"{one.Option.Name} {one.Value} {problem.Message}"
                 : $"{problem}");
             throw new CliException(ExitCode.Usage, "Scenario", string.Join('\n', problems),
-                "fix the scenario or the option; see docs/SIMULATION.md for keys and `quil sim list` for names");
+                "fix the scenario or the option; "
+                + "see docs/internals/simulation.md for keys and `quil sim list` for names");
         }
     }
 

@@ -65,7 +65,8 @@ sealed class ChatEndpoints(AdminContext context) : ICommandPalette
             is { With: not null, Route: null or Route.Mesh or Route.Mix } asked && asked.Members?.Contains(null) != true
             ? asked
             : throw AdminException.BadRequest(
-                "the body must be JSON such as {\"with\":\"n2\",\"text\":\"hello\"}; see docs/CHAT.md");
+                "the body must be JSON such as {\"with\":\"n2\",\"text\":\"hello\"}; "
+                + "see docs/guides/messaging/chat.md");
 
     static string WithIn(HttpContext http) => http.Request.Query["with"].ToString();
 

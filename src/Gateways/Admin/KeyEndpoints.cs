@@ -32,7 +32,7 @@ sealed class KeyEndpoints(AdminContext context) : ICommandPalette
     {
         if (await AdminReply.ReadAsync(http, KeyJson.Default.KeyExportRequest, BodyBytesMax) is not ({ } to, var only))
             throw AdminException.BadRequest(
-                "'to' must be an X25519 public key of 64 hex digits; see docs/IDENTITIES.md");
+                "'to' must be an X25519 public key of 64 hex digits; see docs/guides/messaging/identities.md");
         await AskAsync(http, new ExportIdentity(AddressIn(http), to, only), KeyJson.Default.SealedKeyView);
     }
 
@@ -43,7 +43,8 @@ sealed class KeyEndpoints(AdminContext context) : ICommandPalette
 
     static async Task<byte[]> BoxInAsync(HttpContext http)
         => (await AdminReply.ReadAsync(http, KeyJson.Default.SealedKeyView, BodyBytesMax))?.Box
-            ?? throw AdminException.BadRequest("'box' must be an encrypted identity in Base64; see docs/IDENTITIES.md");
+            ?? throw AdminException.BadRequest(
+                "'box' must be an encrypted identity in Base64; see docs/guides/messaging/identities.md");
 
     static IdentityAddress? AddressIn(HttpContext http) => !http.Request.Query.TryGetValue("address", out var text)
         ? null

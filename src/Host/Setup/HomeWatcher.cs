@@ -59,7 +59,7 @@ sealed class HomeWatcher : IAsyncDisposable
         }
         catch (Exception e) when (e is GenesisException or IOException or UnauthorizedAccessException)
         {
-            return $"{path} is not used: {e.Message}; correct it before the next start (docs/RECOVERY.md)";
+            return $"{path} is not used: {e.Message}; correct it before the next start (docs/operations/recovery.md)";
         }
     }
 

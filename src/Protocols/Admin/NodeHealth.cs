@@ -8,7 +8,7 @@ public sealed record NodeHealth(IReadOnlyList<HealthIssue> Issues)
     public bool Ready => !Issues.Any(static issue => issue.IsFault);
 }
 
-/// <param name="Check">Names the check; docs/MONITORING.md lists them.</param>
+/// <param name="Check">Names the check; docs/operations/monitoring.md lists them.</param>
 /// <param name="IsFault">The node cannot serve. Otherwise this is a warning.</param>
 /// <param name="Message">The cause.</param>
 /// <param name="Fix">The remedy.</param>

@@ -37,7 +37,7 @@ public sealed record BalanceView
 }
 
 /// <summary>Answer of <c>GET /api/v1/token/proof</c>.</summary>
-/// <param name="Proof">A canonical <c>LightBalance</c>; see docs/PROTOCOL.md.</param>
+/// <param name="Proof">A canonical <c>LightBalance</c>; see docs/reference/protocol.md.</param>
 /// <param name="Trail">A canonical <c>VoterTrail</c>; null while the members of the genesis vote.</param>
 public sealed record LightView(byte[] Proof, byte[]? Trail = null);
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>The header of a data frame; docs/PROTOCOL.md, section 5, has its fields.</summary>
+/// <summary>The header of a data frame; docs/reference/protocol.md, section 5, has its fields.</summary>
 /// <param name="Filter">The chain.</param>
 /// <param name="Number">0 for genesis.</param>
 /// <param name="ParentSelector">Zero for genesis.</param>

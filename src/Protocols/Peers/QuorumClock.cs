@@ -2,9 +2,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>Derives the time that a majority of the members vouches for; docs/CLOCKS.md has the rules. Every clock is
-/// represented by its origin: what it would have shown when this node's monotonic clock was at zero. An origin stays
-/// constant until its clock is set, so a sample remains usable for minutes.</summary>
+/// <summary>Derives the time that a majority of the members vouches for; docs/concepts/clocks.md has the rules. Every
+/// clock is represented by its origin: what it would have shown when this node's monotonic clock was at zero. An origin
+/// stays constant until its clock is set, so a sample remains usable for minutes.</summary>
 /// <param name="self">This node. Its own clock counts only while it is a member.</param>
 /// <param name="origin">The origin of the time last agreed in this process, if any.</param>
 sealed class QuorumClock(PeerId self, Instant? origin = null)

@@ -13,8 +13,8 @@ using QuilActors.Protocols.Services.Schedules;
 
 namespace QuilActors.Protocols.Services;
 
-/// <summary>The service state that queries can see as RDF; see docs/SERVICES.md. The fields are an allow-list with no
-/// message body, payload, task data, key material or secret.</summary>
+/// <summary>The service state that queries can see as RDF; see docs/guides/services/overview.md. The fields are an
+/// allow-list with no message body, payload, task data, key material or secret.</summary>
 static class ServiceTriples
 {
     const string Queue = "queue", Node = "message";

@@ -33,5 +33,5 @@ public sealed class JournalCorruptException(string file, string detail, Exceptio
 {
     internal const string Remedy = "stop the node, keep its node.key and move the whole data folder away; then restore "
         + "it from a backup (`quil backup restore BACKUP --node NAME`), or, if the other members are intact, start it "
-        + "empty to copy from them (docs/RECOVERY.md)";
+        + "empty to copy from them (docs/operations/recovery.md)";
 }

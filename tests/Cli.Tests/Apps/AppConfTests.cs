@@ -18,7 +18,8 @@ public sealed class AppConfTests
     [Fact]
     public void The_example_of_the_manual_is_read_completely()
     {
-        var app = Parse(File.ReadAllText(Checkout.PathOf("docs/APPS.md")).Split("```hocon")[1].Split("```")[0]);
+        var page = File.ReadAllText(Checkout.PathOf("docs/guides/apps/deploy.md"));
+        var app = Parse(page.Split("```hocon")[1].Split("```")[0]);
         Assert.Equal(("shop", "src/index.ts", "public"), (app.Name, app.Main, app.Site!.Folder));
         Assert.Equal((true, "/api/*", "EUR"), (app.Http.IsPublic, app.Http.Routes.Single(), app.Vars["CURRENCY"]));
         Assert.Equal(

@@ -4,7 +4,7 @@ using QuilActors.Cli.Shell;
 
 namespace QuilActors.Cli.Tests.Reference;
 
-/// <summary>Generates docs/CLI.md from the command tree.</summary>
+/// <summary>Generates docs/reference/commands.md from the command tree.</summary>
 static class CliPage
 {
     static readonly Dictionary<int, string> ExitCodes = new()

@@ -6,7 +6,7 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Tests.Reference;
 
-/// <summary>Compares what a real node sends with docs/openapi.json and docs/METRICS.md.</summary>
+/// <summary>Compares what a real node sends with docs/openapi.json and docs/reference/metrics.md.</summary>
 [Collection(nameof(RunningNetwork))]
 public sealed partial class DocumentedApiTests(RunningNetwork network)
 {
@@ -58,7 +58,7 @@ public sealed partial class DocumentedApiTests(RunningNetwork network)
     {
         using var client = Client();
         var scrape = await client.GetStringAsync("/metrics");
-        var page = await File.ReadAllTextAsync(Checkout.PathOf("docs/METRICS.md"));
+        var page = await File.ReadAllTextAsync(Checkout.PathOf("docs/reference/metrics.md"));
         var series = scrape.Split('\n').ToLookup(line => line.Split(' ', '{')[0]);
         Assert.NotEmpty(MetricsPage.FamiliesIn(scrape));
         Assert.All(MetricsPage.FamiliesIn(scrape), family =>

@@ -15,7 +15,7 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Reference;
 
-/// <summary>Generates docs/METRICS.md from a node's instruments and <see cref="MetricCatalog"/>.</summary>
+/// <summary>Generates docs/reference/metrics.md from a node's instruments and <see cref="MetricCatalog"/>.</summary>
 static partial class MetricsPage
 {
     public sealed record Family(string Name, string Type, string Help);
@@ -28,7 +28,7 @@ static partial class MetricsPage
         var page = new MarkdownPage("Metrics", "the node's instruments and MetricCatalog.cs");
         page.Add($"""
             `GET /metrics` on the admin port returns these metrics in the Prometheus text format. It needs no token.
-            There are [sample alert rules](../samples/prometheus/alerts.yml).
+            There are [sample alert rules](../../samples/prometheus/alerts.yml).
 
             Unless this page says otherwise, a series may be absent until its first event. A histogram has the usual
             `_bucket`, `_sum` and `_count` series. Once a metric has {MetricsText.SeriesMax} series, further ones are

@@ -24,7 +24,7 @@ public sealed partial class ReferenceTests
         var page = SettingsPage.Generate(SettingsLoader.Reference());
         AssertNone("not on the page", SettingsListing.Of(SettingsLoader.LoadTree([], [], _ => null))
             .Select(row => row.Path).Where(path => !page.Contains($"\n| `{path}` |")));
-        AssertCurrent("docs/SETTINGS.md", page);
+        AssertCurrent("docs/reference/settings.md", page);
     }
 
     [Theory]
@@ -34,7 +34,8 @@ public sealed partial class ReferenceTests
         => Assert.Equal(message, Assert.Throws<InvalidDataException>(() => SettingsPage.Generate(text)).Message);
 
     [Fact]
-    public void The_command_page_is_current() => AssertCurrent("docs/CLI.md", CliPage.Generate(Commands()));
+    public void The_command_page_is_current()
+        => AssertCurrent("docs/reference/commands.md", CliPage.Generate(Commands()));
 
     [Fact]
     public void Every_command_argument_and_option_has_a_description()
@@ -56,7 +57,7 @@ public sealed partial class ReferenceTests
             .Where(name => !families.ContainsKey(name) && !families.ContainsKey(name + "_total")));
         AssertNone("add a description", families.Keys.Where(name => families[name].Help.Length == 0));
         AssertListed(nameof(MetricCatalog), [.. families.Keys], [.. MetricCatalog.All.Select(one => one.Name)]);
-        AssertCurrent("docs/METRICS.md", MetricsPage.Generate(families));
+        AssertCurrent("docs/reference/metrics.md", MetricsPage.Generate(families));
     }
 
     [Fact]

@@ -1,13 +1,14 @@
 namespace QuilActors.Cli.Tests.Reference;
 
-/// <summary>Generates docs/SETTINGS.md. It reads reference.conf by line, because the parser drops comments.</summary>
+/// <summary>Generates docs/reference/settings.md. It reads reference.conf by line, because the parser drops
+/// comments.</summary>
 static class SettingsPage
 {
     const string Introduction = """
         Settings are written in HOCON. These sources apply in order, and later ones override earlier ones:
 
         1. The defaults on this page, and the environment variables that it names.
-        2. Each `--config FILE` ([example](../hocon/node.conf)), or without one the node's `node.conf` in the home.
+        2. Each `--config FILE` ([example](../../hocon/node.conf)), or without one the node's `node.conf` in the home.
         3. Each `--set path=value`, such as `--set quil.p2p.peers-max=64`.
 
         A node reads its settings at startup. `quil node config validate` reports all errors, including unknown keys,

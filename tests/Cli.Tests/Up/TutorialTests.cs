@@ -7,7 +7,7 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;
 
-/// <summary>Types the commands of docs/TUTORIAL.md into one bash session and compares their output.</summary>
+/// <summary>Types the commands of docs/start/tutorial.md into one bash session and compares their output.</summary>
 [Trait("speed", "slow")]
 public sealed class TutorialTests
 {
@@ -28,7 +28,7 @@ public sealed class TutorialTests
 
     static async Task FollowAsync(Func<string, bool> includes)
     {
-        var steps = TutorialStep.Parse(await File.ReadAllLinesAsync(Checkout.PathOf("docs/TUTORIAL.md")));
+        var steps = TutorialStep.Parse(await File.ReadAllLinesAsync(Checkout.PathOf("docs/start/tutorial.md")));
         Assert.Equal((Start, "./quil up"), (steps[0].Section, steps[0].Command));
         Assert.Equal((Stop, "./quil stop"), (steps[^1].Section, steps[^1].Command));
         Assert.Contains(steps, step => step.Section == Aws);

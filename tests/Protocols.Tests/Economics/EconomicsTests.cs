@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Tests.Economics;
 
-/// <summary>Small runs of the trials behind docs/ECONOMICS.md.</summary>
+/// <summary>Small runs of the trials behind docs/concepts/economics.md.</summary>
 public sealed class EconomicsTests
 {
     static readonly IncomeTrials Trials = new(new GeneratedPieces(200));

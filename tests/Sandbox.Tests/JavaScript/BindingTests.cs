@@ -2,7 +2,7 @@ using static QuilActors.Sandbox.Tests.JavaScript.Guests;
 
 namespace QuilActors.Sandbox.Tests.JavaScript;
 
-/// <summary>The translation between JavaScript's APIs and the host calls of docs/APP-ABI.md.</summary>
+/// <summary>The translation between JavaScript's APIs and the host calls of docs/reference/app-abi.md.</summary>
 public sealed class BindingTests
 {
     const string Found = "'object':{'key':'k','size':9,'etag':'e','uploaded':0}";

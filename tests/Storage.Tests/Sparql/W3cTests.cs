@@ -28,7 +28,7 @@ public sealed class W3cTests(ITestOutputHelper output) : IDisposable
         _folder.Dispose();
     }
 
-    /// <param name="failing">Exactly these; docs/QUERIES.md says why.</param>
+    /// <param name="failing">Exactly these; docs/guides/graphs/sparql.md says why.</param>
     [FetchedTheory(Folder)]
     [InlineData("rdf/rdf11/rdf-turtle/manifest.ttl", "")]
     [InlineData("rdf/rdf11/rdf-trig/manifest.ttl", "trig-graph-bad-02")]

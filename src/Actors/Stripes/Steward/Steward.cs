@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Stripes;
 
 /// <summary>Stripes, audits, repairs and deletes, in rounds of one survey and one bounded batch of each kind of work.
-/// It stores nothing of its own, may stop at any point, and is safe beside other stewards (docs/STRIPES.md). Only one
-/// method may run at a time.</summary>
+/// It stores nothing of its own, may stop at any point, and is safe beside other stewards (docs/internals/stripes.md).
+/// Only one method may run at a time.</summary>
 sealed class Steward
 {
     readonly IStewardPorts _ports;

@@ -5,7 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>The message types of a batch, in protocol order. docs/MIXNET.md describes their bodies.</summary>
+/// <summary>The message types of a batch, in protocol order. docs/guides/messaging/mixnet.md describes their
+/// bodies.</summary>
 public enum LetterKind : byte
 {
     Ticket = 1,

@@ -66,8 +66,8 @@ public sealed class FarBranch
     /// <summary>Whether this frame comes next.</summary>
     public bool Continues(Frame frame) => frame.Header.ParentSelector == Head.Selector;
 
-    /// <summary>Validates the next frame except for its VDF proof: checks 3 to 8 and 11 of docs/PROTOCOL.md, section 6.
-    /// Its pulse must have been added.</summary>
+    /// <summary>Validates the next frame except for its VDF proof: checks 3 to 8 and 11 of docs/reference/protocol.md,
+    /// section 6. Its pulse must have been added.</summary>
     /// <returns>None if the frame is now the head; null if its timestamp is in the future.</returns>
     public FrameReject? Take(Frame frame, Instant now)
     {

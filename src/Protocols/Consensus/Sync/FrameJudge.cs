@@ -219,7 +219,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         Join(judged, now);
     }
 
-    /// <summary>Checks 2 to 8 of docs/PROTOCOL.md, section 6; then the VDF proof.</summary>
+    /// <summary>Checks 2 to 8 of docs/reference/protocol.md, section 6; then the VDF proof.</summary>
     void Start(FrameInValidation judged, Instant now)
     {
         var header = judged.Header;

@@ -46,7 +46,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         };
     }
 
-    /// <summary>Checks 3 to 7 of docs/PROTOCOL.md, section 6: number, prover, time, difficulty, pulse.</summary>
+    /// <summary>Checks 3 to 7 of docs/reference/protocol.md, section 6: number, prover, time, difficulty,
+    /// pulse.</summary>
     public HeaderVerdict CheckHeader(FrameNode parent, FrameHeader header, MasterLine masters, Instant now)
     {
         if (header.Filter != genesis.Filter)

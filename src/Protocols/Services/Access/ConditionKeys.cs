@@ -51,7 +51,7 @@ static class ConditionKeys
     {
         var stem = StemOf(key.ToLowerInvariant());
         return All.Contains(stem) ? stem + key[stem.Length..] : throw new Refusal(Refusal.Invalid,
-            $"the condition key {key} is not supported; docs/POLICIES.md lists the keys that requests have");
+            $"the condition key {key} is not supported; docs/guides/access/policies.md lists the keys");
     }
 
     /// <summary>The prefix of a key, or the whole key if it has none.</summary>

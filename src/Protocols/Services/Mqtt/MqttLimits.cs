@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>MQTT limits and timeouts; see docs/MQTT.md.</summary>
+/// <summary>MQTT limits and timeouts; see docs/guides/services/mqtt.md.</summary>
 public static class MqttLimits
 {
     public const int PacketBytesMax = 1 << 20;

@@ -5,8 +5,8 @@ using QuilActors.Actors.Ledger;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Checks the per-event invariants of docs/INVARIANTS.md in every full-node simulation. It inspects only the
-/// actor that just ran, and messages as they are delivered.</summary>
+/// <summary>Checks the per-event invariants of docs/internals/invariants.md in every full-node simulation. It inspects
+/// only the actor that just ran, and messages as they are delivered.</summary>
 sealed class ChainInvariants
 {
     public const string PoolsAreBounded = "pools-are-bounded";

@@ -1,4 +1,4 @@
-// The messages of docs/APP-ABI.md.
+// The messages of docs/reference/app-abi.md.
 import { type Bytes, type Data, toBuffer, toText } from './bytes';
 import type { HostBody } from './host';
 
