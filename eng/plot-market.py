@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Draws the plots of docs/concepts/scale.md: ./quil bench market-scale -o json | eng/plot-market.py > docs/images/scale.svg"""
+"""Draws the plots of docs/concepts/economics.md: ./quil bench market-scale -o json | eng/plot-market.py > docs/images/scale.svg"""
 import json
 import math
 import sys

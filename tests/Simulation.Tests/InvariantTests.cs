@@ -13,7 +13,7 @@ using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests;
 
-/// <summary>Each check of docs/internals/invariants.md can fail: three sound nodes run, then one thing is made wrong at
+/// <summary>Each check of docs/internals/simulation.md can fail: three sound nodes run, then one thing is made wrong at
 /// the first of them. No test switches a check on.</summary>
 public sealed class InvariantTests : IDisposable
 {

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>The message types of a batch, in protocol order. docs/guides/messaging/mixnet.md describes their
+/// <summary>The message types of a batch, in protocol order. docs/internals/messaging.md describes their
 /// bodies.</summary>
 public enum LetterKind : byte
 {

@@ -5,7 +5,7 @@ using QuilActors.Actors.Ledger;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Checks the per-event invariants of docs/internals/invariants.md in every full-node simulation. It inspects
+/// <summary>Checks the per-event invariants of docs/internals/simulation.md in every full-node simulation. It inspects
 /// only the actor that just ran, and messages as they are delivered.</summary>
 sealed class ChainInvariants
 {
