@@ -56,7 +56,7 @@ printf '%s\n' "${queue[@]}" | xargs -P 2 -I JOB bash -c '
   done
   exit $status' JOB --results-directory "$results" "${arguments[@]}" | tee "$results/output.txt" || status=$?
 
-[ -z "$QUIL_FAST" ] || printf '\nSlow tests and further seeds were left out; ./quil test --all runs them.\n'
+[ -z "$QUIL_FAST" ] || printf '\nAnalyzers, slow tests and further seeds were left out; ./quil test --all runs them.\n'
 shopt -s nullglob
 awk -v status="$status" -v strict="${QUIL_LISTED_SKIPS_ONLY:-}" -v allowed=tests/allowed-skips.txt \
-  -f eng/test-report.awk "$results"/*.trx "$results/output.txt"
+  -v skip_file="${results#"$PWD"/}/skipped.txt" -f eng/test-report.awk "$results"/*.trx "$results/output.txt"

@@ -1,5 +1,6 @@
-# Reads the TRX files and the console output of a test run. Prints the slowest tests, the skipped ones and the totals.
-# Variables: status (exit code of the run), allowed (path of the list of accepted skips), strict (enforce that list).
+# Reads the TRX files and the console output of a test run. Prints the slowest tests, the reasons for skips and the totals.
+# Variables: status (exit code of the run), allowed (path of the list of accepted skips), strict (enforce that list),
+# skip_file (where to list each skipped test).
 
 function unescape(text) {
   gsub(/&quot;/, "\"", text); gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text); gsub(/&amp;/, "\\&", text)
@@ -32,6 +33,7 @@ FILENAME ~ /\.trx$/ && /<UnitTestResult / {
   split(attribute("duration"), time, ":")
   seconds[name] += 3600 * time[1] + 60 * time[2] + time[3]
   skipping = attribute("outcome") == "NotExecuted"
+  rows[name] += skipping
   if (skipping && !(name in reason)) { reason[name] = ""; skips[++skip_count] = name }
 }
 
@@ -55,15 +57,19 @@ END {
     printf "%6.0f s  %s\n", seconds[slowest], slowest
     delete seconds[slowest]
   }
-  if (skip_count) print "\nSkipped tests:"
   for (i = 1; i <= skip_count; i++) {
-    skip = skips[i] ": " reason[skips[i]]
-    print "  " skip
+    why = reason[skips[i]]
+    if (!(why in group_size)) groups[++group_count] = why
+    group_size[why] += rows[skips[i]]
+    skip = skips[i] ": " why
+    print skip > skip_file
     if (strict && !is_listed(skip)) {
-      print "    FAILED: " allowed " does not list this skip; install what the test needs, or list it"
+      print "\nFAILED: " allowed " does not list this skip; install what the test needs, or list it\n  " skip
       failed++
     }
   }
+  if (skip_count) print "\nSkipped tests by reason (" skip_file " names them):"
+  for (i = 1; i <= group_count; i++) printf "%6d    %s\n", group_size[groups[i]], groups[i]
   if (status != 0 && failed == 0) failed = 1   # a test host that crashed counts
   printf "\n%d passed, %d failed, %d skipped\n", passed, failed, skipped
   exit (failed > 0 || passed == 0)

@@ -64,11 +64,13 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal((0, 2), (Run("status").Exit, Builds.Length));
     }
 
-    [Fact]
-    public void Analyzers_run_before_the_tests_and_not_before_a_node()
+    [Theory]
+    [InlineData("test --all")]
+    [InlineData("test --filter Raft --soak")]
+    public void Analyzers_run_only_for_the_full_tiers_even_if_the_tests_are_built(string full)
     {
-        Assert.Equal((0, 0), (Run("up").Exit, Run("test").Exit));
-        Assert.Equal([true, false],
+        Assert.Equal((0, 0, 0, 0), (Run("up").Exit, Run("test").Exit, Run(full).Exit, Run(full).Exit));
+        Assert.Equal([true, true, false],
             Builds.Select(line => line.Contains("RunAnalyzers=false", StringComparison.Ordinal)));
     }
 
@@ -99,7 +101,7 @@ public sealed class LauncherTests : IDisposable
     }
 
     [Fact]
-    public void Slow_and_skipped_tests_are_named_and_a_skip_that_is_not_listed_can_fail_the_run()
+    public void Slow_tests_are_named_skips_are_grouped_and_a_skip_that_is_not_listed_can_fail_the_run()
     {
         File.WriteAllText(At("results.trx"), """
             <UnitTestResult testName="QuilActors.A.Rows(n: 1)" duration="00:01:01.0000000" outcome="Passed" />
@@ -107,14 +109,19 @@ public sealed class LauncherTests : IDisposable
             <UnitTestResult testName="QuilActors.A.Needs" duration="00:00:00.0010000" outcome="NotExecuted">
               <Message>install &quot;x&quot;</Message>
             </UnitTestResult>
+            <UnitTestResult testName="QuilActors.A.NeedsToo" duration="00:00:00.0010000" outcome="NotExecuted">
+              <Message>install &quot;x&quot;</Message>
+            </UnitTestResult>
             """);
         var (exit, said) = Run("test");
         Assert.Equal(0, exit);
         Assert.Contains("63 s  A.Rows\n", said, StringComparison.Ordinal);
-        Assert.Contains("A.Needs: install \"x\"\n", said, StringComparison.Ordinal);
+        Assert.Contains("names them):\n     2    install \"x\"\n\n", said, StringComparison.Ordinal);
+        var list = Assert.Single(Directory.GetFiles(At("artifacts"), "skipped.txt", SearchOption.AllDirectories));
+        Assert.Equal(["A.Needs: install \"x\"", "A.NeedsToo: install \"x\""], File.ReadAllLines(list));
 
         (exit, said) = Run("test", listedSkipsOnly: true);
-        Assert.Equal((1, "12 passed, 1 failed, 6 skipped"), (exit, said.TrimEnd().Split('\n')[^1]));
+        Assert.Equal((1, "12 passed, 2 failed, 6 skipped"), (exit, said.TrimEnd().Split('\n')[^1]));
         File.WriteAllText(At("tests/allowed-skips.txt"), "# A comment.\n\nA.Needs\n");
         Assert.Equal(0, Run("test", listedSkipsOnly: true).Exit);
     }
