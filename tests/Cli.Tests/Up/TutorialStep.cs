@@ -37,6 +37,13 @@ sealed record TutorialStep(string Section, string Command, string Output)
         return steps;
     }
 
+    /// <summary>Moves the default ports in the command's addresses, 8600 to 8699, to another base port.</summary>
+    public TutorialStep At(int basePort) => this with
+    {
+        Command = Regex.Replace(Command, @":86(\d\d)\b",
+            port => $":{basePort + int.Parse(port.Groups[1].Value, CultureInfo.InvariantCulture)}"),
+    };
+
     /// <summary>Ignores the amount of white space, since column widths depend on rows that the page omits.</summary>
     public bool Matches((int Exit, string Output) actual)
     {

@@ -7,7 +7,7 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;
 
-/// <summary>Types the commands of docs/start/tutorial.md into one bash session and compares their output.</summary>
+/// <summary>Types the commands of the README or the tutorial into one bash session and compares their output.</summary>
 [Trait("speed", "slow")]
 public sealed class TutorialTests
 {
@@ -26,16 +26,37 @@ public sealed class TutorialTests
     [ClientFact("aws --version")]
     public Task The_aws_commands_print_what_the_page_shows() => FollowAsync(section => section is Start or Aws or Stop);
 
+    [JavaScriptFact]
+    public async Task The_first_minute_of_the_readme_works()
+    {
+        var readme = await File.ReadAllLinesAsync(Checkout.PathOf("README.md"));
+        var commands = readme.SkipWhile(line => line != "## The first minute").Skip(1)
+            .TakeWhile(line => !line.StartsWith('#')).Where(line => line.StartsWith("    ", StringComparison.Ordinal));
+        var steps = commands.Select(line => new TutorialStep(Start, line, line.TrimStart().Split(' ') switch
+        {
+            ["curl", ..] => "... Hello, world! ...",
+            ["./quil", "fs", "cat", ..] => $"{readme[0]} ... {readme[^1]}",
+            _ => "...",
+        })).ToList();
+        Assert.Equal(3, steps.Count(step => step.Output != "..."));
+        await FollowAsync([.. steps, new(Stop, "./quil stop", "")]);
+    }
+
     static async Task FollowAsync(Func<string, bool> includes)
     {
         var steps = TutorialStep.Parse(await File.ReadAllLinesAsync(Checkout.PathOf("docs/start/tutorial.md")));
         Assert.Equal((Start, "./quil up"), (steps[0].Section, steps[0].Command));
         Assert.Equal((Stop, "./quil stop"), (steps[^1].Section, steps[^1].Command));
         Assert.Contains(steps, step => step.Section == Aws);
+        await FollowAsync([.. steps.Skip(1).Where(step => includes(step.Section))]);
+    }
 
+    static async Task FollowAsync(TutorialStep[] steps)
+    {
         var folder = Directory.CreateTempSubdirectory("quil-test-").FullName;
         var layout = RealNodes.FreeLayout(Path.Combine(folder, "home"), 3);
         await File.WriteAllTextAsync(Path.Combine(folder, "quil"), Launcher);
+        File.Copy(Checkout.PathOf("README.md"), Path.Combine(folder, "README.md"));
         using var shell = StartShell(folder, layout.Home);
         try
         {
@@ -46,8 +67,8 @@ public sealed class TutorialTests
                 await CheckAsync(shell, new TutorialStep(
                     Start, $"./quil status --node {node.Name} || cat up.log # repeat", "... health ready ..."));
             }
-            foreach (var step in steps.Skip(1).Where(one => includes(one.Section)))
-                await CheckAsync(shell, step);
+            foreach (var step in steps)
+                await CheckAsync(shell, step.At(layout.BasePort));
             await CheckAsync(shell, new TutorialStep(Stop, "wait $up", ""));
         }
         finally
