@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Xunit.Abstractions;
+using static QuilActors.Architecture.Tests.Findings;
 
 namespace QuilActors.Architecture.Tests;
 
@@ -65,46 +66,6 @@ public sealed partial class TidyTests(ITestOutputHelper output)
                 select readme is null ? $"src/{project} has no README.md" : $"{readme.Path} is too long");
 
     [Fact]
-    public void Relative_links_in_documents_resolve()
-        => None(from file in Repository.Files
-                where HasEnding(file, ".md")
-                from line in file.Lines
-                from Match match in Link.Matches(line.Line)
-                let target = match.Groups[1].Value.Split('#')[0]
-                where target.Length > 0 && !target.Contains("://", StringComparison.Ordinal)
-                    && !target.StartsWith("mailto:", StringComparison.Ordinal)
-                let path = Path.Combine(Path.GetDirectoryName(file.FullPath)!, target)
-                where !File.Exists(path) && !Directory.Exists(path)
-                select $"{file.Path}:{line.Number} links to {target}, which is not there");
-
-    [Fact]
-    public void Anchors_in_links_name_a_heading()
-    {
-        var anchors = Markdown.Pages.ToDictionary(page => page.FullPath, page => Markdown.Anchors(page.Text));
-        var links = (
-            from page in Markdown.Pages
-            from line in page.Lines
-            from Match match in Link.Matches(line.Line)
-            let parts = match.Groups[1].Value.Split('#', 2)
-            let target = parts[0].Length == 0
-                ? page.FullPath
-                : Path.GetFullPath(parts[0], Path.GetDirectoryName(page.FullPath)!)
-            where parts.Length == 2 && anchors.ContainsKey(target)
-            select (Place: $"{page.Path}:{line.Number}", Target: target, Anchor: parts[1])).ToList();
-        Assert.NotEmpty(links);
-        None(from link in links
-             where !anchors[link.Target].Contains(link.Anchor)
-             select $"{link.Place} links to #{link.Anchor}, which is not a heading of {link.Target}");
-    }
-
-    [Fact]
-    public void Anchors_omit_punctuation_and_code_blocks_and_number_repeats()
-    {
-        var anchors = Markdown.Anchors("# 1. `Run` a [node](x.md)\n```\n# comment\n```\n## Limits\n## Limits\n");
-        Assert.Equal("1-run-a-node limits limits-1", string.Join(' ', anchors.Order(StringComparer.Ordinal)));
-    }
-
-    [Fact]
     public void Text_has_no_carriage_returns()
         => None(from file in Repository.Files
                 where file.IsText && file.Text.Contains('\r', StringComparison.Ordinal)
@@ -152,12 +113,6 @@ public sealed partial class TidyTests(ITestOutputHelper output)
     static bool HasEnding(SourceFile file, params string[] endings)
         => endings.Any(e => file.Path.EndsWith(e, StringComparison.Ordinal));
 
-    static void None(IEnumerable<string> findings)
-    {
-        var list = findings.ToList();
-        Assert.True(list.Count == 0, string.Join('\n', list));
-    }
-
     [GeneratedRegex(@"\bFIXME\b|^\s*#region|\bTBD\b")]
     static partial Regex Marker { get; }
 
@@ -166,9 +121,6 @@ public sealed partial class TidyTests(ITestOutputHelper output)
 
     [GeneratedRegex(@"LibraryImport|LoggerMessage|GeneratedRegex|JsonSerializable|JsonSourceGeneration")]
     static partial Regex GeneratorUse { get; }
-
-    [GeneratedRegex(@"\]\(([^)\s]+)\)")]
-    static partial Regex Link { get; }
 
     [GeneratedRegex(@"Thread\.Sleep\(|Task\.Delay\(")]
     static partial Regex Sleep { get; }

@@ -1,0 +1,73 @@
+// Prepares the generator's input. The Markdown is written for reading in a checkout, so its links name files there.
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const checkout = fileURLToPath(new URL('../..', import.meta.url));
+const read = path => readFileSync(join(checkout, path), 'utf8');
+const resolve = (page, target) => posix.join(posix.dirname(page), target);
+
+/** Where a file of the checkout appears on the site. */
+function route(path) {
+  const place = path.startsWith('docs/') ? path.slice('docs'.length) : `/source/${path}`;
+  return place.replace(/README\.md$/, 'index.md').replaceAll('/.', '/_');
+}
+
+function write(path, text) {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+/** The pages that an index lists, grouped by its headings. */
+export function contents(index) {
+  const entries = [];
+  let group = entries;
+  for (const [, heading, text, target] of read(index).matchAll(/^(?:## (.+)|- \[(.+?)\]\((.+?)\))/gm)) {
+    if (heading) {
+      group = [];
+      entries.push({ text: heading, items: group });
+    } else {
+      const path = resolve(index, target);
+      group.push({ text, path, link: route(path).replace(/(index)?\.md$/, '') });
+    }
+  }
+  return entries;
+}
+
+/** Copies the first page, and every page and file that can be reached from it. Throws for a broken link. */
+export function copyPages(first, folder) {
+  rmSync(folder, { recursive: true, force: true });
+  const pages = new Set([first]);
+
+  function include(path) {
+    if (statSync(join(checkout, path)).isDirectory()) {
+      const readme = posix.join(path, 'README.md');
+      return existsSync(join(checkout, readme)) ? include(readme) : undefined;
+    }
+    if (path.endsWith('.md')) {
+      pages.add(path);
+      return route(path);
+    }
+    // The suffix makes a browser display source code instead of downloading it.
+    const address = route(path) + (/\.(png|svg|json|txt)$/.test(path) ? '' : '.txt');
+    cpSync(join(checkout, path), join(folder, 'public', address));
+    return address;
+  }
+
+  const relativeLink = /\[([^[\]]*)\]\(([^)\s#:]+)(#[^)\s]*)?\)/g;
+  for (const page of pages) {
+    write(join(folder, route(page)), read(page).replace(relativeLink, (_, text, target, anchor = '') => {
+      const address = include(resolve(page, target));
+      return address ? `[${text}](${address}${anchor})` : text;
+    }));
+  }
+}
+
+/** Writes a redirect for each row of the table of former page names. */
+export function writeRedirects(table, folder) {
+  for (const [, name, target] of read(table).matchAll(/^\| `(.+?)\.md` \| \[.+?\]\((.+?)\)/gm)) {
+    const address = '.' + route(resolve(table, target)).replace('.md', '.html');
+    write(join(folder, 'public', `${name}.html`),
+      `<!doctype html><meta http-equiv="refresh" content="0; url=${address}"><a href="${address}">Moved</a>\n`);
+  }
+}
