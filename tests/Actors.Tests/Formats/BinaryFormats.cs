@@ -1,0 +1,109 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Akka.Actor;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files.Uploads;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+using QuilActors.Storage.Pieces;
+using static QuilActors.Actors.Tests.Formats.BinaryFormat;
+using Canonical = QuilActors.Protocols.Frames.Canonical;
+
+namespace QuilActors.Actors.Tests.Formats;
+
+/// <summary>The binary formats that need a sample: all registered events, snapshots and market requests, and those
+/// listed here.</summary>
+static class BinaryFormats
+{
+    static readonly byte[] ClusterKey = SHA256.HashData("cluster"u8);
+    static readonly RecoveryCipher Cipher = new(ClusterKey, length => new byte[length]);
+    static readonly PieceMask Mask = new(ClusterKey, new Bytes32(SHA256.HashData("stripe"u8)));
+    static readonly ErasureCode Code = new(2, 4);
+
+    public static Dictionary<string, BinaryFormat> All { get; } = new(Events().Concat(MarketRequests()).ToDictionary())
+    {
+        ["account.key"] = Of(bytes => new AccountKey(bytes).PublicKey),
+        ["atom.block"] = Of(bytes => BlockBody.TryRead(bytes, out var body) ? body : null, body => body.ToArray()),
+        ["atom.bucket"] = Of(bytes => BucketBody.TryRead(bytes, out var body) ? body : null, body => body.ToArray()),
+        ["atom.file"] = Of(bytes => FileBody.TryRead(bytes, out var body) ? body : null, body => body.ToArray()),
+        ["atom.name"] = Of(bytes => ObjectNameBody.TryRead(bytes, out var body) ? body : null, body => body.ToArray()),
+        ["atom.part"] = Of(bytes => PartBody.Read(bytes), body => body.ToArray()),
+        ["atom.plan"] = Of(bytes => PlanBody.Read(bytes), body => body.ToArray()),
+        ["atom.upload"] = Of(bytes => UploadBody.Read(bytes), body => body.ToArray()),
+        ["catalog.holder"] = OfFields(HolderRecord.Read, holder => holder.Write),
+        ["catalog.market"] = OfFields(MarketChoice.Read, market => market.Write),
+        ["catalog.stripe"] = OfFields(Stripe.Read, stripe => stripe.Write),
+        ["chain.roots"] = Of(bytes => Canonical.TryRead<FrameNode>(bytes, out var frame)
+            ? new { frame.State.StateRoot, MarketRoot = frame.State.Market.Summary.Root, Check = frame.CheckRoots() }
+            : null),
+        ["deal.log"] = Of(ReadDealLog),
+        ["recovery.header"] = Of(bytes => Cipher.DecryptHeader(bytes), Cipher.Encrypt),
+        ["recovery.segment"] = Of(bytes => Cipher.DecryptSegment(bytes), Cipher.Encrypt, isExact: false),
+        ["stripe.pieces"] = Of(
+            ReadPieces, read => [.. StripeCodec.Encode(Code, Mask, [read.Data]).SelectMany(piece => piece)]),
+        ["table.log"] = Of(ReadTableLog),
+    };
+
+    static List<(string, BinaryFormat)> Events()
+    {
+        using var system = ActorSystem.Create("formats");
+        NodeSupervisor.RegisterCodecs(system);
+        return CodecsOf(system.Events()).ConvertAll(codec => ($"{codec.Identifier}:{codec.Manifest}", new BinaryFormat(
+            bytes => codec.Decode(bytes), value => codec.Handles(value) ? codec.Encode(value) : null,
+            IsExact: codec is not (BatchCodec or ShardSnapshotCodec or ShardSnapshotPartCodec or MergedSnapshotCodec)
+                && codec.GetType().Name != typeof(CompressedCodec<>).Name)));
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_codecs")]
+    static extern ref List<IEventCodec> CodecsOf(EventStores stores);
+
+    static IEnumerable<(string, BinaryFormat)> MarketRequests()
+        => from kind in Enum.GetValues<RequestKind>()
+           where IMarketRequest.IsKind((byte)kind)
+           select ($"market.{kind}", Of(
+               ReadRequest, read => Canonical.ToArray(read.Request with { Body = read.Body.ToArray() })));
+
+    static (Request Request, IMarketRequest Body) ReadRequest(byte[] bytes)
+        => Canonical.TryRead<Request>(bytes, out var request) && IMarketRequest.Of(request) is { } body
+            ? (request, body) : throw new InvalidDataException("the sample is not a market request");
+
+    /// <summary>Reads the data of a stripe from its masked parity pieces alone.</summary>
+    static (byte[] Data, Bytes32[] Roots) ReadPieces(byte[] bytes)
+    {
+        var pieces = bytes.Chunk(bytes.Length / Code.N).ToArray();
+        var data = StripeCodec.Rebuild(Mask, [(2, pieces[2]), (3, pieces[3])], [0, 1]);
+        foreach (var (index, piece) in data.Index())
+            Mask.Apply(index, 0, piece, piece);
+        return ([.. data[0], .. data[1]], [.. pieces.Select(piece => StripeCodec.RootOf(piece))]);
+    }
+
+    static object ReadTableLog(byte[] bytes)
+    {
+        var log = new TableLog(ClusterKey, RandomNumberGenerator.GetBytes);
+        foreach (var (index, stored) in new CanonicalReader(bytes).List(int.MaxValue, 1, TableEvent.Read).Index())
+            log.Replay(index + 1, stored);
+        return new { log.Term, log.VotedFor, log.Position, Rows = log.Rows.PartAt(0) };
+    }
+
+    static object ReadDealLog(byte[] bytes)
+    {
+        var folder = Directory.CreateTempSubdirectory("quil-test-");
+        try
+        {
+            File.WriteAllBytes(Path.Combine(folder.CreateSubdirectory("pieces").FullName, "deal.log"), bytes);
+            using var disk = new PieceFolder(folder.FullName, 0, _ => { });
+            var log = new HolderLog(disk);
+            return (log, log.Deal.Digest());
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Actors.Tests.Formats;
+
+/// <summary>Pins the binary formats. See tests/Samples/Formats.</summary>
+public sealed class GoldenBinaryTests
+{
+    static readonly GoldenFile Golden = new("binary");
+
+    /// <summary>Values, or their bytes, that QUIL_UPDATE_SNAPSHOTS=1 appends to the samples. Give each field a
+    /// different value. An entry can be removed once it is stored.</summary>
+    static readonly (string Format, object Value)[] Additions =
+    [
+        ("catalog.holder", new HolderRecord(Bytes32.Zero, "attic", ["/ip4/127.0.0.1/tcp/1"], "home", SizeBytes: 2)),
+    ];
+
+    [Fact]
+    public void Every_sample_is_read_and_written_as_before() => Assert.All(Golden.Read(), samples =>
+    {
+        Assert.True(BinaryFormats.All.TryGetValue(samples.Key, out var format), $"nothing reads {samples.Key}");
+        foreach (var sample in samples)
+        {
+            var read = format.Read(Convert.FromBase64String($"{sample["bytes"]}"));
+            JsonAssert.Contains(sample["value"], FieldValues.Of(read), samples.Key);
+            if (format.Write(read) is not { } written)
+                continue;
+            var again = format.SampleOf(written);
+            foreach (var part in format.IsExact ? ["value", "bytes"] : (string[])["value"])
+                JsonAssert.Contains(sample[part], again[part], $"rewritten {part} of {samples.Key}");
+        }
+    });
+
+    [Fact]
+    public void Every_format_has_a_sample()
+    {
+        foreach (var (name, value) in GoldenFile.IsUpdating ? Additions : [])
+        {
+            var format = BinaryFormats.All[name];
+            var sample = format.SampleOf(value as byte[] ?? format.Write(value)!);
+            if (!Golden.Read()[name].Any(stored => $"{stored["bytes"]}" == $"{sample["bytes"]}"))
+                Golden.Append(name, sample);
+        }
+        var missing = BinaryFormats.All.Keys.Except(Golden.Read().Select(samples => samples.Key)).ToList();
+        Assert.True(missing.Count == 0,
+            $"add {string.Join(", ", missing)} to {nameof(Additions)}, and run with QUIL_UPDATE_SNAPSHOTS=1");
+    }
+}
