@@ -8,22 +8,22 @@ static class SharedVectors
 
     /// <summary>The absolute path of a vector file or folder, e.g. <c>vdf/squarings.json</c>.</summary>
     /// <exception cref="FileNotFoundException">The path does not exist.</exception>
-    public static string Path(string relative)
-        => Locate(relative)
-            ?? throw new FileNotFoundException($"shared/vectors/{relative} was not found; set QUIL_SHARED");
+    public static string Path(string relative, string folder = "vectors")
+        => Locate(relative, folder)
+            ?? throw new FileNotFoundException($"shared/{folder}/{relative} was not found; set QUIL_SHARED");
 
     /// <summary>The skip reason, or null if the vectors exist. With QUIL_REQUIRE_SHARED=1 it is always null, so a
     /// missing file fails the test.</summary>
-    public static string? SkipReason(string relative)
-        => Locate(relative) is not null || Environment.GetEnvironmentVariable("QUIL_REQUIRE_SHARED") == "1"
+    public static string? SkipReason(string relative, string folder = "vectors")
+        => Locate(relative, folder) is not null || Environment.GetEnvironmentVariable("QUIL_REQUIRE_SHARED") == "1"
             ? null
-            : $"shared/vectors/{relative} is not beside this checkout (or below QUIL_SHARED)";
+            : $"shared/{folder}/{relative} is not beside this checkout (or below QUIL_SHARED)";
 
-    public static string? Locate(string relative)
+    public static string? Locate(string relative, string folder = "vectors")
     {
         if (Root is null)
             return null;
-        var path = System.IO.Path.Combine(Root, "vectors", relative);
+        var path = System.IO.Path.Combine(Root, folder, relative);
         return File.Exists(path) || Directory.Exists(path) ? path : null;
     }
 

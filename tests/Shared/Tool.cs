@@ -9,11 +9,11 @@ static class Tool
         => RunAsync(new ProcessStartInfo(program, arguments));
 
     /// <summary>Asserts that it succeeds, and returns its standard output.</summary>
-    public static async Task<string> RunAsync(ProcessStartInfo start)
+    public static async Task<string> RunAsync(ProcessStartInfo start, TimeSpan? within = null)
     {
         start.RedirectStandardOutput = start.RedirectStandardError = true;
         using var process = Process.Start(start)!;
-        using var limit = new CancellationTokenSource(Hang.Limit);
+        using var limit = new CancellationTokenSource(within ?? Hang.Limit);
         using var kill = limit.Token.Register(() => process.Kill(entireProcessTree: true));
         var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         await process.WaitForExitAsync();

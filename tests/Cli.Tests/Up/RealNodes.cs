@@ -57,6 +57,8 @@ static class RealNodes
         while (true)
         {
             var layout = new DevnetLayout(home, nodes, Interlocked.Add(ref _port, PortsApart));
+            if (Math.Abs(layout.BasePort - ReleasedAccountTests.BasePort) < PortsApart)
+                continue;
             try
             {
                 Devnet.RequireFreePorts(layout with { HasTls = true });
