@@ -90,6 +90,7 @@ static class HolderNode
         finally
         {
             await system.Terminate();
+            await NodeTasks.StopAsync(system, new NodeLog(log).Info);
         }
 
         IEnumerable<Multiaddr> Addresses() => OwnAddresses.For(Reach.Machine, net.Announce, net.Listen,

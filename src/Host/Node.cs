@@ -24,6 +24,7 @@ using QuilActors.Protocols.Transport;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Pieces;
 using QuilActors.Storage.Placement;
+using QuilActors.Storage.Ports;
 using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Host;
@@ -73,7 +74,7 @@ public sealed class Node : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops in reverse startup order: gateways, actors, sockets, journal.</summary>
+    /// <summary>Stops in reverse startup order: gateways, actors, their tasks, sockets, journal.</summary>
     public async ValueTask DisposeAsync()
     {
         while (_cleanups.TryPop(out var end))
@@ -115,12 +116,13 @@ public sealed class Node : IAsyncDisposable
         }
         var feed = new AdminFeed();
         var home = new HomeWatcher(settings.Node.GenesisFile, genesis, identity);
-        _cleanups.Push(home.DisposeAsync);
         var vdfMeter = new Meter("quil.vdf");
         var mixMeter = new Meter("quil.mix");
         Own(vdfMeter, mixMeter);
         var vdfMetrics = new VdfMetrics(vdfMeter);
         var prover = VdfProverActor.Props(vdf, VdfSetup.Prover(settings.Vdf, disk, vdfMetrics));
+        // After the runner has stopped, which ends the calls of apps.
+        _cleanups.Push(() => NodeTasks.StopAsync(_system, output.Info));
         var apps = new NodeApps(settings, line => _system!.Log.Warning("{0}", line));
         _cleanups.Push(apps.DisposeAsync);
         var ports = new NodePorts
@@ -194,6 +196,8 @@ public sealed class Node : IAsyncDisposable
         {
             await host.StopAsync(CancellationToken.None);
             host.Dispose();
+            if (_system is not null)
+                Background.OfNode(_system).Stop();
         });
         // After the last request, and before the next machine can lead.
         _cleanups.Push(() =>
@@ -206,14 +210,9 @@ public sealed class Node : IAsyncDisposable
         if (cluster is not null)
         {
             cluster.Lead(store.Node.Epoch);
-            var end = new CancellationTokenSource();
-            var keeping = cluster.Disks.KeepAsync(end.Token);
-            _cleanups.Push(async () =>
-            {
-                await end.CancelAsync();
-                await keeping;
-                end.Dispose();
-            });
+            var disks = new BackgroundWork { OnFault = fault => output.Info($"copying blocks failed: {fault}") };
+            disks.Run(() => cluster.Disks.KeepAsync(disks.Stopping));
+            _cleanups.Push(disks.DisposeAsync);
         }
         Ended = EndAsync(feed, moved.Task, store, cluster?.View, output);
     }

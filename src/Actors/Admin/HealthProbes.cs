@@ -173,7 +173,8 @@ sealed class HealthProbes(
         if (_due.GetValueOrDefault(kind) > Now)
             return;
         _due[kind] = TimeSpan.MaxValue;
-        _ = probe().PipeTo(self, success: answer => new Probed(kind, answer), failure: _ => new Probed(kind, null));
+        Background.Pipe(() => probe(), self, success: answer => new Probed(kind, answer),
+            failure: _ => new Probed(kind, null));
     }
 
     async Task<object> VersionsAsync(IEnumerable<MemberView> peers, uint generation)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Inspection;
@@ -156,7 +157,11 @@ public sealed class Inspector
         return seen with
         {
             Inspectable = actor is IInspectable,
-            State = StateOf(actor),
+            State =
+            [
+                .. StateOf(actor),
+                .. ActorWork.StateOf(cell).Select(static one => new NamedValue(one.Name, StateText.Of(one.Value))),
+            ],
             Behaviours = [cell.Props.Type.Name],
             Watchers = [.. CellAccess.WatchersOf(cell).Select(PathOf)],
             Watching = [.. CellAccess.WatchedBy(cell).Select(PathOf)],

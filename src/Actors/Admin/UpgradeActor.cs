@@ -39,8 +39,8 @@ sealed class UpgradeActor : ReceiveActor
         Receive<LevelReached>(reached => Record(reached.Level));
         Receive<MemberStanding>(standing => Record(standing.Level));
         Receive<Recorded>(OnRecorded);
-        Receive<GetUpgrade>(_ => Reply(ViewAsync()));
-        Receive<FinishUpgrade>(finish => Reply(FinishAsync(finish.Without)));
+        Receive<GetUpgrade>(_ => Reply(() => ViewAsync()));
+        Receive<FinishUpgrade>(finish => Reply(() => FinishAsync(finish.Without)));
     }
 
     public static Props Props(NodePorts ports, IActorRef net, IActorRef consensus)
@@ -56,15 +56,15 @@ sealed class UpgradeActor : ReceiveActor
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    void Reply<T>(Task<T> answer) => _ = answer.PipeTo(Sender);
+    void Reply<T>(Func<Task<T>> answer) => Background.Pipe(answer, Sender);
 
     void Record(int level)
     {
         if (_isRecording || level <= _status.Level)
             return;
         _isRecording = true;
-        _ = _ports.RequireLevel(level).PipeTo(
-            Self, success: () => new Recorded(level, null), failure: e => new Recorded(level, e.Message));
+        Background.Pipe(() => _ports.RequireLevel(level), Self, success: () => new Recorded(level, null),
+            failure: e => new Recorded(level, e.Message));
     }
 
     void OnRecorded(Recorded recorded)

@@ -57,7 +57,7 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node)
                 sender.Tell(new AppsHealth(Problem()));
                 return true;
             case ConfirmNoApps:
-                _ = HasNoAppsAsync(context.Child("services")).PipeTo(sender, failure: _ => false);
+                Background.Pipe(() => HasNoAppsAsync(context.Child("services")), sender, failure: _ => false);
                 return true;
             default:
                 return message is AppsFound;

@@ -63,9 +63,10 @@ sealed class AppsSupervisor : Keeper, IInspectable
         Poll();
     }
 
-    void Poll() => _ = _runtime.Scope.AskTableAsync(AppCalls.Watch(_revision, waits: _directory.IsComplete))
-        .PipeTo(Self, success: answer => new Polled(_incarnation, answer),
-            failure: fault => new Polled(_incarnation, Answer.Unavailable(fault.Message)));
+    void Poll() => Background.Pipe(
+        () => _runtime.Scope.AskTableAsync(AppCalls.Watch(_revision, waits: _directory.IsComplete)), Self,
+        success: answer => new Polled(_incarnation, answer),
+        failure: fault => new Polled(_incarnation, Answer.Unavailable(fault.Message)));
 
     void OnPolled(Polled polled)
     {
@@ -106,8 +107,8 @@ sealed class AppsSupervisor : Keeper, IInspectable
             return;
         }
         _loading[app.Name] = app;
-        _ = _runtime.Scope.Ports.Runner.LoadAsync(app.Program, null, CancellationToken.None)
-            .PipeTo(Self, success: _ => new LoadEnded(app), failure: _ => new LoadEnded(app));
+        Background.Pipe(() => _runtime.Scope.Ports.Runner.LoadAsync(app.Program, null, CancellationToken.None), Self,
+            success: _ => new LoadEnded(app), failure: _ => new LoadEnded(app));
     }
 
     /// <summary>Compiling a WASI program can take longer than requests wait for a slot, so an app that is in use here

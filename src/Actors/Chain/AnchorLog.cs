@@ -47,8 +47,8 @@ sealed class AnchorLog : EventSourcedActor, IInspectable, IStateHash
         Command<FollowHead>(head =>
         {
             if (IsDue(head.Change.To.Number))
-                _ = StartReads.NewestAsync(chain, master, scores).PipeTo(
-                    Self, success: start => new AnchorRead(start ?? _begun), failure: _ => new AnchorRead(null));
+                Background.Pipe(() => StartReads.NewestAsync(chain, master, scores), Self,
+                    success: start => new AnchorRead(start ?? _begun), failure: _ => new AnchorRead(null));
         });
         Command<AnchorRead>(read =>
         {

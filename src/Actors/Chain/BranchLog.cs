@@ -113,7 +113,7 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
 
     void ReadEnds()
     {
-        _ = ReadAsync(Reads, LastSequenceNr).PipeTo(Self);
+        Background.Pipe(() => ReadAsync(Reads, LastSequenceNr), Self);
 
         static async Task<Ends> ReadAsync(JournalReads reads, long last)
             => new(await reads.PartAsync(1), await reads.PartAsync(last, withFrame: false));
@@ -153,8 +153,8 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
     {
         if (_settings.Keep.IsAll || _next is not null || _kept is not { } kept || kept.Event >= LastSequenceNr)
             return;
-        _ = Reads.PartAsync(kept.Event + 1).PipeTo(
-            Self, success: next => new PruneCandidateRead(next), failure: _ => new PruneCandidateRead(null));
+        Background.Pipe(() => Reads.PartAsync(kept.Event + 1), Self, success: next => new PruneCandidateRead(next),
+            failure: _ => new PruneCandidateRead(null));
     }
 
     void PruneIfAllowed(PartRead? next)

@@ -167,11 +167,11 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
     }
 
     /// <param name="answered">Wraps the reply, or null after a failure, in a message to this actor.</param>
-    void Fetch(PeerId peer, SyncMessage question, Func<SyncMessage?, object> answered) => _ = _settings.Net
-        .Ask<object>(RequestOf(peer, question), 2 * ChainSync.RequestDeadline).PipeTo(Self,
-            success: answer => answered(
+    void Fetch(PeerId peer, SyncMessage question, Func<SyncMessage?, object> answered) => Background.Pipe(
+        () => _settings.Net.Ask<object>(RequestOf(peer, question), 2 * ChainSync.RequestDeadline), Self,
+        success: answer => answered(
                 answer is ResponseReceived response ? SyncMessage.TryRead(response.Payload.Span) : null),
-            failure: _ => answered(null));
+        failure: _ => answered(null));
 
     static SendRequest RequestOf(PeerId peer, SyncMessage question)
         => new(peer, SyncMessage.ProtocolId, question.ToArray(), ChainSync.RequestDeadline);

@@ -210,8 +210,8 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
             return;
         if (begin.Pulse.Number < _line.Oldest.Number)
         {
-            _ = JournalReads.ReadPulsesAsync(Context.System.Events(), PersistenceId, EventOf(begin.Pulse.Number),
-                (int)(_line.Oldest.Number - begin.Pulse.Number), Self);
+            Background.Run(() => JournalReads.ReadPulsesAsync(Context.System.Events(), PersistenceId,
+                EventOf(begin.Pulse.Number), (int)(_line.Oldest.Number - begin.Pulse.Number), Self));
             return;
         }
         Persist(new MasterBegun(begin.Pulse), begun =>
@@ -254,8 +254,8 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
                 [.. Enumerable.Range(0, count).Select(i => _line[read.From + (ulong)i])]));
             return;
         }
-        _ = JournalReads.ReadPulsesAsync(
-            Context.System.Events(), PersistenceId, EventOf(read.From), count, Sender);
+        Background.Run(() => JournalReads.ReadPulsesAsync(
+            Context.System.Events(), PersistenceId, EventOf(read.From), count, Sender));
     }
 
     void OnCandidate(Candidate candidate)

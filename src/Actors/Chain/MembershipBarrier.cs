@@ -35,8 +35,9 @@ sealed class MembershipBarrier(ChainSettings settings, MembershipStep step)
             // Asking a selection would count real time, also in a simulation.
             var services = ((ExtendedActorSystem)context.System).Provider.RootGuardian.GetChild(
                 settings.ServicesPath!.Split('/', StringSplitOptions.RemoveEmptyEntries));
-            _ = services.Ask<TableSeen>(new ReadTable(), Deadlines.Files)
-                .PipeTo(context.Self, failure: _ => new TableChecked(_ticket, false), success: seen
+            Background.Pipe(() => services.Ask<TableSeen>(new ReadTable(), Deadlines.Files), context.Self,
+                failure: _ => new TableChecked(_ticket, false),
+                success: seen
                     => new TableChecked(_ticket, seen.View is { } view
                         ? step.IsAllowedBy(view.Voters)
                         : seen.Fault is null));

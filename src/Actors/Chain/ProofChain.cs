@@ -393,8 +393,8 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         bool withFrames)
     {
         if (_kept is { } kept)
-            _ = new JournalReads(Context.System.Events(), _settings).ReadAsync(
-                kept, numbers, held, withFrames, query, replyTo, Self);
+            Background.Run(() => new JournalReads(Context.System.Events(), _settings).ReadAsync(
+                kept, numbers, held, withFrames, query, replyTo, Self));
     }
 
     static void OnRead(BranchRead read) => read.ReplyTo.Tell(read.Query switch

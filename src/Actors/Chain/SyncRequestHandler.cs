@@ -57,7 +57,7 @@ sealed class SyncRequestHandler : ReceiveActor
                 Relay<VotesReply>(_finality, votes, replyTo, answer => answer);
                 break;
             case GetStart start when start.Filter == _filter:
-                _ = PackAsync(_start, _chain, _master, _scores).PipeTo(Self, ActorRefs.NoSender,
+                Background.Pipe(() => PackAsync(_start, _chain, _master, _scores), Self, ActorRefs.NoSender,
                     success: packed => new StartAsked(packed, start.Offset, replyTo),
                     failure: _ => new StartAsked(null, 0, replyTo));
                 break;
@@ -80,8 +80,7 @@ sealed class SyncRequestHandler : ReceiveActor
     }
 
     static void Relay<T>(IActorRef to, object question, IActorRef replyTo, Func<T, SyncMessage> answer)
-        => _ = to.Ask<object>(question, ReadDeadline).PipeTo(
-            replyTo, ActorRefs.NoSender,
+        => Background.Pipe(() => to.Ask<object>(question, ReadDeadline), replyTo, ActorRefs.NoSender,
             success: reply => new SendResponse((reply as NotKept ?? answer((T)reply)).ToArray()),
             failure: cause => new RefuseRequest(cause.Message));
 

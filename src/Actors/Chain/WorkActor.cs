@@ -277,7 +277,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         // Asking a selection would count real time, also in a simulation.
         var shards = ((ExtendedActorSystem)Context.System).Provider.RootGuardian.GetChild(
             _settings.ShardsPath.Split('/', StringSplitOptions.RemoveEmptyEntries));
-        _ = shards.Ask<object>(question, AuditDeadline).PipeTo(Self,
+        Background.Pipe(() => shards.Ask<object>(question, AuditDeadline), Self,
             success: answer => new Recomputed(need, summary, answer),
             failure: _ => new Recomputed(need, summary, null));
     }
@@ -328,8 +328,9 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             var digest = summary.BodyDigest;
             var peers = Askable(PeerOf(summary, need.Require.Challenge), need.Require.Source);
             need.Asked.Add(digest);
-            _ = _settings.Net.Ask<object>(new SendRequest(peers[turn % peers.Count], SyncMessage.ProtocolId,
-                new GetWork(digest).ToArray(), FetchDeadline), 2 * FetchDeadline).PipeTo(Self,
+            Background.Pipe(
+                () => _settings.Net.Ask<object>(new SendRequest(peers[turn % peers.Count], SyncMessage.ProtocolId,
+                    new GetWork(digest).ToArray(), FetchDeadline), 2 * FetchDeadline), Self,
                 success: answer => new BodyAnswered(key, digest, answer as ResponseReceived),
                 failure: _ => new BodyAnswered(key, digest, null));
         }

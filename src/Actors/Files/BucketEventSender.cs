@@ -40,8 +40,9 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
         });
         Receive<Look>(_ => Next());
         // Catch up first: another node may have delivered these events while this one was offline.
-        Receive<ShardsSynced>(synced => _ = SendAsync(_outbox.Take(Now, EventsMax), Clock.Agreed(Context.System))
-            .PipeTo(Self, failure: _ => RoundEnded.Failed));
+        Receive<ShardsSynced>(synced => Background.Pipe(
+            () => SendAsync(_outbox.Take(Now, EventsMax), Clock.Agreed(Context.System)), Self,
+            failure: _ => RoundEnded.Failed));
         Receive<RoundEnded>(End);
     }
 
@@ -69,8 +70,8 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
             return;
         }
         _isAtWork = true;
-        _ = _shards.AskAsync(new SyncShards())
-            .PipeTo(Self, success: answer => answer is ShardsSynced ? answer : RoundEnded.Failed);
+        Background.Pipe(() => _shards.AskAsync(new SyncShards()), Self,
+            success: answer => answer is ShardsSynced ? answer : RoundEnded.Failed);
     }
 
     async Task<RoundEnded> SendAsync(IReadOnlyList<(AtomKey Key, BucketEvent Event)> due, Instant? now)

@@ -35,7 +35,8 @@ sealed class DeferredVertices(ShardClient shards)
         if (_waiting.Count == 0)
             return;
         var isLate = _waiting.Exists(one => now - one.Since > NamedWithin);
-        Flushed = WriteAsync([.. _waiting.Select(static one => new AddAtom(one.Vertex))], isLate, Flushed);
+        OpBody[] ops = [.. _waiting.Select(static one => new AddAtom(one.Vertex))];
+        Flushed = Background.RunAsync(() => WriteAsync(ops, isLate, Flushed));
         _waiting.Clear();
     }
 

@@ -75,7 +75,9 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
     public async Task<object> RunAsync(
         IntentSubject subject, Func<Task<object>> propose, FilesError overtaken = FilesError.Busy)
     {
-        var claim = await shards.AskAsync(new LockAtom(subject.Address));
+        // A writer that is cancelled must still learn of its lock and release it.
+        var node = Background.OfNode(system);
+        var claim = await node.RunAsync(() => shards.AskAsync(new LockAtom(subject.Address)));
         if (claim is not AtomLocked held)
             return ShardClient.FailureOf(claim);
         try
@@ -89,7 +91,7 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
         }
         finally
         {
-            await shards.AskAsync(new UnlockAtom(held));
+            await node.RunAsync(() => shards.AskAsync(new UnlockAtom(held)));
         }
     }
 
@@ -152,7 +154,7 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
 
     async Task<object?> WithdrawAsync(AtomKey intent, object? answer)
     {
-        var removed = shards.WriteAsync(FileCommit.Removals([intent]));
+        var removed = Background.RunAsync(() => shards.WriteAsync(FileCommit.Removals([intent])));
         // Without a quorum the removal waits in this node's log; the client need not wait with it.
         if (answer is not FilesFailed { Error: FilesError.NoQuorum })
             await removed;

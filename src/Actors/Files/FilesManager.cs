@@ -73,8 +73,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<CollectGarbage>(_garbage.Forward);
         Receive<ExpireObjects>(message => Lifecycle().Forward(message));
         Receive<Protocols.Admin.CheckRequest>(message => InBucket(message.Bucket, sender
-            => _ = ObjectCheck.RunAsync(_settings.Shards, _catalog, message)
-                .PipeTo(sender, failure: e => new FilesFailed(FilesError.Busy, e.Message))));
+            => Background.Pipe(() => ObjectCheck.RunAsync(_settings.Shards, _catalog, message), sender,
+                failure: e => new FilesFailed(FilesError.Busy, e.Message))));
         Receive<GetStorageUse>(_garbage.Forward);
         Receive<GetFilesStatus>(_ => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)
         { IsStarting = !_atoms.Known.AreHeard }));
@@ -366,7 +366,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     }
 
     void Make(NameChange change, Func<NameChanged, object> answerOf)
-        => _ = FileCommit.MakeAsync(_shards, Self, new ChangeName(change), answerOf).PipeTo(Sender,
+        => Background.Pipe(() => FileCommit.MakeAsync(_shards, Self, new ChangeName(change), answerOf), Sender,
             failure: e => new FilesFailed(FilesError.Busy, e.Message));
 
     FencedWriter NewWriter() => new(Context.System, _shards, Self, NewId());
@@ -383,11 +383,11 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         void Run()
         {
             var isLate = Clock.Steady(Context.System) > due;
-            _ = (isLate ? Task.FromResult<object>(new FilesFailed(FilesError.Busy, "the object is busy; try again"))
-                : change()).PipeTo(self,
-                    success: answer => new KeyChangeEnded(bucket, turn, answer, sender),
-                    failure: e
-                        => new KeyChangeEnded(bucket, turn, new FilesFailed(FilesError.Busy, e.Message), sender));
+            Background.Pipe(
+                () => isLate
+                    ? Task.FromResult<object>(new FilesFailed(FilesError.Busy, "the object is busy; try again"))
+                    : change(), self, success: answer => new KeyChangeEnded(bucket, turn, answer, sender),
+                failure: e => new KeyChangeEnded(bucket, turn, new FilesFailed(FilesError.Busy, e.Message), sender));
         }
     }
 
@@ -463,8 +463,10 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             || !_catalog.TryGetBlock(file, message.Number, out var block))
             return false;
         var later = _settings.HasUnreadableStripes() ? FileReads.FollowingBlocks(_catalog, file, message) : [];
-        _ = FileReads.ReadAsync(_shards, _settings.ClusterKey, file, message.Number, block, message.Info.DataKey, later)
-            .PipeTo(sender, failure: e => new FilesFailed(FilesError.Integrity, e.Message));
+        Background.Pipe(
+            () => FileReads.ReadAsync(
+                _shards, _settings.ClusterKey, file, message.Number, block, message.Info.DataKey, later),
+            sender, failure: e => new FilesFailed(FilesError.Integrity, e.Message));
         return true;
     }
 
@@ -483,7 +485,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             Fail(FilesError.Integrity, "blocks of the object are missing in the shards", sender);
             return;
         }
-        _ = FileReads.StatAsync(_shards, file, info, blocks).PipeTo(sender,
+        Background.Pipe(() => FileReads.StatAsync(_shards, file, info, blocks), sender,
             failure: e => new FilesFailed(FilesError.Busy, e.Message));
     }
 
@@ -565,7 +567,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         }
         var ticket = ++_tickets;
         _waiting.Add(ticket, (sender, then, Clock.Now(Context.System)));
-        _ = _shards.AskAsync(new SyncShards()).PipeTo(Self, success: answer => new SyncEnded(ticket, answer));
+        Background.Pipe(() => _shards.AskAsync(new SyncShards()), Self,
+            success: answer => new SyncEnded(ticket, answer));
     }
 
     void OnSynced(SyncEnded message)

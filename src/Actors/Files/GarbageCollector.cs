@@ -66,7 +66,8 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
         Receive<GetStorageUse>(message =>
         {
             var blocks = Garbage.Totals();
-            _ = _shards.AskAsync(new GetDiskSpace()).PipeTo(Sender, success: answer => answer is DiskSpace disk
+            Background.Pipe(() => _shards.AskAsync(new GetDiskSpace()), Sender,
+                success: answer => answer is DiskSpace disk
                 ? new StorageUse(blocks, disk.Blobs, disk.BlobBytes, disk.Free, disk.Total)
                 : ShardClient.FailureOf(answer));
         });
@@ -114,7 +115,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     {
         _isAtWork = true;
         _asker = _askers.Count > 0 ? _askers.Peek() : null;
-        _ = LookAsync(_shards, _files, _multipart).PipeTo(Self, failure: _ => new Looked(null));
+        Background.Pipe(() => LookAsync(_shards, _files, _multipart), Self, failure: _ => new Looked(null));
     }
 
     // List open uploads after the shards have caught up: one that finished earlier then has its File in them.
@@ -140,8 +141,8 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
         if (due.Count == 0 || isDryRun)
             End(new RoundEnded(due, null));
         else
-            _ = FileCommit.WriteInGroupsAsync(_shards, removals, RemovalsMax).PipeTo(
-                Self, success: failed => new RoundEnded(due, failed),
+            Background.Pipe(() => FileCommit.WriteInGroupsAsync(_shards, removals, RemovalsMax), Self,
+                success: failed => new RoundEnded(due, failed),
                 failure: e => new RoundEnded(due, new FilesFailed(FilesError.Busy, e.Message)));
     }
 

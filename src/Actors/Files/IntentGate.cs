@@ -76,9 +76,11 @@ sealed class IntentGate(IActorContext context, Func<IntentSubject, IntentView?> 
         else if (tick.Result is not null || viewOf(tick.Subject) is null)
             StartTimer(tick.Subject);
         else
-            _ = newWriter().ResolveAsync(tick.Subject, waiters.Exists(static one => one.Wait == IntentWait.Closed))
-                .PipeTo(context.Self, success: result => tick with { Result = result },
-                    failure: e => tick with { Result = new FilesFailed(FilesError.Busy, e.Message) });
+            Background.Pipe(
+                () => newWriter().ResolveAsync(
+                    tick.Subject, waiters.Exists(static one => one.Wait == IntentWait.Closed)),
+                context.Self, success: result => tick with { Result = result },
+                failure: e => tick with { Result = new FilesFailed(FilesError.Busy, e.Message) });
     }
 
     static bool IsOver(IntentWait wait, IntentView view) => wait switch

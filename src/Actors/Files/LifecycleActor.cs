@@ -28,7 +28,7 @@ sealed record ScanVersions(string Bucket, string Prefix, (string Key, string Ver
 /// <summary>/user/os/files/lifecycle: applies each bucket's <see cref="Lifecycle"/> hourly and soon after one is set.
 /// It starts with the first such bucket and persists nothing. All nodes run it, staggered; each version is checked
 /// again under its key's lock, so concurrent runs are harmless.</summary>
-sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposable
+sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
 {
     /// <summary>Keys that are changed at once.</summary>
     const int KeysMax = 8;
@@ -43,7 +43,6 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
     readonly IActorRef _files = Context.Parent;
     readonly TimeSpan _wait;
     readonly Queue<(IActorRef Sender, Instant? At)> _askers = new();
-    readonly CancellationTokenSource _stopped = new();
     object? _last;
 
     LifecycleActor(FilesSettings settings)
@@ -78,10 +77,6 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
         ["last round"] = _last,
     };
 
-    public void Dispose() => _stopped.Dispose();
-
-    protected override void PostStop() => _stopped.Cancel();
-
     void Add(IActorRef sender, Instant? at)
     {
         if (_askers.Count >= AskersMax)
@@ -101,12 +96,12 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
             Self.Tell(new RoundEnded(TimeGate.Refusal));
             return;
         }
-        _ = RoundAsync(at, _stopped.Token).PipeTo(Self, success: answer => new RoundEnded(answer),
+        Background.Pipe(() => RoundAsync(at), Self, success: answer => new RoundEnded(answer),
             failure: e => new RoundEnded(new FilesFailed(FilesError.Busy, e.Message)));
     }
 
     // What fails does not hold up the rest; the round is tried again soon.
-    async Task<object> RoundAsync(Instant at, CancellationToken stopped)
+    async Task<object> RoundAsync(Instant at)
     {
         var answers = new Tally();
         var buckets = answers.Take<BucketList>(await FileCommit.AskAsync(_files, new ListBuckets()));
@@ -114,24 +109,23 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
         {
             if (bucket.Rules.Lifecycle is not { } lifecycle)
                 continue;
-            await AbortAsync(bucket.Name, lifecycle, at, answers, stopped);
+            await AbortAsync(bucket.Name, lifecycle, at, answers);
             var before = answers.Versions;
-            await ExpireAsync(bucket.Name, lifecycle, at, answers, stopped);
+            await ExpireAsync(bucket.Name, lifecycle, at, answers);
             // A delete marker can expire only after the last version of its key.
             if (answers.Versions > before && bucket.Rules.Versioning != Versioning.Never)
-                await ExpireAsync(bucket.Name, lifecycle, at, answers, stopped);
+                await ExpireAsync(bucket.Name, lifecycle, at, answers);
         }
         return (object?)answers.Failed ?? new ObjectsExpired(answers.Versions, answers.Uploads);
     }
 
-    async Task AbortAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers, CancellationToken stopped)
+    async Task AbortAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers)
     {
         var asked = new ListUploads(bucket, "", FilesLimits.UploadItemsMax);
         while (answers.Take<UploadList>(await FileCommit.AskAsync(_files, asked)) is { } page)
         {
             foreach (var upload in page.Items.Where(one => lifecycle.OfUpload(one.Key, one.Begun)?.At <= at))
             {
-                stopped.ThrowIfCancellationRequested();
                 var answer = await FileCommit.AskAsync(_files, new AbortUpload(upload.UploadId));
                 answers.Uploads += answers.Take<UploadAborted>(answer) is null ? 0 : 1;
                 if (answer is FilesFailed { Error: FilesError.NoQuorum })
@@ -143,7 +137,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
         }
     }
 
-    async Task ExpireAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers, CancellationToken stopped)
+    async Task ExpireAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers)
     {
         for (var after = ("", ""); lifecycle.Prefix is { } prefix;)
         {
@@ -152,7 +146,6 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
                 return;
             foreach (var some in page.Versions.Where(row => lifecycle.IsDue(row, at)).Chunk(KeysMax))
             {
-                stopped.ThrowIfCancellationRequested();
                 var changes = await Task.WhenAll(some.Select(row => FileCommit.MakeAsync(_shards, _files,
                     new ChangeName(new NameChange.Expire(bucket, row.File.Body.Name, at)
                     {

@@ -269,10 +269,11 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         var completion = upload.Completion = new object();
         var put = new NameChange.Put(file, body, null) { Condition = message.Condition, Cause = message.Cause };
         var change = new ChangeName(put) { Staging = new(upload.Opened.BucketCreatedMs, isStaged, StageAsync) };
-        _ = FileCommit.MakeAsync(_shards, Context.Parent, change, static changed => new ObjectStored(changed.Info!))
-            .PipeTo(Self, success: answer => new CommitEnded(message.UploadId, body, answer, sender),
-                failure: e => new CommitEnded(message.UploadId, body, new FilesFailed(FilesError.Busy, e.Message),
-                    sender));
+        Background.Pipe(
+            () => FileCommit.MakeAsync(
+                _shards, Context.Parent, change, static changed => new ObjectStored(changed.Info!)),
+            Self, success: answer => new CommitEnded(message.UploadId, body, answer, sender),
+            failure: e => new CommitEnded(message.UploadId, body, new FilesFailed(FilesError.Busy, e.Message), sender));
 
         async Task<FilesFailed?> StageAsync() => isStaged ? null
             : await RecordAsync(new UploadEvent.Fixed(message.UploadId, body.ToArray()))

@@ -45,12 +45,12 @@ sealed class SharedUploadsActor : ReceiveActor, IWithTimers, IInspectable
     {
         (_settings, _shards) = (settings, new ShardClient(settings.Shards, settings.Placement));
         Receive<ShardPlacement>(placement => _shards = new ShardClient(settings.Shards, placement));
-        Receive<OpenMultipart>(message => Reply(Upload(message.UploadId).OpenAsync(message, Now)));
-        Receive<BeginPart>(message => Reply(BeginAsync(Upload(message.UploadId), message)));
-        Receive<KeepPart>(message => Reply(Upload(message.UploadId).KeepAsync(message, Now)));
-        Receive<ListParts>(message => Reply(Upload(message.UploadId).ListAsync(message)));
-        Receive<CompleteMultipart>(message => Reply(new SharedCompletion(NewWriter(), message, Now).RunAsync()));
-        Receive<AbortUpload>(message => Reply(Upload(message.UploadId).AbortAsync()));
+        Receive<OpenMultipart>(message => Reply(() => Upload(message.UploadId).OpenAsync(message, Now)));
+        Receive<BeginPart>(message => Reply(() => BeginAsync(Upload(message.UploadId), message)));
+        Receive<KeepPart>(message => Reply(() => Upload(message.UploadId).KeepAsync(message, Now)));
+        Receive<ListParts>(message => Reply(() => Upload(message.UploadId).ListAsync(message)));
+        Receive<CompleteMultipart>(message => Reply(() => new SharedCompletion(NewWriter(), message, Now).RunAsync()));
+        Receive<AbortUpload>(message => Reply(() => Upload(message.UploadId).AbortAsync()));
         Receive<Sweep>(_ =>
         {
             // While the time is unknown, no upload counts as idle.
@@ -78,8 +78,8 @@ sealed class SharedUploadsActor : ReceiveActor, IWithTimers, IInspectable
 
     SharedUpload Upload(Bytes32 id) => new(NewWriter(), id);
 
-    void Reply(Task<object> answer)
-        => _ = answer.PipeTo(Sender, failure: e => new FilesFailed(FilesError.Busy, e.Message));
+    void Reply(Func<Task<object>> answer)
+        => Background.Pipe(answer, Sender, failure: e => new FilesFailed(FilesError.Busy, e.Message));
 
     async Task<object> BeginAsync(SharedUpload upload, BeginPart message)
     {
@@ -108,14 +108,14 @@ sealed class SharedUploadsActor : ReceiveActor, IWithTimers, IInspectable
     void ContinueSweep()
     {
         var sinceMs = _idleSinceMs;
-        var step = _abandoned.TryDequeue(out var upload)
-            ? Upload(upload.Body.Id).EndAsync(upload, (uploads, row) => uploads.IsAbandoned(row, sinceMs))
-            : _next is { } after ? FileCommit.AskAsync(_manager, new FindAbandonedUploads(after, sinceMs))
+        Func<Task<object>>? step = _abandoned.TryDequeue(out var upload)
+            ? () => Upload(upload.Body.Id).EndAsync(upload, (uploads, row) => uploads.IsAbandoned(row, sinceMs))
+            : _next is { } after ? () => FileCommit.AskAsync(_manager, new FindAbandonedUploads(after, sinceMs))
             : null;
         if (step is null)
             Timers.StartSingleTimer(nameof(Sweep), new Sweep(), SweepEvery);
         else
-            _ = step.PipeTo(Self, success: answer => new SweepStep(answer),
+            Background.Pipe(step, Self, success: answer => new SweepStep(answer),
                 failure: e => new SweepStep(new FilesFailed(FilesError.Busy, e.Message)));
     }
 

@@ -164,14 +164,14 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         var isOnly = _goal is UploadGoal.Whole && number == 0 && size < FilesLimits.BlockBytes;
         if (isOnly)
             _only = (Clock.Steady(Context.System), Context.System.Scheduler.HighResMonotonicClock,
-                _shards.AskAsync(new SyncShards()));
+                Background.RunAsync(() => _shards.AskAsync(new SyncShards())));
         var content = isOnly ? null : FileAtoms.Block(_file, number, size, block);
         _blocks[number] = new Block(block.Hash, content?.Id.Data, size, IsStored: false, InFlight: true);
         _inFlight++;
         var isDeferred = _mayDefer && message.MayDeferVertex;
         var ended = new BlockEnded(number, Sender, isDeferred ? content : null, Clock.Steady(Context.System));
-        _ = StoreAsync(isDeferred ? null : content, block, message.Lent)
-            .PipeTo(Self, success: failed => ended with { Failed = failed });
+        Background.Pipe(() => StoreAsync(isDeferred ? null : content, block, message.Lent), Self,
+            success: failed => ended with { Failed = failed });
     }
 
     async Task<FilesFailed?> StoreAsync(AtomContent? content, SealedBlock block, LentBytes? lent)
@@ -243,9 +243,9 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         _committing = true;
         Flush();
         var sender = Sender;
-        _ = CommitAsync(_goal, Context.Parent, md5, size, checksum, notes, now)
-            .PipeTo(Self, success: answer => new CommitEnded(answer, sender),
-                failure: e => new CommitEnded(new FilesFailed(FilesError.Busy, e.Message), sender));
+        Background.Pipe(() => CommitAsync(_goal, Context.Parent, md5, size, checksum, notes, now), Self,
+            success: answer => new CommitEnded(answer, sender),
+            failure: e => new CommitEnded(new FilesFailed(FilesError.Busy, e.Message), sender));
     }
 
     string? Problem(byte[] md5, ulong size)

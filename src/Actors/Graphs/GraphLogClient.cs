@@ -49,7 +49,8 @@ sealed class GraphLogClient(ActorSystem system, IActorRef services)
     }
 
     /// <summary>Does not wait, since the lease also expires.</summary>
-    public void Release(string owner) => _ = AskAsync(GraphLogService.Release, new GraphLogRequest(owner, 0));
+    public void Release(string owner)
+        => Background.OfNode(system).Run(() => AskAsync(GraphLogService.Release, new GraphLogRequest(owner, 0)));
 
     /// <summary>A linearizable read of the local replica, which an earlier call must have started.</summary>
     public async Task<Rows> RowsAsync()

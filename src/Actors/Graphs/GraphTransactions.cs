@@ -88,7 +88,7 @@ sealed class GraphTransactions(
     async Task<GraphView> OverlaidAsync(Func<Task<GraphView>> synced, GraphHead head)
     {
         if (head is { IsPending: true, Lease: null } && Interlocked.Exchange(ref _isRecovering, 1) == 0)
-            _ = RecoverAsync();
+            Background.OfNode(system).Run(RecoverAsync);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             var view = await synced();

@@ -106,6 +106,12 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
                 question.Run(this, envelope.Sender);
                 continue;
             }
+            if (envelope.Message is WorkResult result)
+            {
+                if (result.Stopping.IsCancellationRequested)
+                    continue;
+                envelope = new Envelope(result.Message, envelope.Sender);
+            }
             Processed++;
             _all.Observer?.OnMessage(Owner!, Number, Unwrap(envelope.Message), envelope.Sender);
             _all.Traces.See(Owner!, envelope.Message, envelope.Sender);

@@ -32,26 +32,26 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
     {
         (_chain, _filter) = (chain, genesis.Filter);
         (_signer, _reader) = (new OpSigner(identity.Seed), new(chain, genesis.Profile, identity.Address));
-        ReceiveAsync<WalletOrder>(async what => Sender.Tell(await AcceptAsync(what)));
-        ReceiveAsync<GetOrder>(async get =>
+        ReceiveAsync(Background.Handler<WalletOrder>(async what => Sender.Tell(await AcceptAsync(what))));
+        ReceiveAsync(Background.Handler<GetOrder>(async get =>
         {
             var fault = await LoadAsync();
             Sender.Tell(_book.Orders.Where(order => order.Id == get.Id).Select(StateOf).FirstOrDefault()
                 ?? new OrderState(get.Id, OrderPhase.Unknown, fault ?? "", 0));
-        });
-        ReceiveAsync<ListOrders>(async _ => Sender.Tell(await LoadAsync() is { } fault
+        }));
+        ReceiveAsync(Background.Handler<ListOrders>(async _ => Sender.Tell(await LoadAsync() is { } fault
             ? new Status.Failure(new InvalidOperationException(fault))
-            : _book.Orders.Reverse().Select(StateOf).ToArray()));
+            : _book.Orders.Reverse().Select(StateOf).ToArray())));
         Receive<ReadDue>(_ => _isLoaded, _ => Read());
-        ReceiveAsync<ReadDue>(async _ =>
+        ReceiveAsync(Background.Handler<ReadDue>(async _ =>
         {
             if (await LoadAsync() is null)
                 Self.Tell(new ReadDue());
             else
                 ReadLater();
-        });
+        }));
         Receive<HeadChanged>(_ => Read());
-        ReceiveAsync<ReadEnded>(ended => AdvanceAsync(ended.View));
+        ReceiveAsync(Background.Handler<ReadEnded>(ended => AdvanceAsync(ended.View)));
         Receive<RequestAccepted>(_ => { });
         Receive<RequestRefused>(refused => OnRefused(refused.RequestHash, refused.Reason));
     }
@@ -125,8 +125,8 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
         if (_isReading || !_book.Open.Any())
             return;
         _isReading = true;
-        _ = _reader.ReadAsync([.. _book.Open.SelectMany(static order => order.Steps)])
-            .PipeTo(Self, success: view => new ReadEnded(view), failure: _ => new ReadEnded(null));
+        Background.Pipe(() => _reader.ReadAsync([.. _book.Open.SelectMany(static order => order.Steps)]), Self,
+            success: view => new ReadEnded(view), failure: _ => new ReadEnded(null));
     }
 
     void ReadLater() => Timers.StartSingleTimer(nameof(ReadDue), new ReadDue(), RetryAfter);

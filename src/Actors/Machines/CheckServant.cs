@@ -31,7 +31,7 @@ public sealed class CheckServant : ReceiveActor
         }
         var request = new VerifyVdf(
             wanted.Challenge, wanted.Difficulty, wanted.Proof, profile, Deadline: Clock.Now(Context.System) + Patience);
-        _ = _pool.Ask<VdfVerified>(request, Patience).PipeTo(Sender,
+        Background.Pipe(() => _pool.Ask<VdfVerified>(request, Patience), Sender,
             success: static verified => new CheckEnded(verified.Verdict.IsValid),
             failure: static _ => new CheckEnded(IsValid: false));
     }

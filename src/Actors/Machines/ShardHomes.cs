@@ -25,7 +25,8 @@ public sealed class ShardHomes(ActorSystem system)
     string? _fault;
 
     /// <summary>Starts the region unless it is running. Call this periodically, because a start may fail.</summary>
-    public void Begin() => _ = RegionAsync();
+    public void Begin() => Background.OfNode(system).Run(
+        async () => await ((Task)RegionAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing));
 
     /// <summary>The last result of <see cref="FindAsync"/>.</summary>
     public string? Last(uint shard)

@@ -125,7 +125,7 @@ sealed class MarketServer : ReceiveActor, IInspectable
                 return Busy;
             case Request request when _final.Admits(request):
                 _submitting++;
-                _ = _consensus.Ask<object>(new SubmitRequest(request), AskTimeout).PipeTo(Self,
+                Background.Pipe(() => _consensus.Ask<object>(new SubmitRequest(request), AskTimeout), Self,
                     success: answer => new Submitted(asker, ResponseTo(answer)),
                     failure: _ => new Submitted(asker, Busy));
                 return null;
@@ -143,7 +143,8 @@ sealed class MarketServer : ReceiveActor, IInspectable
         }
         _waiting.Add(answer);
         if (_waiting.Count == 1)
-            _ = ReadAsync(_final?.Header.Number ?? 0).PipeTo(Self, failure: static _ => new FinalMarketRead(null));
+            Background.Pipe(() => ReadAsync(_final?.Header.Number ?? 0), Self,
+                failure: static _ => new FinalMarketRead(null));
     }
 
     /// <summary>Finds nothing in the moment between a new certificate and its frame's promotion.</summary>

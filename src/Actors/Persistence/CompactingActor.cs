@@ -54,8 +54,8 @@ abstract class CompactingActor : NumberedJournal
         if (_first is null)
         {
             _first = long.MaxValue;
-            _ = JournalRows.FirstAsync(Context.System.Events(), PersistenceId).PipeTo(
-                Self, success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
+            Background.Pipe(() => JournalRows.FirstAsync(Context.System.Events(), PersistenceId), Self,
+                success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
             return;
         }
         end = Math.Min(end, _first.Value + StepEvents - 1);

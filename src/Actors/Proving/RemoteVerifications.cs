@@ -23,15 +23,14 @@ sealed class RemoteVerifications(CheckElsewhere? check)
         if (_out == OutMax || item.Request.From is not null || check?.Invoke(item.Request) is not { } answer)
             return false;
         _out++;
-        _ = answer.PipeTo(
-            pool, success: isValid => new Ended(item, isValid), failure: fault => new Ended(item, false, fault));
+        Background.Pipe(() => answer, pool, success: isValid => new Ended(item, isValid),
+            failure: fault => new Ended(item, false, fault));
         return true;
     }
 
     public void OnEnded(Ended ended)
     {
-        // The check may have been sent before the pool restarted.
-        _out = Math.Max(0, _out - 1);
+        _out--;
         Valid += ended.IsValid ? 1 : 0;
     }
 

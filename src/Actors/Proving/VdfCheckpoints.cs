@@ -74,8 +74,8 @@ sealed class VdfCheckpoints : EventSourcedActor, IInspectable
         PersistAsync(kept, stored =>
         {
             var replaced = Keep(stored);
-            _ = PutAsync(_blobs, hash, strides, replaced).PipeTo(
-                sender, success: fault => new CheckpointStored(store.RunId, store.Checkpoint, fault));
+            Background.Pipe(() => PutAsync(_blobs, hash, strides, replaced), sender,
+                success: fault => new CheckpointStored(store.RunId, store.Checkpoint, fault));
         });
     }
 
@@ -83,8 +83,8 @@ sealed class VdfCheckpoints : EventSourcedActor, IInspectable
     {
         var sender = Sender;
         if (_kept.Find(one => one.BlockFrom <= load.Block && load.Block < one.BlockTo) is { } kept)
-            _ = LoadAsync(_blobs, kept).PipeTo(
-                sender, success: checkpoint => new FormsLoaded(load.RunId, load.Block, checkpoint));
+            Background.Pipe(() => LoadAsync(_blobs, kept), sender,
+                success: checkpoint => new FormsLoaded(load.RunId, load.Block, checkpoint));
         else
             sender.Tell(new FormsLoaded(load.RunId, load.Block, null));
     }
@@ -95,7 +95,7 @@ sealed class VdfCheckpoints : EventSourcedActor, IInspectable
             return;
         PersistAsync(new VdfRunEnded(), ended =>
         {
-            _ = DeleteAsync(_blobs, [.. _kept.Select(one => one.StridesHash)]);
+            Background.Run(() => DeleteAsync(_blobs, [.. _kept.Select(one => one.StridesHash)]));
             OnEnded();
             DeleteMessages(LastSequenceNr);
         });

@@ -205,8 +205,8 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
         if (_ports.StateMarker is not { } store || _isMarking || _marked == _detector.Marker)
             return;
         (_isMarking, _marked) = (true, _detector.Marker);
-        _ = store.WriteAsync(_marked)
-            .PipeTo(Self, success: () => new MarkerWritten(null), failure: fault => new MarkerWritten(fault.Message));
+        Background.Pipe(() => store.WriteAsync(_marked), Self, success: () => new MarkerWritten(null),
+            failure: fault => new MarkerWritten(fault.Message));
     }
 
     void OnMarked(MarkerWritten written)

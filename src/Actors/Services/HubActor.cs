@@ -82,10 +82,10 @@ sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
         ["orders"] = _hub.Orders,
     };
 
-    void IHubOutput.Ask(long ticket, Call call) => _ = Context.Parent
-        .Ask<CallAnswered>(_calls[ticket] = new MakeCall(call), Desk.AnswerWaitMax + Desk.LeaderWaitMax)
-        .PipeTo(Self, success: answered => new Answered(ticket, answered.Answer),
-            failure: _ => new Answered(ticket, TableActor.Stopped.Answer));
+    void IHubOutput.Ask(long ticket, Call call) => Background.Pipe(() => Context.Parent
+        .Ask<CallAnswered>(_calls[ticket] = new MakeCall(call), Desk.AnswerWaitMax + Desk.LeaderWaitMax), Self,
+        success: answered => new Answered(ticket, answered.Answer),
+        failure: _ => new Answered(ticket, TableActor.Stopped.Answer));
 
     void IHubOutput.Withdraw(long ticket)
     {

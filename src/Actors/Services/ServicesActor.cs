@@ -95,8 +95,8 @@ sealed class ServicesActor : Keeper
     protected override void PreStart()
     {
         _settings.Net.Tell(new RegisterChannelHandler(TableMessage.ProtocolId, Self, TableLimits.MessageBytesMax));
-        _ = Context.System.Events().Journal!.Highest(TableActor.Id).AsTask()
-            .PipeTo(Self, success: highest => new JournalFound(highest > 0), failure: _ => new JournalFound(true));
+        Background.Pipe(() => Context.System.Events().Journal!.Highest(TableActor.Id).AsTask(), Self,
+            success: highest => new JournalFound(highest > 0), failure: _ => new JournalFound(true));
         OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
     }
 

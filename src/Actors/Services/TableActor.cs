@@ -203,8 +203,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         if (_isMirroring || !Leads || !Resources.ArePending(_log.Rows))
             return;
         _isMirroring = true;
-        _ = MirrorResourcesAsync(Self)
-            .PipeTo(Self, success: () => new ResourcesMirrored(), failure: _ => new ResourcesMirrored());
+        Background.Pipe(() => MirrorResourcesAsync(Self), Self, success: () => new ResourcesMirrored(),
+            failure: _ => new ResourcesMirrored());
     }
 
     void OnMembers(MemberStanding standing)

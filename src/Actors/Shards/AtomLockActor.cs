@@ -61,10 +61,10 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
         Receive<UnlockAtom>(message =>
         {
             _held.Remove(message.Held, out var asked);
-            _ = LeaveAsync(message.Held, asked ?? []).PipeTo(Sender);
+            Background.Pipe(() => LeaveAsync(message.Held, asked ?? []), Sender);
             // Any answer restores a slow member's place in the order.
             foreach (var member in _members.Where(_slow.ContainsKey))
-                _ = AskAsync(member, new ReleaseAtom(message.Held.Atom, message.Held.Ticket));
+                Background.Run(() => AskAsync(member, new ReleaseAtom(message.Held.Atom, message.Held.Ticket)));
         });
     }
 
@@ -85,8 +85,8 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
         _ => throw new System.Diagnostics.UnreachableException(),
     };
 
-    void Try(Attempt attempt) => _ = ClaimAsync(attempt, new AtomLocked(attempt.Atom, ++_tickets),
-        [.. _members.Order().OrderBy(_slow.ContainsKey)]).PipeTo(Self);
+    void Try(Attempt attempt) => Background.Pipe(() => ClaimAsync(attempt, new AtomLocked(attempt.Atom, ++_tickets),
+        [.. _members.Order().OrderBy(_slow.ContainsKey)]), Self);
 
     void OnEnded(AttemptEnded message)
     {
@@ -100,7 +100,7 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
             attempt.Sender.Tell(claim);
             return;
         }
-        _ = LeaveAsync(claim, asked);
+        Background.Run(() => LeaveAsync(claim, asked));
         if (isGranted is null && waited >= _settings.QuorumDeadline)
             attempt.Sender.Tell(new ShardFailed(ShardFault.NoQuorum,
                 $"no majority of the {_members.Count} replicas answered; see `quil node peers`"));
@@ -152,7 +152,7 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
     }
 
     Asked Claim(Bytes32 member, AtomLocked claim)
-        => new(member, AskAsync(member, new ClaimAtom(claim.Atom, claim.Ticket)));
+        => new(member, Background.RunAsync(() => AskAsync(member, new ClaimAtom(claim.Atom, claim.Ticket))));
 
     // Waits for the responsive members, so that this node's next writer does not run into the old claim.
     async Task<AtomUnlocked> LeaveAsync(AtomLocked claim, List<Asked> asked)

@@ -65,8 +65,8 @@ sealed class QuorumReadCoordinator(
     Instant Now => Clock.Steady(context.System);
 
     /// <summary>Answer: <see cref="BaselineRead"/>.</summary>
-    public void ReadBaseline() => _ = HashNotes.ReadAsync(settings.Blobs, BaselineNote)
-        .PipeTo(context.Self, success: members => new BaselineRead(members));
+    public void ReadBaseline() => Background.Pipe(() => HashNotes.ReadAsync(settings.Blobs, BaselineNote), context.Self,
+        success: members => new BaselineRead(members));
 
     public void OnBaseline(BaselineRead read)
     {
@@ -187,8 +187,8 @@ sealed class QuorumReadCoordinator(
     public void AskVersions(Bytes32 member, long round = 0)
     {
         var generation = Shards.Placement.Generation;
-        _ = _client.AskAsync(member, new GetReplicaState(generation)).PipeTo(context.Self, success: reply
-            => new ReplicaStateReceived(round, member, reply as ReplicaState, generation));
+        Background.Pipe(() => _client.AskAsync(member, new GetReplicaState(generation)), context.Self,
+            success: reply => new ReplicaStateReceived(round, member, reply as ReplicaState, generation));
     }
 
     public void OnVersions(ReplicaStateReceived message)
@@ -246,7 +246,7 @@ sealed class QuorumReadCoordinator(
         // A loss that was detected meanwhile means that this node counted itself wrongly.
         reached &= _round.Episode == _rollback.Verdict.Episode;
         if (reached && (_baseline is null || QuorumView.Distance(_baseline, _round.Members) > 0))
-            _ = HashNotes.KeepAsync(settings.Blobs, BaselineNote, _round.Members);
+            Background.Run(() => HashNotes.KeepAsync(settings.Blobs, BaselineNote, _round.Members));
         if (reached)
             (_isSynced, _baseline) = (true, _round.Members);
         if (reached && !IsTrusted)

@@ -39,7 +39,7 @@ sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, Quorum
         if (!_isBusy)
         {
             (var step, _isBusy) = (++_steps, true);
-            _ = (_target is { } target ? PollAsync(target, placement, ring) : ReadAsync()).PipeTo(region,
+            Background.Pipe(() => _target is { } target ? PollAsync(target, placement, ring) : ReadAsync(), region,
                 success: holders => new StepEnded(step, holders), failure: _ => new StepEnded(step, null));
         }
         return new ReplicationProgress(ticket, _holders);

@@ -197,7 +197,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
                 Answer(Refusal(get.Generation) ?? (HgReply)_rounds.OwnState!);
                 break;
             case GetBlockBacklog:
-                _ = _barrier.BacklogAsync(_ring, from).PipeTo(Sender,
+                Background.Pipe(() => _barrier.BacklogAsync(_ring, from), Sender,
                     success: reply => new SendResponse(reply.Encode()), failure: _ => new RefuseRequest("busy"));
                 break;
             case GetLogRange range:
@@ -257,7 +257,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<BaselineRead>(_rounds.OnBaseline);
         Receive<CheckReplication>(check => Sender.Tell(_barrier.Check(check.Ticket, Serving.Placement, _ring)));
         Receive<AwaitReplicated>(request
-            => _ = _barrier.AwaitMajorityAsync(_system, Serving.Placement, _ring).PipeTo(Sender));
+            => Background.Pipe(() => _barrier.AwaitMajorityAsync(_system, Serving.Placement, _ring), Sender));
         Receive<SnapshotAdopted>(_ => _barrier.Reset());
         Receive<ReplicationBarrier.StepEnded>(_barrier.On);
         Receive<StateVerdict>(_ => CatchUpIfBehind());
@@ -360,8 +360,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         // Entries of an abandoned branch are not reverted individually, and recovered ones may have been published
         // before this actor subscribed. In both cases fetch the current entries.
         if ((message.Undone.Count > 0 || !Serving.Entries.AreTold) && _settings.Chain is not null)
-            _ = _settings.Chain.Ask<ShardEntryList>(GetShardEntries.Instance, _settings.RequestDeadline)
-                .PipeTo(Self, failure: _ => new ReplicaStateReceived(0, default, null));
+            Background.Pipe(
+                () => _settings.Chain.Ask<ShardEntryList>(GetShardEntries.Instance, _settings.RequestDeadline), Self,
+                failure: _ => new ReplicaStateReceived(0, default, null));
         // A node that is syncing the chain passes through old heads.
         if (Clock.Now(Context.System) - message.Head.Timestamp > HeadAgeMax)
             return;
@@ -377,9 +378,10 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     void Queries()
     {
-        Receive<FindStandings>(message => _ = RegionQueries.StandingsAsync([.. Both.SelectMany(static shards
+        Receive<FindStandings>(message => Background.Pipe(
+            () => RegionQueries.StandingsAsync([.. Both.SelectMany(static shards
             => shards.Placement.Numbers.Select(one => shards.IsUp(one) ? shards[one].Actor : null))], message,
-            (int)Serving.Placement.ShardCount).PipeTo(Sender));
+            (int)Serving.Placement.ShardCount), Sender));
         Receive<GetDiskSpace>(_blobs.Forward);
         Receive<BlobQuery>(_blobs.Forward);
         Receive<BlobsUnheld>(message => Serving.Tell(message));
@@ -387,21 +389,21 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<SweepSoon>(_sweeper.Forward);
         Receive<FindHolders>(message => Read(message.Shard, message));
         Receive<GetAtomMap>(message => Read(message.Shard, message));
-        Receive<GetShards>(message => _ = RegionQueries.InfosAsync(Serving.Placement,
-            [.. Serving.Placement.Numbers.Select(one => Serving.IsThere(one) ? Serving[one].Actor : null)])
-                .PipeTo(Sender));
+        Receive<GetShards>(message => Background.Pipe(() => RegionQueries.InfosAsync(Serving.Placement,
+            [.. Serving.Placement.Numbers.Select(one => Serving.IsThere(one) ? Serving[one].Actor : null)]), Sender));
         Receive<ListAtoms>(message =>
         {
             var asked = Serving.Placement.Numbers.Where(one => (message.ShardId ?? one) == one && Serving.IsThere(one));
-            _ = RegionQueries.AtomsAsync([.. asked.Select(one => (one, Serving[one].Actor))], message).PipeTo(Sender);
+            Background.Pipe(
+                () => RegionQueries.AtomsAsync([.. asked.Select(one => (one, Serving[one].Actor))], message), Sender);
         });
         Receive<GetShardChange>(_ => Sender.Tell(_reshard.Progress(Serving.Placement, _stage, _head)));
-        Receive<ChangeShards>(message => _ = ReshardRequest.MeasureAsync(Self, message).PipeTo(Self, Sender,
+        Receive<ChangeShards>(message => Background.Pipe(() => ReshardRequest.MeasureAsync(Self, message), Self, Sender,
             failure: _
                 => new ReshardRequest.Measured(message.IsSplit, new ShardsStay("the shards are busy", "try again"))));
         Receive<ReshardRequest.Measured>(message
-            => _ = _reshard.AskAsync(message, _reshard.Progress(Serving.Placement, _stage, _head),
-            _ring.Members.Contains(_settings.Signer.PublicKey), _head).PipeTo(Sender));
+            => Background.Pipe(() => _reshard.AskAsync(message, _reshard.Progress(Serving.Placement, _stage, _head),
+                _ring.Members.Contains(_settings.Signer.PublicKey), _head), Sender));
     }
 
     void Read(uint shard, object question)

@@ -35,7 +35,7 @@ sealed class StorageSupervisor : ReceiveActor
         Receive<StorageCommand>(command =>
         {
             if (_isInUse) Run(command);
-            else _ = CatchUpAsync(command).PipeTo(Self, Sender, failure: RefusalOf);
+            else Background.Pipe(() => CatchUpAsync(command), Self, Sender, failure: RefusalOf);
         });
         Receive<CaughtUp>(ready => Run(ready.Command));
         Receive<StorageRefused>(refusal => Sender.Tell(refusal));
@@ -87,7 +87,7 @@ sealed class StorageSupervisor : ReceiveActor
         if ((CheckLevel(command) ?? (_isInUse ? null : AnswerWithoutHolders(command))) is { } answer)
             Sender.Tell(answer);
         else if (command is GetStorageStatus or CheckStorage or GetJoinedMarket)
-            _ = ExecuteAsync(command).PipeTo(Sender, failure: RefusalOf);
+            Background.Pipe(() => ExecuteAsync(command), Sender, failure: RefusalOf);
         else
         {
             _changes.Enqueue((command, Sender));
@@ -132,7 +132,7 @@ sealed class StorageSupervisor : ReceiveActor
     {
         if (_changes.TryPeek(out var next))
         {
-            _ = ExecuteAsync(next.Command).PipeTo(Self, next.Sender,
+            Background.Pipe(() => ExecuteAsync(next.Command), Self, next.Sender,
                 success: answer => new ChangeEnded(answer), failure: e => new ChangeEnded(RefusalOf(e)));
         }
     }

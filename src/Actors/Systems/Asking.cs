@@ -9,8 +9,12 @@ public static class Asking
 {
     /// <summary>Sends a request and returns the reply.</summary>
     /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
+    /// <exception cref="OperationCanceledException">The actor or node that owns the calling task stopped.</exception>
     public static async Task<T> Ask<T>(this IActorRef target, object question, TimeSpan timeout)
     {
+        var stopping = Background.Stopping;
+        if (stopping.IsCancellationRequested)
+            throw Stopped();
         var system = SystemOf(target);
         if (system is null)
             throw new AskTimeoutException($"{target} is not an actor of this node");
@@ -20,6 +24,8 @@ public static class Asking
         system.Scheduler.Advanced.ScheduleOnce(timeout, answer.Fail, late);
         Inspection.InspectedActors.Of(system).Observer?.OnAsk(target, question, answered.Task);
         target.Tell(question, answer);
+        var stop = stopping.UnsafeRegister(
+            static pending => ((AnswerRef)pending!).Tell(new Status.Failure(Stopped()), ActorRefs.NoSender), answer);
         try
         {
             return await answered.Task is T expected ? expected : throw new InvalidCastException(
@@ -28,20 +34,31 @@ public static class Asking
         finally
         {
             late.Cancel(false);
+            stop.Unregister();
         }
     }
 
-    /// <summary>Completes after a delay on the actor system's scheduler.</summary>
+    /// <summary>Completes after a delay on the actor system's scheduler, or is cancelled like a request.</summary>
     public static Task Delay(this ActorSystem system, TimeSpan span)
     {
         var over = new TaskCompletionSource();
-        system.Scheduler.Advanced.ScheduleOnce(span, () => system.Later(over.SetResult));
+        var stopping = Background.Stopping;
+        if (stopping.IsCancellationRequested)
+            return Task.FromCanceled(stopping);
+        var stop = stopping.UnsafeRegister(_ => system.Later(() => over.TrySetCanceled(stopping)), null);
+        system.Scheduler.Advanced.ScheduleOnce(span, () =>
+        {
+            stop.Unregister();
+            system.Later(() => over.TrySetResult());
+        });
         return over.Task;
     }
 
     /// <summary>Runs an action on the default dispatcher, outside any actor's context.</summary>
     public static void Later(this ActorSystem system, Action action)
         => system.Dispatchers.DefaultGlobalDispatcher.Schedule(action);
+
+    static OperationCanceledException Stopped() => new("a part of the node is stopping or restarting; try again");
 
     static ExtendedActorSystem? SystemOf(IActorRef target)
         => (target as ActorRefWithCell)?.Underlying.System as ExtendedActorSystem

@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace QuilActors.Actors.Systems;
 
 /// <summary>Props that call a factory on every start, so that a restarted actor gets fresh objects. Akka.NET's default
-/// Props reuse their constructor arguments.</summary>
+/// Props reuse their constructor arguments. Each instance owns its <see cref="Background"/> tasks.</summary>
 public static class NodeProps
 {
     public static Props Of<T>(Func<T> make)
@@ -15,10 +15,8 @@ public static class NodeProps
     {
         public Type ActorType => typeof(T);
 
-        public ActorBase Produce() => make();
+        public ActorBase Produce() => ActorWork.Begin(make);
 
-        public void Release(ActorBase actor)
-        {
-        }
+        public void Release(ActorBase actor) => ActorWork.End(actor);
     }
 }

@@ -27,7 +27,7 @@ static class ActorShow
             if (detail.Busy.Length > 0)
                 throw new CliException(ExitCode.Timeout, "Busy", detail.Busy,
                     "the actor is handling another message; try again, or see `quil actor show`");
-            if (!detail.Inspectable)
+            if (!detail.Inspectable && detail.State.Count == 0)
                 throw new CliException(ExitCode.Failed, "NotInspectable",
                     $"{detail.Actor.Path} is a {detail.Actor.Type}, which does not expose its state",
                     "see `quil actor show` for its statistics");

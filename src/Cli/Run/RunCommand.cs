@@ -46,7 +46,7 @@ static class RunCommand
         await using var cluster = settings.Cluster is null
             ? null
             : await MachineCluster.StartAsync(settings, context.Output);
-        _ = cluster?.Told.ContinueWith(_ => stop.CancelAsync(), TaskScheduler.Default);
+        cluster?.WhenTold(stop.CancelAsync);
         if (cluster is not null && !settings.Cluster!.Roles.HasFlag(MachineRoles.Network))
         {
             await using var server = await StandByServer.StartAsync(settings, cluster, stop.Token);

@@ -72,9 +72,15 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
         }
         catch (OperationCanceledException)
         {
-            _ = begun.ContinueWith(late => AbandonAsync(idOf(late.Result)), CancellationToken.None,
-                TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+            files.Work.Run(AbandonLateAsync);
             throw;
+        }
+
+        async Task AbandonLateAsync()
+        {
+            await ((Task)begun.WaitAsync(files.Work.Stopping)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (begun.IsCompletedSuccessfully)
+                await AbandonAsync(idOf(await begun));
         }
     }
 

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Gateways.Files;
 
@@ -23,6 +25,9 @@ public sealed class FilesClient(AskFiles ask)
 {
     /// <summary>Runs the streams of uploads and downloads; null outside a node.</summary>
     internal ActorSystem? System { get; init; }
+
+    /// <summary>Owns the work that outlasts a request.</summary>
+    internal BackgroundWork Work => field ??= System is null ? new BackgroundWork() : Background.OfNode(System);
 
     internal ReadAhead ReadAhead { get; } = new();
 

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Machines;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Cluster;
 
@@ -11,8 +12,7 @@ sealed class LeaderRouter : IAsyncDisposable
     readonly Lock _gate = new();
     readonly ClusterView _view;
     readonly Func<Machine, MachineLink> _connect;
-    readonly CancellationTokenSource _end = new();
-    readonly Task _following;
+    readonly BackgroundWork _work = new();
     LocalNodeHandler? _here;
     MachineLink? _there;
     TaskCompletionSource<S3Place> _place = New();
@@ -20,7 +20,7 @@ sealed class LeaderRouter : IAsyncDisposable
     public LeaderRouter(ClusterView view, Func<Machine, MachineLink> connect)
     {
         (_view, _connect) = (view, connect);
-        _following = FollowAsync();
+        _work.Run(FollowAsync);
     }
 
     /// <summary>Waits until the node runs somewhere.</summary>
@@ -49,22 +49,20 @@ sealed class LeaderRouter : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync();
-        await _following;
+        await _work.DisposeAsync();
         _there?.Dispose();
-        _end.Dispose();
     }
 
     async Task FollowAsync()
     {
-        while (!_end.IsCancellationRequested)
+        while (!_work.IsStopped)
         {
             var state = _view.Now;
             var leader = state.IsLeader ? null : state.Leader;
             Change(() => Follow(state, leader));
             try
             {
-                await _view.WaitForOther(state.Leader, _end.Token);
+                await _view.WaitForOther(state.Leader, _work.Stopping);
             }
             catch (OperationCanceledException)
             {

@@ -48,7 +48,7 @@ public sealed class MachineCluster : IAsyncDisposable
     readonly Config _strategy;
     readonly (string Name, Props Props)[] _workerActors;
     readonly Stack<Func<ValueTask>> _ends;
-    readonly CancellationTokenSource _end = new();
+    readonly BackgroundWork _work = new();
     readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly Task _running;
     volatile ActorSystem _system;
@@ -186,11 +186,19 @@ public sealed class MachineCluster : IAsyncDisposable
         // Its last requests go to the machine that took over.
         if (Gateway is not null)
             await Gateway.DisposeAsync();
-        await _end.CancelAsync();
+        // Leaving the cluster has its own deadlines.
+        _work.Stop();
         await _running;
+        await _work.DisposeAsync();
         await EndAsync(_ends);
-        _end.Dispose();
     }
+
+    /// <summary>Runs an action after <see cref="Told"/>, unless this machine has stopped by then.</summary>
+    internal void WhenTold(Func<Task> then) => _work.Run(async () =>
+    {
+        await Told.WaitAsync(_work.Stopping);
+        await then();
+    });
 
     ActorSelection VerifierOf(Machine worker)
     {
@@ -267,7 +275,7 @@ public sealed class MachineCluster : IAsyncDisposable
             _log.Info(line);
         // At once: the coordinator of the shards waits for every member.
         if (_hasDatabase && state.IsMember && !View.Now.IsMember)
-            _ = Task.Run(() => _homes.Begin());
+            _work.Run(() => Task.Run(() => _homes.Begin()));
         View.Tell(state);
         _shards?.Tell(state);
     }
@@ -279,7 +287,7 @@ public sealed class MachineCluster : IAsyncDisposable
         while (true)
         {
             await JoinAsync(system);
-            if (_end.IsCancellationRequested)
+            if (_work.IsStopped)
             {
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
                 await _finder.SignOffAsync();
@@ -321,7 +329,7 @@ public sealed class MachineCluster : IAsyncDisposable
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
         var (hasBegun, next, apart) = (false, 0, 0);
-        for (var turn = 0; !system.WhenTerminated.IsCompleted && !_end.IsCancellationRequested; turn++)
+        for (var turn = 0; !system.WhenTerminated.IsCompleted && !_work.IsStopped; turn++)
         {
             var isMember = View.Now.IsMember;
             if (!isMember && !hasBegun && turn >= next && await _finder.FindAsync() is { } found)
@@ -338,7 +346,7 @@ public sealed class MachineCluster : IAsyncDisposable
                 await _homes.EndAsync();
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
             }
-            await Task.WhenAny(system.WhenTerminated, Task.Delay(Turn, _end.Token));
+            await Task.WhenAny(system.WhenTerminated, Task.Delay(Turn, _work.Stopping));
         }
     }
 
@@ -350,8 +358,9 @@ public sealed class MachineCluster : IAsyncDisposable
         var state = View.Now;
         if (turn % TurnsToAsk == 0 && state is { IsLeader: false, MayLead: true })
         {
-            _ = _homes.FindAllAsync(
-                state.Machines.SelectMany(static one => ShardSpread.Read(one.Machine.Shards)), TurnsToAsk * Turn);
+            _work.Run(() => _homes.FindAllAsync(
+                state.Machines.SelectMany(static one => ShardSpread.Read(one.Machine.Shards)), TurnsToAsk * Turn)
+                .WaitAsync(_work.Stopping));
         }
     }
 

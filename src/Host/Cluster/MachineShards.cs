@@ -27,6 +27,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
 
     readonly Lock _gate = new();
     readonly Stack<Func<ValueTask>> _ends = new();
+    readonly BackgroundWork _work = new() { OnFault = fault => log.Info($"cannot run a shard: {fault.Message}") };
     Task<IActorRef>? _supervisor;
     long _epoch;
     bool _isLeaving;
@@ -48,7 +49,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         if (hall is null)
             line.Tell(new CloseLine());
         else
-            _ = RunShardAsync(hall, wanted.Shard, line);
+            _work.Run(() => RunShardAsync(hall, wanted.Shard, line));
     }
 
     /// <summary>Stops the previous leader's shards when the epoch increases.</summary>
@@ -76,6 +77,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         {
             // The leases end with this process.
         }
+        await _work.DisposeAsync();
         await EndAsync();
     }
 
@@ -86,7 +88,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
             return;
         _epoch = epoch;
         if (_supervisor is { IsCompletedSuccessfully: true } hall)
-            _ = ClearAsync(hall);
+            _work.Run(() => ClearAsync(hall));
     }
 
     static async Task ClearAsync(Task<IActorRef> hall) => (await hall).Tell(new ClearHall());
@@ -117,6 +119,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         _ends.Push(leases.DisposeAsync);
         store.WriteFor(leases);
         var system = NodeSystem.Create("quil", new EventStoresSetup(store.Database), null, SystemSettings.Of(settings));
+        _ends.Push(() => NodeTasks.StopAsync(system, log.Info));
         _ends.Push(async () => await system.Terminate());
         system.LogTo(new MachineLog(log));
         NodeSupervisor.RegisterCodecs(system);

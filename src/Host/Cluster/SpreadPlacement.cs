@@ -34,8 +34,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     readonly ShardPlacement _first;
     readonly Dictionary<int, Place> _places = [];
     readonly AvoidedMachines _avoided = new();
-    readonly CancellationTokenSource _end = new();
-    readonly Task _keeping;
+    readonly BackgroundWork _work = new();
 
     /// <param name="own">The leases that this machine takes itself.</param>
     /// <param name="view">The cluster state.</param>
@@ -50,7 +49,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         var now = view.Now;
         foreach (var one in now.Machines.Where(one => one.Machine.Epoch > 0 && one.Machine.Address != now.Self))
             Avoid(one.Machine);
-        _keeping = KeepAsync();
+        _work.Run(KeepAsync);
     }
 
     static TimeSpan Now => TimeSpan.FromMilliseconds(Environment.TickCount64);
@@ -103,12 +102,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             await _own.Release(lease);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _end.CancelAsync();
-        await _keeping;
-        _end.Dispose();
-    }
+    public ValueTask DisposeAsync() => _work.DisposeAsync();
 
     async Task<FarLease?> AskAsync(Machine machine, ShardId shard, Place place, CancellationToken cancel)
     {
@@ -138,7 +132,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             return new FarLease(shard, epoch, machine.Name, lost.Token)
             { Line = await begun.Task, Moving = place.Moving.Token };
         }
-        _ = CloseAsync(begun.Task);
+        _work.Run(() => CloseAsync(begun.Task));
         if (Leave(shard.Number, place) && !cancel.IsCancellationRequested)
             Avoid(machine);
         return null;
@@ -181,13 +175,13 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     /// <summary>Moves displaced shards to their homes, a few at a time.</summary>
     async Task KeepAsync()
     {
-        while (!_end.IsCancellationRequested)
+        while (!_work.IsStopped)
         {
-            await Task.WhenAny(Task.Delay(LookEvery, _end.Token));
+            await Task.WhenAny(Task.Delay(LookEvery, _work.Stopping));
             var places = Running();
             var finding = _homes().FindAllAsync(places.Keys, HomeSoughtFor);
-            await ((Task)finding.WaitAsync(_end.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (_end.IsCancellationRequested)
+            await ((Task)finding.WaitAsync(_work.Stopping)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_work.IsStopped)
                 return;
             var homes = await finding;
             foreach (var (_, place) in places.Where(one => IsAway(one.Value, homes[ShardSpread.GroupOf(one.Key)]))

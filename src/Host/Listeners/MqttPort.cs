@@ -6,6 +6,7 @@ using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Mqtt;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Services;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Listeners;
 
@@ -19,14 +20,13 @@ sealed class MqttPort : IAsyncDisposable
 
     readonly Socket _listener;
     readonly GatewayTls? _tls;
-    readonly CancellationTokenSource _stop = new();
-    readonly Task _accepting;
+    readonly BackgroundWork _work = new();
     int _sockets, _handshakes;
 
     MqttPort(Socket listener, MqttGateway gateway, GatewayTls? tls)
     {
         (_listener, _tls) = (listener, tls);
-        _accepting = AcceptAsync(gateway, _stop.Token);
+        _work.Run(() => AcceptAsync(gateway, _work.Stopping));
     }
 
     /// <param name="listen">Its address.</param>
@@ -53,10 +53,9 @@ sealed class MqttPort : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _accepting;
+        // The failure of one connection must not fail the shutdown.
+        await _work.TryStopAsync(BackgroundWork.StopMax);
         _listener.Dispose();
-        _stop.Dispose();
     }
 
     async Task AcceptAsync(MqttGateway gateway, CancellationToken stop)
@@ -65,7 +64,8 @@ sealed class MqttPort : IAsyncDisposable
         {
             try
             {
-                _ = ServeAsync(await _listener.AcceptAsync(stop), gateway, stop);
+                var socket = await _listener.AcceptAsync(stop);
+                _work.Run(() => ServeAsync(socket, gateway, stop));
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {

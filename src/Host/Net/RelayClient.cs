@@ -19,7 +19,7 @@ sealed class RelayClient(TcpTransport transport, Multiaddr relay, Action<string?
     /// <summary>Null while the reservation is usable.</summary>
     public string? Problem => _problem;
 
-    public void Start() => transport.Track(RunAsync(transport.Stopping));
+    public void Start() => transport.Track(() => RunAsync(transport.Stopping));
 
     async Task RunAsync(CancellationToken stop)
     {

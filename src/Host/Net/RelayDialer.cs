@@ -20,7 +20,7 @@ static class RelayDialer
             var answer = await AskAsync(stream, new RelayMessage(RelayMessageKind.Connect, target), cancel);
             if (answer.Refusal is { } refusal)
                 throw new IOException(refusal);
-            transport.Track(CloseAfterAsync(stream, link));
+            transport.Track(() => CloseAfterAsync(stream, link));
             return (stream, RemoteOf(link, relay));
         }
         catch

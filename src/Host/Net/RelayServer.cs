@@ -65,7 +65,7 @@ sealed class RelayServer : ITransportEvents
     }
 
     void ITransportEvents.OnConnection(IPeerConnection connection, long? attempt)
-        => _transport.Track(RunAsync(new RelayLink(_transport, connection, RelayMessage.HopId)));
+        => _transport.Track(() => RunAsync(new RelayLink(_transport, connection, RelayMessage.HopId)));
 
     void ITransportEvents.OnDialFailed(long attempt, string reason)
         => throw new InvalidOperationException("a relay does not dial");

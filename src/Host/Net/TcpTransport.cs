@@ -7,6 +7,7 @@ using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Net;
 
@@ -16,10 +17,9 @@ public sealed class TcpTransport : ITransport
 {
     const int Backlog = 128;
 
-    readonly CancellationTokenSource _stopping = new();
+    readonly BackgroundWork _work = new();
     readonly Lock _gate = new();
     readonly HashSet<TcpConnection> _connections = [];
-    readonly HashSet<Task> _running = [];
     readonly List<Socket> _listeners = [];
     readonly Dictionary<long, CancellationTokenSource> _dials = [];
     readonly (Instant At, long Timestamp) _started;
@@ -63,7 +63,7 @@ public sealed class TcpTransport : ITransport
 
     internal Instant Wall => new(Time.GetUtcNow().UtcTicks);
 
-    internal CancellationToken Stopping => _stopping.Token;
+    internal CancellationToken Stopping => _work.Stopping;
 
     /// <summary>The local address of this node's relay server, if it has one.</summary>
     internal Multiaddr? OwnRelay { get; set; }
@@ -101,7 +101,7 @@ public sealed class TcpTransport : ITransport
         }
         lock (_gate)
             _listeners.Add(socket);
-        Track(AcceptAsync(socket, events));
+        Track(() => AcceptAsync(socket, events));
         var bound = (IPEndPoint)socket.LocalEndPoint!;
         return Multiaddr.Tcp(bound.Address, (ushort)bound.Port);
     }
@@ -161,7 +161,7 @@ public sealed class TcpTransport : ITransport
         var stop = new CancellationTokenSource();
         lock (_gate)
             _dials.Add(attempt, stop);
-        Track(DialAsync(address, attempt, stop, events));
+        Track(() => DialAsync(address, attempt, stop, events));
     }
 
     public void StopDial(long attempt)
@@ -173,7 +173,7 @@ public sealed class TcpTransport : ITransport
     public async ValueTask DisposeAsync()
     {
         TcpConnection[] connections;
-        await _stopping.CancelAsync();
+        _work.Stop();
         lock (_gate)
         {
             foreach (var listener in _listeners)
@@ -183,20 +183,18 @@ public sealed class TcpTransport : ITransport
         }
         foreach (var connection in connections)
             connection.Close("node stops");
-        for (Task[] running; (running = Running()).Length > 0;)
-            await Task.WhenAll(running);
-        _stopping.Dispose();
+        await _work.DisposeAsync();
         Identity.Dispose();
     }
 
     async Task AcceptAsync(Socket listener, ITransportEvents events)
     {
-        while (!_stopping.IsCancellationRequested)
+        while (!_work.IsStopped)
         {
             Socket socket;
             try
             {
-                socket = await listener.AcceptAsync(_stopping.Token);
+                socket = await listener.AcceptAsync(_work.Stopping);
             }
             catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
             {
@@ -228,7 +226,7 @@ public sealed class TcpTransport : ITransport
     {
         if (TryAdmit(connection, from))
         {
-            Track(RunAsync(connection, attempt: null, events));
+            Track(() => RunAsync(connection, attempt: null, events));
             return;
         }
         connection.Dispose();
@@ -244,7 +242,7 @@ public sealed class TcpTransport : ITransport
         {
             using var deadline = new CancellationTokenSource(Settings.ConnectDeadline, Time);
             using var any = CancellationTokenSource.CreateLinkedTokenSource(
-                deadline.Token, _stopping.Token, stop.Token);
+                deadline.Token, _work.Stopping, stop.Token);
             (wire, remote) = await (address.Relay is null
                 ? ConnectAsync(address, any.Token)
                 : RelayDialer.OpenCircuitAsync(this, address, any.Token));
@@ -297,7 +295,7 @@ public sealed class TcpTransport : ITransport
         var ready = false;
         lock (_gate)
             _connections.Add(connection);
-        if (_stopping.IsCancellationRequested)
+        if (_work.IsStopped)
             connection.Close("node stops");
         var reason = await connection.RunAsync(() =>
         {
@@ -349,32 +347,8 @@ public sealed class TcpTransport : ITransport
         return true;
     }
 
-    /// <summary>Registers a task, so that Dispose awaits it and rethrows its exception.</summary>
-    internal void Track(Task task)
-    {
-        lock (_gate)
-            _running.Add(task);
-        _ = task.ContinueWith(
-            done =>
-            {
-                lock (_gate)
-                {
-                    if (done.IsCompletedSuccessfully)
-                        _running.Remove(done);
-                }
-            },
-            CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-    }
-
-    Task[] Running()
-    {
-        lock (_gate)
-        {
-            Task[] running = [.. _running];
-            _running.RemoveWhere(task => task.IsCompleted);
-            return running;
-        }
-    }
+    /// <summary>Starts a task, which Dispose awaits.</summary>
+    internal void Track(Func<Task> start) => _work.Run(start);
 
     static IPEndPoint? Remote(Socket socket)
     {

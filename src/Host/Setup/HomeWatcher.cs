@@ -11,15 +11,13 @@ namespace QuilActors.Host.Setup;
 
 /// <summary>Follows the files beside the genesis that change when a member is replaced. A restart would do the same,
 /// but with one of three members lost it would cost the network its quorum.</summary>
-sealed class HomeWatcher : IAsyncDisposable
+sealed class HomeWatcher
 {
     const string Subject = "recovery";
 
-    readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
     readonly string _home;
     readonly Genesis _genesis;
     readonly NodeIdentity _self;
-    Task _watching = Task.CompletedTask;
     DateTime? _rosterWritten;
 
     public HomeWatcher(string genesisFile, Genesis genesis, NodeIdentity self)
@@ -35,13 +33,8 @@ sealed class HomeWatcher : IAsyncDisposable
 
     public IReadOnlyList<Bytes32> ReplacedKeys { get; private set; } = [];
 
-    public void Start(ActorSystem system, AdminFeed feed) => _watching = WatchAsync(system, feed);
-
-    public async ValueTask DisposeAsync()
-    {
-        _timer.Dispose();
-        await _watching;
-    }
+    public void Start(ActorSystem system, AdminFeed feed)
+        => Background.OfNode(system).Run(() => WatchAsync(system, feed));
 
     /// <summary>Adopts what was added to the recovery file.</summary>
     /// <returns>Why the file cannot be used; null if it matches what the node follows.</returns>
@@ -66,7 +59,8 @@ sealed class HomeWatcher : IAsyncDisposable
     async Task WatchAsync(ActorSystem system, AdminFeed feed)
     {
         string? reported = null;
-        while (await _timer.WaitForNextTickAsync())
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        while (await timer.WaitForNextTickAsync(Background.Stopping))
         {
             ReadNames();
             if (feed.Status?.Head is not { } head)

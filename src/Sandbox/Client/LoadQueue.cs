@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace QuilActors.Sandbox;
 
 /// <summary>Limits how many programs load at once. Callers for the same program share one load, which continues if they
@@ -8,16 +10,21 @@ sealed class LoadQueue(SemaphoreSlim slots)
     static readonly TimeSpan InvalidCodeRetention = TimeSpan.FromMinutes(1);
 
     readonly Dictionary<Bytes32, Task<LoadedProgram>> _loads = [];
+    readonly Queue<(Bytes32 Id, long Failed)> _invalid = new();
 
     public Task<LoadedProgram> RunAsync(Bytes32 id, Func<Task<LoadedProgram>> load)
     {
         lock (_loads)
+        {
+            while (_invalid.TryPeek(out var oldest) && Stopwatch.GetElapsedTime(oldest.Failed) > InvalidCodeRetention)
+                _loads.Remove(_invalid.Dequeue().Id);
             return _loads.GetValueOrDefault(id) ?? (_loads[id] = Task.Run(() => RunInSlotAsync(id, load)));
+        }
     }
 
     async Task<LoadedProgram> RunInSlotAsync(Bytes32 id, Func<Task<LoadedProgram>> load)
     {
-        var retention = TimeSpan.Zero;
+        var isInvalid = false;
         await slots.WaitAsync();
         try
         {
@@ -25,20 +32,17 @@ sealed class LoadQueue(SemaphoreSlim slots)
         }
         catch (Refusal refusal) when (refusal.Code == IGuestRunner.InvalidCode)
         {
-            retention = InvalidCodeRetention;
+            isInvalid = true;
             throw;
         }
         finally
         {
             slots.Release();
-            _ = ForgetAsync(id, retention);
+            lock (_loads)
+            {
+                if (isInvalid) _invalid.Enqueue((id, Stopwatch.GetTimestamp()));
+                else _loads.Remove(id);
+            }
         }
-    }
-
-    async Task ForgetAsync(Bytes32 id, TimeSpan delay)
-    {
-        await Task.Delay(delay);
-        lock (_loads)
-            _loads.Remove(id);
     }
 }

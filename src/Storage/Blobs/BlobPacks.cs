@@ -33,6 +33,7 @@ sealed class BlobPacks : IDisposable
     readonly List<BlobPack> _packs = [];
     readonly PackIndex _index;
     int _number;
+    readonly BackgroundWork _work = new();
     bool _isCompactionScheduled;
     bool _isClosed;
 
@@ -43,7 +44,7 @@ sealed class BlobPacks : IDisposable
     {
         (_folder, _lackOfRoom, _time) = (folder, lackOfRoom, time);
         _compactionTimer = time.CreateTimer(
-            _ => _ = CompactAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _ => _work.Run(CompactAsync), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Directory.CreateDirectory(folder);
         _index = new PackIndex(new IndexStore(new ScratchFile(folder), bufferedPages: 256).CreateIndex());
         var paths = Directory.GetFiles(folder, "*.pack").Order(StringComparer.Ordinal).ToList();
@@ -138,7 +139,7 @@ sealed class BlobPacks : IDisposable
     /// <summary>Compacts packs with too much garbage. Retries later if their live blobs cannot be moved.</summary>
     public async Task CompactAsync()
     {
-        while (await RetireOneAsync() is { } pack)
+        while (!_work.IsStopped && await RetireOneAsync() is { } pack)
         {
             foreach (var some in BlobsIn(pack).Chunk(MovedAtOnce))
             {
@@ -154,6 +155,7 @@ sealed class BlobPacks : IDisposable
 
     public void Dispose()
     {
+        _work.Stop();
         _compactionTimer.Dispose();
         _writing.Wait();
         lock (_gate)

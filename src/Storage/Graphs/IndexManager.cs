@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
+using QuilActors.Storage.Ports;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
@@ -16,7 +17,7 @@ sealed class IndexManager(string folder, TimeProvider time, Action<string> warn,
     public static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(10);
 
     readonly FifoSemaphore _gate = new();
-    readonly CancellationTokenSource _end = new();
+    readonly BackgroundWork _work = new();
     GraphIndex? _index;
     ITimer? _idle;
     bool _isTrusted;
@@ -69,12 +70,12 @@ sealed class IndexManager(string folder, TimeProvider time, Action<string> warn,
 
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync();
+        await _work.DisposeAsync();
         await CloseAsync();
     }
 
     GraphException Explain(Exception fault)
-        => _end.IsCancellationRequested ? Ending()
+        => _work.IsStopped ? Ending()
             : fault is SqliteException { SqliteErrorCode: raw.SQLITE_FULL }
                 || (fault is IOException io && Blobs.DiskFull.Is(io))
                 ? new(GraphFault.DiskFull, "not enough disk space for the index or the result",
@@ -88,7 +89,7 @@ sealed class IndexManager(string folder, TimeProvider time, Action<string> warn,
     {
         try
         {
-            _end.Token.ThrowIfCancellationRequested();
+            _work.Stopping.ThrowIfCancellationRequested();
             if (isReplaced)
             {
                 salt = System.Security.Cryptography.RandomNumberGenerator.GetBytes(TermNumbers.SaltBytes);
@@ -96,10 +97,10 @@ sealed class IndexManager(string folder, TimeProvider time, Action<string> warn,
                 GraphIndex.Delete(folder);
             }
             _index ??= new GraphIndex(folder) { IsTrusted = _isTrusted, Salt = salt, Warn = warn };
-            _index.Follow(shown, _end.Token);
+            _index.Follow(shown, _work.Stopping);
             _isTrusted = true;
             _idle?.Dispose();
-            _idle = time.CreateTimer(state => _ = CloseAsync(), null, IdleMax, Timeout.InfiniteTimeSpan);
+            _idle = time.CreateTimer(_ => _work.Run(CloseAsync), null, IdleMax, Timeout.InfiniteTimeSpan);
             return _index.Snapshot();
         }
         catch (Exception fault)

@@ -4,6 +4,7 @@ using System.Globalization;
 using LinqToDB;
 using LinqToDB.DataProvider.SQLite;
 using Microsoft.Data.Sqlite;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Journal;
 
@@ -31,6 +32,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     readonly SemaphoreSlim _writeLock = new(1, 1), _deleting = new(1, 1);
     readonly List<(string Id, long To, TaskCompletionSource Done)> _deletions = [];
     readonly Timer _shrinkLater;
+    readonly BackgroundWork _work = new();
     readonly SqliteConnection _keeper;
     readonly int _pagesMax;
     readonly string _address;
@@ -68,7 +70,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
             _keeper.Dispose();
             throw;
         }
-        _shrinkLater = new Timer(state => _ = ShrinkLaterAsync());
+        _shrinkLater = new Timer(_ => _work.Run(ShrinkLaterAsync));
     }
 
     public override string Name { get; }
@@ -155,7 +157,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     async Task ShrinkAsync()
     {
         var isShorter = false;
-        while (await Use(ShrinkOnce))
+        while (!_work.IsStopped && await Use(ShrinkOnce))
             isShorter = true;
         // A checkpoint shrinks the file, and truncates the grown log if there are no readers.
         if (isShorter)
@@ -190,6 +192,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     public void Dispose()
     {
         _isClosed = true;
+        _work.Stop();
         _shrinkLater.Dispose();
         using (var one = new SqliteConnection(_address))
             SqliteConnection.ClearPool(one);

@@ -94,21 +94,21 @@ public sealed class LostKeysTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_knows_the_replaced_keys_of_its_home()
+    public void A_node_knows_the_replaced_keys_of_its_home()
     {
         var lost = NodeKeys.PublicKeyOf(At("n3/node.key"));
         File.Delete(At("n3/node.key"));
         ReplacementSetup.Create(_layout, _layout.Nodes[2], lost, null);
-        await using var watcher = new HomeWatcher(
+        var watcher = new HomeWatcher(
             _layout.GenesisFile, GenesisSetup.Read(_layout.GenesisFile), NodeKeys.Read("n1", At("n1/node.key")));
         Assert.Equal([lost], watcher.ReplacedKeys);
     }
 
     [Fact]
-    public async Task A_running_node_adopts_only_recoveries_that_add_to_its_own_and_lie_ahead()
+    public void A_running_node_adopts_only_recoveries_that_add_to_its_own_and_lie_ahead()
     {
         var genesis = GenesisSetup.Read(_layout.GenesisFile);
-        await using var watcher = new HomeWatcher(_layout.GenesisFile, genesis, NodeKeys.Read("n1", At("n1/node.key")));
+        var watcher = new HomeWatcher(_layout.GenesisFile, genesis, NodeKeys.Read("n1", At("n1/node.key")));
         var first = new Recovery(genesis.Filter, 100, [.. genesis.MemberKeys.Take(2)]);
         var second = Recovery.After(first, genesis.Filter, 200, [genesis.MemberKeys[0]]);
         Assert.Contains("too late", Offer(first, 99));

@@ -57,7 +57,7 @@ public sealed class PersistentActors
         }
         finally
         {
-            _ = system.Terminate();
+            Background.OfNode(_system).Run(system.Terminate);
         }
     }
 

@@ -17,7 +17,7 @@ sealed class AppInvoker(
     public Task<AppCallResult> InvokeAsync(InvokeApp request)
     {
         var response = new TaskCompletionSource<AppCallResult>();
-        _ = RunAsync(request, response);
+        Background.OfNode(system).Run(() => RunAsync(request, response));
         return response.Task;
     }
 

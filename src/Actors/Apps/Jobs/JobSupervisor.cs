@@ -32,7 +32,7 @@ sealed class JobSupervisor : AppWorker
         if (claim.Part is not { } part)
             return WorkOutcome.Idle;
         var running = RunAsync(app, part, slot);
-        _ = RenewAsync(part, () => running.IsCompleted);
+        Background.Run(() => RenewAsync(part, () => running.IsCompleted));
         var (status, error) = await running;
         (await AskWithRetriesAsync(JobCalls.Report(part, status, error))).Open();
         return status == PartStatus.Postponed ? WorkOutcome.Postponed : WorkOutcome.Performed;

@@ -25,7 +25,8 @@ sealed class AppPeersActor : ReceiveActor, IWithTimers
         Receive<RequestReceived>(request =>
         {
             var sender = Sender;
-            _ = channel.ServeAsync(request).PipeTo(sender, failure: fault => new RefuseRequest(fault.Message));
+            Background.Pipe(() => channel.ServeAsync(request), sender,
+                failure: fault => new RefuseRequest(fault.Message));
         });
         Receive<MemberStanding>(standing => members.Set(standing));
         Receive<PeerList>(peers => members.Set(peers));

@@ -88,7 +88,8 @@ sealed class ActorClass : ReceiveActor, IWithTimers, IInspectable, IMailboxOutpu
     void OnHostCall(ActorHostCall asked)
     {
         var sender = Sender;
-        _ = _router.CallAsync(asked.Call).PipeTo(sender, success: reply => new HostCallAnswered(reply.ToResponse()));
+        Background.Pipe(() => Background.OfNode(Context.System).RunAsync(() => _router.CallAsync(asked.Call)), sender,
+            success: reply => new HostCallAnswered(reply.ToResponse()));
     }
 
     void OnRequest(PeerRequest received)

@@ -33,7 +33,7 @@ sealed class StatefulActor : ReceiveActor, IInspectable
         Receive<RunMethod>(run =>
         {
             _running = run.Request.Message.Method;
-            _ = HandleAsync(run, _state).PipeTo(Self);
+            Background.Pipe(() => HandleAsync(run, _state), Self);
         });
         Receive<MethodFinished>(finished =>
         {

@@ -73,7 +73,7 @@ sealed class SignalWatcher : ReceiveActor, IWithTimers, IInspectable
             (_cursor, _rescanAt) = (0, now + RescanInterval);
             _seen.Clear();
         }
-        _ = PollAsync(_cursor).PipeTo(Self, failure: _ => new Polled(null));
+        Background.Pipe(() => PollAsync(_cursor), Self, failure: _ => new Polled(null));
     }
 
     async Task<Polled> PollAsync(long cursor)

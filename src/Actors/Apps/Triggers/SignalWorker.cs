@@ -20,7 +20,8 @@ enum WorkOutcome
 }
 
 /// <summary>Claims and performs work while a signal is set, and does nothing otherwise. One claim is under way at a
-/// time, and failures cause exponential backoff. Work that has begun is completed even if the actor stops.</summary>
+/// time, and failures cause exponential backoff. Work that has begun belongs to the node, so that a deploy,
+/// which may stop the actor, does not interrupt it.</summary>
 abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
 {
     const int PauseMsMin = 200, PauseMsMax = 10_000;
@@ -99,7 +100,8 @@ abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
         var (run, self) = (new object(), Self);
         (_hasWork, _claiming) = (false, run);
         _runs.Add(run);
-        _ = WorkAsync(hasMore => self.Tell(new Claimed(run, hasMore), self)).PipeTo(self,
+        var node = Background.OfNode(Scope.System);
+        Background.Pipe(() => node.RunAsync(() => WorkAsync(more => self.Tell(new Claimed(run, more), self))), self,
             success: outcome => new Finished(run, outcome, null),
             failure: fault => new Finished(run, WorkOutcome.Postponed, fault.GetBaseException()));
     }

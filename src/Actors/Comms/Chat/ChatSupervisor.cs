@@ -33,7 +33,7 @@ sealed class ChatSupervisor : Keeper
     ChatSupervisor(Person self, Vault vault, IActorRef comms, IActorRef mix)
     {
         (_self, _vault, _comms, _mix, _roll, _book) = (self, vault, comms, mix, new(vault, "comms/chat"), new(self));
-        ReceiveAsync<ChildRegistry.Load>(_ => LoadAsync());
+        ReceiveAsync(Background.Handler<ChildRegistry.Load>(_ => LoadAsync()));
         Receive<ContactList>(contacts =>
         {
             (_book.Contacts, _hasContacts) = (contacts, true);
@@ -52,24 +52,25 @@ sealed class ChatSupervisor : Keeper
             _book.Summaries[summary.Id] = summary;
             Begin();
         });
-        ReceiveAsync<GroupInfo>(OnGroupAsync);
+        ReceiveAsync(Background.Handler<GroupInfo>(OnGroupAsync));
         // Groups that are still starting will announce themselves.
         Receive<CommsRefused>(_ => { });
         Receive<EarlyDue>(_ => DrainBuffered());
         Receive<object>(_ => !_isReady, Hold);
         Receive<ListConversations>(_ => Sender.Tell(new ItemList<ConversationView>(_book.All())));
-        ReceiveAsync<FoundGroup>(async found => Answer(await CreateGroupAsync(found)));
-        ReceiveAsync<ChatOrder>(async order => Answer(_book.Find(order.With, out var id) ?? await DoAsync(id, order)));
-        ReceiveAsync<GroupReceived>(came => ForwardAsync(new ChatId(true, came.Group), came));
-        ReceiveAsync<SessionLost>(lost => ForwardAsync(_book.IdOf(lost.Peer), lost));
-        ReceiveAsync<PrivateReceived>(async came =>
+        ReceiveAsync(Background.Handler<FoundGroup>(async found => Answer(await CreateGroupAsync(found))));
+        ReceiveAsync(Background.Handler<ChatOrder>(
+            async order => Answer(_book.Find(order.With, out var id) ?? await DoAsync(id, order))));
+        ReceiveAsync(Background.Handler<GroupReceived>(came => ForwardAsync(new ChatId(true, came.Group), came)));
+        ReceiveAsync(Background.Handler<SessionLost>(lost => ForwardAsync(_book.IdOf(lost.Peer), lost)));
+        ReceiveAsync(Background.Handler<PrivateReceived>(async came =>
         {
             // A sender whose identity was replaced resends under the new one.
             if (came.Reader == Reader.Chat && _book.IdOf(came.From.Address) is { } id)
                 await ForwardAsync(id, came);
             else
                 Sender.Tell(new PrivateTaken(came.Number));
-        });
+        }));
     }
 
     public static Props Props(Person self, Vault vault, IActorRef comms, IActorRef mix)

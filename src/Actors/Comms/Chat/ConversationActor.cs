@@ -153,7 +153,7 @@ sealed class ConversationActor : SealedActor
         object order = _id.IsGroup
             ? new SendToGroup(_id.Key, data)
             : new SendPrivate(_conversation.People[0].Address, line.Route, Reader.Chat, data, line.Line);
-        WhenStored(() => _ = _comms.Ask<object>(order, Deadlines.Write).PipeTo(Self,
+        WhenStored(() => Background.Pipe(() => _comms.Ask<object>(order, Deadlines.Write), Self,
             success: answer => new HandedOver(line.Line, line.Route, order, answer),
             failure: _ => new HandedOver(line.Line, line.Route, order, null)));
     }
@@ -187,8 +187,8 @@ sealed class ConversationActor : SealedActor
         _conversation.Hear(_conversation.Title, default, came.Route, remark, Now);
         var receipt = new SendPrivate(came.From.Address, came.Route, Reader.Chat, Fields.Join(remark.Receipt.Write), 0);
         // The session redelivers until the receipt is queued. If the outbox is full, the author will resend.
-        WhenStored(() => _ = _comms.Ask<object>(receipt, Deadlines.Write)
-            .PipeTo(session, success: _ => taken, failure: _ => new PrivateTaken(0)));
+        WhenStored(() => Background.Pipe(() => _comms.Ask<object>(receipt, Deadlines.Write), session,
+            success: _ => taken, failure: _ => new PrivateTaken(0)));
     }
 
     void OnGroup(GroupReceived came)
@@ -204,9 +204,9 @@ sealed class ConversationActor : SealedActor
     void ArchivePage(Shelf shelf, IReadOnlyList<ChatLine> page)
     {
         _isArchiving = true;
-        WhenStored(() => _ = _archive.TryPutAsync(shelf, shelf.PageOf(page[0].Number), shelf.Close(page, Entropy), Now)
-            .PipeTo(Self, success: isPut => new PageArchived(isPut ? page[^1].Number : 0), failure: _
-                => new PageArchived(0)));
+        WhenStored(() => Background.Pipe(
+            () => _archive.TryPutAsync(shelf, shelf.PageOf(page[0].Number), shelf.Close(page, Entropy), Now), Self,
+            success: isPut => new PageArchived(isPut ? page[^1].Number : 0), failure: _ => new PageArchived(0)));
     }
 
     void Clear()
@@ -214,7 +214,7 @@ sealed class ConversationActor : SealedActor
         var (shelf, asker, done) = (History.Shelf, Sender, Done);
         _conversation.Clear();
         TellSummary();
-        WhenForgotten(() => _ = _archive.DeleteAsync(shelf).PipeTo(asker, success: () => done));
+        WhenForgotten(() => Background.Pipe(() => _archive.DeleteAsync(shelf), asker, success: () => done));
     }
 
     void Read(ReadLines read)
@@ -223,7 +223,7 @@ sealed class ConversationActor : SealedActor
         var last = Math.Min(first + read.Limit - 1, History.Last);
         var recent = History.Recent.Where(line => line.Number >= first && line.Number <= last).ToList();
         var (asker, shelf, waiting) = (Sender, History.Shelf, _conversation.UnconfirmedLines.ToHashSet());
-        WhenStored(() => _ = _archive.ReadAsync(shelf, first, last - recent.Count).PipeTo(asker,
+        WhenStored(() => Background.Pipe(() => _archive.ReadAsync(shelf, first, last - recent.Count), asker,
             success: older => older is null
                 ? new CommsRefused(CommsError.StateCorrupt, $"some of the lines {first} to {last} cannot be read",
                     "the journal is damaged; ask for newer lines")

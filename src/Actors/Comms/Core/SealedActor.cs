@@ -45,8 +45,8 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         Recover<SealedEvent>(stored => _recovered.Add((LastSequenceNr, stored)));
         Recover<RecoveryCompleted>(completed =>
         {
-            _ = vault.Slots.Read(PersistenceId).PipeTo(
-                Self, success: slot => new SlotRead(slot), failure: cause => new SlotFailed(cause));
+            Background.Pipe(() => vault.Slots.Read(PersistenceId), Self, success: slot => new SlotRead(slot),
+                failure: cause => new SlotFailed(cause));
             Context.BecomeStacked(Opening);
         });
         Command<WriteDue>(_ => Write());
@@ -263,8 +263,8 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         Timers.StartSingleTimer(ForgetDue.Instance, ForgetDue.Instance, ForgetAfter);
     }
 
-    void WriteSlot(byte[] slot, bool isLost) => _ = _vault.Slots.Write(PersistenceId, slot).PipeTo(
-        Self, success: () => new SlotWritten(isLost), failure: cause => new SlotFailed(cause));
+    void WriteSlot(byte[] slot, bool isLost) => Background.Pipe(() => _vault.Slots.Write(PersistenceId, slot), Self,
+        success: () => new SlotWritten(isLost), failure: cause => new SlotFailed(cause));
 
     void OnSlotWritten()
     {

@@ -107,8 +107,9 @@ public sealed class IdentityActor : SealedActor, IInspectable
     void Look(IIdentityMessage? question)
     {
         var (self, sender) = (Self, Sender);
-        _ = _consensus.Ask<SuccessionsRead>(new GetSuccessions(_node.Address), ChainDeadline).PipeTo(self, sender,
-            success: read => new Looked(question, read), failure: _ => new Looked(question, SuccessionsRead.None));
+        Background.Pipe(() => _consensus.Ask<SuccessionsRead>(new GetSuccessions(_node.Address), ChainDeadline), self,
+            sender, success: read => new Looked(question, read),
+            failure: _ => new Looked(question, SuccessionsRead.None));
     }
 
     void OnLooked(Looked looked)

@@ -160,7 +160,8 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
         if (_isLooking)
             return;
         _isLooking = true;
-        _ = EpochFinder.FindAsync(_settings.Rules, _ports).PipeTo(Self, failure: static _ => EpochFinder.NotReady);
+        Background.Pipe(() => EpochFinder.FindAsync(_settings.Rules, _ports), Self,
+            failure: static _ => EpochFinder.NotReady);
     }
 
     void OnFound(EpochFound found)

@@ -128,8 +128,8 @@ sealed class PreKeyActor : SealedActor
         if (_isPublished || _isPublishing)
             return;
         _isPublishing = true;
-        _ = TryPublishAsync(card).PipeTo(
-            Self, success: isDone => new PublishEnded(isDone ? card : null), failure: _ => new PublishEnded(null));
+        Background.Pipe(() => TryPublishAsync(card), Self, success: isDone => new PublishEnded(isDone ? card : null),
+            failure: _ => new PublishEnded(null));
     }
 
     // A write without a majority would stay in the shard's log, once for each try.

@@ -157,8 +157,8 @@ public sealed class SessionActor : SealedActor, IInspectable
             _calls.Enqueue(letter);
             if (_calls.Count > 1)
                 return;
-            _ = _comms.Ask<HandshakeOutcome>(new AcceptHandshake(_peer, letter), Deadlines.Write)
-                .PipeTo(Self, failure: _ => new HandshakeOutcome(null, CommsError.NotReady));
+            Background.Pipe(() => _comms.Ask<HandshakeOutcome>(new AcceptHandshake(_peer, letter), Deadlines.Write),
+                Self, failure: _ => new HandshakeOutcome(null, CommsError.NotReady));
         }
     }
 
@@ -182,8 +182,8 @@ public sealed class SessionActor : SealedActor, IInspectable
             Self.Tell(new KeyFetched(null));
         else if (contact.IsHere)
         {
-            _ = _comms.Ask<object>(new FetchOneTimeKey(contact), Deadlines.Write).PipeTo(
-                Self, success: KeyFetched.Of, failure: KeyFetched.Of);
+            Background.Pipe(() => _comms.Ask<object>(new FetchOneTimeKey(contact), Deadlines.Write), Self,
+                success: KeyFetched.Of, failure: KeyFetched.Of);
         }
     }
 

@@ -25,20 +25,20 @@ sealed class SessionSupervisor : Keeper
     {
         (_comms, _settings, _roll) = (comms, settings, new ChildRegistry(vault, "comms/sessions"));
         _props = (peer, route) => SessionActor.Props(keys, peer, route, vault, comms, settings);
-        ReceiveAsync<ChildRegistry.Load>(async _ =>
+        ReceiveAsync(Background.Handler<ChildRegistry.Load>(async _ =>
         {
             await _roll.LoadAsync();
             foreach (var name in _roll.Names)
                 Wake(name);
-        });
+        }));
         Receive<ContactList>(contacts =>
         {
             _contacts = contacts;
             foreach (var name in _given.Keys)
                 Find(name)?.Tell(contacts);
         });
-        ReceiveAsync<SendPrivate>(send => HandAsync(NameOf(send.To, send.Route), send));
-        ReceiveAsync<PacketCame>(came => HandAsync(NameOf(came.From, came.Route), came));
+        ReceiveAsync(Background.Handler<SendPrivate>(send => HandAsync(NameOf(send.To, send.Route), send)));
+        ReceiveAsync(Background.Handler<PacketCame>(came => HandAsync(NameOf(came.From, came.Route), came)));
         Receive<SessionIdle>(idle =>
         {
             if (_given.GetValueOrDefault(Sender.Path.Name) == idle.Seen && _given.Remove(Sender.Path.Name))

@@ -36,7 +36,7 @@ sealed class BlobInventory : ReceiveActor, IWithTimers
             _keeper.Tell(new InventoryTaken());
             Context.Stop(Self);
         });
-        Receive<Step>(step => _ = StepAsync().PipeTo(Self, failure: _ => new Stalled()));
+        Receive<Step>(step => Background.Pipe(() => StepAsync(), Self, failure: _ => new Stalled()));
         Receive<Stalled>(_ => Timers.StartSingleTimer(nameof(Step), new Step(), RetryAfter));
     }
 

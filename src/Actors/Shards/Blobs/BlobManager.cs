@@ -70,7 +70,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             _settings.StripeReader = message.Reader;
             _region.Tell(SweepSoon.Instance);
         });
-        Receive<ProbeStriped>(probe => _ = _striped.AskAsync(probe).PipeTo(Sender));
+        Receive<ProbeStriped>(probe => Background.Pipe(() => _striped.AskAsync(probe), Sender));
         Receive<StripedBlobsFreed>(_ => _stripingUntil = Now + StripingFor);
         Receive<GetDiskSpace>(_ => Start(async () => await _settings.Blobs.SpaceAsync()));
         Receive<FindMissing>(message
@@ -191,9 +191,10 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             TellUnheld();
         Bytes32[] listed = [.. Missing.Hashes.Take(BlobInventory.NotedMax)];
         if (listed.Length == 0 || !listed.SequenceEqual(_noted))
-            _ = HashNotes.KeepAsync(_settings.Blobs, BlobInventory.MissingNote, _noted = listed);
+            Background.Run(() => HashNotes.KeepAsync(_settings.Blobs, BlobInventory.MissingNote, _noted = listed));
         if (!_unheld.SequenceEqual(_notedUnheld))
-            _ = HashNotes.KeepAsync(_settings.Blobs, BlobInventory.UnheldNote, _notedUnheld = _unheld);
+            Background.Run(()
+                => HashNotes.KeepAsync(_settings.Blobs, BlobInventory.UnheldNote, _notedUnheld = _unheld));
         if (listed.Length == 0)
             Timers.Cancel(nameof(Tick));
         Retry();
@@ -206,7 +207,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         if (_isRetrying || Missing.TakeDue(Now, BatchPage.FetchedBlobsMax) is not [_, ..] due)
             return;
         _isRetrying = true;
-        _ = CheckAsync(due, _sources).PipeTo(Self, success: report => new Retried(report),
+        Background.Pipe(() => CheckAsync(due, _sources), Self, success: report => new Retried(report),
             failure: _ => new Retried(new RepairReport([])));
     }
 
@@ -234,8 +235,8 @@ sealed class BlobManager : ReceiveActor, IWithTimers
                 continue;
             }
             _openReads++;
-            _ = Run(() => ReadAsync(next.Read, _sources), next.Sender)
-                .PipeTo(Self, success: () => new ReadFinished(), failure: _ => new ReadFinished());
+            Background.Pipe(() => Run(() => ReadAsync(next.Read, _sources), next.Sender), Self,
+                success: () => new ReadFinished(), failure: _ => new ReadFinished());
         }
     }
 
@@ -247,7 +248,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             return;
         }
         _open++;
-        _ = Run(work, Sender).PipeTo(Self, success: () => new Finished());
+        Background.Pipe(() => Run(work, Sender), Self, success: () => new Finished());
     }
 
     async Task Run(Func<Task<object>> work, IActorRef sender)

@@ -33,7 +33,7 @@ sealed class BlobScrubber : ReceiveActor, IWithTimers
     BlobScrubber(ShardSettings settings, IActorRef region)
     {
         (_settings, _region) = (settings, region);
-        Receive<Step>(_ => Run(StepAsync()));
+        Receive<Step>(_ => Run(StepAsync));
         Receive<Stepped>(done =>
         {
             _keeper.Tell(_progress);
@@ -46,10 +46,11 @@ sealed class BlobScrubber : ReceiveActor, IWithTimers
     public static Props Props(ShardSettings settings, IActorRef region)
         => NodeProps.Of(() => new BlobScrubber(settings, region));
 
-    protected override void PreStart() => Run(LoadAsync());
+    protected override void PreStart() => Run(LoadAsync);
 
-    void Run(Task<TimeSpan> step)
-        => _ = step.PipeTo(Self, success: pause => new Stepped(pause), failure: _ => new Stepped(StartAfter));
+    void Run(Func<Task<TimeSpan>> step)
+        => Background.Pipe(step, Self, success: pause => new Stepped(pause),
+            failure: _ => new Stepped(StartAfter));
 
     async Task<TimeSpan> StepAsync()
     {

@@ -31,7 +31,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     {
         _store = store;
         _region = Context.Parent;
-        ReceiveAsync<BlobsReleased>(async message =>
+        ReceiveAsync(Background.Handler<BlobsReleased>(async message =>
         {
             foreach (var page in message.Hashes.Chunk(PageMax))
             {
@@ -41,9 +41,9 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                     return;
                 }
             }
-        });
+        }));
         Receive<SweepSoon>(_ => PlanSweep());
-        ReceiveAsync<Sweep>(_ => SweepAsync());
+        ReceiveAsync(Background.Handler<Sweep>(_ => SweepAsync()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;

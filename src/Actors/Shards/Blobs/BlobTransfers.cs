@@ -51,8 +51,9 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
         {
             _open.Add(key, waiting = []);
             lent?.Share();
-            _ = StoreAsync(member, blob, system.Scheduler.MonotonicClock + within, demand, lent).PipeTo(
-                keeper, success: stored =>
+            Background.Pipe(() => StoreAsync(member, blob, system.Scheduler.MonotonicClock + within, demand, lent),
+                keeper,
+                success: stored =>
                 {
                     lent?.GiveBack();
                     return new TransferEnded(member, blob.Hash, stored);
@@ -86,7 +87,7 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
     static Task<bool> Wait(List<TaskCompletionSource<bool>> waiting)
     {
         waiting.Add(new TaskCompletionSource<bool>());
-        return waiting[^1].Task;
+        return waiting[^1].Task.WaitAsync(Background.Stopping);
     }
 
     async Task<bool> StoreAsync(

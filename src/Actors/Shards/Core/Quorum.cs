@@ -12,12 +12,12 @@ sealed class Quorum
     {
         (_needed, _open) = (needed, all.Count);
         foreach (var one in all)
-            _ = CountAsync(one);
+            Background.Run(() => CountAsync(one));
         if (_needed <= 0)
             _reached.TrySetResult(true);
     }
 
-    public Task<bool> Reached => _reached.Task;
+    public Task<bool> Reached => _reached.Task.WaitAsync(Background.Stopping);
 
     async Task CountAsync(Task<bool> one)
     {

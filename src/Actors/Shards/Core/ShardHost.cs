@@ -17,6 +17,7 @@ public sealed class ShardHost : IDisposable
 
     readonly IActorContext _context;
     readonly IActorRef _parent;
+    readonly BackgroundWork _node;
     readonly IShardPlacement _placement;
     readonly ShardId _shard;
     readonly string _name;
@@ -36,15 +37,15 @@ public sealed class ShardHost : IDisposable
         IActorContext context, IShardPlacement placement, ShardId shard, string name, Func<Lease, Props> actor)
     {
         (_context, _placement, _shard, _name, _actor) = (context, placement, shard, name, actor);
-        _parent = context.Self;
+        (_parent, _node) = (context.Self, Background.OfNode(context.System));
     }
 
     /// <summary>The running actor, or the last one; nobody before the first lease.</summary>
     public IActorRef Actor { get; private set; } = ActorRefs.Nobody;
 
     /// <summary>Asks for the lease. The parent will get a <see cref="LeaseTaken"/>.</summary>
-    public void Start() => _ = AcquireAsync().PipeTo(
-        _parent, success: lease => new LeaseTaken(lease), failure: error => new LeaseMissed(_shard, error));
+    public void Start() => Background.Pipe(() => AcquireAsync(), _parent, success: lease => new LeaseTaken(lease),
+        failure: error => new LeaseMissed(_shard, error));
 
     /// <returns>The actor, when it was started by this notice: watch it.</returns>
     public IActorRef? On(LeaseNotice notice)
@@ -78,7 +79,7 @@ public sealed class ShardHost : IDisposable
         _lease = null;
         if (lease.Lost.IsCancellationRequested)
             return false;
-        _ = _placement.Release(lease).AsTask();
+        _node.Run(() => _placement.Release(lease).AsTask());
         return true;
     }
 
@@ -117,7 +118,7 @@ public sealed class ShardHost : IDisposable
     void ReleaseGranted()
     {
         if (Interlocked.Exchange(ref _granted, null) is { } lease)
-            _ = _placement.Release(lease).AsTask();
+            _node.Run(() => _placement.Release(lease).AsTask());
     }
 
     IActorRef Run(Lease lease)

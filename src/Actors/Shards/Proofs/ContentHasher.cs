@@ -37,11 +37,11 @@ sealed class ContentHasher : ReceiveActor
     {
         (_note, _trees) = (NoteOf(settings, shard), new BlobTrees(settings.Indexes));
         (_store, _fresh, _blobs) = (settings.Blobs, settings.Fresh, blobs);
-        ReceiveAsync<HashContent>(async message =>
+        ReceiveAsync(Background.Handler<HashContent>(async message =>
         {
             var sender = Sender;
             sender.Tell(await TryHashAsync(message));
-        });
+        }));
     }
 
     public static Props Props(ShardSettings settings, uint shard, IActorRef blobs)

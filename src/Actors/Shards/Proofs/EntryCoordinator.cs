@@ -146,8 +146,8 @@ sealed class EntryCoordinator(
             proposal.BaseFrame);
         foreach (var member in _members.Where(member => member != settings.Signer.PublicKey))
         {
-            _ = client.AskAsync(member, request)
-                .PipeTo(self, success: reply => new EntryAnswered(proposal.BaseFrame, member, reply));
+            Background.Pipe(() => client.AskAsync(member, request), self,
+                success: reply => new EntryAnswered(proposal.BaseFrame, member, reply));
         }
         Submit();
     }

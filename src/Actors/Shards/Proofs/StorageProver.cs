@@ -25,7 +25,7 @@ sealed class StorageProver : ReceiveActor
     {
         _store = store;
         _blobs = blobs;
-        ReceiveAsync<ProveChunks>(async message => message.ReplyTo.Tell(await ProveAsync(message)));
+        ReceiveAsync(Background.Handler<ProveChunks>(async message => message.ReplyTo.Tell(await ProveAsync(message))));
     }
 
     public static Props Props(IBlobStore store, IActorRef blobs)

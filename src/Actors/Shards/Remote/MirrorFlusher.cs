@@ -42,7 +42,7 @@ sealed class MirrorFlusher
             return;
         var before = _mirror.Atoms;
         Policy.Begin(before);
-        _ = _files.RunAsync(() => ShelfWriter.Write(before, _settings.Rules, _files.Create())).PipeTo(owner,
+        Background.Pipe(() => _files.RunAsync(() => ShelfWriter.Write(before, _settings.Rules, _files.Create())), owner,
             success: after => new MirrorFlushed(before, after, null),
             failure: fault => new MirrorFlushed(before, null, fault));
     }

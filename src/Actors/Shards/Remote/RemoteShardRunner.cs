@@ -61,7 +61,7 @@ sealed class RemoteShardRunner : ReceiveActor, IWithTimers, IWithUnboundedStash,
             else _host.Tell(message);
         });
         Receive<LineEnded>(_ => Context.Stop(Self));
-        Receive<ReadBlob>(message => _ = ReadAsync(Self, message).PipeTo(Sender));
+        Receive<ReadBlob>(message => Background.Pipe(() => ReadAsync(Self, message), Sender));
         // Later messages from the shard must not overtake its atoms.
         Receive<object>(_ => _pages is not null, _ => Stash.Stash());
         Receive<ShardRpcReply>(answer =>

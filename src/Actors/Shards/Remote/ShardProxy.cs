@@ -122,7 +122,7 @@ sealed class ShardProxy : ReceiveActor, IInspectable
                 break;
             case RepairBlob mend:
                 // Reading the blob repairs it on the machines' disks.
-                _ = _blobs.Ask<object>(new ReadBlob(mend.Hash), Deadlines.Write).PipeTo(Self,
+                Background.Pipe(() => _blobs.Ask<object>(new ReadBlob(mend.Hash), Deadlines.Write), Self,
                     success: answer => new ShardRpcReply(ticket, new BlobsFetched(answer is BlobBytes)),
                     failure: _ => new ShardRpcReply(ticket, null));
                 break;

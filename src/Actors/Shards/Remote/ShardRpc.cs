@@ -49,8 +49,8 @@ sealed class ShardRpc(IActorRef line)
 
     /// <summary>Executes a remote request on a local actor and pipes back a <see cref="ShardRpcReply"/>.</summary>
     public static void Ask(IActorRef whom, object question, ulong ticket, IActorRef asker)
-        => _ = whom.Ask<object>(question, Patience).PipeTo(asker, success: answer => new ShardRpcReply(ticket, answer),
-            failure: _ => new ShardRpcReply(ticket, null));
+        => Background.Pipe(() => whom.Ask<object>(question, Patience), asker,
+            success: answer => new ShardRpcReply(ticket, answer), failure: _ => new ShardRpcReply(ticket, null));
 
     /// <summary>Fails the pending writes as soon as the channel closes. Their outcome is unknown.</summary>
     public void End()

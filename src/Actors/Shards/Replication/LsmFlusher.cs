@@ -117,7 +117,8 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
         _unlisted = mark is null ? _unlisted : 0;
         var work = replica.Shelve();
         Policy.Begin(work);
-        _ = files.RunAsync(() => Write(work, mark)).PipeTo(shard, failure: fault => new LsmFlushed(work, null, fault));
+        Background.Pipe(() => files.RunAsync(() => Write(work, mark)), shard,
+            failure: fault => new LsmFlushed(work, null, fault));
     }
 
     // On any thread.

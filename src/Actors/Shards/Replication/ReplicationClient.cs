@@ -43,15 +43,15 @@ sealed class ReplicationClient(
         var append = new AppendBatches(replica.Shard.Number, [.. page.Take(ReplicationLimits.BatchesPerPageMax)
             .Select(batch => batch.Bytes)]);
         var sent = Math.Max(send.From + (ulong)append.Batches.Count - 1, replica.Past[settings.Signer.PublicKey]);
-        _ = client.AskAsync(send.Peer, new FencedAppend(view, append))
-            .PipeTo(shard, success: reply => new AppendAnswered(send.Peer, reply, sent));
+        Background.Pipe(() => client.AskAsync(send.Peer, new FencedAppend(view, append)), shard,
+            success: reply => new AppendAnswered(send.Peer, reply, sent));
     }
 
     /// <summary>Hands over the blobs that a replica lacks for them; answer: <see cref="BlobsPushed"/>.</summary>
     public void Push(MissingBlobs missing, Bytes32 peer)
-        => _ = blobs.Ask<object>(new PushBlobs(missing.Hashes, peer), TransferDeadline)
-            .PipeTo(shard, success: answer => answer as BlobsPushed ?? new BlobsPushed(peer, false),
-                failure: _ => new BlobsPushed(peer, false));
+        => Background.Pipe(() => blobs.Ask<object>(new PushBlobs(missing.Hashes, peer), TransferDeadline), shard,
+            success: answer => answer as BlobsPushed ?? new BlobsPushed(peer, false),
+            failure: _ => new BlobsPushed(peer, false));
 
     /// <summary>Looks for the blobs of another replica's batches; answer: <see cref="AppendReady"/>.</summary>
     public void Find(IReadOnlyList<Batch> batches, IActorRef replyTo)
@@ -62,22 +62,23 @@ sealed class ReplicationClient(
             shard.Tell(new AppendReady(batches, [], replyTo));
             return;
         }
-        _ = blobs.Ask<object>(new FindMissing(hashes), settings.RequestDeadline)
-            .PipeTo(shard, success: answer => new AppendReady(batches, (answer as BlobsMissing)?.Hashes, replyTo),
-                failure: _ => new AppendReady(batches, null, replyTo));
+        Background.Pipe(() => blobs.Ask<object>(new FindMissing(hashes), settings.RequestDeadline), shard,
+            success: answer => new AppendReady(batches, (answer as BlobsMissing)?.Hashes, replyTo),
+            failure: _ => new AppendReady(batches, null, replyTo));
     }
 
     /// <summary>Pulls missing batches from a replica; answer: <see cref="Pulled"/>.</summary>
     public void Ask(Pull pull)
-        => _ = client.AskAsync(pull.Peer,
-                new GetBatches(replica.Shard.Number, pull.Author, pull.From, ReplicationLimits.PageBytesMax))
-            .PipeTo(shard, success: reply => new Pulled(pull, reply));
+        => Background.Pipe(() => client.AskAsync(pull.Peer,
+                new GetBatches(replica.Shard.Number, pull.Author, pull.From, ReplicationLimits.PageBytesMax)), shard,
+            success: reply => new Pulled(pull, reply));
 
     /// <summary>Fetches the snapshot at the chain's newest entry, with its blobs; answer:
     /// <see cref="SnapshotCopied"/>.</summary>
     /// <param name="entry">Null for the base of a shard without an entry, which cannot be verified.</param>
     public void CopySnapshot(Pull pull, EntryProposal? entry, SnapshotReceiver gatherer)
-        => _ = CopyAsync(pull, entry, gatherer).PipeTo(shard, failure: _ => new SnapshotCopied(pull, null, null));
+        => Background.Pipe(() => CopyAsync(pull, entry, gatherer), shard,
+            failure: _ => new SnapshotCopied(pull, null, null));
 
     /// <summary>Gets a peer's newest state with its blobs; answer: <see cref="BranchCopied"/>.</summary>
     /// <param name="ifComparableTo">For a replica that has seen no fork: only if the peer has compacted nothing beyond
@@ -86,7 +87,7 @@ sealed class ReplicationClient(
         Pull pull, Func<VersionVector, SnapshotReceiver> gatherer, VersionVector? ifComparableTo = null)
     {
         var failed = new BranchCopied(new SnapshotCopied(pull, null, null), VersionVector.Empty);
-        _ = RunAsync().PipeTo(shard, failure: _ => failed);
+        Background.Pipe(RunAsync, shard, failure: _ => failed);
 
         async Task<BranchCopied> RunAsync()
             => await client.AskAsync(pull.Peer, new GetLogRange(replica.Shard.Number)) is LogRange range
@@ -134,9 +135,9 @@ sealed class ReplicationClient(
             shard.Tell(new PullReady(pull, batches, true));
             return;
         }
-        _ = FetchAsync(hashes, pull.Peer)
-            .PipeTo(shard, success: hasBlobs => new PullReady(pull, batches, hasBlobs),
-                failure: _ => new PullReady(pull, batches, false));
+        Background.Pipe(() => FetchAsync(hashes, pull.Peer), shard,
+            success: hasBlobs => new PullReady(pull, batches, hasBlobs),
+            failure: _ => new PullReady(pull, batches, false));
     }
 
     async Task<bool> FetchAsync(Bytes32[] hashes, Bytes32 peer)

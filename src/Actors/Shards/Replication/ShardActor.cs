@@ -641,11 +641,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         var (gatherer, replyTo) = (taken.Number == 0 ? NewReceiver(taken.Page.Versions) : _base!.Value.Gatherer,
             Sender);
         _base = null;
-        _ = gatherer.RunAsync(() =>
+        Background.Pipe(() => gatherer.RunAsync(() =>
         {
             gatherer.Add(taken.Page);
             return new BasePageMerged(taken, gatherer, replyTo);
-        }).PipeTo(Self);
+        }), Self);
     }
 
     void Queries()

@@ -294,8 +294,8 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         DeleteSnapshots(new SnapshotSelectionCriteria(_saved - 1));
         if (_first is null)
         {
-            _ = JournalRows.FirstAsync(Context.System.Events(), PersistenceId).PipeTo(
-                Self, success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
+            Background.Pipe(() => JournalRows.FirstAsync(Context.System.Events(), PersistenceId), Self,
+                success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
         }
         DeleteNext();
     }

@@ -104,12 +104,12 @@ sealed class ReshardingActor : NumberedJournal, IWithTimers, IInspectable
         if (_isAtWork)
             return;
         if (_migration is { } work)
-            Run(PollAsync(work, _ring.Others, _stage == ChangeoverStage.Quiet));
+            Run(() => PollAsync(work, _ring.Others, _stage == ChangeoverStage.Quiet));
         else if (_plan is { IsDecided: true, Placement: var next } plan && next.Generation > Serving.Generation)
             Keep(_kept with { Others = [.. _kept.Others.Union([next.First])] }, () => Begin(plan));
         // Only older generations: a newer one belongs to a resharding that a restart interrupted.
         else if (_kept.Others.Where(first => first < _kept.Serving).ToArray() is [var old, ..])
-            Run(ShardEraser.EraseAsync(Context, _settings, _first.Around(old)));
+            Run(() => ShardEraser.EraseAsync(Context, _settings, _first.Around(old)));
     }
 
     void Begin(ShardPlan plan)
@@ -169,7 +169,7 @@ sealed class ReshardingActor : NumberedJournal, IWithTimers, IInspectable
         }
         else if (next != _stage)
             Reach(next);
-        Run(CarryAsync(work, _stage == ChangeoverStage.Copying ? Clock.Now(Context.System) : null, carries));
+        Run(() => CarryAsync(work, _stage == ChangeoverStage.Copying ? Clock.Now(Context.System) : null, carries));
     }
 
     static async Task<Carried> CarryAsync(ShardMigration work, Instant? copies, bool carries)
@@ -217,10 +217,10 @@ sealed class ReshardingActor : NumberedJournal, IWithTimers, IInspectable
         });
     }
 
-    void Run<T>(Task<T> step)
+    void Run<T>(Func<Task<T>> step)
     {
         _isAtWork = true;
-        _ = step.PipeTo(Self);
+        Background.Pipe(step, Self);
     }
 
     void Pause(TimeSpan time)

@@ -82,8 +82,8 @@ sealed class CatalogIndexer : ReceiveActor, IWithTimers, IInspectable
         if (_isNoting || ReferenceEquals(holders, _noted) || !IsComplete || (holders.Count == 0 && _noted is null))
             return;
         _isNoting = true;
-        _ = HoldersNote.KeepAsync(_blobs, holders.Select(static holder => holder.Name))
-            .PipeTo(Self, success: () => new Noted(holders), failure: _ => new NoteFailed());
+        Background.Pipe(() => HoldersNote.KeepAsync(_blobs, holders.Select(static holder => holder.Name)), Self,
+            success: () => new Noted(holders), failure: _ => new NoteFailed());
     }
 
     sealed record Noted(IReadOnlyList<HolderRecord>? Holders);

@@ -170,7 +170,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             case HolderStep.DiskWork work when _ports.Offload is { } offload:
                 var self = Self;
                 _longJobs += work.IsLong ? 1 : 0;
-                offload(() => RunOutside(job, work, self), work.IsLong);
+                offload(Background.Blocking(() => RunOutside(job, work, self)), work.IsLong);
                 break;
             case HolderStep.Update update:
                 Advance(job, HolderStep.Guard(update.Run));

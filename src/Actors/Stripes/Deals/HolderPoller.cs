@@ -54,7 +54,7 @@ sealed class HolderPoller(
         else if (ports.MemberOf is { } genesis)
             PollOwn(genesis, PeerId.FromEd25519(accounts.Options.Key.ToArray()), now);
         else
-            Then(MarketClient.GenesisAsync(net, _member), answer => OnGenesis(answer.Value, now));
+            Then(() => MarketClient.GenesisAsync(net, _member), answer => OnGenesis(answer.Value, now));
     }
 
     /// <summary>It is asked for again after a failure, because a restored account has a new chain.</summary>
@@ -99,7 +99,7 @@ sealed class HolderPoller(
     void ReadNextPage()
     {
         if (_pages.TryDequeue(out var page))
-            Then(Client!.HolderAsync(accounts.Options.Key, page), answer => OnRead(page, answer));
+            Then(() => Client!.HolderAsync(accounts.Options.Key, page), answer => OnRead(page, answer));
         else
             _isBusy = false;
     }
@@ -150,7 +150,8 @@ sealed class HolderPoller(
     {
         var (key, seed) = accounts.Options;
         if (_outbox.TryPeek(out var next))
-            Then(Client!.SubmitAsync(next.Request, next.Head, key, unsigned => unsigned.Signed(seed)), OnSubmitted);
+            Then(() => Client!.SubmitAsync(next.Request, next.Head, key, unsigned => unsigned.Signed(seed)),
+                OnSubmitted);
     }
 
     void OnSubmitted(string? refusal)
@@ -166,7 +167,7 @@ sealed class HolderPoller(
         SubmitNext();
     }
 
-    void Then<T>(Task<T> call, Action<T> handle) => _ = ThenAsync(call, handle);
+    void Then<T>(Func<Task<T>> call, Action<T> handle) => Background.Run(() => ThenAsync(call(), handle));
 
     async Task ThenAsync<T>(Task<T> call, Action<T> handle)
     {
@@ -179,7 +180,7 @@ sealed class HolderPoller(
                 return HolderStep.Done;
             }));
         }
-        catch (Exception e) when (e is not OutOfMemoryException)
+        catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {
             // A bug restarts the actor, which would otherwise never poll again.
             run(new HolderStep.Update(() => throw new InvalidOperationException("a market call failed", e)));

@@ -19,9 +19,9 @@ sealed class StripeReadActor : ReceiveActor
     public StripeReadActor(IActorRef shards, IActorRef catalog, StripeReader reader, Func<StorageStatusView> status)
     {
         (_shards, _catalog, _reader) = (shards, catalog, reader);
-        Receive<ReadStriped>(message => Answer(ReadAsync(message)));
-        Receive<ProbeStriped>(message => Answer(ProbeAsync(message.Hashes, status())));
-        Receive<LocateStriped>(message => Answer(LocateAsync(message.Hashes)));
+        Receive<ReadStriped>(message => Answer(() => ReadAsync(message)));
+        Receive<ProbeStriped>(message => Answer(() => ProbeAsync(message.Hashes, status())));
+        Receive<LocateStriped>(message => Answer(() => LocateAsync(message.Hashes)));
     }
 
     public static Props Props(StorageScope scope) => NodeProps.Of(() => new StripeReadActor(
@@ -30,8 +30,8 @@ sealed class StripeReadActor : ReceiveActor
 
     protected override void PreStart() => _shards.Tell(new SetStripeReader(Self));
 
-    void Answer(Task<object> answer)
-        => _ = answer.PipeTo(Sender, failure: error => new ShardFailed(ShardFault.Busy, error.Message));
+    void Answer(Func<Task<object>> answer)
+        => Background.Pipe(answer, Sender, failure: error => new ShardFailed(ShardFault.Busy, error.Message));
 
     async Task<object> ReadAsync(ReadStriped message)
     {

@@ -51,9 +51,9 @@ sealed class StripeReader(ActorSystem system, HolderClient client, ReadOnlyMemor
             foreach (var range in requests)
             {
                 sent[range.Piece] ??= Now;
-                _ = RequestAsync(sources[range.Piece]!, range, inbox);
+                Background.Run(() => RequestAsync(sources[range.Piece]!, range, inbox));
             }
-            Apply(read, last = await inbox.TakeAsync());
+            Apply(read, last = await inbox.TakeAsync().WaitAsync(Background.Stopping));
         }
         // When this node's own link is slow, all requests are late, but none is overtaken.
         foreach (var piece in read.LatePieces.Where(piece => sent[piece] + HolderRanking.HedgeMin / 2 < last?.Sent))

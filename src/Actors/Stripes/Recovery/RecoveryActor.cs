@@ -81,8 +81,8 @@ sealed class RecoveryActor : ReceiveActor
     void SendStatus(IActorRef sender)
     {
         var (key, failure) = (_scope.Account, _failure);
-        _ = RecoveryState.ReadAsync(_scope)
-            .PipeTo(sender, success: state => state.ToView(key, failure), failure: RefusalOf);
+        Background.Pipe(() => RecoveryState.ReadAsync(_scope), sender, success: state => state.ToView(key, failure),
+            failure: RefusalOf);
     }
 
     sealed record Update(bool IsChanged);
@@ -98,8 +98,10 @@ sealed class RecoveryActor : ReceiveActor
         public Worker(StorageScope scope, IActorRef steward)
         {
             _writer = new RecoveryWriter(Context.System, scope, steward);
-            ReceiveAsync<MakeRecoveryPoint>(make => ReportAsync(() => _writer.MakeAsync(make.Force)));
-            ReceiveAsync<Update>(update => ReportAsync(() => _writer.UpdateAsync(update.IsChanged)));
+            ReceiveAsync(Background.Handler<MakeRecoveryPoint>(
+                make => ReportAsync(() => _writer.MakeAsync(make.Force))));
+            ReceiveAsync(Background.Handler<Update>(
+                update => ReportAsync(() => _writer.UpdateAsync(update.IsChanged))));
         }
 
         async Task ReportAsync(Func<Task<TimeSpan>> work)
@@ -111,7 +113,8 @@ sealed class RecoveryActor : ReceiveActor
             }
             catch (Exception e)
             {
-                if (e is not (RecoveryException or StorageUnavailableException or AskTimeoutException))
+                if (e is not (RecoveryException or StorageUnavailableException or AskTimeoutException
+                    or OperationCanceledException))
                     log.Error(e, "making a recovery point failed");
                 parent.Tell(new Finished(interval / 4, RefusalOf(e)));
             }

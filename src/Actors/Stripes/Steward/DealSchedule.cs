@@ -39,6 +39,7 @@ sealed class DealSchedule(IStewardPorts ports, HolderRoster roster, DealRound? r
                 && _started.Market == catalog.Market && _started.Code == catalog.Code))
             return;
         _started = (ports.Steady, catalog.Market, catalog.Code);
-        _running = round(StorageDemand.Of(catalog, roster, survey.Backlog, isFull, isPruned));
+        var demand = StorageDemand.Of(catalog, roster, survey.Backlog, isFull, isPruned);
+        _running = Background.RunAsync(() => round(demand));
     }
 }

@@ -107,7 +107,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
         _suspects.ForEach(_steward.OnFailedRead);
         _suspects.Clear();
         _waiting.Clear();
-        _ = _steward.SurveyAsync(orders).PipeTo(Self,
+        Background.Pipe(() => _steward.SurveyAsync(orders), Self,
             success: status => new Surveyed(new StewardReport(true, status, []), senders),
             failure: e => new Surveyed(StewardReport.Failed(ReasonOf(e)), senders));
     }
@@ -122,7 +122,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
                 _report with { Unreadable = [.. _steward.Census.Unreadable.Take(StewardReport.UnreadableMax)] });
         if (_isElected && surveyed.Report.IsEligible)
         {
-            _ = _steward.WorkAsync().PipeTo(Self, success: pause => new Worked(pause, null),
+            Background.Pipe(() => _steward.WorkAsync(), Self, success: pause => new Worked(pause, null),
                 failure: e => new Worked(_ports.Tuning.RoundInterval, ReasonOf(e)));
         }
         else
@@ -144,7 +144,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
     {
         if (_jobs.TryDequeue(out var job))
         {
-            _ = job.Step(_steward).PipeTo(Self, success: answer => new JobAdvanced(job, answer),
+            Background.Pipe(() => job.Step(_steward), Self, success: answer => new JobAdvanced(job, answer),
                 failure: e => new JobAdvanced(job, new StorageRefused(StorageRefusal.Unavailable, ReasonOf(e))));
         }
         else

@@ -18,7 +18,7 @@ sealed class StewardElectionActor : ReceiveActor, IWithTimers
     StewardElectionActor(StorageScope scope, StewardDirectory directory, StorageTuning tuning)
     {
         _scope = scope;
-        Receive<RequestReceived>(request => _ = directory.ServeAsync(request).PipeTo(Sender));
+        Receive<RequestReceived>(request => Background.Pipe(() => directory.ServeAsync(request), Sender));
         Receive<HolderMisbehaved>(fact =>
         {
             if (_suspects.Count < StewardRequest.SuspectsMax
@@ -27,8 +27,8 @@ sealed class StewardElectionActor : ReceiveActor, IWithTimers
         });
         Receive<ElectionDue>(due =>
         {
-            _ = directory.ElectAsync([.. _suspects])
-                .PipeTo(Self, success: report => new ElectionEnded(report), failure: _ => new ElectionEnded(null));
+            Background.Pipe(() => directory.ElectAsync([.. _suspects]), Self,
+                success: report => new ElectionEnded(report), failure: _ => new ElectionEnded(null));
             _suspects.Clear();
         });
         Receive<ElectionEnded>(ended =>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -16,11 +17,10 @@ sealed partial class AppFileSweeper(ServicesClient services, AppFiles files, Tim
     static readonly TimeSpan Interval = TimeSpan.FromDays(1), RetryAfter = TimeSpan.FromMinutes(5);
 
     readonly Lock _gate = new();
-    readonly CancellationTokenSource _stop = new();
+    readonly BackgroundWork _work = new();
     readonly long _started = time.GetTimestamp();
     ITimer? _timer;
     TimeSpan _due = TimeSpan.MaxValue;
-    Task _sweeps = Task.CompletedTask;
 
     /// <summary>Makes sure that a sweep starts within this time.</summary>
     public void Schedule(TimeSpan delay)
@@ -28,7 +28,7 @@ sealed partial class AppFileSweeper(ServicesClient services, AppFiles files, Tim
         lock (_gate)
         {
             var due = time.GetElapsedTime(_started) + delay;
-            if (due >= _due || _stop.IsCancellationRequested)
+            if (due >= _due || _work.IsStopped)
                 return;
             _due = due;
             _timer?.Dispose();
@@ -59,14 +59,10 @@ sealed partial class AppFileSweeper(ServicesClient services, AppFiles files, Tim
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        Task sweeps;
-        lock (_gate)
-            sweeps = _sweeps;
+        _work.Stop();
         if (_timer is not null)
             await _timer.DisposeAsync();
-        await sweeps.WaitAsync(CancellationToken.None);
-        _stop.Dispose();
+        await _work.DisposeAsync();
     }
 
     [LoggerMessage(740, LogLevel.Warning, "unused files of apps could not be deleted; will retry: {Reason}")]
@@ -77,10 +73,10 @@ sealed partial class AppFileSweeper(ServicesClient services, AppFiles files, Tim
         lock (_gate)
         {
             _due = TimeSpan.MaxValue;
-            if (!_sweeps.IsCompleted)
+            if (_work.Running > 0)
                 Schedule(RetryAfter);
-            else if (!_stop.IsCancellationRequested)
-                _sweeps = Task.Run(RunAsync);
+            else if (!_work.IsStopped)
+                _work.Run(() => Task.Run(RunAsync));
         }
     }
 
@@ -88,7 +84,7 @@ sealed partial class AppFileSweeper(ServicesClient services, AppFiles files, Tim
     {
         try
         {
-            await SweepAsync(_stop.Token);
+            await SweepAsync(_work.Stopping);
             Schedule(Interval);
         }
         catch (Exception fault)
