@@ -38,9 +38,9 @@ static class HolderNode
         }
         catch (HolderDiskException e)
         {
-            throw new SetupException(e.Message, "check the disk and the settings, or delete "
-                + $"{Path.Combine(settings.Node.Data, PieceFolder.Name)} once `quil storage status` shows that no "
-                + "stripe is unreadable without it", SetupFault.Damaged);
+            throw new SetupException(e.Message, e.Remedy ?? "check the disk and the settings; if "
+                + $"{PieceFolder.LogName} is damaged, move it away, and the account lists the pieces again",
+                SetupFault.Damaged);
         }
         catch (Exception e) when (StartErrors.Explain(e) is { } explained)
         {
@@ -48,11 +48,13 @@ static class HolderNode
         }
     }
 
-    public static HolderPorts PortsOf(HolderSettings settings, PieceFolder folder) => new(folder)
+    public static HolderPorts PortsOf(NodeSettings settings, PieceFolder folder) => new(folder)
     {
-        Account = settings.Account,
-        SizeBytes = settings.SizeBytes,
-        ScrubInterval = settings.ScrubInterval,
+        Account = settings.Holder.Account,
+        SizeBytes = settings.Holder.SizeBytes,
+        ScrubInterval = settings.Holder.ScrubInterval,
+        TrashTime = settings.Holder.TrashTime,
+        Marks = StoreMarkFiles.Of(settings),
         Offload = Offload,
     };
 
@@ -61,6 +63,8 @@ static class HolderNode
         var identity = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile);
         FreePort.Require(settings.P2p.Listen.Address, settings.P2p.Listen.Port, settings.Node.Name,
             "set quil.p2p.listen to another port");
+        var store = StoreMarkFiles.Of(settings);
+        store.Require();
         DataFolder.Make(settings.Node.Data);
         // A member's lock, so that no node of either kind shares the folder.
         using var locked = JournalLock.Take(Path.Combine(settings.Node.Data, DataFolder.JournalFile));
@@ -68,7 +72,7 @@ static class HolderNode
         using var accounts = SaleSetup.OpenFolders(settings);
         var net = Node.Net(settings.P2p);
         await using var transport = Node.Transport(settings, identity);
-        var ports = PortsOf(settings.Holder, folder) with
+        var ports = PortsOf(settings, folder) with
         {
             Founders = settings.Holder is { Account: null, MarketFile: null }
                 ? GenesisSetup.Read(settings.Node.GenesisFile).MemberKeys : [],
@@ -78,6 +82,8 @@ static class HolderNode
         try
         {
             system.LogTo(new NodeLog(log));
+            if (store.Recorded is null)
+                system.Log.Warning("cannot write {0}, so a start on the wrong disk may go unnoticed", store.MarkerFile);
             var holder = HolderSupervisor.Start(system, identity, transport, net, ports);
             var relay = NodeRelay.Start(settings, transport, system);
             await ServeAdminAsync(settings, system, async question =>

@@ -230,7 +230,7 @@ public sealed class Node : IAsyncDisposable
         // The larger reserve leaves room for new blocks when pieces have filled the disk.
         var folder = new PieceFolder(settings.Node.Data, 8 * BlobFolder.ReserveBytes, SecretFile.SyncName);
         Own(folder);
-        return HolderNode.PortsOf(settings.Holder, folder);
+        return HolderNode.PortsOf(settings, folder);
     }
 
     BlobFolder OwnDisk(string data)

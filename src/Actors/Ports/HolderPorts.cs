@@ -17,6 +17,11 @@ sealed record HolderPorts(IHolderDisk Disk)
 
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(30);
 
+    public TimeSpan TrashTime { get; init; } = HolderOptions.DefaultTrashTime;
+
+    /// <summary>Null for a disk that cannot go missing.</summary>
+    public IStoreMarks? Marks { get; init; }
+
     /// <summary>Starts blocking work on another thread; the flag marks long work. Null, as in a simulation, runs it in
     /// the actor.</summary>
     public Action<Action, bool>? Offload { get; init; }

@@ -1,3 +1,5 @@
+using QuilActors.Cli.Node;
+using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Holder;
@@ -10,9 +12,44 @@ static class HolderCommand
         new HolderInitCommand(context).Build(),
         Show(context, "status", "Show a running holder's pieces, space, offer and deals", HolderReport.Print),
         Leave(context),
+        AcceptDisk(context),
+        Order(context, "prune", "Move unlisted pieces, and deals that the market does not know, to the trash"),
+        Verb.Group("trash", "Restore or delete dropped pieces",
+            Order(context, "trash/restore", "Keep the pieces in the trash until they are listed again or pruned"),
+            Order(context, "trash/empty", "Delete the pieces in the trash for good")),
         Show(context, "address", "Print a running holder's address, for `quil storage add`", static (print, view)
             => print.Line(view, HolderProcessJson.Default.HolderProcessView,
                 static one => string.Concat(one.Addresses.Take(1)))));
+
+    static Command AcceptDisk(CliContext context)
+    {
+        var config = new ConfigOptions();
+        return Verb.Plain("accept-disk", "Use the present data folder in place of a lost disk", (parsed, _) =>
+        {
+            if (parsed.GetValue(context.Options.Endpoint) is { Length: > 0 } || !(config.HasFiles(parsed)
+                || (parsed.GetValue(context.Options.Node) is not null && context.SettingsFile(parsed) is not null)))
+            {
+                throw new CliException(ExitCode.Usage, "Usage", "this command needs the holder's settings file",
+                    "run it on the holder's machine, with --config FILE or the --node NAME of a folder in the home");
+            }
+            var store = StoreMarkFiles.Of(SettingsLoader.Read(config.LoadTree(context, parsed)));
+            store.Accept();
+            context.Say(parsed, $"the holder's store is {store.Folder}; the account rebuilds the pieces that it lacks");
+            return Task.FromResult(ExitCode.Ok);
+        }, config.All);
+    }
+
+    static Command Order(CliContext context, string route, string description)
+    {
+        var account = new Option<string?>("--account")
+        { Description = "only the account whose key begins with these digits", HelpName = "key" };
+        return Call(context, route.Split('/')[^1], description, async (parsed, admin, cancel) =>
+        {
+            var query = parsed.GetValue(account) is { } key ? $"?account={Uri.EscapeDataString(key)}" : "";
+            HolderReport.Print(context.Printer(parsed), await admin.PostAsync(
+                $"holder/{route}{query}", null, HolderProcessJson.Default.HolderProcessView, cancel));
+        }, account);
+    }
 
     static Command Leave(CliContext context)
     {

@@ -15,7 +15,9 @@ static class HolderReport
             new("STORED", deal => Units.Bytes(deal.StoredBytes), Right: true),
             new("PAID FOR", deal => Units.Bytes(deal.PaidBytes), Right: true),
             new("LIMIT", deal => Units.Bytes(deal.LimitBytes), Right: true),
-            new("STATE", deal => deal.KeptUntil is { } end ? $"{deal.Notice}; deleted {When(market, end)}"
+            new("STATE", deal => deal.IsInTrash ? "in the trash"
+                : deal.IsUnknown ? "unknown to the market; kept until `quil holder prune`"
+                : deal.KeptUntil is { } end ? $"{deal.Notice}; deleted {When(market, end)}"
                 : deal.LastPeriod is { HasFailed: true } ? "cannot prove its pieces" : "active"));
     }
 
@@ -35,6 +37,14 @@ static class HolderReport
             $"{view.Pieces}, {view.DamagedPieces} of them damaged{(isOwn ? $"; revision {view.Revision}" : "")}");
         yield return ("space",
             $"{Units.Bytes(view.UsedBytes)} of {Units.Bytes(view.SizeBytes)} used, {Units.Bytes(view.FreeBytes)} free");
+        yield return ("trash", view.TrashSeconds == 0 ? "off"
+            : $"{Units.Count(view.TrashPieces, "piece")}, {Units.Bytes(view.TrashBytes)}; kept for "
+                + $"{Units.Duration(TimeSpan.FromSeconds(view.TrashSeconds))}, or until the space is needed");
+        if (view.UnlistedPieces > 0)
+        {
+            yield return ("unlisted", $"{Units.Count(view.UnlistedPieces, "piece")}, {Units.Bytes(view.UnlistedBytes)};"
+                + " the account lists those that it needs, and `quil holder prune` moves the rest to the trash");
+        }
         foreach (var line in view.Market is { } market ? Lines(market) : [])
             yield return line;
         if (view.Problem is { } problem)

@@ -24,6 +24,9 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
         "GET /api/v1/holder" => Guarded(http => StatusAsync(http, leave: null)),
         "PUT /api/v1/holder/leaving" => Guarded(http => StatusAsync(http, leave: true)),
         "DELETE /api/v1/holder/leaving" => Guarded(http => StatusAsync(http, leave: false)),
+        "POST /api/v1/holder/prune" => Guarded(http => OrderAsync(http, TrashOrder.Prune)),
+        "POST /api/v1/holder/trash/restore" => Guarded(http => OrderAsync(http, TrashOrder.Restore)),
+        "POST /api/v1/holder/trash/empty" => Guarded(http => OrderAsync(http, TrashOrder.Empty)),
         var line => Guarded(http => TokenAsync(http, line)),
     };
 
@@ -42,6 +45,22 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
         }
         await AdminReply.JsonAsync(http, view, HolderProcessJson.Default.HolderProcessView);
     }
+
+    async Task OrderAsync(HttpContext http, TrashOrder order)
+    {
+        var question = new GetHolderView(Refreshes: true);
+        if (http.Request.Query.TryGetValue("account", out var digits))
+            question = question with { Account = AccountOf(await ViewAsync(question), $"{digits}".Trim()) };
+        var view = await ViewAsync(question with { Order = order });
+        await AdminReply.JsonAsync(http, view, HolderProcessJson.Default.HolderProcessView);
+    }
+
+    static string AccountOf(HolderProcessView view, string digits)
+        => (view.Market?.Deals ?? []).Select(static deal => $"{deal.Account}").Union([$"{view.Account}"])
+            .Where(key => digits.Length > 0 && key.StartsWith(digits, StringComparison.OrdinalIgnoreCase))
+            .ToList() is [var account] ? account
+            : throw new AdminException(409, AdminErrors.Conflict, $"'{digits}' does not name exactly one account",
+                "give the first digits of a key from `quil holder status`");
 
     Task TokenAsync(HttpContext http, string line) => new MarketTokenEndpoints(WalletAsync).Commands
         .FirstOrDefault(command => line == $"{command.Method} /api/v1/{command.Route}")?.Handler(http)
@@ -74,10 +93,12 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
         {
             return await ask(question);
         }
-        catch (HolderDiskException)
+        catch (HolderDiskException e)
         {
-            throw new AdminException(503, AdminErrors.Unavailable, "the holder cannot use its data folder",
-                "check that its disk is mounted, then restart it");
+            // Only an operator's question comes with a token, and may learn a path.
+            throw new AdminException(503, AdminErrors.Unavailable,
+                question.Refreshes ? e.Message : "the holder cannot use its data folder",
+                (question.Refreshes ? e.Remedy : null) ?? "check that its disk is mounted, and see its log");
         }
     }
 
@@ -86,6 +107,9 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
     {
         { Problem: not null } => "the disk failed or is full, or a relay is unreachable",
         { DamagedPieces: > 0 } => "pieces are damaged",
+        { UnlistedPieces: > 0 } => "its list lacks stored pieces; see `quil holder status`",
+        { Market.Deals: var deals } when deals.Any(static deal => deal is { IsUnknown: true, IsInTrash: false })
+            => "the market does not know one of its deals; see `quil holder status`",
         { Market: { Problem: not null, State: not OfferStates.Own } } => "the market is unreachable or refuses it",
         { Market.State: OfferStates.Unfunded or OfferStates.Unreachable } => "it cannot make its offer",
         _ => null,

@@ -11,6 +11,8 @@ static class HolderMetrics
         Gauge("quil_holder_free_bytes", now => now.FreeBytes, "Room for further pieces.");
         Gauge("quil_holder_pieces", now => now.Pieces, "Listed pieces.");
         Gauge("quil_holder_pieces_damaged", now => now.DamagedPieces, "Listed pieces that it cannot read.");
+        Gauge("quil_holder_pieces_unlisted", now => now.UnlistedPieces, "Stored pieces that no list has.");
+        Gauge("quil_holder_trash_bytes", now => now.TrashBytes, "Size of the dropped pieces that can be restored.");
         OnChain("quil_holder_final_frame", now => now.Frame, "The newest final frame that it has read.");
         OnChain("quil_holder_deals", now => now.Deals.Count, "Accounts that it serves.");
         OnChain("quil_holder_deals_under_notice", now => now.Deals.Count(deal => deal.Notice is not null),

@@ -17,6 +17,8 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
 
     public static HolderSettings Default { get; } = new(false, null, null, TimeSpan.FromDays(30));
 
+    public TimeSpan TrashTime { get; init; } = HolderOptions.DefaultTrashTime;
+
     /// <summary>Null for a holder of one account.</summary>
     public string? MarketFile { get; init; }
 
@@ -34,7 +36,10 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
         var settings = new HolderSettings(
             c.Bool("standalone"), Bytes32.TryParse(text?.Trim(), out var account) ? account : null,
             c.BytesOrNull("size", atLeast: SizeBytesMin),
-            c.Duration("scrub-interval", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)));
+            c.Duration("scrub-interval", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)))
+        {
+            TrashTime = c.Duration("trash-time", TimeSpan.Zero, TimeSpan.FromDays(365)),
+        };
         if (text is not null && settings.Account is null)
             c.Reject("must be the account's public key, 64 hex digits", "account");
         else if (text is not null && !settings.IsStandalone)

@@ -6,7 +6,6 @@ using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Pieces;
 
 namespace QuilActors.Host.Setup;
 
@@ -62,6 +61,11 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
 
         """;
 
+    public StoreMarkFiles Store
+        => new(Name, Layout.KeyFile, DataPath, Path.Combine(Layout.Folder, "admin.token"));
+
+    string DataPath => Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(Layout.Folder, Data)));
+
     /// <summary>Absent without relays, because earlier releases reject the key.</summary>
     string RelaysField => Relays.Count == 0 ? "" : $", relays = [{string.Join(", ", Relays.Select(Quote))}]";
 
@@ -82,12 +86,12 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     public static IEnumerable<HolderFiles> Local(string home, int basePort) => Enumerable.Range(0, LocalHoldersMax)
         .Select(i => new HolderFiles(home, $"h{i + 1}", new(IPAddress.Loopback, basePort + PortOffset + 2 * i)));
 
-    /// <summary>Writes the settings, and creates the key unless there is one.</summary>
+    /// <summary>Writes the settings, and creates the key and the store unless there is a key.</summary>
     /// <exception cref="SetupException">The folder cannot be written, or has pieces but no key.</exception>
     public void Write()
     {
-        var pieces = Path.GetFullPath(Path.Combine(Layout.Folder, Data, PieceFolder.Name));
-        if (!File.Exists(Layout.KeyFile) && Directory.Exists(pieces))
+        var (pieces, isNew) = (Store.Folder, !File.Exists(Layout.KeyFile));
+        if (isNew && Directory.Exists(pieces))
         {
             throw new SetupException($"{Layout.KeyFile} is missing, but {pieces} has the pieces of a holder",
                 "copy its key back, choose another data folder, or delete the pieces to start as a new holder");
@@ -96,6 +100,9 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
         {
             SecretFile.ReadOrCreateKey(Layout.KeyFile);
             SettingsFile.Write(Layout.ConfigFile, Encoding.UTF8.GetBytes(Text));
+            // Otherwise the settings are for another machine, and the first start creates the store.
+            if (isNew && Directory.Exists(Path.GetDirectoryName(DataPath)))
+                Store.Accept();
         }
         catch (Exception e) when (StartErrors.Explain(e) is { } explained)
         {

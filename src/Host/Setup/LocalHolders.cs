@@ -26,6 +26,7 @@ static class LocalHolders
                     size = IsOurs(holder) ? sizeBytes ?? SizeOf(holder) : throw Foreign(holder);
                 var account = new AccountKey(SecretFile.ReadKey(layout.ClusterKeyFile)).PublicKey;
                 (holder with { Heading = HolderFiles.UpHeading, Account = account, SizeBytes = size }).Write();
+                holder.Store.Require();
                 prepared.Add(holder.Layout);
             }
             catch (SetupException e)

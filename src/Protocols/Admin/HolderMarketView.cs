@@ -62,7 +62,14 @@ sealed record HolderMarketView(string State, string Address, ulong Frame)
 /// <param name="KeptUntil">The last frame of the notice period.</param>
 sealed record HolderDealView(
     Bytes32 Account, long StoredBytes, long RetainedBytes, ulong PaidBytes, ulong LimitBytes, UInt128 PriceUnits,
-    UInt128 ArrearsUnits, string? Notice, ulong? KeptUntil, HolderPeriodView? LastPeriod);
+    UInt128 ArrearsUnits, string? Notice, ulong? KeptUntil, HolderPeriodView? LastPeriod)
+{
+    /// <summary>The market does not know the deal, so its pieces are kept until the operator prunes them.</summary>
+    public bool IsUnknown { get; init; }
+
+    /// <summary>Its notice period is over, or it was pruned.</summary>
+    public bool IsInTrash { get; init; }
+}
 
 /// <summary>The pay for the period of a deal that ended in this frame.</summary>
 /// <param name="HasFailed">A challenged piece is missing or damaged.</param>

@@ -15,6 +15,19 @@ sealed record HolderProcessView(
     /// <summary>The addresses for <c>quil storage add</c>.</summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
+    /// <summary>Files that no list has. They are kept until the account or the operator lists or drops them.</summary>
+    public long UnlistedPieces { get; init; }
+
+    public long UnlistedBytes { get; init; }
+
+    /// <summary>Dropped pieces that can still be restored. Their space counts as free.</summary>
+    public long TrashPieces { get; init; }
+
+    public long TrashBytes { get; init; }
+
+    /// <summary>The running time for which a piece stays in the trash, unless its space is needed.</summary>
+    public long TrashSeconds { get; init; }
+
     /// <summary>Null while a holder of one account does not know that account's chain.</summary>
     public HolderMarketView? Market { get; init; }
 }

@@ -41,8 +41,9 @@ sealed class AccountFolders : IAccountDisks, IDisposable
 
     public static string RootIn(string data) => Path.Combine(data, PieceFolder.Name, "accounts");
 
-    public IReadOnlyList<Bytes32> Accounts() => [.. PieceFolder.Guard(() => Directory.GetDirectories(_root))
-        .Select(static path => Bytes32.TryParse(Path.GetFileName(path), out var account) ? account : (Bytes32?)null)
+    public IReadOnlyList<Bytes32> Accounts() => [.. PieceFolder
+        .Guard(() => Directory.CreateDirectory(_root).GetDirectories())
+        .Select(static folder => Bytes32.TryParse(folder.Name, out var account) ? account : (Bytes32?)null)
         .OfType<Bytes32>()];
 
     public IHolderDisk Open(Bytes32 account) => _open.TryGetValue(account, out var folder) ? folder

@@ -49,18 +49,10 @@ public sealed class DealTests
         Assert.Equal(10, (await _h.StatusAsync()).FreeBytes);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Unlisted_pieces_are_deleted_after_an_hour_if_the_account_runs(bool restarts)
+    [Fact]
+    public async Task An_upload_that_is_not_listed_within_an_hour_is_dropped()
     {
         var (listed, unlisted) = (await _h.StoreAsync(), await _h.PutAsync());
-        if (restarts)
-        {
-            _h.Restart();
-            _h.Run(8_000);
-            Assert.Null(await _h.AmendAsync([]));
-        }
         _h.Run(3_500);
         Assert.Equal(2, _h.Disk.Pieces.Count);
         _h.Run(400);

@@ -61,6 +61,8 @@ static class MetricCatalog
             new("quil_holder_free_bytes"),
             new("quil_holder_pieces"),
             new("quil_holder_pieces_damaged"),
+            new("quil_holder_pieces_unlisted"),
+            new("quil_holder_trash_bytes"),
             new("quil_holder_final_frame"),
             new("quil_holder_deals"),
             new("quil_holder_deals_under_notice"),

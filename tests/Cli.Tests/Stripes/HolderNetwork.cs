@@ -52,6 +52,7 @@ sealed class HolderNetwork : RunningNetwork, IAsyncDisposable
     {
         await KillAsync(name);
         Directory.Delete(PiecesOf(name), recursive: true);
+        await MustAsync("holder", "accept-disk", "--node", name);
         await RestartAsync(name);
     }
 

@@ -95,13 +95,62 @@ public sealed class HolderSetupTests : IDisposable
             set => Assert.Throws<SettingsException>(() => SettingsOf("n1", $"quil.{set}")));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_missing_or_other_disk_is_refused_until_it_is_accepted(bool isRecorded)
+    {
+        LocalHolders.Prepare(_layout, 1, null, e => throw e);
+        var (settings, config) = (SettingsOf("h1"), Path.Combine(_layout.Home, "h1", "node.conf"));
+        var (store, data) = (StoreMarkFiles.Of(settings), settings.Node.Data);
+        await File.WriteAllTextAsync(settings.Admin.TokenFile, "written at the first start");
+        if (!isRecorded)
+            File.Delete(store.MarkerFile);
+        Directory.Move(data, data + ".unmounted");
+
+        var (exit, error) = await RunAsync("run", "--config", config);
+        Assert.Equal(ExitCode.Integrity, exit);
+        Assert.Contains($"quil holder accept-disk --config {config}", error, StringComparison.Ordinal);
+        Assert.Empty(LocalHolders.Prepare(_layout, 1, null, _ => { }));
+        Assert.Equal(ExitCode.Usage, (await RunAsync("holder", "accept-disk")).Exit);
+        Assert.False(Directory.Exists(data));
+
+        Assert.Equal(ExitCode.Ok, (await RunAsync("holder", "accept-disk", "--node", "h1")).Exit);
+        store.Require();
+        Directory.Delete(data, recursive: true);
+        Directory.Move(data + ".unmounted", data);
+        var refusal = Assert.Throws<SetupException>(store.Require);
+        Assert.Contains("another store", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_store_without_an_identity_is_adopted()
+    {
+        LocalHolders.Prepare(_layout, 1, null, e => throw e);
+        var store = StoreMarkFiles.Of(SettingsOf("h1"));
+        File.WriteAllText(SettingsOf("h1").Admin.TokenFile, "written at the first start");
+        File.Delete(store.MarkerFile);
+        File.Delete(Path.Combine(store.Folder, "store.id"));
+        store.Require();
+        Assert.Equal(Assert.NotNull(store.Found), store.Recorded);
+    }
+
+    [Fact]
+    public void The_trash_can_be_turned_off_but_not_kept_for_years()
+    {
+        Assert.Equal(TimeSpan.Zero, SettingsOf("n1", "quil.holder.trash-time=0s").Holder.TrashTime);
+        Assert.Throws<SettingsException>(() => SettingsOf("n1", "quil.holder.trash-time=400d"));
+    }
+
     NodeSettings SettingsOf(string name, params string[] sets)
         => SettingsLoader.Read(SettingsLoader.LoadTree([Path.Combine(_layout.Home, name, "node.conf")], sets));
 
-    async Task<(int Exit, string Error)> InitAsync(params string[] options)
+    Task<(int Exit, string Error)> InitAsync(params string[] options) => RunAsync(["holder", "init", .. options]);
+
+    async Task<(int Exit, string Error)> RunAsync(params string[] words)
     {
         using var error = new StringWriter();
         var context = new CliContext(TextWriter.Null, error, name => name == "QUIL_HOME" ? _layout.Home : null);
-        return (await CommandTree.RunAsync(context, ["holder", "init", .. options]), error.ToString());
+        return (await CommandTree.RunAsync(context, words), error.ToString());
     }
 }

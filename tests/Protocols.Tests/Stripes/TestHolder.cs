@@ -43,11 +43,14 @@ sealed class TestHolder
 
     public Escrow Escrow => Chain.EscrowOf(Party);
 
+    /// <summary>Takes effect at a restart.</summary>
+    public TimeSpan TrashTime { get; set; }
+
     public void Restart()
     {
-        var options = new HolderOptions(Party.Key, Party.Seed) { SizeBytes = SizeBytes };
+        var options = new HolderOptions(Party.Key, Party.Seed) { SizeBytes = SizeBytes, TrashTime = TrashTime };
         Accounts = new HolderAccounts(options, Disks, TestMarket.Terms);
-        Market = new HolderMarket(Accounts, Chain.Chain.Genesis.Profile, _outbox.Add, Warnings.Add);
+        Market = new HolderMarket(Accounts, Chain.Chain.Genesis, _outbox.Add, Warnings.Add);
     }
 
     /// <summary>Polls before each frame. As in a node's pool, a proof waits until its challenge is final.</summary>
@@ -131,6 +134,6 @@ sealed class TestHolder
         Market.Observe(position, asked, now).ForEach(static step => step.RunToEnd());
         Market.Offer(TestMarket.Price, ["/ip4/192.0.2.1/tcp/8670"]);
         foreach (var deal in Accounts.Deals)
-            deal.Core.Maintain(default);
+            deal.Core.Maintain(new Instant((long)Chain.Head.Number * TimeSpan.TicksPerSecond));
     }
 }

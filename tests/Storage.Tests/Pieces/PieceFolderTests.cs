@@ -76,6 +76,32 @@ public sealed class PieceFolderTests : IDisposable
         Assert.Throws<HolderDiskException>(() => folder.AppendLog([2]));
     });
 
+    [Fact]
+    public void The_trash_and_the_state_survive_a_restart()
+    {
+        byte[] piece = [1, 2, 3, 4];
+        var root = StripeCodec.RootOf(piece);
+        Reopen(folder =>
+        {
+            folder.Write(root, piece);
+            folder.State = [7];
+            Assert.Equal(4, folder.MoveToTrash(root, 600));
+            Assert.Null(folder.MoveToTrash(root, 600));
+        });
+        Reopen(folder =>
+        {
+            Assert.Equal([7], folder.State);
+            Assert.Equal((new PieceEntry(root, 4), 600), Assert.Single(folder.ListTrash()));
+            Assert.False(folder.HasPieces || folder.Contains(root));
+            Assert.True(folder.TryRead(root, 0, new byte[4], 600));
+            folder.MoveFromTrash(root, 600);
+            Assert.True(folder.HasPieces && folder.Contains(root));
+            folder.MoveToTrash(root, 1_200);
+            folder.Delete(root, 1_200);
+            Assert.Empty(Directory.GetFileSystemEntries(Path.Combine(_data.Path, PieceFolder.Name, "trash")));
+        });
+    }
+
     string Reopen(Action<PieceFolder>? use = null)
     {
         using var folder = new PieceFolder(_data.Path, 0, _ => { });

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
@@ -14,7 +15,8 @@ namespace QuilActors.Actors.Stripes;
 /// <summary>Answered with <see cref="HolderProcessView"/>, or fails with <see cref="HolderDiskException"/>.</summary>
 /// <param name="Refreshes">An operator is watching, so the market is read again soon.</param>
 /// <param name="Leave">Starts or cancels leaving the market first.</param>
-sealed record GetHolderView(bool Refreshes = false, bool? Leave = null);
+/// <param name="Order">Executed first, for the accounts whose keys begin with <paramref name="Account"/>.</param>
+sealed record GetHolderView(bool Refreshes = false, bool? Leave = null, TrashOrder? Order = null, string Account = "");
 
 /// <summary>Answered with <see cref="HolderChain"/>.</summary>
 sealed record GetHolderChain;
@@ -23,7 +25,8 @@ sealed record GetHolderChain;
 sealed record HolderChain([property: Secret] IMarketClient? Client);
 
 /// <summary>/user/holder: runs <see cref="HolderAccounts"/>. Without a market, it reads the disk at the first request
-/// and has no timer until it serves an account, so it is idle on a member that holds nothing.</summary>
+/// and has no timer until it serves an account, so it is idle on a member that holds nothing. Every turn
+/// first checks that the store is still there.</summary>
 sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
 {
     /// <summary>Each long job has a thread. The network's limits bound those that wait.</summary>
@@ -32,31 +35,29 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1), ProblemLasts = TimeSpan.FromMinutes(10);
 
     readonly string _name;
+    readonly HolderOptions _options;
     readonly HolderPorts _ports;
     readonly IActorRef _net;
     readonly Queue<(Job Job, HolderStep Step)> _waiting = new();
 
     // Also remembers a failure, so that a damaged log is not read again for each request.
-    readonly Lazy<HolderAccounts> _accounts;
-    readonly Lazy<HolderPoller> _poller;
+    Lazy<HolderAccounts> _accounts;
+    Lazy<HolderPoller> _poller;
+    Bytes32? _store;
     (string Text, Instant At)? _problem;
     Instant? _lastRequest;
-    bool _isScrubbing, _hasDamage;
+    bool _isScrubbing, _hasDamage, _hasUnlisted;
     int _longJobs;
 
     HolderActor(string name, HolderOptions options, HolderPorts ports, IActorRef net)
     {
-        (_name, _ports, _net) = (name, ports, net);
-        _accounts = new(() => ports.Sale is { } sale
-            ? new HolderAccounts(options, sale.Disks, sale.Market.Terms) : new HolderAccounts(options, ports.Disk));
-        var self = Self;
-        _poller = new(() => new HolderPoller(_accounts.Value, ports, Context.System, net, Context.GetLogger(),
-            step => self.Tell(new Resume(new Job(_accounts), step), ActorRefs.NoSender)));
+        (_name, _options, _ports, _net) = (name, options, ports, net);
+        Reset();
         Receive<RequestReceived>(OnRequest);
         Receive<Resume>(OnResume);
         Receive<Tick>(_ => OnTick());
         Receive<GetHolderView>(OnGetView);
-        Receive<GetHolderChain>(_ => Sender.Tell(new HolderChain(_poller.Value.Client)));
+        Receive<GetHolderChain>(_ => Sender.Tell(new HolderChain(TryOpen() is null ? null : _poller.Value.Client)));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -73,6 +74,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             Founders = ports.Founders,
             SizeBytes = ports.SizeBytes,
             ScrubInterval = ports.ScrubInterval,
+            TrashTime = ports.TrashTime,
             Signatures = signatures,
             PoolsBuffers = ports.Offload is not null,
         };
@@ -94,30 +96,85 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         _net.Tell(
             new RegisterProtocol(HolderRequest.ProtocolId, Self, HolderRequest.BytesMax, HolderResponse.BytesMax));
         if (_ports.Sale is not null)
+            StartTicking();
+    }
+
+    /// <summary>Forgets everything that was read from the disk.</summary>
+    [MemberNotNull(nameof(_accounts), nameof(_poller))]
+    void Reset()
+    {
+        var self = Self;
+        var accounts = _accounts = new(() => _ports.Sale is { } sale
+            ? new HolderAccounts(_options, sale.Disks, sale.Market.Terms) : new HolderAccounts(_options, _ports.Disk));
+        _poller = new(() => new HolderPoller(accounts.Value, _ports, Context.System, _net, Context.GetLogger(),
+            step => self.Tell(new Resume(new Job(accounts), step), ActorRefs.NoSender)));
+        (_store, _problem, _isScrubbing, _longJobs) = (null, null, false, 0);
+        while (_waiting.TryDequeue(out var waiting))
+            waiting.Job.Fail();
+    }
+
+    /// <exception cref="HolderDiskException">The store is missing or unreadable.</exception>
+    HolderAccounts Open()
+    {
+        if (_ports.Marks is { } marks)
+        {
+            if (_store is not null && marks.Found != _store)
+                Reset();
+            if (_store is null)
+                (_store, _problem) = (HolderStore.Open(marks), null);
+        }
+        return _accounts.Value;
+    }
+
+    HolderAccounts? TryOpen()
+    {
+        try
+        {
+            return Open();
+        }
+        catch (HolderDiskException e)
+        {
+            Report(e.Problem);
+            return null;
+        }
+    }
+
+    void StartTicking()
+    {
+        if (!Timers.IsTimerActive(nameof(Tick)))
             Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
     }
 
-    void OnRequest(RequestReceived request) => Advance(new Job(_accounts, Sender, request.Lent), HolderStep.Guard(() =>
+    void OnRequest(RequestReceived request)
+    {
+        var step = HolderStep.Guard(() => Begin(request));
+        Advance(new Job(_accounts, Sender, request.Lent), step);
+    }
+
+    HolderStep Begin(RequestReceived request)
     {
         if (request.From.Ed25519Key() is not { } from)
             return HolderFault.Unauthorized;
-        var step = _accounts.Value.Begin(from, request.Payload, Now, out var caller);
+        var step = Open().Begin(from, request.Payload, Now, out var caller);
         if (caller is null)
             return step;
-        if (_lastRequest is null)
-            Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
+        StartTicking();
         _lastRequest = Clock.Now(Context.System);
         _poller.Value.OnCalled(request.From);
         if (_accounts.Value.TryTrust(from, caller))
             _net.Tell(new TrustPeer(request.From));
         return step;
-    }));
+    }
 
     void OnResume(Resume resume)
     {
-        // Work that began before a restart must not write to the logs of the new cores.
+        // Work that began before a restart, or on another disk, must not write to the logs of the new cores.
+        TryOpen();
         if (resume.Job.Owner != _accounts)
+        {
+            resume.Job.Fail();
             return;
+        }
         if (resume.WasLong)
             _longJobs--;
         if (resume.WasLong && _waiting.TryDequeue(out var next))
@@ -127,11 +184,14 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
 
     void OnTick()
     {
-        var (accounts, hasMore) = (_accounts.Value, _accounts.Value.Deals.Any(Maintain));
+        var accounts = TryOpen();
+        var hasMore = accounts?.Deals.Any(Maintain) == true;
         if (hasMore)
             Self.Tell(new Tick());
         else
-            Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
+            StartTicking();
+        if (accounts is null)
+            return;
         _poller.Value.OnTick(Now);
         foreach (var node in accounts.RevokeTrust())
             _net.Tell(new TrustPeer(PeerId.FromEd25519(node.ToArray()), IsTrusted: false));
@@ -140,7 +200,10 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         var hasDamage = accounts.Deals.Any(static deal => deal.Core.Log.Damaged.Count > 0);
         if (hasDamage && !_hasDamage)
             Context.GetLogger().Warning("pieces are damaged or missing; the account repairs them, but check the disk");
-        _hasDamage = hasDamage;
+        var hasUnlisted = accounts.Deals.Any(static deal => deal.Core.Unlisted.Count > 0);
+        if (hasUnlisted && !_hasUnlisted)
+            Context.GetLogger().Warning("the list lacks stored pieces; they are kept for the account to list again");
+        (_hasDamage, _hasUnlisted) = (hasDamage, hasUnlisted);
         if (hasMore || _isScrubbing || accounts.NextBackgroundStep(Now) is not { } step)
             return;
         _isScrubbing = true;
@@ -217,13 +280,17 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     {
         try
         {
+            var accounts = Open();
+            StartTicking();
+            if (get.Order is { } order)
+                accounts.Execute(order, get.Account);
             if (get.Leave is { } isLeaving && _ports.Sale is not null)
-                _accounts.Value.SetLeaving(isLeaving);
+                accounts.SetLeaving(isLeaving);
             if (get.Refreshes)
                 _poller.Value.Refresh();
             if (_ports.Sale is not null)
                 _poller.Value.OnTick(Now);
-            var view = HolderViews.Of(_name, _accounts.Value, _lastRequest, Problem);
+            var view = HolderViews.Of(_name, accounts, _lastRequest, Problem);
             Sender.Tell(view with { Market = _poller.Value.View });
         }
         catch (HolderDiskException e)
@@ -236,6 +303,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     sealed record Job(
         Lazy<HolderAccounts> Owner, IActorRef? ReplyTo = null, LentBytes? Request = null, bool IsScrub = false)
     {
+        public void Fail() => Finish(new HolderStep.Reply(HolderResponse.Of(HolderFault.DiskError)));
+
         public void Finish(HolderStep.Reply reply)
         {
             Request?.GiveBack();

@@ -54,10 +54,20 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
         => await AskAsync(holder, new HolderRequest.Status(default), HolderStatus.Read) is { Value.Newest: var newest }
             && IsOurs(newest, holder) ? newest : null;
 
-    /// <summary>Stores a piece, which the holder deletes unless an amendment lists it within an hour.</summary>
+    /// <summary>Stores a piece, which the holder drops unless an amendment lists it within an hour.</summary>
     /// <returns>Null once it is on the holder's disk.</returns>
     public async Task<HolderFailure?> PutAsync(HolderAddress holder, Bytes32 root, ReadOnlyMemory<byte> piece)
         => (await SendAsync(holder, new HolderRequest.Put(root, piece))).Failure;
+
+    /// <summary>Like <see cref="PutAsync"/>, for a piece that the holder may still have, unlisted or in its trash.
+    /// </summary>
+    /// <returns>Null once the holder has verified it. An older program answers that it is malformed.</returns>
+    public async Task<HolderFailure?> ReclaimAsync(HolderAddress holder, PieceEntry piece)
+        => (await SendAsync(holder, new HolderRequest.Reclaim(piece))).Failure;
+
+    /// <summary>What the holder keeps beside its list. An amendment can drop such pieces too.</summary>
+    public Task<HolderResult<UnlistedReport>> UnlistedAsync(HolderAddress holder, Bytes32? after = null)
+        => AskAsync(holder, new HolderRequest.Unlisted(after), UnlistedReport.Read);
 
     /// <summary>Replaces exactly this revision by the next, as a compare-and-swap: a repetition fails too. Each list
     /// may be empty, and has at most <see cref="PieceChanges.CountMax"/> items.</summary>
@@ -157,7 +167,7 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
         HolderFault.Conflict => new(fault, "another member changed its state first"),
         HolderFault.Missing => new(fault, "a piece is missing or damaged"),
         HolderFault.Full => new(fault, "it is full"),
-        HolderFault.DiskError => new(fault, "its disk failed; see its log"),
+        HolderFault.DiskError => new(fault, "its disk failed or is missing; see its log"),
         _ => Wrong("refusal"),
     };
 

@@ -76,7 +76,7 @@ sealed class HolderPoller(
     void Use(MarketClient client)
     {
         if (client.Genesis.Filter != Client?.Genesis.Filter)
-            _market = new HolderMarket(accounts, client.Genesis.Profile, Submit, text => log.Warning("{0}", text));
+            _market = new HolderMarket(accounts, client.Genesis, Submit, text => log.Warning("{0}", text));
         Client = client;
     }
 

@@ -4,10 +4,13 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Stripes;
 
 /// <summary>The holder's side of <see cref="HolderRequest.ProtocolId"/>, for one account. It signs a list only if every
-/// added piece is on its disk, and deletes a listed piece only after the account has signed a list without it.
-/// </summary>
+/// added piece is on its disk, and moves a listed piece to the trash only after the account has signed a list
+/// without it.</summary>
 sealed class HolderCore
 {
+    /// <summary>The most that one new piece deletes from the trash.</summary>
+    public const int EvictionsMax = 1_024;
+
     const int DeletionsPerStepMax = 32, MembersMax = 1_024;
 
     // A stranger pays only for listed bytes, so its unlisted bytes and its number of small files are bounded too.
@@ -18,7 +21,7 @@ sealed class HolderCore
 
     readonly HolderOptions _options;
     readonly IHolderDisk _disk;
-    readonly UnlistedPieces _unlisted = new();
+    readonly UnlistedPieces _unlisted;
     readonly Dictionary<Bytes32, HolderCredential> _verified = [];
 
     // The last revisions, each with the changes that ended it.
@@ -28,27 +31,42 @@ sealed class HolderCore
     public HolderCore(HolderOptions options, IHolderDisk disk)
     {
         (_options, _disk, Log) = (options, disk, new HolderLog(disk));
+        _unlisted = new UnlistedPieces(Log);
         Scrub = new HolderScrub(disk, Log, _unlisted, options.ScrubInterval);
         if (Log.Newest is { } bound && (bound.Holder != options.Key || bound.Account != Account))
             throw new HolderDiskException($"the pieces belong to holder {bound.Holder} and account {bound.Account}");
+        Trash = new PieceTrash(disk, Log, options.TrashTime);
+        // The list is older than the trash.
+        Restore(Trash.Roots.Where(Log.Keeps));
     }
 
     public HolderLog Log { get; }
 
     public HolderScrub Scrub { get; }
 
+    public PieceTrash Trash { get; }
+
+    /// <inheritdoc cref="UnlistedPieces.Kept"/>
+    public PieceList Unlisted => _unlisted.Kept;
+
+    public long WritingBytes => _unlisted.WritingBytes;
+
+    /// <summary>Whether it has no pieces outside the trash. It asks the disk, since the list may be lost.</summary>
+    public bool IsEmpty => UsedBytes == 0 && !_disk.HasPieces;
+
     public Bytes32? Account => _options.Account ?? Log.Newest?.Account;
 
     public long RetainedBytes => Log.Retained.Dropped.Bytes;
 
-    /// <summary>The listed pieces, and those that wait for an amendment.</summary>
+    /// <summary>The listed and unlisted pieces.</summary>
     public long UsedBytes => Log.Deal.Pieces.Bytes + _unlisted.Bytes;
 
-    /// <summary>What the settings and the disk allow.</summary>
+    /// <summary>What the settings and the disk allow. The trash counts as free.</summary>
     public (long SizeBytes, long FreeBytes) Space()
     {
-        var size = _options.Quota is { } quota ? Math.Clamp(quota(), UsedBytes, UsedBytes + _disk.FreeBytes)
-            : Math.Min(_options.SizeBytes ?? long.MaxValue, UsedBytes + RetainedBytes + _disk.FreeBytes);
+        var room = UsedBytes + (_options.TrashBytes?.Invoke() ?? Trash.Bytes) + _disk.FreeBytes;
+        var size = _options.Quota is { } quota ? Math.Clamp(quota(), UsedBytes, room)
+            : Math.Min(_options.SizeBytes ?? long.MaxValue, room + RetainedBytes);
         return (size, Math.Max(0, size - UsedBytes));
     }
 
@@ -73,23 +91,35 @@ sealed class HolderCore
         return HolderStep.Guard(() => Execute(credential, request, now));
     }
 
-    /// <summary>Deletes some dropped or expired pieces, and compacts the log. True if more work is waiting.</summary>
+    /// <summary>Fills and empties the trash a little, and compacts the log. True if more work is waiting.</summary>
     /// <exception cref="HolderDiskException">The disk failed.</exception>
     public bool Maintain(Instant now)
     {
+        Trash.Advance(now);
         for (var i = 0; i < DeletionsPerStepMax; i++)
         {
-            if (_unlisted.TakeGarbage(now) is not { } root)
+            if (_unlisted.TakeGarbage(now) is { } root)
             {
+                if (!Log.Keeps(root))
+                    Trash.Add(root);
+            }
+            else if (!Trash.TryDeleteExpired())
+            {
+                Log.SettleDrops();
                 Log.CompactIfDue();
+                Trash.SaveClockIfDue();
                 return false;
             }
-            Invariant.Require(!Log.Deal.Pieces.Contains(root), "a listed piece is not deleted");
-            if (!Log.Keeps(root))
-                _disk.Delete(root);
         }
         return true;
     }
+
+    /// <summary>Takes pieces out of the trash, and keeps them until they are listed or dropped again.</summary>
+    public void Restore(IEnumerable<Bytes32> roots)
+        => _unlisted.Keep(roots.ToList().Select(Trash.Restore).OfType<PieceEntry>());
+
+    /// <summary>Sends the <see cref="Unlisted"/> pieces to the trash.</summary>
+    public void Prune() => _unlisted.DiscardKept();
 
     /// <summary>The current or a retained list with this root.</summary>
     public PieceList? ListOf(Bytes32 root)
@@ -138,13 +168,15 @@ sealed class HolderCore
         }
         if (request.IsWrite && credential.Epoch < Log.Newest!.Epoch)
             return new HolderStep.Reply(HolderResponse.Of(HolderFault.Superseded, Log.Newest.Write));
-        if (request.IsWrite)
-            _unlisted.OnWriteRequest(now);
         return request switch
         {
             HolderRequest.Status status => Status(status),
             HolderRequest.List list => List(list),
             HolderRequest.Put put => Put(put, now),
+            HolderRequest.Reclaim reclaim => Reclaim(reclaim.Piece, now),
+            HolderRequest.Unlisted page => HolderStep.Success(new UnlistedReport(Unlisted.Count, Unlisted.Bytes,
+                Trash.Count, Trash.Bytes, _options.TrashTime,
+                [.. Unlisted.After(page.After).Take(PieceChanges.CountMax)]).Write),
             HolderRequest.Amend amend => Amend(amend, credential),
             HolderRequest.Get get => Get(get),
             HolderRequest.Audit audit => Audit(audit),
@@ -176,12 +208,44 @@ sealed class HolderCore
             return HolderFault.Malformed;
         if (!Log.Deal.Pieces.Contains(piece.Root) && !_unlisted.Contains(piece.Root) && !MakeRoom(piece.Length))
             return HolderFault.Full;
+        (_options.EvictTrash ?? EvictTrash)(piece.Length);
+        return Prepare(piece, now, () => Write(request));
+    }
+
+    HolderStep Reclaim(PieceEntry piece, Instant now)
+    {
+        if (piece.Length is < 1 or > ErasureCode.PieceBytesMax)
+            return HolderFault.Malformed;
+        if (Trash.LengthOf(piece.Root) == piece.Length && !_disk.Contains(piece.Root))
+        {
+            if (!MakeRoom(piece.Length))
+                return HolderFault.Full;
+            Restore([piece.Root]);
+        }
+        return Prepare(piece, now, () => Scrub.IsIntact(piece) ? HolderStep.Done : HolderFault.Missing);
+    }
+
+    /// <summary>Runs the disk work after which an amendment may list a piece.</summary>
+    HolderStep.DiskWork Prepare(PieceEntry piece, Instant now, Func<HolderStep> work)
+    {
         _unlisted.BeginWrite(piece);
         return new HolderStep.DiskWork(() =>
         {
-            var outcome = HolderStep.Guard(() => Write(request));
-            return new HolderStep.Update(() => OnWritten(piece, outcome, now));
+            var isUpload = false;
+            var outcome = HolderStep.Guard(() =>
+            {
+                isUpload = !_disk.Contains(piece.Root);
+                return work();
+            });
+            return new HolderStep.Update(() => OnPrepared(piece, outcome, now, isUpload));
         });
+    }
+
+    void EvictTrash(int length)
+    {
+        for (var i = 0; i < EvictionsMax && Trash.Count > 0 && (_disk.FreeBytes < WritingBytes + length
+            || UsedBytes + RetainedBytes + Trash.Bytes + length > _options.SizeBytes); i++)
+            Trash.TryDeleteOldest();
     }
 
     bool MakeRoom(int length)
@@ -193,7 +257,8 @@ sealed class HolderCore
                 && Log.Deal.Pieces.Count + _unlisted.Count < SmallPiecesMax + needed / AveragePieceBytesMin;
         }
         // For its own account, a holder gives up a period's pay rather than refuse a piece.
-        if (RetainedBytes > 0 && (needed + RetainedBytes > _options.SizeBytes || _disk.FreeBytes < DiskMarginBytes))
+        if (RetainedBytes > 0
+            && (needed + RetainedBytes > _options.SizeBytes || _disk.FreeBytes + Trash.Bytes < DiskMarginBytes))
             Retain([]);
         return needed <= (_options.SizeBytes ?? long.MaxValue);
     }
@@ -206,7 +271,7 @@ sealed class HolderCore
         return HolderStep.Done;
     }
 
-    HolderStep OnWritten(PieceEntry piece, HolderStep outcome, Instant now)
+    HolderStep OnPrepared(PieceEntry piece, HolderStep outcome, Instant now, bool isUpload)
     {
         _unlisted.EndWrite(piece);
         if (outcome != HolderStep.Done)
@@ -214,7 +279,7 @@ sealed class HolderCore
         if (Log.Deal.Pieces.Contains(piece.Root))
             Log.Mark([piece.Root], isDamaged: false);
         else
-            _unlisted.Add(piece, now, isVerified: true);
+            _unlisted.AwaitAmendment(piece, now, isUpload);
         return outcome;
     }
 
@@ -231,7 +296,7 @@ sealed class HolderCore
             return HolderFault.Missing;
         var signature = _options.Signatures.Sign(_options.Seed.Span, next.Digest().ToArray());
         Log.Amend(new SignedManifest(next, request.Signature, signature), changes);
-        foreach (var root in changes.Dropped.Where(before.Pieces.Contains))
+        foreach (var root in changes.Dropped.Where(root => before.Pieces.Contains(root) || Unlisted.Contains(root)))
             _unlisted.Discard(root);
         foreach (var piece in changes.Added)
             _unlisted.Remove(piece.Root);
@@ -241,12 +306,12 @@ sealed class HolderCore
         return HolderStep.Success(writer => writer.Raw(signature));
     }
 
-    /// <summary>Serves unlisted and damaged pieces too: the reader checks the bytes, and may have no other source.
-    /// </summary>
+    /// <summary>Serves unlisted, dropped and damaged pieces too: the reader checks the bytes, and may have no other
+    /// source.</summary>
     HolderStep Get(HolderRequest.Get request)
     {
         var (root, offset, length) = request;
-        var listed = Log.Deal.Pieces.LengthOf(root);
+        var (listed, batch) = (Log.Deal.Pieces.LengthOf(root), Trash.BatchOf(root));
         if (offset < 0 || length < 0 || (long)offset + length > (listed ?? ErasureCode.PieceBytesMax))
             return HolderFault.Malformed;
         return new HolderStep.DiskWork(() =>
@@ -254,7 +319,8 @@ sealed class HolderCore
             var lent = _options.PoolsBuffers && length > LentBytes.Length / 4 ? LentBytes.Take() : null;
             var response = lent?.Memory[..(1 + length)] ?? new byte[1 + length];
             response.Span[0] = (byte)HolderFault.None;
-            if (_disk.TryRead(root, offset, response.Span[1..]))
+            if (_disk.TryRead(root, offset, response.Span[1..])
+                || (batch is not null && _disk.TryRead(root, offset, response.Span[1..], batch)))
                 return new HolderStep.Reply(response, lent);
             lent?.GiveBack();
             HolderStep missing = HolderFault.Missing;

@@ -12,6 +12,8 @@ sealed class HolderLog
 
     readonly IHolderDisk _disk;
     readonly SortedSet<Bytes32> _damaged = [];
+    HashSet<Bytes32> _dropped = [];
+    DealState _state;
     long _bytes;
 
     /// <exception cref="HolderDiskException">The log cannot be read.</exception>
@@ -19,6 +21,7 @@ sealed class HolderLog
     {
         _disk = disk;
         disk.ReadLog(Apply);
+        _state = DealState.Decode(disk.State);
         if (Deal.Pieces.Root != (Deal.Manifest?.ListRoot ?? default))
             throw new HolderDiskException("the piece list does not match its manifest");
     }
@@ -54,6 +57,29 @@ sealed class HolderLog
     public RetainedLists Retained { get; private set; } = RetainedLists.None;
 
     public DealStanding Standing { get; private set; }
+
+    /// <summary>It has a file of its own, because earlier programs reject a log with other kinds of records.</summary>
+    public DealState State
+    {
+        get => _state;
+        set
+        {
+            if (value != _state)
+                _disk.State = value.Encode();
+            _state = value;
+        }
+    }
+
+    /// <summary>The pieces that have left a list since <see cref="SettleDrops"/>.</summary>
+    public IReadOnlyCollection<Bytes32> Dropped => _dropped;
+
+    /// <summary>Records that all drops were carried out, so that an old copy of the log cannot repeat them. The record
+    /// is an empty list of damage, which earlier programs ignore.</summary>
+    public void SettleDrops()
+    {
+        if (_dropped.Count > 0)
+            Append(DamageRecord([], isDamaged: false));
+    }
 
     /// <summary>Whether the current list or a retained one has this piece.</summary>
     public bool Keeps(Bytes32 root) => Deal.Pieces.Contains(root) || Retained.Dropped.Contains(root);
@@ -148,6 +174,7 @@ sealed class HolderLog
             case Kind.Amendment:
                 Signed = SignedManifest.Read(ref reader);
                 var changes = PieceChanges.Read(ref reader);
+                _dropped.UnionWith(changes.Dropped.Where(Deal.Pieces.Contains));
                 Deal = new Deal(Signed.Manifest, Deal.Pieces.With(changes));
                 _damaged.ExceptWith(changes.Dropped);
                 Retained = Retained.After(changes, Deal.Pieces);
@@ -158,13 +185,18 @@ sealed class HolderLog
                 break;
             case Kind.Damage:
                 Action<IEnumerable<Bytes32>> mark = reader.Flag() ? _damaged.UnionWith : _damaged.ExceptWith;
-                mark(Canonical.ReadHashes(ref reader, PieceChanges.CountMax));
+                var roots = Canonical.ReadHashes(ref reader, PieceChanges.CountMax);
+                mark(roots);
+                if (roots is [])
+                    _dropped = [];
                 break;
             case Kind.ScrubPosition:
                 ScrubPosition = reader.B32();
                 break;
             case Kind.Retention:
+                var retained = Retained.Dropped.Select(static piece => piece.Root);
                 Retained = Retained.Only(Canonical.ReadHashes(ref reader, RetainedLists.CountMax), Deal.Pieces);
+                _dropped.UnionWith(retained.Where(root => !Keeps(root)));
                 break;
             case Kind.Standing:
                 Standing = DealStanding.Read(ref reader);

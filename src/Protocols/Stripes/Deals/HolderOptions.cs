@@ -6,6 +6,8 @@ namespace QuilActors.Protocols.Stripes;
 /// <summary>A holder's key, whom it serves and what it offers.</summary>
 sealed record HolderOptions(Bytes32 Key, ReadOnlyMemory<byte> Seed)
 {
+    public static readonly TimeSpan DefaultTrashTime = TimeSpan.FromDays(7);
+
     /// <summary>The public key of the account to serve.</summary>
     public Bytes32? Account { get; init; }
 
@@ -19,6 +21,15 @@ sealed record HolderOptions(Bytes32 Key, ReadOnlyMemory<byte> Seed)
     /// <summary>For an account of a market: the most that it may store now. It replaces <see cref="SizeBytes"/>.
     /// </summary>
     public Func<long>? Quota { get; init; }
+
+    /// <summary>For an account of a market: frees room for a piece of this length from all accounts' trash.</summary>
+    public Action<int>? EvictTrash { get; init; }
+
+    /// <summary>For an account of a market: the size of all accounts' trash.</summary>
+    public Func<long>? TrashBytes { get; init; }
+
+    /// <summary>How long dropped pieces stay in the trash.</summary>
+    public TimeSpan TrashTime { get; init; } = DefaultTrashTime;
 
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(30);
 

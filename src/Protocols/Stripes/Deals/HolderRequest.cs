@@ -21,13 +21,15 @@ abstract record HolderRequest
         Audit,
         PutHeader,
         GetHeader,
+        Unlisted,
+        Reclaim,
     }
 
     /// <summary>Bytes that follow the encoded fields without being copied.</summary>
     public virtual ReadOnlyMemory<byte> Body => default;
 
     /// <summary>Whether members of an earlier account epoch are refused.</summary>
-    public bool IsWrite => this is Put or Amend or PutHeader;
+    public bool IsWrite => this is Put or Amend or PutHeader or Reclaim;
 
     /// <summary>Everything except the <see cref="Body"/>.</summary>
     public byte[] Encode(HolderCredential credential)
@@ -53,6 +55,8 @@ abstract record HolderRequest
             Kind.Audit => new Audit(reader.B32(), reader.U32()),
             Kind.PutHeader => new PutHeader(reader.U64(), reader.Bytes(HeaderBytesMax).ToArray()),
             Kind.GetHeader => new GetHeader(),
+            Kind.Unlisted => new Unlisted(reader.Flag() ? reader.B32() : null),
+            Kind.Reclaim => new Reclaim(new PieceEntry(reader.B32(), (int)reader.U32())),
             _ => null,
         };
         return reader.Complete ? request : null;
@@ -139,5 +143,27 @@ abstract record HolderRequest
     internal sealed record GetHeader : HolderRequest
     {
         protected override void Write(CanonicalWriter writer) => writer.U8((byte)Kind.GetHeader);
+    }
+
+    internal sealed record Unlisted(Bytes32? After) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Unlisted);
+            writer.Flag(After is not null);
+            if (After is { } after)
+                writer.B32(after);
+        }
+    }
+
+    /// <summary>A <see cref="Put"/> of a piece that the holder still has, unlisted or in its trash.</summary>
+    internal sealed record Reclaim(PieceEntry Piece) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Reclaim);
+            writer.B32(Piece.Root);
+            writer.U32((uint)Piece.Length);
+        }
     }
 }

@@ -80,3 +80,23 @@ sealed record HolderStatus(
         Math.Clamp(reader.I64(), 0, SizeBytesMax), Math.Clamp(reader.I64(), 0, SizeBytesMax),
         Canonical.ReadHashes(ref reader, DamagedMax));
 }
+
+/// <summary>The answer to <see cref="HolderRequest.Unlisted"/>: what a holder claims to keep beside its list.</summary>
+/// <param name="Count">The files that the list lacks, without uploads and the trash.</param>
+/// <param name="Pieces">A page of those files, ordered by root.</param>
+sealed record UnlistedReport(
+    long Count, long Bytes, long TrashCount, long TrashBytes, TimeSpan TrashTime, IReadOnlyList<PieceEntry> Pieces)
+{
+    public void Write(CanonicalWriter writer)
+    {
+        foreach (var number in (long[])[Count, Bytes, TrashCount, TrashBytes, TrashTime.Ticks])
+            writer.I64(number);
+        PieceEntry.WriteList(writer, Pieces);
+    }
+
+    public static UnlistedReport Read(ref CanonicalReader reader) => new(
+        Bounded(reader.I64()), Bounded(reader.I64()), Bounded(reader.I64()), Bounded(reader.I64()),
+        new TimeSpan(Bounded(reader.I64())), PieceEntry.ReadList(ref reader, PieceChanges.CountMax));
+
+    static long Bounded(long number) => Math.Clamp(number, 0, HolderStatus.SizeBytesMax);
+}

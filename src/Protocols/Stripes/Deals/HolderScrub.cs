@@ -33,6 +33,9 @@ sealed class HolderScrub(IHolderDisk disk, HolderLog log, UnlistedPieces unliste
     public PieceProof? Prove(PieceEntry piece, uint chunk)
         => Read(piece, chunk) is var (leaves, bytes) ? new PieceProof(bytes, MultiProof.Create(leaves, [chunk])) : null;
 
+    /// <summary>Thread-safe.</summary>
+    public bool IsIntact(PieceEntry piece) => Read(piece) is not null;
+
     /// <summary>Returns the leaf hashes of an intact piece and one chunk. It reads in segments, so that audits do not
     /// make an idle holder allocate whole pieces.</summary>
     (Bytes32[] Leaves, byte[] Chunk)? Read(PieceEntry piece, uint chunk = 0)
@@ -73,18 +76,24 @@ sealed class HolderScrub(IHolderDisk disk, HolderLog log, UnlistedPieces unliste
         return new(() =>
         {
             var stored = disk.List(prefix);
-            var missing = listed.After(new Bytes32([prefix, .. new byte[Bytes32.Length - 1]]))
-                .TakeWhile(piece => piece.Root.Prefix >> PrefixShift == prefix).Except(stored).ToList();
+            var missing = InFolder(listed, prefix).Except(stored).ToList();
             var others = stored.Where(piece => !listed.Contains(piece.Root)).ToList();
             return new HolderStep.Update(() =>
             {
-                foreach (var piece in others.Where(piece => !log.Keeps(piece.Root)))
-                    unlisted.Add(piece, now, isVerified: false);
+                // Files may have come and gone since the listing.
+                var kept = InFolder(unlisted.Kept, prefix).ToList();
+                foreach (var gone in kept.Except(others).Where(piece => !disk.Contains(piece.Root)))
+                    unlisted.Remove(gone.Root);
+                unlisted.Keep(others.Except(kept).Where(piece => disk.Contains(piece.Root)));
                 log.Mark(missing.Select(static piece => piece.Root), isDamaged: true);
                 return HolderStep.Done;
             });
         });
     }
+
+    static IEnumerable<PieceEntry> InFolder(PieceList list, byte prefix)
+        => list.After(new Bytes32([prefix, .. new byte[Bytes32.Length - 1]]))
+            .TakeWhile(piece => piece.Root.Prefix >> PrefixShift == prefix);
 
     HolderStep.DiskWork VerifyPieces()
     {
@@ -94,7 +103,7 @@ sealed class HolderScrub(IHolderDisk disk, HolderLog log, UnlistedPieces unliste
         _position = pieces.Count < wanted ? default : pieces[^1].Root;
         return new(() =>
         {
-            var byIntegrity = pieces.ToLookup(piece => Read(piece) is not null, static piece => piece.Root);
+            var byIntegrity = pieces.ToLookup(IsIntact, static piece => piece.Root);
             return new HolderStep.Update(() =>
             {
                 log.Mark(byIntegrity[false], isDamaged: true);

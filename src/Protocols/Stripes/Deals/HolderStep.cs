@@ -20,7 +20,7 @@ abstract record HolderStep
         }
         catch (HolderDiskException e)
         {
-            return new Reply(HolderResponse.Of(e.Fault)) { Problem = e.Message };
+            return new Reply(HolderResponse.Of(e.Fault)) { Problem = e.Problem };
         }
     }
 

@@ -4,59 +4,68 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Stripes;
 
 /// <summary>Tracks a holder's pieces that its deal does not list: those being written, those that wait for an
-/// amendment, and those to delete. It is not durable; the scrub finds them again after a restart.</summary>
-sealed class UnlistedPieces
+/// amendment, those bound for the trash, and those that it cannot explain. It is not durable; the scrub finds them
+/// again after a restart.</summary>
+sealed class UnlistedPieces(HolderLog log)
 {
-    public static readonly TimeSpan KeptFor = TimeSpan.FromHours(1);
+    static readonly TimeSpan AmendmentWait = TimeSpan.FromHours(1);
 
-    readonly Dictionary<Bytes32, (int Length, Instant Until, bool IsVerified)> _waiting = [];
+    readonly Dictionary<Bytes32, (int Length, Instant Until, bool IsUpload)> _waiting = [];
     readonly Queue<(Bytes32 Root, Instant Until)> _expiries = new();
     readonly List<Bytes32> _writing = [];
-    readonly SortedSet<Bytes32> _garbage = [];
-    Instant? _firstWrite;
+    readonly SortedSet<Bytes32> _garbage = [.. log.Dropped];
+    long _waitingBytes;
 
-    /// <summary>The size of those that are being written or wait.</summary>
-    public long Bytes { get; private set; }
+    /// <summary>Files without a record. The list may be old, so they stay until someone lists or drops them.</summary>
+    public PieceList Kept { get; private set; } = PieceList.Empty;
 
-    public int Count => _waiting.Count + _writing.Count;
+    public long WritingBytes { get; private set; }
 
-    public bool Contains(Bytes32 root) => _waiting.ContainsKey(root);
+    /// <summary>The size of all that are not bound for the trash.</summary>
+    public long Bytes => WritingBytes + _waitingBytes + Kept.Bytes;
 
-    /// <summary>Whether a member has put exactly this piece, so that an amendment may list it.</summary>
+    public int Count => _waiting.Count + _writing.Count + Kept.Count;
+
+    public bool Contains(Bytes32 root) => _waiting.ContainsKey(root) || Kept.Contains(root);
+
+    /// <summary>Whether exactly this piece was verified for a member, so that an amendment may list it.</summary>
     public bool CanList(PieceEntry piece)
-        => _waiting.TryGetValue(piece.Root, out var waiting) && waiting.IsVerified && waiting.Length == piece.Length;
-
-    /// <summary>Nothing expires until the account shows that it is running: if the list was lost or rolled back, a
-    /// restore may need the pieces that it lacks.</summary>
-    public void OnWriteRequest(Instant now) => _firstWrite ??= now;
+        => _waiting.TryGetValue(piece.Root, out var waiting) && waiting.Length == piece.Length;
 
     public void BeginWrite(PieceEntry piece)
     {
         _writing.Add(piece.Root);
-        Bytes += piece.Length;
+        WritingBytes += piece.Length;
     }
 
     public void EndWrite(PieceEntry piece)
     {
         _writing.Remove(piece.Root);
-        Bytes -= piece.Length;
+        WritingBytes -= piece.Length;
     }
 
-    public void Add(PieceEntry piece, Instant now, bool isVerified)
+    /// <param name="isUpload">The file is new, so no list has ever promised it.</param>
+    public void AwaitAmendment(PieceEntry piece, Instant now, bool isUpload)
     {
-        if (!isVerified && (Contains(piece.Root) || _garbage.Contains(piece.Root)))
-            return;
+        isUpload |= _waiting.GetValueOrDefault(piece.Root).IsUpload;
         Remove(piece.Root);
-        _waiting.Add(piece.Root, (piece.Length, now + KeptFor, isVerified));
-        _expiries.Enqueue((piece.Root, now + KeptFor));
-        Bytes += piece.Length;
+        _waiting.Add(piece.Root, (piece.Length, now + AmendmentWait, isUpload));
+        _expiries.Enqueue((piece.Root, now + AmendmentWait));
+        _waitingBytes += piece.Length;
     }
+
+    /// <summary>Keeps those of these files that nothing else accounts for.</summary>
+    public void Keep(IEnumerable<PieceEntry> files) => Kept = Kept.With(new PieceChanges([.. files.Where(file
+        => file.Length is > 0 and <= PieceEntry.BytesMax && !log.Keeps(file.Root) && !_waiting.ContainsKey(file.Root)
+            && !_garbage.Contains(file.Root) && !_writing.Contains(file.Root))], []));
 
     public void Remove(Bytes32 root)
     {
         _garbage.Remove(root);
         if (_waiting.Remove(root, out var waiting))
-            Bytes -= waiting.Length;
+            _waitingBytes -= waiting.Length;
+        if (Kept.Contains(root))
+            Kept = Kept.With(new PieceChanges([], [root]));
     }
 
     public void Discard(Bytes32 root)
@@ -65,14 +74,25 @@ sealed class UnlistedPieces
         _garbage.Add(root);
     }
 
-    /// <summary>A piece to delete before any further write begins.</summary>
+    public void DiscardKept()
+    {
+        _garbage.UnionWith(Kept.Select(static piece => piece.Root));
+        Kept = PieceList.Empty;
+    }
+
+    /// <summary>A piece to move to the trash before any further write begins.</summary>
     public Bytes32? TakeGarbage(Instant now)
     {
-        while (now - _firstWrite >= KeptFor && _expiries.TryPeek(out var next) && next.Until <= now)
+        while (_expiries.TryPeek(out var next) && next.Until <= now)
         {
             _expiries.Dequeue();
-            if (_waiting.TryGetValue(next.Root, out var waiting) && waiting.Until <= now)
-                Discard(next.Root);
+            if (!_waiting.TryGetValue(next.Root, out var waiting) || waiting.Until > now)
+                continue;
+            Remove(next.Root);
+            if (waiting.IsUpload)
+                _garbage.Add(next.Root);
+            else
+                Keep([new PieceEntry(next.Root, waiting.Length)]);
         }
         var found = _garbage.Where(root => !_writing.Contains(root)).Cast<Bytes32?>().FirstOrDefault();
         if (found is { } garbage)

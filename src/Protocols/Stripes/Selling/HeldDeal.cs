@@ -24,7 +24,26 @@ sealed class HeldDeal(HolderCore core)
     /// <summary>The seed of the last challenge that could not be answered.</summary>
     public Bytes32? FailedSeed { get; private set; }
 
-    public long DiskBytes => core.UsedBytes + core.RetainedBytes;
+    /// <summary>The market has no such deal, and nothing shows that it ever had one that ended.</summary>
+    public bool IsUnknown { get; set; }
+
+    /// <summary>The size of its pieces outside the trash.</summary>
+    public long DiskBytes => core.Trash.HasDeal ? 0 : core.UsedBytes + core.RetainedBytes;
+
+    public long TrashBytes => core.Trash.Bytes + core.UsedBytes + core.RetainedBytes - DiskBytes;
+
+    public long TrashPieces
+        => core.Trash.Count + (core.Trash.HasDeal ? core.Log.Deal.Pieces.Count + core.Unlisted.Count : 0);
+
+    /// <summary>Takes everything out of the trash. A deal that has ended then counts as unknown, and is kept.</summary>
+    public void RestoreTrash()
+    {
+        core.Restore(core.Trash.Roots);
+        if (!core.Trash.HasDeal)
+            return;
+        core.Log.SetStanding(default);
+        core.Log.State = core.Log.State with { Market = default, TrashedAt = null };
+    }
 
     /// <summary>Takes the record of a final frame, and releases the lists that can no longer be challenged.</summary>
     public void Observe(ChainDeal? record, ulong frame)

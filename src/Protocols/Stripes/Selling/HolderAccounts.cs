@@ -14,7 +14,7 @@ sealed class HolderAccounts
     readonly Dictionary<Bytes32, HeldDeal> _trusted = [];
     readonly IAccountDisks? _disks;
     readonly MarketTerms? _terms;
-    bool _needsPurge;
+    bool _needsPurge, _isPurging;
     int _scrubbed;
 
     /// <summary>A holder of one account.</summary>
@@ -49,7 +49,10 @@ sealed class HolderAccounts
     public long BondBytes { get; set; } = long.MaxValue;
 
     public string? Problem => _unreadable.Select(static one
-        => $"{one.Value}; to drop these pieces, delete the folder {one.Key} and restart").FirstOrDefault();
+        => $"{one.Value}; move deal.log out of the folder {one.Key} and restart, which keeps the pieces")
+        .FirstOrDefault();
+
+    public long TrashBytes => Deals.Sum(static deal => deal.TrashBytes);
 
     public HeldDeal? Find(Bytes32 account) => Own ?? _deals.GetValueOrDefault(account);
 
@@ -58,7 +61,7 @@ sealed class HolderAccounts
         if (Own is not null)
             return Own.Core.Space();
         var used = Deals.Sum(static deal => deal.DiskBytes);
-        var size = Math.Min(Options.SizeBytes ?? long.MaxValue, used + _disks!.FreeBytes);
+        var size = Math.Min(Options.SizeBytes ?? long.MaxValue, used + TrashBytes + _disks!.FreeBytes);
         return (size, Math.Max(0, size - used));
     }
 
@@ -102,13 +105,20 @@ sealed class HolderAccounts
     public HeldDeal? Admit(Bytes32 account)
     {
         // Empty deals pay no rent, so they give way. Such an account is admitted again when it next calls.
-        if (_deals.Count >= CountMax && Deals.FirstOrDefault(static deal => deal.DiskBytes == 0) is { } empty)
+        if (_deals.Count >= CountMax && Deals.OrderBy(static deal => deal.TrashBytes)
+            .FirstOrDefault(static deal => deal.Core.Trash.HasDeal || deal.Core.IsEmpty) is { } empty)
             Remove(empty.Core.Account!.Value);
         if (_deals.Count >= CountMax || _unreadable.ContainsKey(account))
             return null;
         try
         {
-            var options = Options with { Account = account, Quota = () => QuotaOf(_deals[account]) };
+            var options = Options with
+            {
+                Account = account,
+                Quota = () => QuotaOf(_deals[account]),
+                TrashBytes = () => TrashBytes,
+                EvictTrash = length => EvictTrash(_deals[account], length),
+            };
             return _deals[account] = new HeldDeal(new HolderCore(options, _disks!.Open(account)));
         }
         catch (HolderDiskException e)
@@ -126,11 +136,41 @@ sealed class HolderAccounts
         _needsPurge = true;
     }
 
+    /// <param name="account">The first digits of the keys of the accounts that it applies to.</param>
+    public void Execute(TrashOrder order, string account = "")
+    {
+        foreach (var deal in Deals.Where(one => $"{one.Core.Account}".StartsWith(account, StringComparison.Ordinal))
+            .ToList())
+        {
+            var trash = deal.Core.Trash;
+            switch (order)
+            {
+                case TrashOrder.Restore:
+                    deal.RestoreTrash();
+                    break;
+                case TrashOrder.Prune when deal.IsUnknown:
+                    trash.HasDeal = true;
+                    break;
+                case TrashOrder.Prune:
+                    deal.Core.Prune();
+                    break;
+                case TrashOrder.Empty when trash.HasDeal:
+                    Remove(deal.Core.Account!.Value);
+                    break;
+                default:
+                    while (trash.Count > 0)
+                        trash.TryDeleteOldest();
+                    break;
+            }
+        }
+    }
+
     public void SetLeaving(bool isLeaving) => IsLeaving = _disks!.IsLeaving = isLeaving;
 
     /// <summary>The next step of a scrub or purge; null if none is due. Finish each before asking again.</summary>
     public HolderStep? NextBackgroundStep(Instant now)
     {
+        _isPurging = _needsPurge;
         if (_needsPurge)
         {
             _needsPurge = false;
@@ -148,6 +188,25 @@ sealed class HolderAccounts
         }
         return null;
     }
+
+    /// <summary>The writer's own trash goes first, so that storing and dropping cannot flush that of others.</summary>
+    void EvictTrash(HeldDeal writer, int length)
+    {
+        for (var i = 0; i < HolderCore.EvictionsMax && TrashBytes > 0 && LacksRoom(length); i++)
+        {
+            var deal = writer.Core.Trash.Count > 0 ? writer : Deals.MaxBy(static one => one.Core.Trash.Bytes)!;
+            if (deal.Core.Trash.TryDeleteOldest())
+                continue;
+            // The space of a whole deal is freed in the background, so one is enough until then.
+            if (!_needsPurge && !_isPurging && Deals.Where(one => one != writer && one.Core.Trash.HasDeal)
+                .MinBy(static one => one.Core.Log.Standing.NoticeAt) is { } ended)
+                Remove(ended.Core.Account!.Value);
+            return;
+        }
+    }
+
+    bool LacksRoom(int length) => _disks!.FreeBytes < length + Deals.Sum(static deal => deal.Core.WritingBytes)
+        || Deals.Sum(static deal => deal.DiskBytes + deal.TrashBytes) + length > Options.SizeBytes;
 
     HolderFault Refuse(Bytes32 from, HolderCredential credential)
     {
@@ -167,7 +226,8 @@ sealed class HolderAccounts
         foreach (var other in Deals.Where(other => other != deal))
             (space, bond) = (space - other.DiskBytes, bond - (long)_terms!.Billed((ulong)other.DiskBytes));
         var standing = deal.Core.Log.Standing;
-        return IsLeaving || standing.Notice != DealNotice.None || bond < (long)_terms!.DealBytesMin ? 0
+        var isRefused = IsLeaving || deal.IsUnknown || deal.Core.Trash.HasDeal || standing.Notice != DealNotice.None;
+        return isRefused || bond < (long)_terms!.DealBytesMin ? 0
             : Math.Min((long)standing.LimitBytes, Math.Min(space, bond));
     }
 }

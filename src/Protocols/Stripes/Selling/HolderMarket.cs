@@ -8,11 +8,11 @@ namespace QuilActors.Protocols.Stripes;
 
 /// <summary>Reconciles a holder with the final state of its chain: its offer, and each deal's list, proof and notice.
 /// A notice lasts a term both in final frames and by the holder's clock, so neither a wrong clock nor forged frames
-/// can shorten it, and a halted market deletes nothing.</summary>
+/// can shorten it, and a halted market deletes nothing. Nor does one that never had the deal.</summary>
 /// <param name="send">Submits a request, which may be lost.</param>
 /// <param name="warn">Tells the operator.</param>
 sealed class HolderMarket(
-    HolderAccounts accounts, ConsensusProfile profile, Action<IMarketRequest> send, Action<string> warn)
+    HolderAccounts accounts, Genesis genesis, Action<IMarketRequest> send, Action<string> warn)
 {
     /// <summary>How often an idle holder reads all its deals.</summary>
     public const int PollsPerPeriod = 8;
@@ -23,7 +23,7 @@ sealed class HolderMarket(
     readonly Dictionary<(RequestKind Kind, Bytes32 Subject), ulong> _resendAt = [];
     Instant _now;
 
-    public ConsensusProfile Profile => profile;
+    public ConsensusProfile Profile => genesis.Profile;
 
     /// <summary>The newest verified state; null until the chain has been read.</summary>
     public MarketPosition? Position { get; private set; }
@@ -31,7 +31,7 @@ sealed class HolderMarket(
     /// <summary>Null for a holder of one account, and until the chain has been read.</summary>
     public OfferPlan? Plan { get; private set; }
 
-    MarketTerms Terms => profile.Market;
+    MarketTerms Terms => Profile.Market;
 
     ulong Frame => Position!.Head.Frame;
 
@@ -51,7 +51,7 @@ sealed class HolderMarket(
     public void Offer(ulong price, IReadOnlyList<string> addresses)
     {
         var size = accounts.IsLeaving ? 0 : (ulong)(accounts.Options.SizeBytes ?? 0);
-        Plan = OfferPlan.Of(Position!, new StorageOffer(accounts.Options.Key, addresses, size, price, 0), profile);
+        Plan = OfferPlan.Of(Position!, new StorageOffer(accounts.Options.Key, addresses, size, price, 0), Profile);
         if (Plan.Request is { } request && TryBegin(request.Kind, request.Subject, ResendFrames))
             send(request);
     }
@@ -93,28 +93,63 @@ sealed class HolderMarket(
                 send(deal.Commit(Frame));
         }
         // The chain never makes a holder delete the pieces of its own account.
-        if (accounts.Own is null && !deal.Core.Log.Standing.IsNewerThan(Frame))
-            Enforce(account, deal.Core.Log, record);
+        if (accounts.Own is null && Recognize(account, deal, record))
+            Enforce(account, deal.Core, record);
         return HolderStep.Done;
     }
 
-    void Enforce(Bytes32 account, HolderLog log, ChainDeal? record)
+    /// <summary>Whether this state of the market says what became of the deal. An absent deal has ended only if the
+    /// holder has recorded it on the same chain, at an earlier frame.</summary>
+    bool Recognize(Bytes32 account, HeldDeal deal, ChainDeal? record)
     {
-        var (before, notice, count) = (log.Standing, NoticeOf(record, log.Deal.Pieces), log.Deal.Pieces.Count);
-        log.SetStanding(before.Next(record?.LimitBytes ?? 0, notice, Frame, _now));
-        if (notice == DealNotice.None)
-            return;
-        var deadline = log.Standing.NoticeAt + Terms.TermFrames;
-        if (before.Notice == DealNotice.None && count > 0)
-            warn($"account {account}: {HolderViews.Describe(notice)}; its pieces are kept until frame {deadline}");
-        var term = TimeSpan.FromMilliseconds(profile.SlotMilliseconds) * Terms.TermFrames;
-        if (count > 0 && (Frame < deadline || _now - log.Standing.NoticeTime < term))
-            return;
-        if (record is null || (notice == DealNotice.OverLimit && record.OpenedAt > deadline))
+        var (core, seen) = (deal.Core, deal.Core.Log.State);
+        var isSameChain = seen.Market == genesis.Filter;
+        if (isSameChain && (Frame < seen.OpenedAt || core.Log.Standing.IsNewerThan(Frame)))
+            return false;
+        if (record is not null)
         {
-            accounts.Remove(account);
-            if (count > 0)
-                warn($"deleted the {count} pieces of account {account}, whose notice period is over");
+            // The frames of another chain mean nothing here, and nor does a notice for arrears that were paid.
+            if (!isSameChain || (core.Log.Standing is { Notice: DealNotice.Arrears } old
+                && record.ArrearsSince > old.NoticeAt))
+                core.Log.SetStanding(default);
+            core.Log.State = seen with { Market = genesis.Filter, OpenedAt = record.OpenedAt };
+        }
+        (var wasUnknown, deal.IsUnknown) = (deal.IsUnknown, record is null && !isSameChain);
+        if (deal.IsUnknown && !TryRemove(account, core) && !wasUnknown)
+            warn($"the market knows no deal with account {account}; its pieces are kept until `quil holder prune`");
+        return !deal.IsUnknown;
+    }
+
+    bool TryRemove(Bytes32 account, HolderCore core)
+    {
+        var isEmpty = core.Trash.Count == 0 && core.IsEmpty;
+        if (!isEmpty && !core.Trash.IsDealExpired)
+            return false;
+        accounts.Remove(account);
+        if (!isEmpty)
+            warn($"deleted the pieces of account {account}, whose time in the trash is over");
+        return true;
+    }
+
+    void Enforce(Bytes32 account, HolderCore core, ChainDeal? record)
+    {
+        var log = core.Log;
+        var (before, notice) = (log.Standing, NoticeOf(record, log.Deal.Pieces));
+        log.SetStanding(before.Next(record?.LimitBytes ?? 0, notice, Frame, _now));
+        var deadline = log.Standing.NoticeAt + Terms.TermFrames;
+        if (before.Notice == DealNotice.None && notice != DealNotice.None && !core.IsEmpty)
+            warn($"account {account}: {HolderViews.Describe(notice)}; its pieces are kept until frame {deadline}");
+        var term = TimeSpan.FromMilliseconds(Profile.SlotMilliseconds) * Terms.TermFrames;
+        if (notice == DealNotice.None || ((Frame < deadline || _now - log.Standing.NoticeTime < term) && !core.IsEmpty))
+        {
+            core.Trash.HasDeal = false;
+        }
+        else if (record is null || (notice == DealNotice.OverLimit && record.OpenedAt > deadline))
+        {
+            if (!core.Trash.HasDeal && !core.IsEmpty)
+                warn($"moved the pieces of account {account} to the trash, because its notice period is over");
+            core.Trash.HasDeal = true;
+            TryRemove(account, core);
         }
         // The proof comes first, because it collects the arrears of an account that has paid in the meantime.
         else if (record is { End: DealEnd.None, OpenChallenge: null }

@@ -13,11 +13,19 @@ static class HolderViews
     public static HolderProcessView Of(string name, HolderAccounts accounts, Instant? lastRequest, string? problem)
     {
         var (size, free) = accounts.Space();
-        var (own, logs) = (accounts.Own?.Core, accounts.Deals.Select(static deal => deal.Core.Log).ToList());
+        var held = accounts.Deals.Where(static deal => !deal.Core.Trash.HasDeal).ToList();
+        var (own, logs) = (accounts.Own?.Core, held.ConvertAll(static deal => deal.Core.Log));
         return new HolderProcessView(name, accounts.Options.Key, own?.Account, own?.Log.Newest?.Epoch ?? 0,
             own?.Log.Deal.Revision ?? 0, size, logs.Sum(static log => log.Deal.Pieces.Bytes), free,
             logs.Sum(static log => (long)log.Deal.Pieces.Count), logs.Sum(static log => (long)log.Damaged.Count),
-            lastRequest, problem ?? accounts.Problem);
+            lastRequest, problem ?? accounts.Problem)
+        {
+            UnlistedPieces = held.Sum(static deal => (long)deal.Core.Unlisted.Count),
+            UnlistedBytes = held.Sum(static deal => deal.Core.Unlisted.Bytes),
+            TrashPieces = accounts.Deals.Sum(static deal => deal.TrashPieces),
+            TrashBytes = accounts.TrashBytes,
+            TrashSeconds = (long)accounts.Options.TrashTime.TotalSeconds,
+        };
     }
 
     public static HolderMarketView Of(HolderAccounts accounts, HolderMarket market, string? problem)
@@ -82,6 +90,10 @@ static class HolderViews
             standing.Notice == DealNotice.None ? null : standing.NoticeAt + terms.TermFrames,
             record?.Challenge is not { } last ? null : new HolderPeriodView(last.Frame, last.IsAnswered,
                 !last.IsAnswered && deal.FailedSeed == last.Seed, last.Pay.ByteFrames,
-                terms.Rent(last.Pay.ByteFrames, record.Price), last.Pay.EmissionUnits));
+                terms.Rent(last.Pay.ByteFrames, record.Price), last.Pay.EmissionUnits))
+        {
+            IsUnknown = deal.IsUnknown,
+            IsInTrash = deal.Core.Trash.HasDeal,
+        };
     }
 }

@@ -15,6 +15,8 @@ sealed class SimHolder
 
     readonly Bytes32 _account;
     readonly bool _sells;
+    readonly MemoryStoreMarks _marks = new();
+    (MemoryAccountDisks Accounts, Bytes32? Identity)? _unmounted;
 
     public SimHolder(World world, NodeIdentity identity, AccountKey account, SaleTerms? sale = null)
     {
@@ -26,6 +28,7 @@ sealed class SimHolder
             {
                 Account = _sells ? null : _account,
                 SizeBytes = SizeBytes,
+                Marks = _marks,
                 Sale = sale?.Invoke(Accounts, $"{SimNetwork.AddressOf(context.Node)}"),
             }), identity.Name);
         Node.Disk.OnWipe += () => Accounts = new MemoryAccountDisks();
@@ -46,6 +49,20 @@ sealed class SimHolder
 
     /// <summary>The request that makes the members use it.</summary>
     public AddHolder Addition => new($"{SimNetwork.AddressOf(Node).WithPeer(Identity.PeerId)}", Node.Name);
+
+    /// <summary>Leaves an empty mount point. The holder may be running.</summary>
+    public void Unmount()
+    {
+        _unmounted = (Accounts, _marks.Found);
+        (Accounts, _marks.Found) = (new MemoryAccountDisks(), null);
+    }
+
+    /// <summary>Hides what was written to the mount point. Stop the holder first if it started without its disk.
+    /// </summary>
+    public void Mount() => (Accounts, _marks.Found) = _unmounted!.Value;
+
+    /// <summary>Gives up the unmounted disk. Stop the holder first if it started with that disk.</summary>
+    public void AcceptDisk() => HolderStore.Accept(_marks);
 
     /// <summary>Gives notice to its market.</summary>
     public void Leave()
