@@ -199,6 +199,7 @@ public sealed class CommandTests
     [InlineData("--nodes", "-5", "must be 1..100000\nhint: fix the scenario or the option")]
     [InlineData("--for", "abc", "")]
     [InlineData("--crypto", "none", "")]
+    [InlineData("--level", "0", "must be 1..")]
     public async Task An_override_that_a_scenario_cannot_take_is_named_by_its_option(
         string option, string value, string what)
     {

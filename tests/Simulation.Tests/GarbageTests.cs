@@ -16,7 +16,7 @@ public sealed class GarbageTests
         var scenario = ScenarioReader.Text(
             $$"""
             sim {
-              nodes = 5, horizon = 4 m, link.default = wan
+              nodes = 5, level = highest, horizon = 4 m, link.default = wan
               workload = [ { kind = churn, rate = "20/m", size = {{size}} } ]
               faults.random { crash = "1/m", partition = "0.5/m" }
               eventually = [

@@ -50,7 +50,7 @@ public sealed class HouseTests
     public void A_check_of_progress_waits_for_new_frames_also_when_it_is_the_only_check()
     {
         var scenario = ScenarioReader.Text(
-            "sim { nodes = 3, pace = devnet, horizon = 30 s, link.default = lan, faults.points = 0\n"
+            "sim { nodes = 3, level = highest, pace = devnet, horizon = 30 s, link.default = lan, faults.points = 0\n"
             + "eventually = [ { name = finality-goes-on, within = 1 m } ] }", "progress.conf", new SimCatalog());
         var result = ScenarioRun.Execute(scenario, new SimCatalog());
         Assert.True(result.Failure is null, result.Failure?.Report);
@@ -63,7 +63,7 @@ public sealed class HouseTests
         var scenario = ScenarioReader.Text(
             """
             sim {
-              nodes = 4, horizon = 3 m, link.default = lan
+              nodes = 4, level = highest, horizon = 3 m, link.default = lan
               workload = [ { kind = files, rate = "2/m", size = 2 KiB } ]
               faults.at = [ { t = 90 s, crash = n2, mode = lose-unsynced, restart-after = 10 s } ]
               eventually = [ { name = stored-objects-found, within = 3 m } ]
@@ -84,7 +84,7 @@ public sealed class HouseTests
         var scenario = ScenarioReader.Text(
             """
             sim {
-              nodes = 4, horizon = 2 m, link.default = lan
+              nodes = 4, level = highest, horizon = 2 m, link.default = lan
               workload = [ { kind = files, rate = "1/s" } ]
               faults.at = [
                 { t = 30 s, stop = n3, restart-after = 10 s }
@@ -103,7 +103,7 @@ public sealed class HouseTests
         var scenario = ScenarioReader.Text(
             """
             sim {
-              nodes = 4, horizon = 1 m, link.default = lan
+              nodes = 4, level = highest, horizon = 1 m, link.default = lan
               workload = [ { kind = files, rate = "4/s", size = 512 B }, { kind = files, rate = "20/m", size = 8 KiB } ]
               eventually = [ { name = stored-objects-found, within = 1 m } ]
             }

@@ -10,7 +10,7 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Simulation.Tests;
 
-/// <summary>Storage proofs of whole nodes at chain level 2.</summary>
+/// <summary>Storage proofs of whole nodes.</summary>
 public sealed class ProofBudgetTests : IDisposable
 {
     static readonly TimeSpan Slot = TimeSpan.FromSeconds(1), AskMax = TimeSpan.FromSeconds(30);
@@ -56,13 +56,13 @@ public sealed class ProofBudgetTests : IDisposable
     }
 
     [Fact]
-    public void Each_member_answers_its_salted_challenge()
+    public void Each_member_answers_its_unsalted_challenge_at_an_earlier_level()
     {
-        Start(members: 3, shardBits: 0, objects: 1, level: ChainLevel.Market);
+        Start(members: 3, shardBits: 0, objects: 1, level: ChainLevel.Stripes);
         AssertOneCycle(3, 1);
     }
 
-    void Start(int members, int shardBits, int objects, int slowdown = 1, int level = ChainLevel.Stripes)
+    void Start(int members, int shardBits, int objects, int slowdown = 1, int level = ChainLevel.Highest)
     {
         HouseNetwork.Build(_world, members, HouseSettings.Devnet with
         {

@@ -27,7 +27,7 @@ sealed class RecoveryWorld : IDisposable
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     public RecoveryWorld(
-        ulong seed = 1, int members = 1, int intervalSeconds = 5, int level = ChainLevel.Stripes, int holders = 5)
+        ulong seed = 1, int members = 1, int intervalSeconds = 5, int level = ChainLevel.Highest, int holders = 5)
     {
         // The built-in invariants assume one chain.
         World = World.Create(seed, new WorldOptions { BuiltIn = false });

@@ -1,7 +1,6 @@
 using QuilActors.Actors;
 using QuilActors.Actors.Market;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
@@ -22,7 +21,7 @@ public sealed class RentingTests
     [Fact]
     public void Two_accounts_rent_the_same_holders_and_one_is_restored_through_the_market()
     {
-        using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 0);
+        using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 0);
         var (market, first, key) = (Open(sim), sim.Member, KeyOf(sim));
         (sim.Member, _, var other) = sim.Network.StartForeign("other");
         var second = sim.Member;
@@ -55,7 +54,7 @@ public sealed class RentingTests
     [Fact]
     public void Repair_needs_no_market_and_lost_or_leaving_holders_are_replaced()
     {
-        using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 0);
+        using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 0);
         var market = Open(sim);
         Join(sim, market, KeyOf(sim), 0);
         sim.Put("a", "one");
@@ -86,7 +85,7 @@ public sealed class RentingTests
     [Fact]
     public void A_budget_for_only_the_smallest_deals_stores_data_and_still_replaces_a_leaving_holder()
     {
-        using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 0);
+        using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 0);
         var (market, key) = (Open(sim), KeyOf(sim));
         Join(sim, market, key, 100 * Rent, budget: 3 * Rent);
         sim.Put("a", "one");
@@ -106,7 +105,7 @@ public sealed class RentingTests
     [Fact]
     public void Own_holders_earn_on_the_own_chain()
     {
-        using var sim = new RecoveryWorld(intervalSeconds: 20, level: ChainLevel.Market, holders: 4);
+        using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 4);
         var paid = 0;
         sim.World.On<FinalMarketRead>((_, read)
             => paid = read.Final?.State.Market.Escrows.Count(escrow => escrow.EmissionEarned > 0) ?? paid);

@@ -15,13 +15,26 @@ public sealed class StripesCampaignTests
     {
         var result = new Campaign(Shipped(), _catalog).Run(1, 2);
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
-        Assert.Empty(result.NeverHit.Intersect([StorageOperator.Upgraded, BlockLedger.Released]));
+        Assert.Empty(result.NeverHit.Intersect([BlockLedger.Released]));
+    }
+
+    [Fact]
+    [Trait("speed", "slow")]
+    public void A_network_of_the_first_level_is_upgraded_and_moves_its_blocks()
+    {
+        var result = ScenarioRun.Execute(Shipped("sim.level=1", "sim.upgrade-share=0", "sim.horizon=60s"), _catalog);
+        Assert.True(result.Failure is null, result.Failure?.Report);
+        Assert.Contains(UpgradeOperator.Upgraded, result.Hits);
+        Assert.Contains(BlockLedger.Released, result.Hits);
     }
 
     [Fact]
     public void The_loss_of_more_pieces_than_the_code_allows_breaks_the_invariant()
     {
-        var scenario = Shipped("sim.level=2", "sim.nodes=1") with { Workload = [new("objects", 1, 100, Count: 5)] };
+        var scenario = Shipped("sim.upgrade-share=0", "sim.nodes=1") with
+        {
+            Workload = [new("objects", 1, 100, Count: 5)],
+        };
         var result = ScenarioRun.Execute(scenario, _catalog, world => world.Every(TimeSpan.FromSeconds(5), () =>
         {
             foreach (var node in world.Nodes.Skip(2).Where(_ => world.Hits.Contains(BlockLedger.Released)))

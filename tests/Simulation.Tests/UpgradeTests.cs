@@ -23,8 +23,12 @@ public sealed class UpgradeTests : IDisposable
 
     public UpgradeTests()
     {
-        _network = HouseNetwork.Build(
-            _world, 4, HouseSettings.Devnet with { Dials = 3, SupportedLevel = node => _supported[node.Index] });
+        _network = HouseNetwork.Build(_world, 4, HouseSettings.Devnet with
+        {
+            Level = ChainLevel.Initial,
+            Dials = 3,
+            SupportedLevel = node => _supported[node.Index],
+        });
         _world.Run(TimeSpan.FromSeconds(12));
     }
 

@@ -40,7 +40,7 @@ public sealed class VotesTests
         var scenario = ScenarioReader.Text(
             $$"""
             sim {
-              nodes = 4, pace = devnet, horizon = 95 s, link.default = lan
+              nodes = 4, level = highest, pace = devnet, horizon = 95 s, link.default = lan
               faults { points = 0, at = [ { t = 30 s, partition = {{sides}}, for = 60 s } ] }
               always = [builtin, finals-agree, one-frame-per-parent]
               eventually = [ { name = heads-equal, within = 20 s }, { name = finality-goes-on, within = 60 s } ]

@@ -19,8 +19,7 @@ sealed class SecondProcess : IDisposable
         var program = Environment.GetCommandLineArgs()[0];
         if (Path.GetFileName(program) != "quil.dll" || Environment.ProcessPath is not { } host)
             return null;
-        string[] arguments = [program, "sim", "run", .. scenario, "--seed", seed.ToString(CultureInfo.InvariantCulture),
-            "-o", "json", "--quiet"];
+        string[] arguments = [program, "sim", "run", .. scenario, "-o", "json", "--quiet"];
         var process = Process.Start(new ProcessStartInfo(host, arguments)
         {
             RedirectStandardOutput = true,

@@ -37,19 +37,20 @@ static class SimCampaign
                 Double = Share(parsed.GetValue(twice)!),
                 Done = run => Tell(context, parsed, options, scenario, run, parsed.GetValue(folder)),
             };
-            using var other = campaign.Double > 0 ? SecondProcess.Start(first, options.Arguments(parsed)) : null;
+            using var other = campaign.Double > 0
+                ? SecondProcess.Start(first, options.Arguments(parsed, scenario, first)) : null;
             var result = campaign.Run(first, last, cancel);
             var foreign = other?.Compare(result);
             if (foreign is { IsEqual: false, Seed: var seed })
             {
-                var words = $"{options.Words(parsed)}--seed {seed}";
+                var words = options.Words(parsed, scenario, seed);
                 context.Complain($"seed {seed}: the trace differs in a second process; to see where it diverges:\n"
                     + $"  quil sim run {words} --trace other.jsonl\n"
                     + $"  quil sim replay {words} --against other.jsonl");
             }
             Print(context, parsed, scenario, result, foreign, watch.Elapsed);
             return Task.FromResult(foreign is { IsEqual: false } ? 23 : result.ExitCode);
-        }, [options.File, options.Nodes, options.For, options.Crypto, seeds, jobs, twice, folder]);
+        }, [.. options.All.Where(option => option != options.Seed), seeds, jobs, twice, folder]);
     }
 
     static void Tell(
@@ -58,13 +59,14 @@ static class SimCampaign
         if (run.ExitCode == 0)
             return;
         var what = run.Differs ?? run.Failure!.Message;
-        context.Complain($"seed {run.Seed}: {what}\n  again: quil sim replay {options.Words(parsed)}--seed {run.Seed}"
+        context.Complain(
+            $"seed {run.Seed}: {what}\n  again: quil sim replay {options.Words(parsed, scenario, run.Seed)}"
             + (run.Differs is null ? "" : " --twice"));
         if (folder is null)
             return;
         Directory.CreateDirectory(folder);
         var name = Path.Combine(folder, $"{run.Failure?.Invariant ?? "not-deterministic"}-{run.Seed}");
-        File.WriteAllText(name + ".conf", ScenarioWriter.Write(scenario with { Seed = run.Seed }));
+        File.WriteAllText(name + ".conf", ScenarioWriter.Write(scenario.ForSeed(run.Seed)));
         File.WriteAllLines(name + ".txt", new[] { run.Differs, run.Failure?.Report }.OfType<string>());
     }
 
@@ -79,6 +81,8 @@ static class SimCampaign
         var hits = result.Runs.SelectMany(run => run.Hits).GroupBy(hit => hit).OrderBy(g => g.Key).ToArray();
         var points = result.Runs.SelectMany(run => run.FaultPoints).GroupBy(p => p.Key)
             .OrderBy(g => g.Key).Select(g => (g.Key, Fired: g.Sum(p => p.Value))).ToArray();
+        var levels = result.Runs.Select(run => scenario.ForSeed(run.Seed)).GroupBy(seeded => seeded.Level)
+            .OrderByDescending(g => g.Key).ToArray();
         var printer = context.Printer(parsed);
         if (!printer.IsTable)
         {
@@ -86,6 +90,9 @@ static class SimCampaign
             {
                 ["seeds"] = result.Runs.Count,
                 ["failed"] = failed,
+                ["level"] = scenario.Level,
+                ["seedsByLevel"] = new JsonObject(
+                    levels.Select(g => KeyValuePair.Create($"{g.Key}", (JsonNode?)g.Count()))),
                 ["runTwice"] = result.Doubled,
                 ["otherProcess"] = foreign is null ? null : foreign.IsEqual ? "equal" : "different",
                 ["faults"] = result.Runs.Sum(run => run.Actions.Count),
@@ -104,6 +111,8 @@ static class SimCampaign
             + $"{(differ == 0 ? "equal traces" : $"{differ} DIFFERENT")}, "
             + $"{(foreign is null ? "none" : foreign.IsEqual ? "one" : "NOT EQUAL")} in another process; "
             + $"{result.Runs.Sum(run => run.Actions.Count)} faults"));
+        foreach (var group in levels)
+            context.Output.WriteLine($"  {SimRun.LevelOf(group.First())}: {group.Count()} seeds");
         foreach (var group in hits)
             context.Output.WriteLine($"  {group.Key}: in {group.Count()} seeds");
         foreach (var (name, fired) in points)

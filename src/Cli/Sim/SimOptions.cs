@@ -28,7 +28,18 @@ sealed class SimOptions
         HelpName = "fake|real",
     };
 
-    public Symbol[] All => [File, Seed, Nodes, For, Crypto];
+    public Option<string?> Level { get; } = new("--level")
+    {
+        Description = "start every seed at this chain level",
+        HelpName = "N|highest",
+    };
+
+    public Option<bool> Upgrade { get; } = new("--upgrade")
+    {
+        Description = "raise the chain level to the highest during the faults",
+    };
+
+    public Symbol[] All => [File, Seed, Nodes, For, Crypto, Level, Upgrade];
 
     /// <summary>Reads the scenario with its overrides, and warns about faults scheduled after its horizon.</summary>
     /// <exception cref="CliException">An override is out of range, or the file is not there.</exception>
@@ -52,6 +63,10 @@ sealed class SimOptions
             typed["sim.horizon"] = (For, span);
         if (parsed.GetValue(Crypto) is { } crypto)
             typed["sim.crypto"] = (Crypto, crypto);
+        if (parsed.GetValue(Level) is { } level)
+            (typed["sim.level"], typed["sim.upgrade-share"]) = ((Level, level), (Level, "0"));
+        if (parsed.GetValue(Upgrade))
+            typed["sim.upgrade"] = (Upgrade, "true");
         string[] sets = [.. typed.Select(one => $"{one.Key}={one.Value.Value}")];
         try
         {
@@ -71,8 +86,8 @@ sealed class SimOptions
         }
     }
 
-    /// <summary>The arguments after <c>quil sim VERB</c> that reproduce this scenario.</summary>
-    public IReadOnlyList<string> Arguments(ParseResult parsed)
+    /// <summary>The arguments after <c>quil sim VERB</c> that reproduce one seed of the scenario.</summary>
+    public IReadOnlyList<string> Arguments(ParseResult parsed, Scenario scenario, ulong seed)
     {
         var words = new List<string>();
         if (parsed.GetValue(File) is { } file)
@@ -83,11 +98,16 @@ sealed class SimOptions
             words.AddRange(["--for", span]);
         if (parsed.GetValue(Crypto) is { } crypto)
             words.AddRange(["--crypto", crypto]);
-        return words;
+        var seeded = scenario.ForSeed(seed);
+        words.AddRange(["--level", seeded.Level.ToString(CultureInfo.InvariantCulture)]);
+        if (seeded.Upgrades)
+            words.Add("--upgrade");
+        return [.. words, "--seed", seed.ToString(CultureInfo.InvariantCulture)];
     }
 
-    /// <summary>Those arguments quoted for a shell, each followed by a space.</summary>
-    public string Words(ParseResult parsed) => string.Concat(Arguments(parsed).Select(word => Quoted(word) + " "));
+    /// <summary>Those arguments quoted for a shell.</summary>
+    public string Words(ParseResult parsed, Scenario scenario, ulong seed)
+        => string.Join(' ', Arguments(parsed, scenario, seed).Select(Quoted));
 
     /// <summary>Quotes an argument for a shell if necessary.</summary>
     public static string Quoted(string word)

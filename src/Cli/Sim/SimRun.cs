@@ -24,7 +24,7 @@ static class SimRun
         using var file = trace is null ? null : new StreamWriter(trace);
         var result = ScenarioRun.Execute(scenario, new SimCatalog(), world =>
         {
-            world.ReplayCommand = $"quil sim replay {options.Words(parsed)}--seed {scenario.Seed}";
+            world.ReplayCommand = $"quil sim replay {options.Words(parsed, scenario, scenario.Seed)}";
             if (file is not null)
                 world.OnRecord(record => file.WriteLine(TraceFile.Line(record)));
         });
@@ -38,12 +38,15 @@ static class SimRun
         var printer = context.Printer(parsed);
         if (result.Failure is { } failure)
             context.Complain(failure.Report.TrimEnd());
+        var seeded = scenario.ForSeed(result.Seed);
         var hours = scenario.Nodes * result.Time.TotalHours;
         if (!printer.IsTable)
         {
             printer.Document(new JsonObject
             {
                 ["seed"] = result.Seed,
+                ["level"] = seeded.Level,
+                ["upgrade"] = seeded.Upgrades,
                 ["ok"] = result.ExitCode == 0,
                 ["invariant"] = result.Failure?.Invariant,
                 ["what"] = result.Failure?.What,
@@ -62,6 +65,8 @@ static class SimRun
             $"seed {result.Seed}: {(result.ExitCode == 0 ? "ok" : "failed")}, {result.Events} events, "
             + $"{result.Actions.Count} faults, {(int)result.Time.TotalHours:00}:{result.Time:mm\\:ss} virtual, "
             + $"trace {result.Hash:x16}, "
-            + $"{elapsed.TotalSeconds:0.0} s, {hours / elapsed.TotalSeconds:0.0} node-hours/s"));
+            + $"{elapsed.TotalSeconds:0.0} s, {hours / elapsed.TotalSeconds:0.0} node-hours/s, {LevelOf(seeded)}"));
     }
+
+    public static string LevelOf(Scenario seeded) => $"level {seeded.Level}{(seeded.Upgrades ? " with upgrade" : "")}";
 }

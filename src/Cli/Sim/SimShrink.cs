@@ -35,7 +35,8 @@ static class SimShrink
         Directory.CreateDirectory(folder);
         var path = Path.Combine(folder, $"{Name(result)}-{scenario.Seed}.conf");
         File.WriteAllText(path, ScenarioWriter.Write(small));
-        context.Output.WriteLine($"{small.At.Count} faults, {small.Nodes} nodes after {candidates} candidates");
+        context.Output.WriteLine(
+            $"{small.At.Count} faults, {small.Nodes} nodes after {candidates} candidates, {SimRun.LevelOf(small)}");
         context.Output.WriteLine($"quil sim run {SimOptions.Quoted(path)}");
         return ExitCode.Ok;
     }

@@ -68,7 +68,8 @@ public sealed class SimFailureException : Exception
     {
         var text = new StringBuilder();
         text.AppendLine($"{Kind}: {Invariant}: {What}");
-        text.AppendLine($"seed {Seed}, event {Event}, at {Time}, trace {world.Trace.Hash:x16}");
+        text.AppendLine($"seed {Seed}, event {Event}, at {Time}, trace {world.Trace.Hash:x16}"
+            + (world.GenesisLevel is { } level ? $", started at level {level}" : ""));
         foreach (var node in world.Nodes.Where(node => node.State != SimNodeState.Up).Take(20))
             text.AppendLine($"  {node.Name} is {node.State}");
         foreach (var node in world.Nodes.Take(world.Describe is null ? 0 : 20))

@@ -70,6 +70,9 @@ public sealed class World : IDisposable
     /// <summary>The command that reproduces this run, for reports.</summary>
     public string? ReplayCommand { get; set; }
 
+    /// <summary>The level at which the chain started, for reports; null without a chain.</summary>
+    internal int? GenesisLevel { get; set; }
+
     /// <summary>Faults that happened.</summary>
     public IReadOnlyList<FaultAction> ActionsSoFar => _actions;
 

@@ -41,6 +41,12 @@ public sealed class SimReplayTests
         Assert.StartsWith("seed 5: ok", output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(", level 2\n", "--level", "2")]
+    [InlineData(", level 3 with upgrade\n", "--level", "3", "--upgrade")]
+    public async Task The_report_names_the_level(string end, params string[] options)
+        => Assert.EndsWith(end, (await Replay(options)).Output, StringComparison.Ordinal);
+
     [Fact]
     public async Task Two_runs_of_a_seed_are_compared()
     {

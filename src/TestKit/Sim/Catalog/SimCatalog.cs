@@ -43,6 +43,8 @@ public class SimCatalog : ISimCatalog
                     ShardBits = run.Scenario.Workload.Count > 0 ? ShardBits : 0,
                     Newcomers = run.Scenario.Workload.Any(workload => workload.Kind == Members) ? 1 : 0,
                 })));
+            if (run.Scenario is { Upgrades: true, Level: < ChainLevel.Highest })
+                UpgradeOperator.Of(run).Schedule();
             if (run.Scenario.Holders > 0)
                 StorageOperator.Of(run).Start();
             // These checks compare with the heads at the end of the faults, so they must watch from the start.

@@ -74,7 +74,7 @@ static class DurabilityCatalog
         Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
         Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
         Incidents.Left,
-        StorageOperator.Upgraded, StorageOperator.Split, BlockLedger.Released, BlockLedger.Retired, BlockLedger.Removed,
+        UpgradeOperator.Upgraded, StorageOperator.Split, BlockLedger.Released, BlockLedger.Retired, BlockLedger.Removed,
         HolderFaults.Crashed, HolderFaults.Wiped, HolderFaults.RolledBack, HolderFaults.Damaged, HolderFaults.Full,
         HolderFaults.Drained, MarketFaults.Halted, MarketFaults.Departed,
     ];
@@ -92,6 +92,7 @@ static class DurabilityCatalog
             sometimes(name, _ => { });
         always(NobodyIsKicked, run => run.World.AlwaysOn<MemberStanding>(NobodyIsKicked,
             (node, standing) => standing.State == MemberState.Kicked ? $"{node} was kicked" : null));
+        eventually(UpgradeOperator.Finishes, run => (run.World.Unmet = UpgradeOperator.Of(run).Unfinished()) is null);
         eventually("members-recover", run => Holds(run, Convergence.RecoveryAsync));
         eventually("everything-reads-back", run => Holds(run, Convergence.AuditAsync));
         eventually("stripes-whole", run => Holds(run, _ => StorageOperator.Of(run).UnsettledAsync()));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Rdf;
@@ -33,7 +34,8 @@ sealed class GraphWorkloads
         cluster.SetUp("accounts", node => client.LoadAsync(
             node, Accounts.Select(static account => new Quad(account, Balance, Term.Of(Opening)))));
         cluster.SetUp("level", async node
-            => await cluster.AskAsync(node, actors => actors.Upgrade, new FinishUpgrade([]))
+            => (node.IsUp && LevelStatus.Of(node.System!).Level >= ChainLevel.Transactions)
+            || await cluster.AskAsync(node, actors => actors.Upgrade, new FinishUpgrade([]))
                 is UpgradeView { Level: >= ChainLevel.Transactions });
         cluster.Audits.Add(async () => (await Task.WhenAll(cluster.Nodes.Select(ReadAsync)))
             .FirstOrDefault(read => !read.IsOk) is { } failed ? $"the graph is unreadable: {failed}" : null);

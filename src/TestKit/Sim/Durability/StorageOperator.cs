@@ -14,7 +14,7 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// members until it succeeds, also during incidents.</summary>
 sealed class StorageOperator
 {
-    public const string Upgraded = "level-raised", Split = "shards-split";
+    public const string Split = "shards-split";
 
     const string Setup = "the setup";
 
@@ -22,12 +22,14 @@ sealed class StorageOperator
     readonly Scenario _scenario;
     readonly SimRandom _random;
     readonly BlockLedger _ledger;
+    readonly UpgradeOperator _upgrade;
     string? _waitsFor;
 
     StorageOperator(ScenarioRun run)
     {
         (_cluster, _scenario, _random) = (Cluster.Of(run), run.Scenario, run.World.Stream("operator"));
         Network = run.Part<HouseNetwork>();
+        _upgrade = UpgradeOperator.Of(run);
         _ledger = new BlockLedger(run.World, Network.Holders);
         Market = MarketFaults.AreIn(_scenario) ? new MarketFaults(_cluster, this) : null;
     }
@@ -51,7 +53,10 @@ sealed class StorageOperator
         _cluster.Spawn(async () =>
         {
             if (_scenario.Level < (Market is null ? ChainLevel.Stripes : ChainLevel.Market))
-                await UpgradeAsync();
+            {
+                await _cluster.SleepAsync(4 + _random.Below(8));
+                await _upgrade.UpgradeAsync();
+            }
             foreach (var holder in Network.Holders)
                 await CommandAsync(holder.Addition);
             if (Market is not null)
@@ -106,15 +111,6 @@ sealed class StorageOperator
             $"steward {view.Steward}, {view.DegradedStripes} of {view.Stripes} stripes degraded",
             $"{view.UnstripedBytes} bytes unstriped", .. view.Holders.Select(one => $"{one.Name} {one.State}"),
             .. view.Work.Select(work => $"{work}"), .. view.Problems]);
-
-    async Task UpgradeAsync()
-    {
-        await _cluster.SleepAsync(4 + _random.Below(8));
-        await RepeatAsync(actors => actors.Upgrade, new FinishUpgrade([]),
-            answer => answer is UpgradeView { Level: ChainLevel.Highest });
-        _cluster.World.Hit(Upgraded);
-        _cluster.Note("the level has risen");
-    }
 
     async Task RepeatAsync(Func<NodeActors, IActorRef> target, object request, Func<object?, bool> isDone)
     {

@@ -52,6 +52,7 @@ public sealed class HouseNetwork
             Vocabulary.App, settings.ShardBits,
             [.. _identities.SkipLast(settings.Newcomers).Select(identity => identity.PublicKey).Order()])
         { Level = settings.Level };
+        world.GenesisLevel = settings.Level;
         Invariants = new ChainInvariants(world, this);
     }
 

@@ -75,8 +75,8 @@ public sealed record HouseSettings
     /// <summary>Bytes of operations after which the shards flush to LSM files; null keeps all in memory.</summary>
     internal long? FlushBytes { get; init; }
 
-    /// <summary>The level of the genesis.</summary>
-    internal int Level { get; init; } = ChainLevel.Initial;
+    /// <summary>The level of the genesis; by default that of a new network.</summary>
+    internal int Level { get; init; } = ChainLevel.Highest;
 
     /// <summary>The highest level for which a node votes.</summary>
     internal Func<SimNode, int> SupportedLevel { get; init; } = static _ => ChainLevel.Highest;

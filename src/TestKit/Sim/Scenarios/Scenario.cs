@@ -36,6 +36,15 @@ public sealed record Scenario
     /// <summary>The level of the genesis.</summary>
     internal int Level { get; init; } = ChainLevel.Initial;
 
+    /// <summary>Whether an operator raises the level to the highest during the faults.</summary>
+    internal bool Upgrades { get; init; }
+
+    /// <summary>The share of the seeds that start below <see cref="Level"/> and are upgraded, 0 to 1.</summary>
+    internal double UpgradeShare { get; init; }
+
+    /// <summary>The lowest level at which those seeds start.</summary>
+    internal int UpgradeFrom { get; init; } = ChainLevel.Initial;
+
     /// <summary>Holders beside the nodes. An operator adds them, after raising the level if that is needed.</summary>
     internal int Holders { get; init; }
 
@@ -77,6 +86,19 @@ public sealed record Scenario
 
     /// <summary>Names of what must happen at least once in a campaign.</summary>
     public IReadOnlyList<string> Sometimes { get; init; } = [];
+
+    /// <summary>The scenario of one seed, with its level decided. At least half of the upgrades start at the previous
+    /// level, where most real ones do.</summary>
+    internal Scenario ForSeed(ulong seed)
+    {
+        var random = new SimRandom(seed, "level");
+        var decided = this with { Seed = seed, UpgradeShare = 0 };
+        return Level <= UpgradeFrom || !random.Chance(UpgradeShare) ? decided : decided with
+        {
+            Level = random.Chance(0.5) ? Level - 1 : UpgradeFrom + random.Below(Level - UpgradeFrom),
+            Upgrades = true,
+        };
+    }
 }
 
 /// <summary>How much of the cryptography is computed.</summary>

@@ -71,7 +71,6 @@ public sealed partial class ScenarioReader
             Pace = c.OneOfOrNull<Pace>("pace") ?? Pace.Slow,
             Squaring = c.DurationOrNull("squaring", TimeSpan.FromMicroseconds(1), TimeSpan.FromSeconds(1)),
             Keep = c.IntOrNull("keep", 1),
-            Level = c.IntOrNull("level", ChainLevel.Initial, ChainLevel.Highest) ?? ChainLevel.Initial,
             Chaos = ChaosOf(c),
             Workload = c.Has("workload") ? [.. c.List("workload").Select(Workload)] : [],
             Random = random,
@@ -81,7 +80,7 @@ public sealed partial class ScenarioReader
             Eventually = c.Has("eventually") ? [.. c.List("eventually").Select(Eventually)] : [],
             Sometimes = Names(c, "sometimes", _catalog.Sometimes.Keys) ?? [],
         };
-        scenario = Holders(c, Links(c, scenario));
+        scenario = Levels(c, Holders(c, Links(c, scenario)));
         c.Done();
         if (scenario is { Crypto: CryptoMode.Real, Nodes: > 16 })
             _problems.Add("sim.nodes", "must be at most 16 with crypto = real");
@@ -126,6 +125,28 @@ public sealed partial class ScenarioReader
         var points = c.NumberOrNull("points", 0, 1) ?? 0.25;
         c.Done();
         return (rates, at, points);
+    }
+
+    Scenario Levels(HoconReader c, Scenario scenario)
+    {
+        scenario = scenario with
+        {
+            Level = c.TextOrNull("level") switch
+            {
+                // Earlier releases saved failures at this level without the key.
+                null => ChainLevel.Initial,
+                "highest" => ChainLevel.Highest,
+                var text when int.TryParse(text, CultureInfo.InvariantCulture, out var level)
+                    && level is >= ChainLevel.Initial and <= ChainLevel.Highest => level,
+                _ => Wrong(c, "level", $"must be 1..{ChainLevel.Highest} or highest", ChainLevel.Highest),
+            },
+            Upgrades = c.BoolOrNull("upgrade") ?? false,
+            UpgradeShare = c.NumberOrNull("upgrade-share", 0, 1) ?? 0,
+            UpgradeFrom = c.IntOrNull("upgrade-from", ChainLevel.Initial, ChainLevel.Highest) ?? ChainLevel.Initial,
+        };
+        return scenario.UpgradeShare > 0 && scenario.Level <= scenario.UpgradeFrom
+            ? Wrong(c, "upgrade-share", $"needs a level above {scenario.UpgradeFrom}: set level = highest", scenario)
+            : scenario;
     }
 
     Scenario Holders(HoconReader c, Scenario scenario)

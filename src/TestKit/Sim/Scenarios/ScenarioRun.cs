@@ -39,7 +39,7 @@ public sealed class ScenarioRun : IDisposable
     /// <param name="prepare">Called before the first event.</param>
     public static RunResult Execute(Scenario scenario, ISimCatalog catalog, Action<World>? prepare = null)
     {
-        using var run = new ScenarioRun(scenario, catalog);
+        using var run = new ScenarioRun(scenario.ForSeed(scenario.Seed), catalog);
         SimFailureException? failure = null;
         try
         {

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.TestKit.Sim.Scenarios;
 
@@ -23,8 +22,14 @@ public static class ScenarioWriter
             Line(text, "squaring", FaultAction.Span(squaring));
         if (scenario.Keep is { } keep)
             Line(text, "keep", keep.ToString(CultureInfo.InvariantCulture));
-        if (scenario.Level > ChainLevel.Initial)
-            Line(text, "level", scenario.Level.ToString(CultureInfo.InvariantCulture));
+        Line(text, "level", scenario.Level.ToString(CultureInfo.InvariantCulture));
+        if (scenario.Upgrades)
+            Line(text, "upgrade", "true");
+        if (scenario.UpgradeShare > 0)
+        {
+            Line(text, "upgrade-share", scenario.UpgradeShare.ToString(CultureInfo.InvariantCulture));
+            Line(text, "upgrade-from", scenario.UpgradeFrom.ToString(CultureInfo.InvariantCulture));
+        }
         if (scenario.Holders > 0)
         {
             Line(text, "holders", scenario.Holders.ToString(CultureInfo.InvariantCulture));

@@ -37,7 +37,7 @@ public sealed class Shrinker
     {
         var actions = ScenarioRun.ActionsOf(scenario).Where(action => action.At <= result.Time).ToArray();
         var shrinker = new Shrinker(
-            scenario with { Random = new FaultRates(), At = ScenarioRun.ActionsOf(scenario) },
+            scenario.ForSeed(scenario.Seed) with { Random = new FaultRates(), At = ScenarioRun.ActionsOf(scenario) },
             result.Failure?.Invariant, catalog);
         shrinker.Try(shrinker._best with { At = actions });
         shrinker.ShrinkActions();
