@@ -99,9 +99,8 @@ public sealed class AccountRecoveryTests
         var pieces = sim.Holders.SelectMany(holder => holder.Disk.Pieces.Keys).ToList();
 
         (sim.Member = old).Start();
-        sim.Run(5);
-        sim.Delete("a");
         sim.Run(90);
+        sim.AssertReadOnly("superseded");
 
         Assert.True(sim.Status.IsSuperseded);
         Assert.Equal(StorageRefusal.Conflict, sim.Storage<StorageRefused>(new MakeRecoveryPoint(Force: true)).Kind);

@@ -99,6 +99,20 @@ sealed class RecoveryWorld : IDisposable
     public JsonObject Serve(string service, string action, JsonObject input) => Expect<CallAnswered>(
         Ask(static actors => actors.Files, new MakeCall(Call.Of(service, action, input)))).Answer.Open();
 
+    /// <summary>Objects and services refuse writes with this reason, and the health check has it as a fault.</summary>
+    public void AssertReadOnly(string reason)
+    {
+        string[] messages =
+        [
+            Expect<FilesFailed>(Ask(static actors => actors.Files, new DeleteObject(Bucket, "a"))).Message,
+            Expect<FilesFailed>(Ask(static actors => actors.Files, new CreateBucket("other"))).Message,
+            Assert.Throws<Refusal>(() => Serve("sqs", "CreateQueue", new() { ["QueueName"] = "other" })).Message,
+            Storage<StorageRefused>(new DropUnknownPieces()).Message,
+            Assert.Single(((HouseView)Member.View!).Feed!.Status!.Health!.Issues, issue => issue.IsFault).Message,
+        ];
+        Assert.All(messages, message => Assert.Contains(reason, message, StringComparison.Ordinal));
+    }
+
     /// <summary>Starts a recovery point without waiting for it.</summary>
     public void BeginBackup() => World.After(TimeSpan.Zero, () => Actors.Storage.Tell(new MakeRecoveryPoint()));
 

@@ -98,7 +98,8 @@ sealed class HealthProbes(
             Disk = settings.Disk(),
             MissingBlocks = _blocks.Missing,
             LostBlocks = _blocks.Lost,
-            StorageProblems = feed.Storage.Problems,
+            Fence = FenceStatus.Of(system).Fence,
+            StorageProblems = feed.Storage.Fence is null ? feed.Storage.Problems : [],
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
             ProofInterval = TimeSpan.FromMilliseconds(node.SlotMilliseconds) * active.Length,
             RecentProofs =

@@ -56,6 +56,9 @@ public enum FilesError
 
     /// <summary>See <see cref="FilesQuota"/>.</summary>
     OverQuota,
+
+    /// <summary>The members have proof that the account has a newer state elsewhere.</summary>
+    ReadOnly,
 }
 
 /// <summary>The answer to any request of this namespace that did not succeed.</summary>

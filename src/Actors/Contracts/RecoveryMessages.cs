@@ -9,7 +9,7 @@ abstract record RecoveryCommand;
 sealed record GetAccountStatus : RecoveryCommand;
 
 /// <summary>Answered once the holders have a recovery point with all writes acknowledged before this request.</summary>
-/// <param name="Force">Replace a recovery point that is newer than the members' data.</param>
+/// <param name="Force">Continue with the members' data although the holders have newer data.</param>
 sealed record MakeRecoveryPoint(bool Force = false) : RecoveryCommand
 {
     /// <summary>All unstriped blocks are uploaded first.</summary>

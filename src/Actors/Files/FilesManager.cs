@@ -62,7 +62,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         _shards = new ShardClient(settings.Shards, settings.Placement);
         _multipart = Context.ActorOf(MultipartStore.Props(settings), "multipart");
         _garbage = Context.ActorOf(GarbageCollector.Props(settings, _multipart), "garbage");
-        _intents = new IntentGate(Context, subject => _catalog.Intents.ViewOf(subject, _atoms.Known), NewWriter);
+        _intents = new IntentGate(Context, subject => _catalog.Intents.ViewOf(subject, _atoms.Known), NewResolver);
         Receive<AtomsChanged>(message =>
         {
             OnAtoms(message);
@@ -200,7 +200,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     {
         Receive<BeginUpload>(message =>
         {
-            if (!ObjectRules.IsKey(message.Key))
+            if (FenceStatus.Of(Context.System).Fence is { } fence)
+                Fail(FilesError.ReadOnly, fence.Message);
+            else if (!ObjectRules.IsKey(message.Key))
                 Fail(FilesError.InvalidKey, $"a key must have 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
             else if (!ObjectRules.IsMetadata(message.Metadata) || !ObjectRules.IsContentType(message.ContentType))
                 Fail(FilesError.TooLarge, $"metadata must have at most {FilesLimits.MetadataBytesMax} bytes");
@@ -370,6 +372,10 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             failure: e => new FilesFailed(FilesError.Busy, e.Message));
 
     FencedWriter NewWriter() => new(Context.System, _shards, Self, NewId());
+
+    /// <summary>A read waits until an interrupted write is decided, so a read-only member decides it too.</summary>
+    FencedWriter NewResolver() => FenceStatus.Of(Context.System).Fence is null ? NewWriter() : new(
+        Context.System, new ShardClient(_settings.Shards, _settings.Placement) { IgnoresFence = true }, Self, NewId());
 
     void ChangeBucket(string bucket, object request) => RunSerially(bucket, "",
         () => BucketWriter.RunAsync(NewWriter(), new PlanBucket(bucket, request, Clock.Now(Context.System))));

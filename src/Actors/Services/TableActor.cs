@@ -36,6 +36,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     readonly Desk _router;
     readonly TableReads _reads;
     readonly RollbackStatus _rollback = RollbackStatus.Of(Context.System);
+    readonly FenceStatus _fence = FenceStatus.Of(Context.System);
     readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly SortedDictionary<long, (MakeCall Made, IActorRef Sender)> _callers = [];
     long _ticket, _ticks;
@@ -151,6 +152,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     {
         SetTime();
         _router.Level = _level.Level;
+        _router.ReadOnlyReason = _fence.Fence?.Message;
         if (!_rollback.Verdict.IsTrusted(StateParts.Table) && _verdict != _rollback.Verdict)
             _router.OnVerdict(_rollback.Verdict with { Check = StateCheck.Local });
         take(message);
@@ -200,7 +202,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
             _rollback.CaughtUp(StateParts.Table, episode);
         if (++_ticks % TicksPerMembers == 0 || _verdict != _rollback.Verdict)
             _settings.Consensus.Tell(GetMembers.Instance);
-        if (_isMirroring || !Leads || !Resources.ArePending(_log.Rows))
+        if (_isMirroring || !Leads || _fence.Fence is not null || !Resources.ArePending(_log.Rows))
             return;
         _isMirroring = true;
         Background.Pipe(() => MirrorResourcesAsync(Self), Self, success: () => new ResourcesMirrored(),

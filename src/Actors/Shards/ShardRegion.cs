@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
@@ -25,6 +26,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     /// <summary>There is no context in PostStop when the actor is stopped during a restart.</summary>
     readonly ActorSystem _system = Context.System;
+    readonly FenceStatus _fence = FenceStatus.Of(Context.System);
     readonly ShardSettings _settings;
     readonly IActorRef _blobs;
     readonly IActorRef _sweeper;
@@ -76,6 +78,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     /// <summary>The serving generation and, during resharding, the next one.</summary>
     IEnumerable<ShardGeneration> Both => ((ShardGeneration?[])[_serving, _next]).OfType<ShardGeneration>();
+
+    ShardFailed? ReadOnly => _fence.Fence is { } fence ? new ShardFailed(ShardFault.ReadOnly, fence.Message) : null;
 
     public static Props Props(ShardSettings settings)
     {
@@ -239,13 +243,16 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     // Writes and consistent reads of this node.
     void Reads()
     {
-        Receive<WriteOps>(write => _rounds.Write(write, Sender));
+        Receive<WriteOps>(write =>
+        {
+            if (ReadOnly is { } refusal) Sender.Tell(refusal);
+            else _rounds.Write(write, Sender);
+        });
+        Receive<WriteDespiteFence>(exempt => _rounds.Write(exempt.Write, Sender));
         Receive<StoreBlob>(store =>
         {
-            if (_ring.IsStranger)
-                Sender.Tell(QuorumReadCoordinator.NotMember);
-            else
-                _blobs.Forward(store);
+            if ((_ring.IsStranger ? QuorumReadCoordinator.NotMember : ReadOnly) is { } refusal) Sender.Tell(refusal);
+            else _blobs.Forward(store);
         });
         Receive<ReadBlob>(_blobs.Forward);
         Receive<LockAtom>(_claims.Forward);

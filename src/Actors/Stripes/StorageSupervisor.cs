@@ -46,6 +46,10 @@ sealed class StorageSupervisor : ReceiveActor
             StartChange();
         });
         Receive<StripeBlocksNow>(request => Steward.Forward(request));
+        Receive<MakeRecoveryPoint>(static make => make.Force, make
+            => _ = Steward.Ask<object>(new LiftFence(), MakeRecoveryPoint.Timeout).PipeTo(Self, Sender,
+                success: answer => answer is StorageRefused ? answer : new FenceLifted(make), failure: RefusalOf));
+        Receive<FenceLifted>(lifted => Recovery.Forward(lifted.Command));
         Receive<RecoveryCommand>(command => Recovery.Forward(command));
         Receive<StewardRoundEnded>(round => Recovery.Forward(round));
     }
@@ -138,6 +142,8 @@ sealed class StorageSupervisor : ReceiveActor
     }
 
     sealed record CaughtUp(StorageCommand Command);
+
+    sealed record FenceLifted(MakeRecoveryPoint Command);
 
     sealed record ChangeEnded(object Answer);
 }

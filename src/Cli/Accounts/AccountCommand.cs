@@ -40,7 +40,7 @@ static class AccountCommand
     static Command Backup(CliContext context)
     {
         var force = new Option<bool>("--force")
-        { Description = "replace a recovery point that is newer than the members' data" };
+        { Description = "give up newer data on the holders, and make read-only members writable again" };
         return Verb.Ask(context, "backup", "Store a recovery point on the holders now",
             async (parsed, admin, printer, cancel) =>
         {

@@ -60,6 +60,7 @@ sealed class AdminException(int status, string code, string message, string hint
             FilesError.BucketNotEmpty => (409, AdminErrors.Conflict, "remove its objects and their versions first"),
             FilesError.NoQuorum => (503, AdminErrors.Unavailable, "wait for the other nodes; see `quil status`"),
             FilesError.Busy => (503, AdminErrors.Unavailable, "try again"),
+            FilesError.ReadOnly => (409, AdminErrors.Conflict, "see `quil storage status`"),
             FilesError.DiskFull => (507, AdminErrors.Unavailable, "free space on the node's disk"),
             FilesError.OverQuota => (403, AdminErrors.Denied, "delete objects, or raise quil.files.quota"),
             FilesError.Integrity => (500, AdminErrors.Integrity, "see the node's log"),

@@ -97,6 +97,7 @@ sealed record S3Error(string Code, int Status, string Message)
         FilesError.InvalidKey => InvalidArgument(failed.Message),
         FilesError.InvalidBlock => InvalidArgument(failed.Message),
         FilesError.NoQuorum or FilesError.Busy => SlowDown(failed.Message),
+        FilesError.ReadOnly => new("ServiceUnavailable", 503, failed.Message),
         FilesError.DiskFull => new("InsufficientStorage", 507, failed.Message),
         FilesError.OverQuota => new("QuotaExceeded", 403, failed.Message),
         FilesError.TooLarge => new("EntityTooLarge", 400, failed.Message),

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Protocols.Admin;
 
@@ -48,6 +49,8 @@ sealed record HealthFacts
 
     /// <summary>Problems of holders and stripes, the most serious first.</summary>
     public IReadOnlyList<string> StorageProblems { get; init; } = [];
+
+    public AccountFence? Fence { get; init; }
 
     public long RecentRepairs { get; init; }
 

@@ -123,7 +123,9 @@ static class HealthModel
         if (facts.MissingBlocks > 0)
             yield return Warning(Blocks, $"{CountOf(facts.MissingBlocks)} missing or damaged here, awaiting repair",
                 "make sure that all members run; `quil fs check` names the objects");
-        if (facts.StorageProblems is [var worst, ..])
+        if (facts.Fence is { } fence)
+            yield return Fault(Storage, fence.Reason, fence.Remedy);
+        else if (facts.StorageProblems is [var worst, ..])
             yield return Warning(Storage, worst, "see `quil storage status`");
         if (facts.RecentRepairs > 0)
             yield return Warning(Repairs, $"{CountOf(facts.RecentRepairs)} repaired in the last hour",

@@ -39,8 +39,11 @@ sealed record StorageStatusView
     /// <summary>The stripe that can lose the fewest pieces; null if there are no stripes.</summary>
     public StripeHealthView? Weakest { get; init; }
 
-    /// <summary>Pieces that no known stripe lists. Over 1,000 are kept until an operator confirms deletion.</summary>
+    /// <summary>Pieces that no known stripe lists. They are kept until an operator prunes them.</summary>
     public long UnknownPieces { get; init; }
+
+    /// <summary>Why the members are read-only, with the remedy; null unless they have proof of a newer state.</summary>
+    public string? Fence { get; init; }
 
     public IReadOnlyList<StorageHolderView> Holders { get; init; } = [];
 

@@ -63,6 +63,9 @@ public sealed class Desk
     /// <summary>The final level of this node's chain.</summary>
     internal int Level { get; set; } = ChainLevel.Highest;
 
+    /// <inheritdoc cref="RequestExecutor.ReadOnlyReason"/>
+    internal string? ReadOnlyReason { get; set; }
+
     /// <summary>They apply while this node leads.</summary>
     internal QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
 
@@ -190,6 +193,7 @@ public sealed class Desk
     void UpdateExecutor()
     {
         _executor?.Quotas = Quotas;
+        _executor?.ReadOnlyReason = ReadOnlyReason;
         _executor?.RaiseLevel(Level);
     }
 

@@ -31,6 +31,9 @@ sealed class RequestExecutor(
 
     public QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
 
+    /// <summary>While it is set, no alarm fires, and a call that changes rows is refused with this text.</summary>
+    public string? ReadOnlyReason { get; set; }
+
     /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
     bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
 
@@ -123,6 +126,8 @@ sealed class RequestExecutor(
             answer = pending.IsWithdrawn ? OutcomeUnknown : ServiceDispatcher.Respond(tx, pending.Call);
             if (answer.Output.Length > TableLimits.CallBytesMax || IsTooLarge(tx))
                 throw new Refusal(Refusal.Invalid, "the request or its response is too large; use a smaller batch");
+            if (ReadOnlyReason is { } reason && tx.Changes.Count > 0)
+                (tx, answer) = (Begin(null), IsQuery(pending.Call) ? answer : Answer.Unavailable(reason));
         }
         catch (TimeUnknownException unknown)
         {
@@ -151,7 +156,7 @@ sealed class RequestExecutor(
     bool TryFireAlarm()
     {
         var tx = Begin(null);
-        if (Alarms.TakeDue(tx) is not var (kind, name))
+        if (ReadOnlyReason is not null || Alarms.TakeDue(tx) is not var (kind, name))
             return false;
         try
         {
@@ -168,6 +173,9 @@ sealed class RequestExecutor(
         Commit(tx, static _ => { });
         return true;
     }
+
+    /// <summary>It removes expired messages as it counts, but its answer does not depend on storing that.</summary>
+    static bool IsQuery(Call call) => call is { Service: "sqs", Action: "GetQueueAttributes" };
 
     static bool IsTooLarge(TableTransaction tx) => tx.Changes.Sum(change => change.Bytes) > TableLimits.CallBytesMax;
 

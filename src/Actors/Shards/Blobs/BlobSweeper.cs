@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
@@ -96,6 +97,8 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     /// <returns>False if not all shards answered, as while one is starting: nothing was deleted.</returns>
     async Task<bool> DeleteAsync(Bytes32[] hashes, Func<int, Instant?, bool> isOrphan)
     {
+        if (FenceStatus.Of(Context.System).Fence is not null)
+            return true;
         object answer;
         try
         {

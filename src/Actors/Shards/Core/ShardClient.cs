@@ -10,8 +10,13 @@ sealed class ShardClient(IActorRef shards, ShardPlacement placement)
 {
     readonly ShardRoutes _routes = new(placement);
 
+    /// <summary>Whether it sends its writes as <see cref="WriteDespiteFence"/>.</summary>
+    public bool IgnoresFence { get; init; }
+
     public async Task<object> AskAsync(object question)
     {
+        if (IgnoresFence && question is WriteOps write)
+            question = new WriteDespiteFence(write);
         try
         {
             return await shards.Ask<object>(question, Deadlines.Shards);
@@ -54,6 +59,7 @@ sealed class ShardClient(IActorRef shards, ShardPlacement placement)
                 ShardFault.DiskFull => FilesError.DiskFull,
                 ShardFault.Integrity => FilesError.Integrity,
                 ShardFault.TooLarge => FilesError.TooLarge,
+                ShardFault.ReadOnly => FilesError.ReadOnly,
                 _ => throw new System.Diagnostics.UnreachableException(),
             }, failed.Reason)
             : new FilesFailed(FilesError.Busy, "the shards are restarting");

@@ -30,6 +30,7 @@ enum ShardFault
     DiskFull,
     Integrity,
     TooLarge,
+    ReadOnly,
 }
 
 sealed record ShardFailed(ShardFault Fault, string Reason);
@@ -42,6 +43,9 @@ sealed record ShardFailed(ShardFault Fault, string Reason);
 /// <see cref="WriteExpired"/>. Between machines it is the time that is left.</param>
 sealed record WriteOps(uint Shard, IReadOnlyList<OpBody> Ops, IReadOnlyList<BlobRef> Blobs, ulong After = 0,
     ulong Limit = ulong.MaxValue, TimeSpan? Expires = null);
+
+/// <summary>To /user/shards: a write that a read-only member makes too.</summary>
+sealed record WriteDespiteFence(WriteOps Write);
 
 /// <summary>Nothing was written, because the ops came too late to remove an atom or replace a value.</summary>
 sealed record WriteExpired;

@@ -81,7 +81,7 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
         if (!position.Head.Totals.IsOpen)
             return "the market is not open; its members must run `quil market open`";
         if (position.Escrow.Epoch > ports.AccountEpoch)
-            return StorageStatusBuilder.Superseded;
+            return AccountFence.OfMarket.Message;
         return view.BudgetUnits > 0 && view.BudgetUnits < view.CostUnits
             ? "the budget is below the cost that `quil account status` shows, so nothing could be repaired; "
                 + "delete objects first, or leave the market with --budget 0"

@@ -36,7 +36,10 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
             failure = e.Message;
         }
         _failedRounds = failure is null ? 0 : _failedRounds + 1;
-        return new StorageSupply(ViewOf(demand.Catalog, failure), _planner.Quotas);
+        return new StorageSupply(ViewOf(demand.Catalog, failure), _planner.Quotas)
+        {
+            IsSuperseded = _position?.Escrow.Epoch > ports.AccountEpoch,
+        };
     }
 
     PurchaseView ViewOf(CatalogSummary catalog, string? failure)

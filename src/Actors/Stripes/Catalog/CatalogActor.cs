@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
@@ -11,26 +12,32 @@ namespace QuilActors.Actors.Stripes;
 sealed record StorageInUse;
 
 /// <summary>/user/storage/catalog: answers <see cref="CatalogQuery"/>. It indexes nothing until the account has a
-/// holder or the first query comes, and then leaves that to a child.</summary>
+/// holder or the first query comes, and then leaves that to a child. It also updates the <see cref="FenceStatus"/>.
+/// </summary>
 sealed class CatalogActor : ReceiveActor, IWithTimers
 {
     static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
 
     readonly Props _indexerProps;
     readonly IActorRef _shards;
+    readonly IBlobStore _blobs;
+    readonly FenceStatus _status = FenceStatus.Of(Context.System);
     IActorRef? _indexer;
-    bool _isInUse;
+    bool _isInUse, _hasReadRoot;
 
-    CatalogActor(IActorRef shards, ShardPlacement first, Props indexer)
+    CatalogActor(IActorRef shards, ShardPlacement first, IBlobStore blobs, Props indexer)
     {
-        (_shards, _indexerProps) = (shards, indexer);
+        (_shards, _blobs, _indexerProps) = (shards, blobs, indexer);
         Receive<AtomsChanged>(changed =>
         {
-            if (_isInUse || first.Around(changed.Shard).ShardOf(StorageAtoms.Root.Id.Data) != changed.Shard
-                || changed.Atoms?.FindPacked(StorageAtoms.Root) is null)
-                return;
-            (_isInUse, _indexer) = (true, _indexer ?? StartIndexer());
-            Context.Parent.Tell(new StorageInUse());
+            if (changed.Atoms is { } atoms
+                && first.Around(changed.Shard).ShardOf(StorageAtoms.Root.Id.Data) == changed.Shard)
+                OnRoot(atoms.Find(StorageAtoms.Root));
+        });
+        Receive<FenceNote>(note =>
+        {
+            if (!_hasReadRoot)
+                _status.Fence ??= note.Fence;
         });
         Receive<CatalogQuery>(query => (_indexer ??= StartIndexer()).Forward(query));
         Receive<Terminated>(_ => Timers.StartSingleTimer(nameof(Rebuild), new Rebuild(), RestartAfter));
@@ -44,12 +51,30 @@ sealed class CatalogActor : ReceiveActor, IWithTimers
 
     public static Props Props(IActorRef shards, ShardPlacement first, Func<IOrderedIndex> newIndex, IBlobStore blobs)
         => NodeProps.Of(() => new CatalogActor(
-            shards, first, NodeProps.Of(() => new CatalogIndexer(shards, first, newIndex, blobs))));
+            shards, first, blobs, NodeProps.Of(() => new CatalogIndexer(shards, first, newIndex, blobs))));
 
-    protected override void PreStart() => _shards.Tell(new SubscribeAtoms(Self));
+    protected override void PreStart()
+    {
+        _ = FenceNote.ReadAsync(_blobs).PipeTo(Self, failure: _ => new FenceNote(Fence: null));
+        _shards.Tell(new SubscribeAtoms(Self));
+    }
 
     // A restarted indexer would keep its mailbox, and mistake a small update in it for a whole shard.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
+
+    void OnRoot(AtomHistory? root)
+    {
+        _hasReadRoot = true;
+        if (StorageAtoms.ReadFence(root) is var fence && fence != _status.Fence)
+        {
+            _status.Fence = fence;
+            _ = new FenceNote(fence).KeepAsync(_blobs);
+        }
+        if (_isInUse || root is null)
+            return;
+        (_isInUse, _indexer) = (true, _indexer ?? StartIndexer());
+        Context.Parent.Tell(new StorageInUse());
+    }
 
     IActorRef StartIndexer() => Context.Watch(Context.ActorOf(_indexerProps, "indexer"));
 

@@ -15,6 +15,8 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
 
     MarketChoice? Market { get; init; }
 
+    AccountFence? Fence { get; init; }
+
     public static RecoveryCipher CipherOf(NodePorts ports) => new(ports.ClusterKey.Span, ports.RandomBytes.Invoke);
 
     public static async Task<RecoveryState> ReadAsync(StorageScope scope)
@@ -23,8 +25,11 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
         var survey = await HeaderSurvey.TakeAsync(
             scope.Holders, CipherOf(scope.Ports), await scope.QueryAsync(static catalog => catalog.Holders));
         await scope.SyncAsync();
-        return await scope.QueryAsync(catalog
-            => new RecoveryState(scope.Ports, survey, catalog.Code, catalog.Pins) { Market = catalog.Market });
+        return await scope.QueryAsync(catalog => new RecoveryState(scope.Ports, survey, catalog.Code, catalog.Pins)
+        {
+            Market = catalog.Market,
+            Fence = catalog.Fence,
+        });
     }
 
     /// <summary>Why no recovery point can be made now; null if one can.</summary>
@@ -42,6 +47,8 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
                 $"the holders have recovery point {newest.Point.Number}, which is newer than the members' data",
                 "get it back with `quil account restore`, or replace it with `quil account backup --force`");
         }
+        if (Fence is { } fence)
+            return new(RecoveryFault.Conflict, fence.Reason, fence.Remedy);
         if (Code is not { } code || Survey.Answers.Count == 0)
         {
             return new(RecoveryFault.Conflict, "recovery points need holders and an erasure code",
@@ -60,7 +67,7 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
     public AccountStatusView ToView(AccountKey key, string? failure)
         => new(new Account(Ports.Genesis.FirstFilter, Ports.ClusterKey).Number, key.PublicKey, Epoch)
         {
-            IsSuperseded = Survey.Epoch > Epoch,
+            IsSuperseded = Survey.Epoch > Epoch || Fence is { IsSuperseded: true },
             RecoveryPoint = Survey.Newest?.Point,
             Holders = Survey.Answers.Count,
             RestoreFrom = [.. Survey.Current.SelectMany(static holder => holder.Addresses.Take(1))],

@@ -15,6 +15,9 @@ sealed class DealSchedule(IStewardPorts ports, HolderRoster roster, DealRound? r
     Task<StorageSupply>? _running;
     (Instant Time, MarketChoice? Market, ErasureCode? Code) _started;
 
+    /// <inheritdoc cref="StorageSupply.IsSuperseded"/>
+    public bool IsSuperseded => _supply.IsSuperseded;
+
     /// <summary>Applies the newest quotas to the holders, and adds the market to a status.</summary>
     public async Task<StorageStatusView> ApplyAsync(Func<StorageStatusView> build)
     {
@@ -26,20 +29,20 @@ sealed class DealSchedule(IStewardPorts ports, HolderRoster roster, DealRound? r
         foreach (var holder in roster.All)
             holder.Quota = _supply.Quotas.TryGetValue(holder.Key, out var quota) ? quota : null;
         var status = build();
-        return _supply.View is not { } view || roster.IsSuperseded ? status
+        return _supply.View is not { } view || status.Fence is not null ? status
             : status with { Market = view, Problems = [.. view.Problems, .. status.Problems] };
     }
 
     /// <summary>Must directly follow a survey.</summary>
-    public void StartIfDue(StripeSurvey survey, bool isFull, bool isPruned)
+    public void StartIfDue(StripeSurvey survey, bool isFull)
     {
         var catalog = survey.Catalog;
-        if (round is null || _running is not null || roster.IsSuperseded
+        if (round is null || _running is not null
             || (ports.Steady < _started.Time + ports.Tuning.PollInterval
                 && _started.Market == catalog.Market && _started.Code == catalog.Code))
             return;
         _started = (ports.Steady, catalog.Market, catalog.Code);
-        var demand = StorageDemand.Of(catalog, roster, survey.Backlog, isFull, isPruned);
+        var demand = StorageDemand.Of(catalog, roster, survey.Backlog, isFull);
         _running = Background.RunAsync(() => round(demand));
     }
 }

@@ -10,6 +10,8 @@ sealed class HolderCalls(IStewardPorts ports)
 {
     const int InFlightMax = 4, ConflictsMax = 4;
 
+    readonly AmendmentLog _amendments = new(ports);
+
     public Task<HolderResult<HolderReport>> AskStatusAsync(HolderMonitor holder)
         => ports.Holders.StatusAsync(holder.Record, holder.Pieces.Deal);
 
@@ -27,6 +29,27 @@ sealed class HolderCalls(IStewardPorts ports)
         holder.Pieces.OnListed(answer.Value.Deal, answer.Value.Damaged);
         holder.OnSpace(answer.Value.SizeBytes, answer.Value.FreeBytes);
         return true;
+    }
+
+    /// <summary>Reads the header of the holder's recovery point.</summary>
+    /// <returns>Whether the holder answered.</returns>
+    public async Task<bool> ReadHeaderAsync(HolderMonitor holder)
+    {
+        var answer = await ports.Holders.GetHeaderAsync(holder.Record);
+        if (!answer.IsOk)
+        {
+            holder.OnSilent(answer.Failure.Reason);
+            return false;
+        }
+        try
+        {
+            holder.UncheckedHeader = ports.Cipher.DecryptHeader(answer.Value.Bytes.Span);
+        }
+        catch (RecoveryException newer)
+        {
+            throw new StorageUnavailableException($"{newer.Message}; {newer.Hint}");
+        }
+        return holder.WasHeard = true;
     }
 
     /// <summary>Reads and verifies whole pieces.</summary>
@@ -94,6 +117,8 @@ sealed class HolderCalls(IStewardPorts ports)
 
     async Task<HolderFailure?> AmendAsync(HolderMonitor holder, PieceChanges changes)
     {
+        if (!await _amendments.TryRecordAsync(holder, changes))
+            throw new StorageUnavailableException($"another copy of the account has written to {holder.Record.Name}");
         var known = holder.Pieces.Deal;
         var answer = await ports.Holders.AmendAsync(holder.Record, known, changes.Added, changes.Dropped);
         if (answer.IsOk)

@@ -11,7 +11,15 @@ interface IStewardPorts
     /// <summary>The member's name.</summary>
     string Name { get; }
 
+    /// <summary>The member's public key.</summary>
+    Bytes32 Key { get; }
+
     uint AccountEpoch { get; }
+
+    /// <summary>The chain level of the genesis, and the current one.</summary>
+    (int First, int Now) Level { get; }
+
+    RecoveryCipher Cipher { get; }
 
     StorageTuning Tuning { get; }
 

@@ -11,9 +11,16 @@ namespace QuilActors.Actors.Stripes;
 /// <summary>Connects a <see cref="Steward"/> to the actors of its node. Thread-safe.</summary>
 sealed class NodeStewardPorts(ActorSystem system, StorageScope scope) : IStewardPorts
 {
-    readonly ShardClient _shards = new(scope.Shards, scope.Ports.Genesis.Placement);
+    /// <summary>The steward observes the fence itself, and writes to lift it.</summary>
+    readonly ShardClient _shards = new(scope.Shards, scope.Ports.Genesis.Placement) { IgnoresFence = true };
 
     public string Name => NameOf(scope.Ports.Identity.PublicKey);
+
+    public Bytes32 Key => scope.Ports.Identity.PublicKey;
+
+    public (int First, int Now) Level => (scope.Ports.Genesis.Level, LevelStatus.Of(system).Level);
+
+    public RecoveryCipher Cipher { get; } = RecoveryState.CipherOf(scope.Ports);
 
     public uint AccountEpoch => scope.Ports.Genesis.AccountEpoch;
 

@@ -15,17 +15,18 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
     const string HolderFailed = "holders that accept amendments";
 
     readonly HolderCalls _calls = new(ports);
-    Instant? _confirmed;
 
     HolderRoster Roster => survey.Roster;
 
-    /// <summary>Old or unknown pieces may be the only remaining copy of an unreadable stripe's blocks.</summary>
-    bool IsPaused => survey.Backlog.Census.Unreadable.Count > 0 || Roster.IsCutOff;
+    /// <summary>Old pieces may be the only remaining copy of an unreadable stripe's blocks.</summary>
+    bool IsPaused => survey.Backlog.Census.Unreadable.Count > 0 || Roster.IsCutOff || Roster.IsInDoubt;
 
-    public bool IsPruned => _confirmed == survey.UnknownSince;
-
-    /// <summary>Allows dropping the unknown pieces, until further ones are found.</summary>
-    public void ConfirmUnknown() => _confirmed = Roster.UnknownPieces > 0 ? survey.UnknownSince : null;
+    /// <summary>An operator gives up the unknown pieces that were found so far.</summary>
+    public void ConfirmUnknown()
+    {
+        foreach (var pieces in Roster.All.Select(static holder => holder.Pieces))
+            pieces.Pruned.UnionWith(pieces.Unknown.Concat(pieces.Unlisted));
+    }
 
     public async Task<bool> RetireAsync()
     {
@@ -64,7 +65,9 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
         var queue = survey.Backlog.Surplus;
         if (queue.Peek(StripesMax) is not { Length: > 0 } ids)
             return false;
-        SurplusCopy[] copies = [.. (await DecideAsync(() => survey.AssessAsync(ids))).SelectMany(one => one.Surplus)];
+        var isInDoubt = Roster.IsInDoubt;
+        SurplusCopy[] copies = [.. (await DecideAsync(() => survey.AssessAsync(ids))).SelectMany(one => one.Surplus)
+            .Where(copy => !isInDoubt || copy.Holder.IsDraining)];
         HolderMonitor[] keepers = [.. copies.Select(static copy => copy.Named).Distinct()];
         var results = await Task.WhenAll(keepers.Select(holder => ConfirmAsync(holder, copies)));
         // The list of a holder that failed may have been read again, so it no longer guards a drop.
@@ -76,16 +79,15 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
         return true;
     }
 
-    public async Task<bool> DropUnknownAsync()
+    /// <summary>The absence of a stripe justifies nothing, so this drops only what an operator has given up.</summary>
+    public async Task<bool> DropPrunedAsync()
     {
-        var isDue = IsPruned || (!IsPaused && !Roster.UnknownNeedConfirmation(survey.Catalog)
-            && ports.Steady - survey.UnknownSince >= ports.Tuning.DeleteAfter);
-        if (!isDue || Roster.All.Where(static holder => holder.IsReachable).SelectMany(holder => holder.Pieces.Unknown)
+        if (Roster.All.Where(static holder => holder.IsReachable).SelectMany(static holder => holder.Pieces.Pruned)
             .Take(PieceChanges.CountMax).ToArray() is not { Length: > 0 } roots)
             return false;
         var unknown = await DecideAsync(
             () => ports.QueryAsync(catalog => Array.FindAll(roots, root => catalog.StripeOfPiece(root) is null)));
-        return await DropAsync(holder => unknown.Where(holder.Lists));
+        return await DropAsync(holder => unknown.Distinct().Where(holder.Pieces.Pruned.Contains));
     }
 
     async Task<T> DecideAsync<T>(Func<Task<T>> read)

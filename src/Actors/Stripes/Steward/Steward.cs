@@ -20,6 +20,7 @@ sealed class Steward
     readonly PieceCollector _collector;
     readonly StorageStatusBuilder _status;
     readonly DealSchedule _deals;
+    readonly FenceGuard _guard;
 
     public Steward(IStewardPorts ports, DealRound? deals = null)
     {
@@ -34,26 +35,27 @@ sealed class Steward
         _collector = new PieceCollector(ports, _survey);
         _status = new StorageStatusBuilder(_roster);
         _deals = new DealSchedule(ports, _roster, deals);
+        _guard = new FenceGuard(ports, _survey, _deals);
     }
 
     public bool IsCutOff => _roster.IsCutOff;
 
-    public bool IsSuperseded => _roster.IsSuperseded;
+    public bool IsFenced => _guard.Fence is not null;
 
     public StripeCensus Census => _survey.Backlog.Census;
 
-    /// <summary>Looks at the catalog and the holders, and changes neither.</summary>
+    /// <summary>Looks at the catalog and the holders, and changes nothing but the fence.</summary>
     public async Task<StorageStatusView> SurveyAsync(StewardOrders orders = StewardOrders.None)
     {
-        if (orders.HasFlag(StewardOrders.DropUnknown))
+        if (orders.HasFlag(StewardOrders.DropUnknown) && !IsFenced)
             _collector.ConfirmUnknown();
-        await _survey.RunAsync(orders.HasFlag(StewardOrders.Audit));
+        await LookAsync(orders.HasFlag(StewardOrders.Audit));
         foreach (var holder in orders.HasFlag(StewardOrders.VerifyAll) ? _roster.All : [])
             holder.Pieces.VerifyAll();
         var moves = _striper.Shortage is not null && _survey.Catalog.Code is { } code
             ? _rebalancer.PiecesToMove(code) : 0;
         return await _deals.ApplyAsync(() => _status.Build(
-            _ports.Name, _survey.Catalog, _survey.Backlog,
+            _ports.Name, _survey.Catalog with { Fence = _guard.Fence }, _survey.Backlog,
             new StripingState(moves > 0 ? null : _striper.WaitsFor, moves)));
     }
 
@@ -62,20 +64,22 @@ sealed class Steward
     public async Task<TimeSpan> WorkAsync()
     {
         var interval = _ports.Tuning.RoundInterval;
-        _deals.StartIfDue(_survey, isFull: _striper.Shortage is not null, _collector.IsPruned);
+        if (IsFenced)
+            return interval;
+        _deals.StartIfDue(_survey, isFull: _striper.Shortage is not null);
         if (_survey.Catalog.Code is not { } code)
-            return !IsSuperseded && await _collector.DropUnknownAsync() ? TimeSpan.Zero : interval;
+            return await _collector.DropPrunedAsync() ? TimeSpan.Zero : interval;
         _budget.Refill(_ports.Steady);
         Func<Task<bool>>[] steps =
         [
             _mover.CorrectAsync, _mover.RepairAsync,
-            _collector.DropSurplusAsync, _collector.RetireAsync, _collector.DeleteAsync, _collector.DropUnknownAsync,
+            _collector.DropSurplusAsync, _collector.RetireAsync, _collector.DeleteAsync, _collector.DropPrunedAsync,
             async () => await _striper.StripeAsync(code)
                 || (_striper.Shortage is not null && await _rebalancer.RunAsync(code)),
             _mover.MoveAsync, _auditor.VerifyAsync, () => _striper.RewriteAsync(code),
         ];
         var hasWorked = false;
-        foreach (var step in steps.TakeWhile(_ => !IsSuperseded))
+        foreach (var step in steps.TakeWhile(_ => !IsFenced))
             hasWorked |= await step();
         return hasWorked ? TimeSpan.Zero : _budget.HasBytes || _budget.Wait > interval ? interval : _budget.Wait;
     }
@@ -94,12 +98,32 @@ sealed class Steward
 
     /// <inheritdoc cref="BlockStriper.StripeDataAsync"/>
     public async Task<IReadOnlyList<Stripe>> StripeDataAsync(IEnumerable<ReadOnlyMemory<byte>> blocks)
-        => await _striper.StripeDataAsync(await PrepareAsync(), blocks);
+    {
+        var code = await PrepareAsync();
+        return _roster.Unheard.Count() < RecoveryHeader.QuorumOf(code, _roster.All.Count)
+            ? await _striper.StripeDataAsync(code, blocks)
+            : throw new StorageUnavailableException("the holders that do not answer may have a newer recovery point; "
+                + "start them, or give them up with `quil storage drain`");
+    }
+
+    /// <inheritdoc cref="FenceGuard.LiftAsync"/>
+    public async Task LiftFenceAsync()
+    {
+        await LookAsync(auditsAll: true);
+        await _guard.LiftAsync();
+        await LookAsync(auditsAll: false);
+    }
+
+    async Task LookAsync(bool auditsAll)
+    {
+        await _survey.RunAsync(auditsAll);
+        await _guard.CheckAsync();
+    }
 
     async Task<ErasureCode> PrepareAsync()
     {
-        await _survey.RunAsync(auditsAll: false);
-        return IsSuperseded ? throw new StorageUnavailableException(StorageStatusBuilder.Superseded)
+        await LookAsync(auditsAll: false);
+        return _guard.Fence is { } fence ? throw new StorageUnavailableException(fence.Message)
             : _survey.Catalog.Code ?? throw new StorageUnavailableException("no code is set; run `quil storage code`");
     }
 }

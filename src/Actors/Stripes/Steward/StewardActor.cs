@@ -34,6 +34,11 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
         Receive<StripeBlocksNow>(_ => Enqueue(Flush()));
         Receive<StripeData>(data
             => Enqueue(async steward => new DataStriped(await steward.StripeDataAsync(data.SealedBlocks))));
+        Receive<LiftFence>(_ => Enqueue(static async steward =>
+        {
+            await steward.LiftFenceAsync();
+            return Akka.Done.Instance;
+        }));
         Receive<RoundDue>(_ => StartRound());
         Receive<Surveyed>(OnSurveyed);
         Receive<Worked>(OnWorked);
@@ -134,7 +139,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
         _failures = worked.Failure is { } reason
             ? (_failures.Count + 1, reason, _ports.Steady + (FailuresMax * _ports.Tuning.PollInterval))
             : default;
-        var isSteward = _isElected && _report.Status.Code is not null && !_steward.IsSuperseded;
+        var isSteward = _isElected && _report.Status.Code is not null && !_steward.IsFenced;
         Context.Parent.Tell(new StewardRoundEnded(isSteward, _steward.Census.NeedsRecoveryPoint));
         AdvanceJob(worked.Pause);
     }

@@ -17,6 +17,10 @@ sealed record StripeData(IReadOnlyList<ReadOnlyMemory<byte>> SealedBlocks);
 
 sealed record DataStriped(IReadOnlyList<Stripe> Stripes);
 
+/// <summary>To /user/storage/steward of any member: continue with the members' data, unless they are superseded.
+/// Answer: <see cref="Akka.Done"/> or <see cref="StorageRefused"/>.</summary>
+sealed record LiftFence;
+
 /// <summary>From the steward through its parent to the recovery actor.</summary>
 /// <param name="PinsHoldSpace">Newer recovery points would let deleted data be freed, or replace a broken one.
 /// </param>

@@ -23,9 +23,6 @@ sealed class StripeSurvey(IStewardPorts ports, HolderRoster roster, HolderAudito
 
     public StripeBacklog Backlog { get; private set; } = new(ports.Tuning, roster);
 
-    /// <summary>When the newest unknown piece was found.</summary>
-    public Instant UnknownSince { get; private set; }
-
     public async Task RunAsync(bool auditsAll)
     {
         await ports.SyncAsync();
@@ -95,8 +92,8 @@ sealed class StripeSurvey(IStewardPorts ports, HolderRoster roster, HolderAudito
             {
                 if (stripe is { } id)
                     _changed.Add(id);
-                else if (pieces.Contains(root) && pieces.Unknown.Add(root))
-                    UnknownSince = ports.Steady;
+                else if (pieces.Contains(root))
+                    pieces.Unknown.Add(root);
             }
         }
     }
@@ -111,7 +108,7 @@ sealed class StripeSurvey(IStewardPorts ports, HolderRoster roster, HolderAudito
             {
                 Backlog.Update(use, Catalog.Code, ports.Steady);
                 foreach (var holder in roster.All)
-                    holder.Pieces.Unknown.ExceptWith(use.Stripe.Roots);
+                    holder.Pieces.OnExplained(use.Stripe.Roots);
             }
             foreach (var id in page.Except(found.Select(static use => use.Stripe.Id)))
             {

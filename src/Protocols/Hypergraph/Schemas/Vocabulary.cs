@@ -25,7 +25,8 @@ public static class Vocabulary
 
     /// <summary>The vertices of storage on holders.</summary>
     internal const string Stripe = OsxPrefix + "Stripe", Holder = OsxPrefix + "Holder", Pin = OsxPrefix + "Pin",
-        Storage = OsxPrefix + "Storage", StorageMarket = OsxPrefix + "StorageMarket";
+        Storage = OsxPrefix + "Storage", StorageMarket = OsxPrefix + "StorageMarket",
+        Amendment = OsxPrefix + "Amendment";
 
     public const uint RoleFile = 0;
     public const uint RoleBlock = 1;

@@ -15,9 +15,10 @@ static class StorageAtoms
 {
     static readonly Bytes32 Holders = Property("holders"), Retired = Property("retired"), Record = Property("holder"),
         Code = Property("code"), Completed = Property("completed"), Choice = Property("market"),
+        Fence = Property("fence"), Intent = Property("amendment"),
         MarketAddress = new PrefixHash("QA/os/market/v1").Of(ReadOnlySpan<byte>.Empty);
 
-    static readonly PrefixHash HolderAddress = new("QA/os/holder/v1");
+    static readonly PrefixHash HolderAddress = new("QA/os/holder/v1"), IntentAddress = new("QA/os/amendment/v1");
 
     /// <summary>The vertex with the code. It exists from the first holder on, and is never removed.</summary>
     public static AtomKey Root { get; } = KeyOf(new PrefixHash("QA/os/storage/v1").Of(ReadOnlySpan<byte>.Empty));
@@ -61,6 +62,18 @@ static class StorageAtoms
     public static IReadOnlyList<OpBody> SetMarket(MarketChoice market)
         => [AddRoot, Add(MarketAddress, Vocabulary.StorageMarket, []), Set(MarketAddress, Choice, market.Write)];
 
+    /// <summary>Programs below chain level 5 ignore this register, and recovery points leave it out.</summary>
+    /// <param name="fence">Null lifts it.</param>
+    public static OpBody SetFence(AccountFence? fence)
+        => fence is null ? new SetValue(Root, 0, Fence, null) : Set(Root.Id.Data, Fence, fence.Write);
+
+    /// <summary>Needs chain level 5. Each member has its own vertex for a holder, so writes never compete.</summary>
+    public static IReadOnlyList<OpBody> SetIntent(AmendmentIntent intent)
+    {
+        var address = IntentAddress.Of(CatalogTable.Pair(intent.Holder, intent.Member));
+        return [Add(address, Vocabulary.Amendment, []), Set(address, Intent, intent.Write)];
+    }
+
     /// <summary>Like the other readers, null for an atom that is removed, malformed or of another type.</summary>
     public static Stripe? ReadStripe(AtomHistory? atom)
     {
@@ -91,6 +104,12 @@ static class StorageAtoms
 
     public static MarketChoice? ReadMarket(AtomHistory? atom)
         => atom is { IsAlive: true } ? Parse(BytesOf(atom, Choice), MarketChoice.Read) : null;
+
+    public static AccountFence? ReadFence(AtomHistory? root)
+        => root is null ? null : Parse(BytesOf(root, Fence), AccountFence.Read);
+
+    public static AmendmentIntent? ReadIntent(AtomHistory? atom)
+        => atom is null ? null : Parse(BytesOf(atom, Intent), AmendmentIntent.Read);
 
     static Bytes32 Property(string name) => Names.PropertyId(Vocabulary.OsxPrefix + name);
 

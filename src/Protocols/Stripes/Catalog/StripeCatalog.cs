@@ -19,8 +19,11 @@ sealed class StripeCatalog(IOrderedIndex index)
     readonly CatalogTable _changed = new(index, CatalogRow.Changed);
     readonly SortedDictionary<Bytes32, HolderRecord> _holders = [];
     readonly SortedDictionary<Bytes32, StoragePin> _pins = [];
+    readonly SortedDictionary<Bytes32, AmendmentIntent> _intents = [];
 
     public ErasureCode? Code { get; private set; }
+
+    public AccountFence? Fence { get; private set; }
 
     public MarketChoice? Market { get; private set; }
 
@@ -60,7 +63,10 @@ sealed class StripeCatalog(IOrderedIndex index)
                 Set(_pins, address, StorageAtoms.ReadPin(atom));
                 break;
             case Vocabulary.Storage when fact.Content.Key == StorageAtoms.Root:
-                Code = StorageAtoms.ReadCode(atom);
+                (Code, Fence) = (StorageAtoms.ReadCode(atom), StorageAtoms.ReadFence(atom));
+                break;
+            case Vocabulary.Amendment:
+                Set(_intents, address, StorageAtoms.ReadIntent(atom));
                 break;
             case Vocabulary.StorageMarket:
                 Market = StorageAtoms.ReadMarket(atom);
@@ -71,6 +77,8 @@ sealed class StripeCatalog(IOrderedIndex index)
                 break;
         }
     }
+
+    public AmendmentIntent[] IntentsOf(Bytes32 holder) => [.. _intents.Values.Where(one => one.Holder == holder)];
 
     public Stripe? Find(Bytes32 id) => _stripes.Find(id);
 

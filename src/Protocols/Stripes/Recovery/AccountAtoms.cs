@@ -17,7 +17,7 @@ sealed record AccountAtoms(ShardPlacement Placement, IReadOnlyList<AtomMap> Shar
     /// than to the account's contents.</summary>
     public static bool IsBookkeeping(AtomHistory atom)
         => atom.Content?.TypeIri is Vocabulary.Stripe or Vocabulary.Pin or WriteIntent.Type or CardAtoms.Type
-            or UploadAtoms.UploadType or UploadAtoms.PartType or UploadAtoms.PlanType;
+            or UploadAtoms.UploadType or UploadAtoms.PartType or UploadAtoms.PlanType or Vocabulary.Amendment;
 
     public AtomHistory? Find(AtomKey key) => Shards[Placement.IndexOf(Placement.ShardOf(key.Id.Data))].Find(key);
 

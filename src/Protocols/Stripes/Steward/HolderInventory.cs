@@ -35,6 +35,15 @@ sealed class HolderInventory
     /// <summary>Listed pieces that belong to no stripe of the catalog.</summary>
     public SortedSet<Bytes32> Unknown { get; } = [];
 
+    /// <summary>Pieces of no known stripe that the holder says it keeps outside its list.</summary>
+    public SortedSet<Bytes32> Unlisted { get; } = [];
+
+    /// <summary>The unknown and unlisted pieces that an operator has given up.</summary>
+    public SortedSet<Bytes32> Pruned { get; } = [];
+
+    /// <summary>The signed list has pieces that another state of the account may need.</summary>
+    public bool HasUnexplained => !Unknown.All(Pruned.Contains);
+
     public bool Contains(Bytes32 root) => Deal.Pieces.Contains(root);
 
     public bool IsDamaged(Bytes32 root) => _failed.Contains(root) || _reported.Contains(root);
@@ -102,6 +111,14 @@ sealed class HolderInventory
             _unverified.TrimExcess();
     }
 
+    /// <summary>These pieces have a stripe, or are gone.</summary>
+    public void OnExplained(IReadOnlyList<Bytes32> roots)
+    {
+        Unknown.ExceptWith(roots);
+        Unlisted.ExceptWith(roots);
+        Pruned.ExceptWith(roots);
+    }
+
     public void TouchAll() => _changed.Enqueue(Difference(Deal.Pieces, PieceList.Empty));
 
     /// <summary>The pieces that came, went, failed or recovered since the last call.</summary>
@@ -118,7 +135,7 @@ sealed class HolderInventory
     {
         _failed.ExceptWith(roots);
         _reported.ExceptWith(roots);
-        Unknown.ExceptWith(roots);
+        OnExplained(roots);
         _changed.Enqueue(roots);
     }
 }

@@ -30,6 +30,18 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
     /// <summary>It has proved that the account was restored elsewhere.</summary>
     public bool HasNewerEpoch { get; set; }
 
+    /// <summary>It has shown this steward both its list and its recovery point.</summary>
+    public bool WasHeard { get; set; }
+
+    /// <summary>Its recovery point, until the catalog is known to have it too.</summary>
+    public RecoveryHeader? UncheckedHeader { get; set; }
+
+    /// <summary>The list that was last compared with the catalog, and the result.</summary>
+    public (DealManifest? List, ListOrigin Origin) Checked { get; set; }
+
+    /// <summary>Its pieces may be those of newer members, but nothing proves or disproves that.</summary>
+    public bool MayBeAhead => Checked.Origin != ListOrigin.Own && Pieces.HasUnexplained;
+
     public bool IsReachable => Pieces.IsKnown && Failure is null;
 
     public bool IsLost => _silence >= tuning.LostAfter;

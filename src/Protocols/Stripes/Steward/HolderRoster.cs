@@ -12,7 +12,7 @@ sealed class HolderRoster(StorageTuning tuning)
     Dictionary<Bytes32, HolderMonitor> _byKey = [];
     object[] _availability = [], _room = [];
     Instant? _advanced;
-    int _needed = 1;
+    int _needed = 1, _parity;
 
     public IReadOnlyList<HolderMonitor> All { get; private set; } = [];
 
@@ -20,14 +20,16 @@ sealed class HolderRoster(StorageTuning tuning)
     /// </summary>
     public bool IsCutOff => All.Count(static holder => holder.IsReachable) < Math.Min(_needed, All.Count);
 
-    public bool IsSuperseded => All.Any(static holder => holder.HasNewerEpoch);
+    public int UnknownPieces => All.Sum(static holder => holder.Pieces.Unknown.Count + holder.Pieces.Unlisted.Count);
 
-    public int UnknownPieces => All.Sum(static holder => holder.Pieces.Unknown.Count);
+    /// <summary>The holders that have never answered this steward, and that nobody has given up.</summary>
+    public IEnumerable<HolderMonitor> Unheard => All.Where(static holder => !holder.WasHeard && !holder.IsDraining);
 
-    /// <summary>Whether the unknown pieces suggest that the catalog is an old copy or was lost. A catalog without a
-    /// recovery point may be that of a wiped member, whose data can still be restored from these pieces.</summary>
-    public bool UnknownNeedConfirmation(CatalogSummary catalog)
-        => UnknownPieces > (catalog.Pins.Any(static pin => pin.Completed is not null) ? tuning.UnknownPiecesMax : 0);
+    /// <summary>A whole stripe of newer members could be on the <see cref="Unheard"/> holders.</summary>
+    public bool MayHideNewerState => Unheard.Count() > _parity;
+
+    /// <summary>The catalog may be an old copy, so its records do not justify a deletion.</summary>
+    public bool IsInDoubt => MayHideNewerState || All.Any(static holder => holder.MayBeAhead);
 
     public HolderMonitor? Find(Bytes32 key) => _byKey.GetValueOrDefault(key);
 
@@ -35,6 +37,7 @@ sealed class HolderRoster(StorageTuning tuning)
     {
         All = [.. catalog.Holders.Select(record => Find(record.Key) ?? new HolderMonitor(record, tuning))];
         (_byKey, _needed) = (All.ToDictionary(static holder => holder.Key), catalog.Code?.K ?? 1);
+        _parity = catalog.Code?.Parity ?? 0;
         // Time without a round, as during a lost quorum, is no evidence against a holder.
         var elapsed = TimeSpan.FromTicks(Math.Min((now - (_advanced ?? now)).Ticks, 2 * tuning.PollInterval.Ticks));
         var isCutOff = IsCutOff;

@@ -25,11 +25,9 @@ sealed record StorageDemand(CatalogSummary Catalog, IReadOnlyList<HolderUse> Hol
     /// <summary>Striping, a repair or a move waits for room.</summary>
     public bool LacksRoom { get; init; }
 
-    /// <param name="isPruned">An operator has given up the unknown pieces.</param>
-    public static StorageDemand Of(
-        CatalogSummary catalog, HolderRoster roster, StripeBacklog backlog, bool isFull, bool isPruned)
+    public static StorageDemand Of(CatalogSummary catalog, HolderRoster roster, StripeBacklog backlog, bool isFull)
     {
-        var isCertain = backlog.Census.Unreadable.Count == 0 && (isPruned || !roster.UnknownNeedConfirmation(catalog));
+        var isCertain = backlog.Census.Unreadable.Count == 0 && !roster.IsInDoubt;
         // Then no stripe names a draining holder, even if that refuses to drop its copies.
         var isMoved = backlog.Moves.Count + backlog.Repairs.Count + backlog.Corrections.Count == 0;
         var lacksRoom = isFull || (backlog.Repairs.WaitsFor ?? backlog.Moves.WaitsFor) is not null;
@@ -42,7 +40,7 @@ sealed record StorageDemand(CatalogSummary Catalog, IReadOnlyList<HolderUse> Hol
             {
                 IsLeaving = holder.IsLeaving,
                 RefusesPieces = holder.RefusesPieces,
-                IsDispensable = isCertain && (holder.IsDraining || !holder.IsReachable)
+                IsDispensable = isCertain && !holder.Pieces.HasUnexplained && (holder.IsDraining || !holder.IsReachable)
                     && (backlog.Census.DependentsOf(holder.Key) == 0 || (holder.IsDraining && isMoved)),
             };
         }
@@ -61,5 +59,8 @@ readonly record struct HolderQuota(long Bytes, long NewDataBytes)
 /// <param name="View">Null unless the account has joined a market.</param>
 sealed record StorageSupply(PurchaseView? View, IReadOnlyDictionary<Bytes32, HolderQuota> Quotas)
 {
+    /// <summary>The market has a request of a higher account epoch.</summary>
+    public bool IsSuperseded { get; init; }
+
     public static StorageSupply None { get; } = new(null, new Dictionary<Bytes32, HolderQuota>());
 }

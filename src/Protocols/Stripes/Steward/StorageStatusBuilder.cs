@@ -10,15 +10,14 @@ readonly record struct StripingState(string? WaitsFor, long PiecesToMove);
 /// <summary>Describes a steward's knowledge for operators, and tracks the progress of its work.</summary>
 sealed class StorageStatusBuilder(HolderRoster roster)
 {
-    public const string Superseded = "the account was restored on another network, so this one no longer stripes, "
-        + "repairs or deletes; copy any newer objects over, and stop it";
-
     StorageWorkView[] _work = [];
 
     /// <summary>Combines a member's catalog with a steward's status, which may be older or empty.</summary>
     public static StorageStatusView Merge(CatalogSummary catalog, StorageStatusView steward) => steward with
     {
         Code = catalog.Code?.ToString(),
+        Fence = catalog.Fence?.Message,
+        Problems = catalog.Fence is { } fence ? [fence.Message] : steward.Fence is null ? steward.Problems : [],
         StripedBytes = catalog.StripedBytes,
         UnstripedBytes = catalog.UnstripedBytes,
         Stripes = steward.Steward is null ? catalog.Stripes : steward.Stripes,
@@ -47,7 +46,7 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             Holders = [.. roster.All.Select(holder => ViewOf(holder, census.DependentsOf(holder.Key)))],
             Work = _work,
         });
-        return status with { Problems = roster.IsSuperseded ? [Superseded] : [.. Problems(status, catalog)] };
+        return status.Fence is null ? status with { Problems = [.. Problems(status)] } : status with { Work = [] };
     }
 
     static StorageHolderView Merge(HolderRecord record, StorageHolderView? view)
@@ -100,7 +99,7 @@ sealed class StorageStatusBuilder(HolderRoster roster)
         return left with { Done = total - left.Total, Total = total };
     }
 
-    IEnumerable<string> Problems(StorageStatusView status, CatalogSummary catalog)
+    IEnumerable<string> Problems(StorageStatusView status)
     {
         if (status.UnreadableStripes > 0)
         {
@@ -121,10 +120,17 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             if (roster.Find(holder.Key) is not { Record.IsRented: true } && RemedyFor(holder) is { } remedy)
                 yield return $"holder {holder.Name} is {$"{holder.State}".ToLowerInvariant()}; {remedy}";
         }
-        if (roster.UnknownNeedConfirmation(catalog))
+        if (roster.MayHideNewerState && !roster.IsCutOff)
         {
-            yield return $"{status.UnknownPieces} pieces belong to no known stripe, so the members' data may be an "
-                + "old copy; if it is current, run `quil storage prune`";
+            yield return $"no space is freed, because {string.Join(", ", roster.Unheard.Select(h => h.Record.Name))} "
+                + "may have newer data than the members; start them, or give them up with `quil storage drain`";
+        }
+        if (status.UnknownPieces > roster.All.Sum(static holder => holder.Pieces.Pruned.Count))
+        {
+            yield return $"{status.UnknownPieces} pieces belong to no known stripe" + (roster.IsInDoubt
+                ? ", so the members' data may be an old copy and no space is freed; recover newer data with `quil "
+                    + "account restore`, or if there is none, run `quil storage prune`"
+                : ", as after a restore of the account or of a holder; `quil storage prune` frees their space");
         }
     }
 

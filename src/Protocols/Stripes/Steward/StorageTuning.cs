@@ -43,9 +43,6 @@ sealed record StorageTuning
     /// <summary>Bytes of pieces that one step keeps in memory, unless a single stripe has more.</summary>
     public long BatchBytes { get; init; } = 48 << 20;
 
-    /// <summary>More unknown pieces than this are deleted only after an operator has confirmed it.</summary>
-    public int UnknownPiecesMax { get; init; } = 1_000;
-
     /// <summary>How often each holder is asked for its state, and failed work is tried again.</summary>
     public TimeSpan PollInterval => TimeSpan.FromTicks(Math.Min(AuditInterval.Ticks, TimeSpan.TicksPerMinute));
 

@@ -72,7 +72,10 @@ sealed class StripeBacklog(StorageTuning tuning, HolderRoster roster)
     /// <summary>Whether an expired stripe's vertex may go. It stays for an absent holder, whose piece would otherwise
     /// be unknown when it returns.</summary>
     public bool HasNoPieces(Stripe stripe) => !roster.All.Any(holder
-        => holder.IsReachable ? stripe.Roots.Any(holder.Lists) : stripe.Holders?.Contains(holder.Key) == true);
+        => holder.IsReachable ? stripe.Roots.Any(holder.Lists) : MayHavePiece(stripe, holder));
+
+    static bool MayHavePiece(Stripe stripe, HolderMonitor absent)
+        => !absent.IsLost || stripe.Holders?.Contains(absent.Key) != false || stripe.Roots.Any(absent.Pieces.Contains);
 
     static bool IsInvolved(Stripe stripe, HolderMonitor holder)
         => stripe.Holders?.Contains(holder.Key) == true || stripe.Roots.Any(holder.Lists);

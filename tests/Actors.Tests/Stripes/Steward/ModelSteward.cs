@@ -49,6 +49,12 @@ sealed class ModelSteward(StewardWorld world, ModelShards.Replica member) : ISte
 
     public string Name => "n1";
 
+    public Bytes32 Key => _key;
+
+    public (int First, int Now) Level => world.Level;
+
+    public RecoveryCipher Cipher => field ??= new RecoveryCipher(new byte[32], world.Loop.Random.Bytes);
+
     public uint AccountEpoch => 0;
 
     public StorageTuning Tuning => world.Tuning;
@@ -163,7 +169,7 @@ sealed class ModelSteward(StewardWorld world, ModelShards.Replica member) : ISte
         if (amend is not { Changes.Dropped: [_, ..] dropped })
             return response;
         if (response is [(byte)HolderFault.Conflict] && world.Without == SafetyRule.DropOnlyAtKnownRevision)
-            await world.DirectClient().AmendAsync(holder.Record, holder.Core.Log.Deal, [], dropped);
+            await world.AmendAsync(holder, [], dropped);
         world.Ledger.Check();
         return response;
     }

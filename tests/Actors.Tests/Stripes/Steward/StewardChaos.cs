@@ -1,4 +1,5 @@
 using QuilActors.Actors.Stripes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit;
@@ -27,6 +28,8 @@ sealed class StewardChaos
             LostAfter = TimeSpan.FromSeconds(8),
             DeleteAfter = TimeSpan.FromSeconds(10),
         };
+        if (seed % 4 == 0)
+            _world.Level = (ChainLevel.Market, ChainLevel.Market);
         _world.AddHolders(7);
         _world.Write(StorageAtoms.SetCode(Loop.Pick(Codes)));
         _stewards = [_world.StartSteward(0), _world.StartSteward(1)];
@@ -84,7 +87,7 @@ sealed class StewardChaos
         last.Orders = StewardOrders.VerifyAll;
         _world.Settle(last);
         last.Orders = StewardOrders.DropUnknown;
-        Loop.Run(5);
+        _world.Settle(last);
         _world.AssertWhole();
         Assert.Empty(last.Status.Problems);
     }
@@ -184,7 +187,7 @@ sealed class StewardChaos
         var client = _world.DirectClient();
         var other = _world.Holders.First(holder => !keys.Contains(holder.Record.Key));
         await client.PutAsync(other.Record, root, _world.HolderOf(first).Disk.Pieces[root]);
-        await client.AmendAsync(other.Record, other.Core.Log.Deal, [new(root, stripe.PieceLength)], []);
+        await _world.AmendAsync(other, [new(root, stripe.PieceLength)], []);
         foreach (var key in new[] { other.Record.Key, first })
         {
             Shards.Append(Loop.Pick(_stewards).Member, [StorageAtoms.SetHolders(stripe.Id, [key, .. keys.Skip(1)])]);

@@ -131,8 +131,7 @@ public sealed class StewardTests
         var weakest = _world.Stripes[^1];
         var root = weakest.Roots.Single(Holders[1].Has);
         _world.Ledger.Destroyed.Add(root);
-        _world.Loop.Start(
-            () => _world.DirectClient().AmendAsync(Holders[1].Record, Holders[1].Core.Log.Deal, [], [root]));
+        _world.Loop.Start(() => _world.AmendAsync(Holders[1], [], [root]));
         var before = Holders.Sum(holder => holder.Transferred);
 
         _world.Loop.Run(20, () => Holders[0].Pieces.Count > 0);
@@ -267,38 +266,6 @@ public sealed class StewardTests
         _world.Loop.Start(async () => stripes = await other.StripeDataAsync([new byte[Block]]));
         _world.Loop.Run(10);
         Assert.Equal(new ErasureCode(3, 5), Assert.Single(stripes).Code);
-    }
-
-    [Theory]
-    [InlineData(true, 12, false)]
-    [InlineData(true, 11, true)]
-    [InlineData(false, 12, true)]
-    public void Pieces_that_an_old_journal_does_not_know_wait_for_the_operator(bool hasPoint, int limit, bool areKept)
-    {
-        _world.Tuning = _world.Tuning with { UnknownPiecesMax = limit };
-        Start(6);
-        _ = hasPoint ? Pin(1) : null;
-        var (backup, before) = (_world.Shards.Ops.ToList(), Stored);
-        _world.Put(8);
-        Settle();
-        _world.Ledger.IsEnabled = false;
-        _world.Shards.RollBack(backup);
-        Assert.Equal(areKept, Settle().Problems.Any(text => text.Contains("storage prune", StringComparison.Ordinal)));
-        Assert.Equal(before + (areKept ? 12 : 0), Stored);
-        Steward.Orders = StewardOrders.DropUnknown;
-        Settle();
-        _world.AssertWhole();
-    }
-
-    [Fact]
-    public void All_work_stops_once_one_holder_proves_a_newer_account_epoch()
-    {
-        Start(7);
-        var before = Stored;
-        _world.Loop.Start(() => _world.DirectClient(epoch: 1).StatusAsync(Holders[0].Record));
-        _world.Write([.. _world.Written.ToList().Select(_world.Deletion)]);
-        Assert.Equal([StorageStatusBuilder.Superseded], Settle().Problems);
-        Assert.Equal(before, Stored);
     }
 
     [Fact]

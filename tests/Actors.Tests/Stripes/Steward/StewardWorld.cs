@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Stripes;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
@@ -49,6 +51,8 @@ sealed class StewardWorld
 
     /// <summary>The chance that a steward stalls at an ordinary step.</summary>
     public double FaultRate { get; set; }
+
+    public (int First, int Now) Level { get; set; } = (ChainLevel.Highest, ChainLevel.Highest);
 
     public SafetyRule Without { get; init; }
 
@@ -109,6 +113,16 @@ sealed class StewardWorld
         => Task.FromResult<HolderResult<HolderBytes>>(new HolderBytes(
             HolderOf(address.Key).Serve(default, [.. head, .. body.Span], Loop.Now))),
         default, Account, epoch, Loop.Random.Bytes);
+
+    /// <summary>Amends a list at once, as a further steward of these members.</summary>
+    public Task AmendAsync(ModelHolder holder, IReadOnlyList<PieceEntry> added, IReadOnlyList<Bytes32> dropped)
+    {
+        var deal = holder.Core.Log.Deal;
+        var intent = AmendmentIntent.Next(holder.Record.Key, RandomId(), [], deal, new PieceChanges(added, dropped));
+        foreach (var member in Level.Now >= ChainLevel.Safety ? Shards.Members : [])
+            Shards.Append(member, StorageAtoms.SetIntent(intent));
+        return DirectClient().AmendAsync(holder.Record, deal, added, dropped);
+    }
 
     public ModelHolder HolderOf(Bytes32 key) => Holders.Single(holder => holder.Record.Key == key);
 
