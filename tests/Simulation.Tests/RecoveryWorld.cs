@@ -37,6 +37,7 @@ sealed class RecoveryWorld : IDisposable
             Holders = holders,
             ShardBits = 1,
             HasServices = true,
+            AdminTurn = TimeSpan.FromSeconds(2),
             Storage = StorageTuning.Devnet with
             {
                 RecoveryInterval = TimeSpan.FromSeconds(intervalSeconds),

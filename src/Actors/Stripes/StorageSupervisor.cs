@@ -47,7 +47,7 @@ sealed class StorageSupervisor : ReceiveActor
         });
         Receive<StripeBlocksNow>(request => Steward.Forward(request));
         Receive<MakeRecoveryPoint>(static make => make.Force, make
-            => _ = Steward.Ask<object>(new LiftFence(), MakeRecoveryPoint.Timeout).PipeTo(Self, Sender,
+            => Background.Pipe(() => Steward.Ask<object>(new LiftFence(), MakeRecoveryPoint.Timeout), Self, Sender,
                 success: answer => answer is StorageRefused ? answer : new FenceLifted(make), failure: RefusalOf));
         Receive<FenceLifted>(lifted => Recovery.Forward(lifted.Command));
         Receive<RecoveryCommand>(command => Recovery.Forward(command));

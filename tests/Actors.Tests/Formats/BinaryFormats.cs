@@ -36,6 +36,8 @@ static class BinaryFormats
         ["atom.part"] = Of(bytes => PartBody.Read(bytes), body => body.ToArray()),
         ["atom.plan"] = Of(bytes => PlanBody.Read(bytes), body => body.ToArray()),
         ["atom.upload"] = Of(bytes => UploadBody.Read(bytes), body => body.ToArray()),
+        ["catalog.amendment"] = OfFields(AmendmentIntent.Read, intent => intent.Write),
+        ["catalog.fence"] = OfFields(AccountFence.Read, fence => fence.Write),
         ["catalog.holder"] = OfFields(HolderRecord.Read, holder => holder.Write),
         ["catalog.market"] = OfFields(MarketChoice.Read, market => market.Write),
         ["catalog.stripe"] = OfFields(Stripe.Read, stripe => stripe.Write),

@@ -13,6 +13,8 @@ public sealed class GoldenBinaryTests
     /// different value. An entry can be removed once it is stored.</summary>
     static readonly (string Format, object Value)[] Additions =
     [
+        ("catalog.amendment", new AmendmentIntent(Bytes32.Zero, Bytes32.Zero, 1, 2, default) { IsProvisional = true }),
+        ("catalog.fence", AccountFence.OfMarket),
         ("catalog.holder", new HolderRecord(Bytes32.Zero, "attic", ["/ip4/127.0.0.1/tcp/1"], "home", SizeBytes: 2)),
     ];
 

@@ -55,7 +55,7 @@ sealed class CatalogActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _ = FenceNote.ReadAsync(_blobs).PipeTo(Self, failure: _ => new FenceNote(Fence: null));
+        Background.Pipe(() => FenceNote.ReadAsync(_blobs), Self, failure: _ => new FenceNote(Fence: null));
         _shards.Tell(new SubscribeAtoms(Self));
     }
 
@@ -68,7 +68,7 @@ sealed class CatalogActor : ReceiveActor, IWithTimers
         if (StorageAtoms.ReadFence(root) is var fence && fence != _status.Fence)
         {
             _status.Fence = fence;
-            _ = new FenceNote(fence).KeepAsync(_blobs);
+            Background.Run(() => new FenceNote(fence).KeepAsync(_blobs));
         }
         if (_isInUse || root is null)
             return;

@@ -30,7 +30,7 @@ sealed class HolderAuditor(IStewardPorts ports, HolderRoster roster, TransferBud
                 ? !listsAreStale && now < schedule.Poll : !await IsBackAsync(holder, schedule))
                 return;
             (schedule.Poll, schedule.Probe) = (now + ports.Tuning.PollInterval, null);
-            var needsHeader = auditsAll || !holder.WasHeard || holder.MayBeAhead;
+            var needsHeader = auditsAll || !holder.WasHeard || holder.Pieces.HasUnexplained;
             if (await _calls.RefreshAsync(holder) && await ReadSuspectsAsync(holder)
                 && (!needsHeader || await _calls.ReadHeaderAsync(holder))
                 && (now < schedule.Audit || await AuditAsync(holder, schedule, now)))

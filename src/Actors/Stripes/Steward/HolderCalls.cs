@@ -4,6 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 
+/// <param name="IsListed">Some pieces were added to the list.</param>
+/// <param name="Damaged">The pieces of which the holder has no intact copy, by its own account.</param>
+sealed record PiecesReclaimed(bool IsListed, long BytesRead, IReadOnlyList<Bytes32> Damaged);
+
 /// <summary>The steward's requests to holders, whose outcomes update their monitors. Calls for different holders may
 /// run in parallel.</summary>
 sealed class HolderCalls(IStewardPorts ports)
@@ -87,6 +91,24 @@ sealed class HolderCalls(IStewardPorts ports)
         return failure is null;
     }
 
+    /// <summary>A page of the pieces that the holder keeps outside its list; empty if it does not tell.</summary>
+    public async Task<IReadOnlyList<PieceEntry>> ListUnlistedAsync(HolderMonitor holder, Bytes32? after)
+        => (await ports.Holders.UnlistedAsync(holder.Record, after)).Value?.Pieces ?? [];
+
+    /// <summary>Lists those of these pieces that the holder still has, after reading each.</summary>
+    public async Task<PiecesReclaimed> ReclaimAsync(HolderMonitor holder, IEnumerable<PieceEntry> pieces)
+    {
+        var (intact, damaged) = (new List<PieceEntry>(), new List<Bytes32>());
+        foreach (var piece in pieces.Distinct())
+        {
+            if (await ReclaimAsync(holder.Record, piece) is not { } failure) intact.Add(piece);
+            else if (Note(holder, failure).Fault == HolderFault.Missing) damaged.Add(piece.Root);
+            else break;
+        }
+        return new PiecesReclaimed(intact.Count > 0 && await AddAsync(holder, [.. intact]) is null,
+            intact.Sum(static piece => (long)piece.Length), damaged);
+    }
+
     /// <summary>Raises the revision of the list as this steward knows it, and drops pieces from it. It fails if anyone
     /// else has amended the list, and is never retried, because the caller's decision is then out of date.</summary>
     public async Task<bool> CompareAndDropAsync(HolderMonitor holder, IReadOnlyList<Bytes32> roots)
@@ -103,6 +125,19 @@ sealed class HolderCalls(IStewardPorts ports)
                 return Note(holder, failure);
         }
         return null;
+    }
+
+    async Task<HolderFailure?> ReclaimAsync(HolderAddress holder, PieceEntry piece)
+    {
+        var refusal = await ports.Holders.ReclaimAsync(holder, piece);
+        if (refusal is { Fault: not HolderFault.Malformed })
+            return refusal;
+        var read = await ports.Holders.GetPieceAsync(holder, piece);
+        // A holder of an earlier release lists only what was just put.
+        if (read.IsOk && refusal is not null)
+            return await ports.Holders.PutAsync(holder, piece.Root, read.Value.Bytes);
+        read.Value?.Lent?.GiveBack();
+        return read.Failure;
     }
 
     async Task<HolderFailure?> AddAsync(HolderMonitor holder, PieceEntry[] entries)

@@ -76,7 +76,7 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
             .Where(copy => copy.Holder == holder && !failed.Contains(holder) && !failed.Contains(copy.Named))
             .Select(static copy => copy.Root));
         Array.ForEach(ids, id => queue.Defer(id, HolderFailed));
-        return true;
+        return !isInDoubt || copies.Length > 0;
     }
 
     /// <summary>The absence of a stripe justifies nothing, so this drops only what an operator has given up.</summary>
@@ -88,6 +88,19 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
         var unknown = await DecideAsync(
             () => ports.QueryAsync(catalog => Array.FindAll(roots, root => catalog.StripeOfPiece(root) is null)));
         return await DropAsync(holder => unknown.Distinct().Where(holder.Pieces.Pruned.Contains));
+    }
+
+    /// <summary>A piece of an existing stripe is dropped only from a list that lacks it, so no copy stops counting.
+    /// </summary>
+    public async Task<bool> DropLeftoversAsync()
+    {
+        if (Roster.All.Where(static holder => holder.IsReachable).SelectMany(static holder => holder.Pieces.Leftovers)
+            .Distinct().Take(PieceChanges.CountMax).ToArray() is not { Length: > 0 } roots || IsPaused)
+            return false;
+        var removed = await DecideAsync(
+            () => ports.QueryAsync(catalog => roots.Where(root => catalog.StripeOfPiece(root) is null).ToHashSet()));
+        return await DropAsync(holder => roots.Where(root
+            => holder.Pieces.Leftovers.Contains(root) && (removed.Contains(root) || !holder.Lists(root))));
     }
 
     async Task<T> DecideAsync<T>(Func<Task<T>> read)

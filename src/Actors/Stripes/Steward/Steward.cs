@@ -16,6 +16,7 @@ sealed class Steward
     readonly StripeSurvey _survey;
     readonly BlockStriper _striper;
     readonly PieceMover _mover;
+    readonly PieceReclaimer _reclaimer;
     readonly Rebalancer _rebalancer;
     readonly PieceCollector _collector;
     readonly StorageStatusBuilder _status;
@@ -31,6 +32,7 @@ sealed class Steward
         _survey = new StripeSurvey(ports, _roster, _auditor);
         _striper = new BlockStriper(ports, _survey, _budget);
         _mover = new PieceMover(ports, _survey, _budget);
+        _reclaimer = new PieceReclaimer(ports, _survey, _budget);
         _rebalancer = new Rebalancer(ports, _survey, _mover, _budget);
         _collector = new PieceCollector(ports, _survey);
         _status = new StorageStatusBuilder(_roster);
@@ -72,11 +74,12 @@ sealed class Steward
         _budget.Refill(_ports.Steady);
         Func<Task<bool>>[] steps =
         [
-            _mover.CorrectAsync, _mover.RepairAsync,
+            _mover.CorrectAsync, _reclaimer.ReclaimAsync, _mover.RepairAsync,
             _collector.DropSurplusAsync, _collector.RetireAsync, _collector.DeleteAsync, _collector.DropPrunedAsync,
             async () => await _striper.StripeAsync(code)
                 || (_striper.Shortage is not null && await _rebalancer.RunAsync(code)),
             _mover.MoveAsync, _auditor.VerifyAsync, () => _striper.RewriteAsync(code),
+            _reclaimer.ScanAsync, _collector.DropLeftoversAsync,
         ];
         var hasWorked = false;
         foreach (var step in steps.TakeWhile(_ => !IsFenced))

@@ -10,7 +10,7 @@ sealed class StripeSurvey(IStewardPorts ports, HolderRoster roster, HolderAudito
     /// <summary>Bounds each query, since reads of objects wait for the catalog too.</summary>
     public const int PageStripes = 32;
 
-    const int PageKeys = 1_024;
+    public const int PageKeys = 1_024;
 
     readonly SortedSet<Bytes32> _changed = [];
     readonly HashSet<Bytes32> _removed = [];
@@ -87,13 +87,14 @@ sealed class StripeSurvey(IStewardPorts ports, HolderRoster roster, HolderAudito
     {
         foreach (var roots in pieces.TakeChanged().Chunk(PageKeys))
         {
-            var stripes = await ports.QueryAsync(catalog => Array.ConvertAll(roots, catalog.StripeOfPiece));
-            foreach (var (root, stripe) in roots.Zip(stripes))
+            var stripes = await ports.QueryAsync(catalog
+                => Array.ConvertAll(roots, root => (catalog.StripeOfPiece(root), catalog.WasRemoved(root))));
+            foreach (var (root, (stripe, wasRemoved)) in roots.Zip(stripes))
             {
                 if (stripe is { } id)
                     _changed.Add(id);
                 else if (pieces.Contains(root))
-                    pieces.Unknown.Add(root);
+                    (wasRemoved ? pieces.Leftovers : pieces.Unknown).Add(root);
             }
         }
     }

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Stripes;
 /// <summary>Who signed a holder's piece list.</summary>
 enum ListOrigin
 {
-    /// <summary>The members have no intents to compare it with.</summary>
+    /// <summary>The members' intents do not tell.</summary>
     Unverified,
 
     /// <summary>These members, or those that they have superseded.</summary>
@@ -35,7 +35,12 @@ sealed record AmendmentIntent(Bytes32 Holder, Bytes32 Member, ulong Floor, ulong
     public static ListOrigin OriginOf(
         DealManifest? list, IReadOnlyList<AmendmentIntent> intents, uint epoch, bool areComplete)
     {
-        if (list is null || list.Epoch < epoch || intents.Any(intent => intent.Covers(list)))
+        if (list is null || list.Epoch < epoch || intents.Any(intent => intent.Names(list)))
+            return ListOrigin.Own;
+        // A holder that has lost its list repeats revisions, so the floor no longer shows who signed a later one.
+        if (intents.Any(intent => intent.Revision < list.Revision && list.Revision <= intent.Floor))
+            return ListOrigin.Unverified;
+        if (intents.Any(intent => list.Revision <= intent.Floor))
             return ListOrigin.Own;
         var newest = intents.MaxBy(static intent => (intent.Highest, intent.IsProvisional));
         return newest?.IsProvisional ?? !areComplete ? ListOrigin.Unverified : ListOrigin.Foreign;
@@ -43,7 +48,8 @@ sealed record AmendmentIntent(Bytes32 Holder, Bytes32 Member, ulong Floor, ulong
 
     /// <summary>An intent that covers this list, and all that these intents cover.</summary>
     public static AmendmentIntent Adopt(Bytes32 holder, Bytes32 member, IEnumerable<AmendmentIntent> intents, Deal list)
-        => new(holder, member, intents.Select(static intent => intent.Highest).Append(list.Revision).Max(), 0, default);
+        => new(holder, member, intents.Select(static intent => intent.Highest).Append(list.Revision).Max(),
+            list.Revision, list.Pieces.Root);
 
     /// <summary>A member's intent to amend a list.</summary>
     public static AmendmentIntent Next(
@@ -75,5 +81,5 @@ sealed record AmendmentIntent(Bytes32 Holder, Bytes32 Member, ulong Floor, ulong
         };
     }
 
-    bool Covers(DealManifest list) => list.Revision <= Floor || (list.Revision, list.ListRoot) == (Revision, ListRoot);
+    bool Names(DealManifest list) => (list.Revision, list.ListRoot) == (Revision, ListRoot);
 }

@@ -88,6 +88,12 @@ static class StorageAtoms
         };
     }
 
+    /// <summary>The pieces of a stripe that has a tombstone; none for any other atom.</summary>
+    public static IReadOnlyList<Bytes32> ReadRemovedPieces(AtomHistory? atom)
+        => atom is { IsAlive: false, Content: { TypeIri: Vocabulary.Stripe } content }
+            ? Parse(content.Body.Span, (ref reader) => Stripe.ReadBody(ref reader, content.Id.Data))?.Roots ?? []
+            : [];
+
     public static HolderRecord? ReadHolder(AtomHistory? atom)
         => atom is { IsAlive: true, Content.TypeIri: Vocabulary.Holder }
             ? Parse(BytesOf(atom, Record), HolderRecord.Read)

@@ -5,13 +5,15 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Stripes;
 
 /// <summary>A projection of the shards: stripes, their blocks, holders, pins and the code. Facts may repeat and arrive
-/// in any order across atoms. Only holders and pins are kept in memory. Not thread-safe, and its lazy sequences are
+/// in any order across atoms. Stripes and blocks are kept in the index. Not thread-safe, and its lazy sequences are
 /// valid only until the next change.</summary>
 /// <remarks>A block that has not arrived yet looks like a deleted one. Before acting on a block's absence, catch up
 /// with a majority <i>after</i> seeing its stripe.</remarks>
 /// <param name="index">Empty, and not shared.</param>
 sealed class StripeCatalog(IOrderedIndex index)
 {
+    const int RemovedPiecesMax = 8_192;
+
     static readonly OsSchema Rules = new();
 
     readonly BlockRows _blocks = new(index);
@@ -20,6 +22,7 @@ sealed class StripeCatalog(IOrderedIndex index)
     readonly SortedDictionary<Bytes32, HolderRecord> _holders = [];
     readonly SortedDictionary<Bytes32, StoragePin> _pins = [];
     readonly SortedDictionary<Bytes32, AmendmentIntent> _intents = [];
+    HashSet<Bytes32> _removed = [], _removedEarlier = [];
 
     public ErasureCode? Code { get; private set; }
 
@@ -54,6 +57,9 @@ sealed class StripeCatalog(IOrderedIndex index)
         {
             case Vocabulary.Stripe:
                 SetStripe(address, StorageAtoms.ReadStripe(atom));
+                if (_removed.Count >= RemovedPiecesMax)
+                    (_removedEarlier, _removed) = (_removed, []);
+                _removed.UnionWith(StorageAtoms.ReadRemovedPieces(fact.History));
                 break;
             case Vocabulary.Holder:
                 Set(_holders, address, StorageAtoms.ReadHolder(atom));
@@ -87,6 +93,9 @@ sealed class StripeCatalog(IOrderedIndex index)
 
     /// <summary>The id of a stripe in any state that has a piece with this root.</summary>
     public Bytes32? StripeOfPiece(Bytes32 root) => _stripes.OfPiece(root);
+
+    /// <summary>Whether a recent tombstone names this piece, which a late amendment may have listed since.</summary>
+    public bool WasRemoved(Bytes32 root) => _removed.Contains(root) || _removedEarlier.Contains(root);
 
     /// <summary>Every stripe that lists a block: the living ones first, and then the highest first.</summary>
     public IReadOnlyList<Stripe> StripesOf(Bytes32 block)

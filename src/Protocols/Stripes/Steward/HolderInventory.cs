@@ -38,6 +38,9 @@ sealed class HolderInventory
     /// <summary>Pieces of no known stripe that the holder says it keeps outside its list.</summary>
     public SortedSet<Bytes32> Unlisted { get; } = [];
 
+    /// <summary>Pieces of removed stripes, and unlisted ones that are damaged.</summary>
+    public SortedSet<Bytes32> Leftovers { get; } = [];
+
     /// <summary>The unknown and unlisted pieces that an operator has given up.</summary>
     public SortedSet<Bytes32> Pruned { get; } = [];
 
@@ -117,6 +120,7 @@ sealed class HolderInventory
         Unknown.ExceptWith(roots);
         Unlisted.ExceptWith(roots);
         Pruned.ExceptWith(roots);
+        Leftovers.ExceptWith(roots);
     }
 
     public void TouchAll() => _changed.Enqueue(Difference(Deal.Pieces, PieceList.Empty));

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
@@ -47,6 +48,13 @@ sealed class StripeAssessment
         0 => [.. _missing, .. _awaited],
         _ => _isUrgent || Misplaced.Count > 0 || _missing.Count >= Math.Max(1, Stripe.Code.Parity / 3) ? _missing : [],
     };
+
+    public bool MayReclaim => Available.Count < Locations.Length && _roster.All.Any(holder => ToReclaim(holder).Any());
+
+    /// <summary>The unavailable pieces that this holder may have without listing them.</summary>
+    public IEnumerable<PieceEntry> ToReclaim(HolderMonitor holder) => _missing.Concat(_awaited)
+        .Where(index => holder.IsReachable && (Spare < 0 || Locations[index] == holder.Key))
+        .Select(index => new PieceEntry(Stripe.Roots[index], Stripe.PieceLength)).Where(one => !holder.Lists(one.Root));
 
     void Locate(int index)
     {

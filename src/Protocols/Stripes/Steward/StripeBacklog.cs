@@ -12,6 +12,9 @@ sealed class StripeBacklog(StorageTuning tuning, HolderRoster roster)
     /// <summary>The weakest first.</summary>
     public WorkQueue Repairs { get; } = new();
 
+    /// <summary>A holder may still have a missing piece. In the order of the repairs.</summary>
+    public WorkQueue Reclaims { get; } = new();
+
     public WorkQueue Moves { get; } = new();
 
     public WorkQueue Surplus { get; } = new();
@@ -30,7 +33,8 @@ sealed class StripeBacklog(StorageTuning tuning, HolderRoster roster)
 
     public StripeCensus Census { get; } = new();
 
-    WorkQueue[] Queues => field ??= [Corrections, Repairs, Moves, Surplus, Rewrites, Retirements, Deletions, .. Joins];
+    WorkQueue[] Queues
+        => field ??= [Corrections, Reclaims, Repairs, Moves, Surplus, Rewrites, Retirements, Deletions, .. Joins];
 
     public void Retry(int count) => Array.ForEach(Queues, queue => queue.Retry(count));
 
@@ -84,6 +88,7 @@ sealed class StripeBacklog(StorageTuning tuning, HolderRoster roster)
     {
         var id = pieces.Stripe.Id;
         Corrections.Set(id, pieces.NeedsCorrection ? pieces.Spare : null);
+        Reclaims.Set(id, pieces.MayReclaim ? pieces.Spare : null);
         Repairs.Set(id, pieces.ToRebuild.Count > 0 ? pieces.Spare : null);
         Moves.Set(id, pieces.Misplaced.Count > 0 ? pieces.Spare : null);
         Surplus.Set(id, pieces is { Surplus.Count: > 0, Spare: >= 0 } ? 0 : null);

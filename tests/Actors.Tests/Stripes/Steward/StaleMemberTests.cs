@@ -93,7 +93,8 @@ public sealed class StaleMemberTests
             Assert.Null(Restart().Fence);
         }
         DeleteAll();
-        Assert.Equal((4, 4), (Settle().UnknownPieces, Listed.Length));
+        Assert.Empty(Settle().Problems);
+        Assert.Empty(Listed);
     }
 
     [Fact]
