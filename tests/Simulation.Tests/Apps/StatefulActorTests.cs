@@ -115,17 +115,17 @@ public sealed class StatefulActorTests : IDisposable
     }
 
     [Fact]
-    public void A_failing_alarm_becomes_a_dead_letter_and_can_be_set_again()
+    public void A_failing_alarm_leaves_one_dead_letter_and_is_repeated_until_it_commits()
     {
         var alarms = 0;
-        _afterMethod = guest => Trap(guest.Event.Text("method") == "alarm" && ++alarms <= 3, CallOutcome.OutOfFuel);
+        _afterMethod = guest => Trap(guest.Event.Text("method") == "alarm" && ++alarms <= 4, CallOutcome.OutOfFuel);
         Call("arm");
-        _network.Run(40);
+        _network.Run(55);
         var dead = Assert.Single(_network.Peek(AppNames.DeadLetterQueue(CounterApp.Name)));
         Assert.Contains("actor Counter/ann alarm: OutOfFuel", dead!.ToJsonString());
+        Assert.Equal((4, "0"), (alarms, Call("total")));
 
-        Call("arm");
-        _network.Run(5);
+        _network.Run(15);
 
         Assert.Equal("1", Call("total"));
     }

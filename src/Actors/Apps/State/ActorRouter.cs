@@ -40,13 +40,13 @@ sealed class ActorRouter(AppScope scope)
         {
             var message = ActorMessage.OfQueueBody(queued.Body, queued.Hops);
             if (!ActorSetup.ClassesOf(app.Manifest).Contains(message.Actor.Class))
-                return [Settlement.Failed(queued, $"the app has no binding for the class {message.Actor.Class}")];
+                return [message.OnFailure(queued, $"the app has no binding for the class {message.Actor.Class}")];
             var reply = await RetryAsync(new(message, Queued: queued.Ref), app.Manifest.Limits.Time + DeliveryMargin,
                 (attempt, number) => AskAsync(app, attempt, number));
             return reply.Outcome switch
             {
                 ActorOutcome.Done => [],
-                ActorOutcome.Failed => [Settlement.Failed(queued, $"{message}: {reply.Code}: {reply.Message}")],
+                ActorOutcome.Failed => [message.OnFailure(queued, $"{message}: {reply.Code}: {reply.Message}")],
                 _ => [Settlement.Postponed(queued)],
             };
         }

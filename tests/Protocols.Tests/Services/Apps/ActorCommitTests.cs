@@ -126,6 +126,21 @@ public sealed class ActorCommitTests
     }
 
     [Fact]
+    public void An_alarm_outlives_its_message_and_is_sent_again_within_an_hour()
+    {
+        _world.Begin().SetAlarm(1).Commit();
+        _world.Skip(1);
+        _world.Skip(15 * 86_400);
+        _world.Skip(3_600);
+
+        var method = _world.Begin(Assert.Single(_world.Receive()));
+
+        Assert.False(method.Transaction.IsObsolete);
+        method.Commit();
+        Assert.Equal((0, false, 0, 0), Effects);
+    }
+
+    [Fact]
     public void An_alarm_that_is_replaced_while_its_message_waits_does_not_run()
     {
         _world.Begin().SetAlarm(1).Commit();

@@ -141,6 +141,17 @@ public sealed class EventTriggerTests
     }
 
     [Fact]
+    public void An_event_waits_while_a_deploy_has_removed_the_code_of_its_function()
+    {
+        _world.Deploy();
+        _world.Do(AppCalls.Deploy(new() { Name = Name, Site = new() { Bucket = "pages" } }));
+        _world.Do(TriggerCalls.DeliverBucketEvent(
+            TriggerJson.Default.Encode(new RoutedBucketEvent(Function, "docs", "a", "kept", 0))));
+        _world.Do(AppCalls.Rollback(Name));
+        Assert.Equal("kept:1", _world.Handle());
+    }
+
+    [Fact]
     public void A_target_must_spell_the_name_of_its_function_exactly()
     {
         _world.Deploy();

@@ -15,6 +15,9 @@ sealed record ActorMessage(ActorKey Actor, string Method, byte[] Arguments, int 
     /// <summary>For an alarm, its <see cref="ActorAlarm.Token"/>.</summary>
     public long? AlarmToken { get; init; }
 
+    /// <summary>Whether an earlier message of this alarm has failed. Only the queue's body has this.</summary>
+    internal bool IsRepeat { get; init; }
+
     /// <summary>An alarm starts a new chain of calls, so that an actor can set alarms indefinitely.</summary>
     public static ActorMessage OfAlarm(ActorKey actor, long token)
         => new(actor, AlarmMethod, [.. "[]"u8]) { AlarmToken = token };
@@ -38,7 +41,7 @@ sealed record ActorMessage(ActorKey Actor, string Method, byte[] Arguments, int 
         var fields = Input.Parse(body);
         var actor = ActorKey.Of(fields.Required("class"), fields.Required("id"));
         if (fields.Number("alarm", 0, long.MaxValue) is { } token)
-            return OfAlarm(actor, token);
+            return OfAlarm(actor, token) with { IsRepeat = fields.Flag("repeat") };
         var arguments = Encoding.UTF8.GetBytes(fields.Required("arguments", int.MaxValue));
         return new(actor, MethodOf(fields), ArgumentsOf(arguments, ActorLimits.SendArgumentBytesMax), hops);
     }
@@ -51,7 +54,12 @@ sealed record ActorMessage(ActorKey Actor, string Method, byte[] Arguments, int 
         ["method"] = Method,
         ["arguments"] = Encoding.UTF8.GetString(Arguments),
         ["alarm"] = AlarmToken,
+        ["repeat"] = IsRepeat ? true : null,
     }.Tidy()));
+
+    /// <summary>An alarm leaves only one dead letter. Its row causes all later attempts.</summary>
+    public Settlement OnFailure(AppMessage queued, string reason)
+        => IsRepeat ? Settlement.Done(queued) : Settlement.Failed(queued, reason);
 
     public GuestMessage ToEvent() => GuestMessage.Of(
         new() { ["kind"] = "actor", ["class"] = Actor.Class, ["id"] = Actor.Id, ["method"] = Method }, Arguments);

@@ -17,7 +17,7 @@ sealed record ActorRow(long Store, long Version, long Changed, int Bytes = 0, Ac
 sealed class ActorStore(ActorRows rows)
 {
     const string Actors = "a/", Due = "d/";
-    const int TimeChars = 12, AlarmsPerStep = 200, AlarmCheckMs = 30_000;
+    const int TimeChars = 12, AlarmsPerStep = 200, AlarmCheckMs = 30_000, AlarmCheckMsMax = 3_600_000;
 
     // A prefix scan misses keys that continue with U+FFFF, so this goes between a prefix and a user's text.
     const char TextMark = '=';
@@ -64,21 +64,20 @@ sealed class ActorStore(ActorRows rows)
         AppNames.ActorQueue(rows.App), message.ToQueueBody(), message.Actor.Group, message.Hops).Sequence;
 
     /// <summary>Sends the messages of due alarms. An alarm stays set until its method commits, so it can be cancelled
-    /// until then. One whose message has left the queue in another way, as a dead letter does, is removed.</summary>
+    /// until then. One whose message has left the queue in another way, as a dead letter does, is sent again.
+    /// </summary>
     public void FireAlarms()
     {
         for (var step = 0; step < AlarmsPerStep && NextDue <= _tx.Now; step++)
         {
             var actor = ActorOf(rows.Keys(Due).First()[TimeChars..]);
             var row = Find(actor)!;
-            var message = row.AlarmMessage ?? Send(ActorMessage.OfAlarm(actor, row.Alarm!.Token));
-            // The interval doubles, so the alarms of a disabled app cause few writes.
+            var message = row.AlarmMessage is { } sent && IsQueued(sent) ? sent
+                : Send(ActorMessage.OfAlarm(actor, row.Alarm!.Token) with { IsRepeat = row.AlarmMessage is not null });
+            // The interval doubles, so the alarms of a disabled or broken app cause few writes.
             var wait = row.AlarmMessage is null ? 0 : _tx.Now - Math.Max(row.Alarm!.Time, row.Changed);
-            var next = _tx.Now + Math.Max(wait, AlarmCheckMs);
-            if (IsQueued(message))
-                Replace(actor, row, row with { DueAt = next, AlarmMessage = message });
-            else
-                Write(actor, new(new Dictionary<string, byte[]?>()) { SetsAlarm = true });
+            var next = _tx.Now + Math.Clamp(wait, AlarmCheckMs, AlarmCheckMsMax);
+            Replace(actor, row, row with { DueAt = next, AlarmMessage = message });
         }
     }
 

@@ -27,11 +27,14 @@ sealed class TriggerService(TableTransaction tx, Input input)
             => Json.ToOutput(new MessageReceiver(tx, Json.Decode<ReceiveRequest>(input)).Receive()),
         nameof(TriggerCalls.Settle) => Settle(Json.Decode<SettleRequest>(input)),
         nameof(TriggerCalls.InvokeLater) => InvokeLater(Json.Decode<AsyncInvocation>(input)),
-        nameof(TriggerCalls.CheckFunction) => new() { ["App"] = AppOf(tx, Json.Decode<FunctionArn>(input)).Name },
+        nameof(TriggerCalls.CheckFunction) => Check(Json.Decode<FunctionArn>(input)),
         nameof(TriggerCalls.DeliverBucketEvent) => Deliver(Json.Decode<RoutedBucketEvent>(input)),
         nameof(TriggerCalls.ListBuckets) => Json.ToOutput(BucketTriggerRows.List(tx, input.Text("Token"))),
         _ => throw Refusal.UnknownAction(action),
     };
+
+    JsonObject Check(FunctionArn function)
+        => new() { ["App"] = WithCode(tx, AppOf(tx, function), function.Qualifier).Name };
 
     JsonObject Settle(SettleRequest request)
     {
@@ -66,6 +69,8 @@ sealed class TriggerService(TableTransaction tx, Input input)
         return [];
     }
 
+    /// <summary>The event is kept even if a deploy has removed the code or the alias, since that can be undone.
+    /// </summary>
     static void Invoke(TableTransaction tx, FunctionArn function, string payload, int hops)
         => Enqueue(tx, AppOf(tx, function), function.Qualifier, Encoding.UTF8.GetBytes(payload), hops);
 
@@ -75,8 +80,8 @@ sealed class TriggerService(TableTransaction tx, Input input)
 
     /// <summary>The name must be spelled as in policies, or another spelling would get past a Deny.</summary>
     static AppRow AppOf(TableTransaction tx, FunctionArn function)
-        => AppRows.Find(tx, function.App) is { } app && AppRows.Manifest(tx, app).IsFunction(function)
-            ? WithCode(tx, app, function.Qualifier) : throw FunctionNames.Missing(function.In(tx.Account));
+        => AppRows.Find(tx, function.App) is { } app && AppRows.Manifest(tx, app).FunctionName == function.Name
+            ? app : throw FunctionNames.Missing(function.In(tx.Account));
 
     static AppRow WithCode(TableTransaction tx, AppRow app, string? qualifier)
     {
