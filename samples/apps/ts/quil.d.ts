@@ -24,7 +24,18 @@ declare namespace Quil {
     functionVersion: string;
     invokedFunctionArn: string;
     memoryLimitInMB: string;
+    logGroupName: string;
+    logStreamName: string;
+    callbackWaitsForEmptyEventLoop: boolean;
     getRemainingTimeInMillis(): number;
+    succeed(result?: unknown): void;
+    fail(error?: unknown): void;
+    done(error?: unknown, result?: unknown): void;
+  }
+
+  interface RetryOptions {
+    /** From 0 to 86,400. */
+    delaySeconds?: number;
   }
 
   interface ScheduledEvent {
@@ -135,7 +146,7 @@ declare namespace Quil {
     queue: string;
     messages: Message<Body>[];
     ackAll(): void;
-    retryAll(): void;
+    retryAll(options?: RetryOptions): void;
   }
 
   interface Message<Body = unknown> {
@@ -151,7 +162,7 @@ declare namespace Quil {
     groupId?: string;
     attributes?: Record<string, { DataType: string; StringValue?: string; BinaryValue?: string }>;
     ack(): void;
-    retry(): void;
+    retry(options?: RetryOptions): void;
   }
 
   // Graphs

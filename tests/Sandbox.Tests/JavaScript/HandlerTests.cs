@@ -24,10 +24,59 @@ public sealed class HandlerTests
     [InlineData("batch.retryAll(); b.ack();", "['a']")]
     [InlineData("a.ack(); throw new Error();", "['b']")]
     [InlineData("ctx.waitUntil(new Promise(r => setTimeout(r, 5)).then(b.retry));", "['b']")]
+    [InlineData("setTimeout(b.retry, 5);", "['b']")]
+    [InlineData("a.ack(); Promise.reject('not awaited');", "['b']")]
+    [InlineData("fetch('http://a/').then(b.retry, b.retry); return Promise.resolve();", "['b']")]
+    [InlineData("return { batchItemFailures: [{ itemIdentifier: b.id }] };", "['b']")]
+    [InlineData("a.retry({ delaySeconds: 7 }); batch.retryAll();", "['a','b'],'delays':{'a':7}")]
     public async Task A_queue_handler_decides_about_each_message(string code, string retry)
     {
         var guest = new TestGuest($"export function queue(batch, _, ctx) {{ const [a, b] = batch.messages; {code} }}");
         Assert.Equal($"{{'retry':{retry}}}", (await guest.SendAsync(Batch)).Output.Show());
+    }
+
+    [JavaScriptTheory]
+    [InlineData("(...all) => setTimeout(all[2], 5, null, 7)", "7", "")]
+    [InlineData("(e, c, done) => { setTimeout(console.log, 5, 'late'); }", "null", "late")]
+    [InlineData("(e, c, done) => { setTimeout(console.log, 5, 'late'); done(null, 7); done(null, 8); }", "7", "late")]
+    [InlineData("(e, c, done) => { AbortSignal.timeout(5).onabort = console.log; done(null, 7); }", "7", "")]
+    [InlineData("(e, c, f) => { c.callbackWaitsForEmptyEventLoop = false; setTimeout(c.fail); f(null, 7); }", "7", "")]
+    [InlineData("(e, c) => { setTimeout(console.log, 5, 'late'); c.succeed(7); }", "7", "")]
+    [InlineData("(e, c) => { setTimeout(c.done, 5, null, 7); }", "7", "")]
+    [InlineData("(e, c, done) => ({ then: resolve => setTimeout(resolve, 5, 7) })", "7", "")]
+    [InlineData("() => { setInterval(console.log, 5, 'late'); return 7; }", "7", "")]
+    public async Task A_Lambda_handler_ends_as_its_style_requires(string handler, string value, string log)
+    {
+        var result = await new TestGuest($"export const handler = {handler};").ExpectAsync(CallOutcome.Ok);
+        Assert.Equal((value, log), (Show(result.Output.Body), result.Log.Trim()));
+    }
+
+    [JavaScriptTheory]
+    [InlineData("handler = (...all) => { setTimeout(all[2], 5, 'failed'); }", "Exception")]
+    [InlineData("handler = (e, c) => { setTimeout(c.fail, 5); }", "Exception")]
+    [InlineData("handler = () => { setTimeout(() => null.a, 5); return 'early'; }", "Exception")]
+    [InlineData("handler = async () => { [1].forEach(async () => null.a); }", "Exception")]
+    [InlineData("handler = async function* () {}", "BadAnswer")]
+    [InlineData("queue = async () => { Promise.reject(1); }, scheduled = queue", "Exception")]
+    [InlineData("fetch = () => new Response()", "Exception")]
+    public async Task A_queued_event_fails_unless_it_was_handled(string export, string outcome)
+    {
+        var guest = new TestGuest($"export const {export};");
+        string[] events = [Batch, "{'kind':'scheduled','scheduledTime':5}", "{'kind':'invoke','queued':true}"];
+        foreach (var queued in events)
+            await guest.SendAsync(queued, Enum.Parse<CallOutcome>(outcome));
+    }
+
+    [JavaScriptFact]
+    public async Task A_configured_handler_receives_all_events()
+    {
+        var guest = new TestGuest("""
+            export const run = async () => console.log('run'), queue = () => {}, fetch = queue, scheduled = queue;
+            export default { run: queue };
+            """);
+        guest.Manifest = guest.Manifest with { Function = new("nodejs22.x", "index.run", "none", "", new("", "", 0)) };
+        foreach (var message in (string[])[Batch, Get, "{'kind':'scheduled','scheduledTime':5}"])
+            Assert.Equal("run\n", (await guest.SendAsync(message)).Log);
     }
 
     [JavaScriptFact]

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using QuilActors.Protocols.Services.Queues;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Sandbox.Tests.JavaScript;
@@ -33,6 +34,27 @@ public sealed class WorkerdComparisonTests
 
     [JavaScriptFact]
     public Task Web_APIs_behave_as_on_workerd() => CompareAsync("web-apis", new Request("GET", "/"));
+
+    [JavaScriptFact]
+    public async Task Lambda_events_pass_the_schemas_of_the_Powertools_parser()
+    {
+        var guest = new TestGuest(File.ReadAllText(Path.Combine(Folder.Value, "dist", "aws-events.js")))
+        {
+            Host = _ => Task.FromResult(Guests.Parse("{'id':'call','arn':'arn:aws:lambda:us-east-1:1:function:f'}")),
+        };
+        Content[] contents =
+        [
+            new("text", [new("a", "Binary", null, [1]), new("b", "String", "c", null)], [], "ann", "once"),
+            Content.OfEvent(new(EventOrigin.Schedule, Subject: "rate(1 minute)"), "5"u8, 0),
+        ];
+        var queued = contents.Select(content => new TriggerBatch([new(new("q", 1, 1, 1), "id", null, 5, 1, content)])
+            .ToEvent(new(default, new byte[32])));
+        foreach (var message in queued.Append(Guests.Parse(Guests.Get)))
+        {
+            var result = await guest.RunAsync(message);
+            Assert.Equal(("", "valid\n"), (result.Detail, result.Log));
+        }
+    }
 
     static async Task CompareAsync(string bundle, params Request[] requests)
     {

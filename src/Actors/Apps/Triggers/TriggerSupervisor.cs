@@ -60,6 +60,9 @@ sealed class TriggerSupervisor : Keeper
             Hops = received.Messages[0].Hops,
             CheckOutput = output => batch.RetriesIn(output),
         });
-        return batch.SettlementsFor(call.Result);
+        var settlements = batch.SettlementsFor(call.Result);
+        if (call.IsOk && settlements.Count(one => one.Kind == SettlementKind.Failed) is > 0 and var failed)
+            _scope.Calls.Log(received.App, $"{batch.Label}: the handler failed {failed} of the messages", call.CallId);
+        return settlements;
     }
 }

@@ -49,7 +49,11 @@ public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
             ["eventTime"] = IsoTime.Write(at),
             ["eventName"] = name,
             ["userIdentity"] = new JsonObject { ["principalId"] = cause.Principal },
-            ["requestParameters"] = new JsonObject { ["sourceIPAddress"] = cause.Address },
+            ["requestParameters"] = new JsonObject
+            {
+                // S3 gives this name for a change that no client has requested.
+                ["sourceIPAddress"] = cause.Address.Length > 0 ? cause.Address : "s3.amazonaws.com",
+            },
             ["responseElements"] = new JsonObject
             {
                 ["x-amz-request-id"] = cause.RequestId,

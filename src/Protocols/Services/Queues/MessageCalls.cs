@@ -129,14 +129,15 @@ sealed class MessageCalls(TableTransaction tx, QueueRow queue, int hops = 0)
             : new() { ["Successful"] = done, ["Failed"] = failed };
     }
 
-    string? SequenceOf(Message message) => queue.IsFifo ? $"1{message.Sequence:D19}" : null;
+    public string? SequenceOf(Message message) => queue.IsFifo ? $"1{message.Sequence:D19}" : null;
 
-    string HandleOf(Message message) => Base64Url.EncodeToString(tx.Account.WithMac(HandlePurpose, Fields.Join(w =>
-    {
-        w.U8(HandleVersion);
-        w.I64(message.Sequence);
-        w.I64(message.Receives);
-    }), MarkBytes));
+    public string HandleOf(Message message)
+        => Base64Url.EncodeToString(tx.Account.WithMac(HandlePurpose, Fields.Join(w =>
+        {
+            w.U8(HandleVersion);
+            w.I64(message.Sequence);
+            w.I64(message.Receives);
+        }), MarkBytes));
 
     (Message? Message, bool IsNewest) Receipt(Input input)
     {

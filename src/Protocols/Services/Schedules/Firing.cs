@@ -101,6 +101,20 @@ static class Firing
 
     static string TimeOf(long slot) => Labels.Time(slot)[..^".000Z".Length] + "Z";
 
+    /// <summary>What a function receives from a schedule without an input.</summary>
+    static string EventOf(TableTransaction tx, ScheduleRow schedule, string id) => new JsonObject
+    {
+        ["version"] = "0",
+        ["id"] = id,
+        ["detail-type"] = "Scheduled Event",
+        ["source"] = "aws.scheduler",
+        ["account"] = tx.Account.Number,
+        ["time"] = TimeOf(schedule.Slot!.Value),
+        ["region"] = Account.Region,
+        ["resources"] = new JsonArray((JsonNode)ArnOf(tx, schedule.Path)),
+        ["detail"] = new JsonObject(),
+    }.ToJsonString();
+
     static byte[] IdOf(ScheduleRow schedule, long slot)
         => SHA256.HashData(Encoding.UTF8.GetBytes($"{schedule.Path} {schedule.Created} {slot}"));
 
@@ -132,7 +146,7 @@ static class Firing
                 return new Refusal(Refusal.Denied, $"the {Principal.Describe(sender)} may not send to {arn}");
             if (FunctionArn.Parse(arn) is { } function)
             {
-                invoke(function, body.ToString());
+                invoke(function, Input.Parse(schedule.Target).Has("Input") ? $"{body}" : EventOf(tx, schedule, id));
                 return null;
             }
             if (Target.TopicOf(arn) is { } topic)

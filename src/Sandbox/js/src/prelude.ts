@@ -12,12 +12,12 @@ import { type MapEvent, type ReduceEvent, serveMap, serveReduce } from './events
 import { type QueueEvent, serveQueue } from './events/queue';
 import { type ScheduledEvent, serveScheduled } from './events/scheduled';
 import { serveLambdaHttp } from './lambda/http';
-import { invoke } from './lambda/invoke';
+import { invoke, invokeQueued } from './lambda/invoke';
 import { serveLambdaQueue, serveLambdaScheduled } from './lambda/triggers';
 import { installGlobals } from './web/globals';
 
 type HostEvent = HttpEvent | QueueEvent | ScheduledEvent | ActorEvent | MapEvent | ReduceEvent | LoadEvent | StripEvent
-  | { kind: 'invoke' } | { kind: 'warm-up'; url: string };
+  | { kind: 'invoke'; queued?: boolean } | { kind: 'warm-up'; url: string };
 
 async function warmUp(url: string): Promise<Output> {
   await serve({ kind: 'http', method: 'GET', url, headers: [] }, new Uint8Array());
@@ -29,7 +29,8 @@ function serve(event: HostEvent, body: Bytes): Output | Promise<Output> {
     case 'http': return usesLambda('fetch') ? serveLambdaHttp(event, body) : serveHttp(event, body);
     case 'queue': return usesLambda('queue') ? serveLambdaQueue(event) : serveQueue(event);
     case 'scheduled': return usesLambda('scheduled') ? serveLambdaScheduled(event) : serveScheduled(event);
-    case 'invoke': return invoke(body.length > 0 ? parseJson(body) : {}).then(jsonOutput);
+    case 'invoke':
+      return (event.queued ? invokeQueued : invoke)(body.length > 0 ? parseJson(body) : {}).then(jsonOutput);
     case 'actor': return serveActor(event, body);
     case 'map': return serveMap(event, body);
     case 'reduce': return serveReduce(event);

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using static QuilActors.Protocols.Tests.Services.Apps.TriggerWorld;
@@ -34,6 +35,39 @@ public sealed class QueueTriggerTests
         var sent = _world.Table.Now;
         Assert.Equal(["queue/orders"], _world.PollSignals(first.Cursor).Names);
         Assert.InRange(_world.Table.Now - sent, 4_900, 5_500);
+    }
+
+    [Fact]
+    public void A_retry_has_the_delay_that_the_handler_asked_for()
+    {
+        _world.Send(Orders, "a");
+        var messages = _world.Receive(Orders);
+        var output = GuestMessage.Of(new()
+        {
+            ["retry"] = new JsonArray((JsonNode)messages[0].Id),
+            ["delays"] = new JsonObject { [messages[0].Id] = 100 },
+        });
+        _world.Do(TriggerCalls.Settle(
+            _world.App, new TriggerBatch(messages).SettlementsFor(new(CallOutcome.Ok) { Output = output })));
+        _world.Sqs.Skip(95);
+        Assert.Empty(_world.Receive(Orders));
+        _world.Sqs.Skip(6);
+        Assert.Equal("a:2", _world.Handle(Orders));
+    }
+
+    [Fact]
+    public void An_HTTP_error_does_not_acknowledge_a_message()
+        => Assert.Throws<Refusal>(() => new TriggerBatch([]).RetriesIn(GuestMessage.Of(new() { ["status"] = 404 })));
+
+    [Fact]
+    public void The_receipt_handle_in_an_event_works_in_the_SQS_API()
+    {
+        _world.Send(Fifo, "a", "group");
+        var sqs = new TriggerBatch(_world.Receive(Fifo)).ToEvent(_world.Table.Account).ParseHead()
+            .Objects("messages")[0].Object("sqs");
+        Assert.Equal("a", sqs.Object("attributes").Text("MessageDeduplicationId"));
+        _world.Sqs.Do("DeleteMessage", new { QueueUrl = Fifo, ReceiptHandle = sqs.Text("receiptHandle") });
+        Assert.Empty(_world.Peek(Fifo));
     }
 
     [Fact]

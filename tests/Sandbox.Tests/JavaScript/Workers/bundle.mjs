@@ -1,5 +1,6 @@
 import { build } from 'esbuild';
 
 await build({
-  entryPoints: ['plain.js', 'hono.js', 'libraries.js', 'web-apis.js'], bundle: true, format: 'esm', outdir: 'dist',
+  entryPoints: ['plain.js', 'hono.js', 'libraries.js', 'web-apis.js', 'aws-events.js'],
+  bundle: true, format: 'esm', outdir: 'dist',
 });

@@ -32,9 +32,13 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
             taken.ForEach(message => messages.Hide(message, other.VisibilitySeconds));
         }
         messages.UpdateSignal();
+        var sqs = new MessageCalls(tx, queue);
         var received = taken.Zip(_batch, (one, read) => new AppMessage(
             new(queue.Name, queue.Id, one.Sequence, one.Receives), one.Id, one.Group, one.Sent, one.Attempts,
-            read.Content));
+            read.Content)
+        {
+            Sqs = queue.App is null ? new(sqs.HandleOf(one), one.FirstReceived, sqs.SequenceOf(one), one.Source) : null,
+        });
         return new([.. received], version, tx.IsSignalled(QueueSignals.NameOf(queue.Name)), _settler.Notes);
     }
 

@@ -25,6 +25,8 @@ sealed class MessageSettler(TableTransaction tx, string app, long serial)
             Return(messages, message, kind);
         else if (kind == SettlementKind.Done)
             messages.Delete(message);
+        else if (settlement.DelaySeconds is { } delay && (queue.App is null || message.Attempts < AttemptsMax))
+            messages.Hide(message, delay);
         else if (queue.App is null)
             messages.Hide(message, Math.Max(FirstRetrySeconds, queue.Number("VisibilityTimeout")));
         else if (message.Attempts < AttemptsMax)

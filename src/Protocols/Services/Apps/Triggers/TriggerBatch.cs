@@ -9,6 +9,8 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>Turns the messages of one receive into a guest's event, and its result into settlements.</summary>
 sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
 {
+    const int DelaySecondsMax = 86_400;
+
     Content First => messages[0].Content;
 
     string Queue => messages[0].Ref.Queue;
@@ -22,21 +24,27 @@ sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
         var origin => $"{origin.Source} events ({messages.Count})",
     };
 
-    /// <summary>The ids of the messages that the handler failed.</summary>
+    /// <summary>The ids of the messages that the handler failed, with any delay that it asked for.</summary>
     /// <exception cref="Refusal">The output is malformed. An unknown id must not pass for success.</exception>
-    public IReadOnlyList<string> RetriesIn(GuestMessage output)
+    public Dictionary<string, long?> RetriesIn(GuestMessage output)
     {
-        var ids = output.ParseHead().Texts("retry");
+        var head = output.ParseHead();
+        // A program that takes every event for an HTTP request has not handled this one.
+        if (int.TryParse(head.Text("status"), CultureInfo.InvariantCulture, out var status) && status >= 400)
+            throw new Refusal(Refusal.Invalid, $"the program answered the event with the HTTP status {status}");
+        var ids = head.Texts("retry");
         return ids.Except(messages.Select(message => message.Id)).FirstOrDefault() is { } unknown
-            ? throw Input.Wrong($"the id '{unknown}' of a failed message", "that of a message in the batch") : ids;
+            ? throw Input.Wrong($"the id '{unknown}' of a failed message", "that of a message in the batch")
+            : ids.Distinct().ToDictionary(id => id, id => head.Object("delays").Number(id, 0, DelaySecondsMax));
     }
 
     public GuestMessage ToEvent(Account account) => First.Origin?.Source switch
     {
-        EventOrigin.Invocation => GuestMessage.Of(new() { ["kind"] = "invoke" }, BytesOf(First)),
+        EventOrigin.Invocation => GuestMessage.Of(new() { ["kind"] = "invoke", ["queued"] = true }, BytesOf(First)),
         EventOrigin.Schedule => GuestMessage.Of(new()
         {
             ["kind"] = "scheduled",
+            ["id"] = messages[0].Id,
             ["cron"] = First.Origin.Subject,
             ["scheduledTime"] = long.Parse(First.Body, CultureInfo.InvariantCulture),
         }),
@@ -45,7 +53,7 @@ sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
             ["kind"] = "queue",
             ["queue"] = Queue,
             ["arn"] = account.Arn("sqs", Queue),
-            ["messages"] = messages.ToJson(View),
+            ["messages"] = messages.ToJson(message => View(message, account)),
         }),
     };
 
@@ -55,8 +63,8 @@ sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
         var retries = result.Outcome == CallOutcome.Ok ? RetriesIn(result.Output) : [];
         return [.. messages.Select(message => result.Outcome switch
         {
-            CallOutcome.Ok when retries.Contains(message.Id)
-                => Settlement.Failed(message, "the handler asked for a retry"),
+            CallOutcome.Ok when retries.TryGetValue(message.Id, out var delay)
+                => Settlement.Failed(message, "the handler asked for a retry") with { DelaySeconds = delay },
             CallOutcome.Ok => Settlement.Done(message),
             CallOutcome.TooManyRequests or CallOutcome.Unavailable => Settlement.Postponed(message),
             _ when messages.Count > 1 => new Settlement(message.Ref, SettlementKind.Isolated),
@@ -67,7 +75,22 @@ sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
     static byte[] BytesOf(Content content)
         => content.IsBase64 ? Convert.FromBase64String(content.Body) : Encoding.UTF8.GetBytes(content.Body);
 
-    static JsonObject View(AppMessage message) => new JsonObject
+    static JsonObject SqsView(AppMessage message, Account account) => new JsonObject
+    {
+        ["receiptHandle"] = message.Sqs?.Handle ?? message.Id,
+        ["md5OfMessageAttributes"] = MessageAttribute.Md5Of(message.Content.Attributes),
+        ["attributes"] = new JsonObject
+        {
+            ["SenderId"] = message.Content.Sender,
+            ["ApproximateFirstReceiveTimestamp"] = $"{message.Sqs?.FirstReceived ?? message.Sent}",
+            ["SequenceNumber"] = message.Sqs?.SequenceNumber,
+            ["MessageDeduplicationId"] = message.Content.Deduplication,
+            ["AWSTraceHeader"] = message.Content.OfSystem.FirstOrDefault()?.Text,
+            ["DeadLetterQueueSourceArn"] = message.Sqs?.Source is { } source ? account.Arn("sqs", source) : null,
+        }.Tidy(),
+    }.Tidy();
+
+    static JsonObject View(AppMessage message, Account account) => new JsonObject
     {
         ["id"] = message.Id,
         ["body"] = message.Body,
@@ -77,6 +100,7 @@ sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
         ["topic"] = message.Content.Origin?.Subject,
         ["base64"] = message.Content.IsBase64 ? true : null,
         ["groupId"] = message.Group,
+        ["sqs"] = message.Content.Origin is null ? SqsView(message, account) : null,
         ["md5"] = message.Content.Origin is null ? message.Content.Md5 : null,
         ["attributes"] = new JsonObject(message.Content.Attributes.Select(one => one.Field())).UnlessEmpty(),
     }.Tidy();

@@ -42,15 +42,20 @@ export function handlerOf(name: HandlerName): Handler {
 /** Whether the app leaves these events to its Lambda-style handler. */
 export const usesLambda = (name: HandlerName) => !app.handlers[name] && app.handlers.handler !== undefined;
 
-function findHandler(module: Record<string, unknown>, name: string): Handler | undefined {
-  const owner = [Object(module.default), module].find(candidate => typeof candidate[name] === 'function');
-  return owner?.[name].bind(owner);
+function findHandler(owners: Record<string, unknown>[], name: string): Handler | undefined {
+  const owner = owners.find(candidate => typeof candidate[name] === 'function');
+  return (owner?.[name] as Handler | undefined)?.bind(owner);
 }
 
 function register(module: Record<string, unknown>, lambdaHandler?: string): void {
   const lambdaName = lambdaHandler?.split('.').at(-1);
-  for (const name of HANDLERS) {
-    app.handlers[name] = findHandler(module, name === 'handler' ? lambdaName ?? name : name);
+  const main = Object(module.default);
+  // A function's configured handler gets all its events, whatever else the module exports.
+  for (const name of lambdaName ? ['map', 'reduce'] as const : HANDLERS) {
+    app.handlers[name] = findHandler([main, module], name);
+  }
+  if (lambdaName) {
+    app.handlers.handler = findHandler(main[lambdaName] === module[lambdaName] ? [main] : [module, main], lambdaName);
   }
   if (lambdaName && !app.handlers.handler) {
     throw new TypeError(`The handler is ${lambdaHandler}, but ${app.main} does not export "${lambdaName}".`);

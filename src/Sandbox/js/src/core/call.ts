@@ -3,7 +3,7 @@ import { describeFailure, withLocation } from './errors';
 import { host } from './host';
 import { log } from './log';
 import { type Message, type Output, parseMessage, toHostBody } from './message';
-import { TaskQueue } from './tasks';
+import { type Task, TaskQueue } from './tasks';
 
 interface HostError {
   code: string;
@@ -20,6 +20,7 @@ class Call {
   #tasks?: TaskQueue;
   #rejections?: Map<unknown, unknown>;
   #output?: Output;
+  #idle?: { waitsFor: (timer: Task) => boolean; resolve: () => void };
   #hasFailed = false;
   #isSent = false;
   #hostCalls = 0;
@@ -59,6 +60,20 @@ class Call {
     this.tasks.add({ dueAt: Date.now(), run: () => { this.#hostCalls--; hostCall(); } });
   }
 
+  /** Resolves once no host call and none of these timers is left. It replaces an earlier wait. */
+  whenIdle(waitsFor: (timer: Task) => boolean): Promise<void> {
+    return new Promise(resolve => { this.#idle = { waitsFor, resolve }; });
+  }
+
+  /** Waits for the host calls that a handler did not await, and throws the first rejection that nothing handled. */
+  async confirm(): Promise<void> {
+    await this.whenIdle(() => false);
+    const reasons = [...new Set(this.#rejections?.values())];
+    this.#rejections = undefined;
+    for (const reason of reasons.slice(1)) log('Uncaught (in promise)', reason);
+    if (reasons.length > 0) throw reasons[0];
+  }
+
   trackRejection(promise: unknown, reason: unknown, isHandled: boolean): void {
     if (isHandled) this.#rejections?.delete(promise);
     else (this.#rejections ??= new Map()).set(promise, reason);
@@ -68,6 +83,7 @@ class Call {
   step(): boolean {
     if (this.#output && this.#extensions + this.#hostCalls === 0) return this.#finish();
     if (this.#output && this.#extensions > 0) this.#sendEarly(this.#output);
+    if (this.#idle && this.#wakeIfIdle()) return true;
     const task = this.#tasks?.take();
     if (!task) return this.#stall();
     try {
@@ -77,6 +93,14 @@ class Call {
     } catch (error) {
       this.fail(error);
     }
+    return true;
+  }
+
+  #wakeIfIdle(): boolean {
+    const { waitsFor, resolve } = this.#idle!;
+    if (this.#hostCalls > 0 || this.#tasks?.some(timer => !timer.isUnreferenced && waitsFor(timer))) return false;
+    this.#idle = undefined;
+    resolve();
     return true;
   }
 

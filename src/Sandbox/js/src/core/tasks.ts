@@ -2,6 +2,9 @@ export interface Task {
   /** Only timers have one. */
   id?: number;
   dueAt: number;
+  repeats?: boolean;
+  /** Like an unreferenced timer of Node.js, it does not keep the event loop alive. */
+  isUnreferenced?: boolean;
   run(): void;
 }
 
@@ -16,6 +19,10 @@ export class TaskQueue {
   remove(id: number): void {
     const index = this.#tasks.findIndex(task => task.id === id);
     if (index >= 0) this.#tasks.splice(index, 1);
+  }
+
+  some(matches: (task: Task) => boolean): boolean {
+    return this.#tasks.some(matches);
   }
 
   take(): Task | undefined {

@@ -1,9 +1,10 @@
 // The payload format 2.0 of Lambda's function URLs.
+import { app } from '../app/app';
 import { type Bytes, toText } from '../core/bytes';
 import { BadAnswer } from '../core/errors';
 import type { Output } from '../core/message';
 import type { HttpEvent } from '../events/http';
-import { createLambdaContext, invoke } from './invoke';
+import { accountOf, type CallContext, createLambdaContext, invoke } from './invoke';
 
 interface HttpResult {
   statusCode?: number;
@@ -26,18 +27,27 @@ function encodeBody(body: Bytes, headers: Record<string, string>) {
   return { body: isText ? toText(body) : body.toBase64(), isBase64Encoded: !isText };
 }
 
-function toPayload(event: HttpEvent, body: Bytes, context: Quil.LambdaContext) {
+/** As in 12/Mar/2020:19:03:58 +0000. */
+function toCommonLogTime(date: Date): string {
+  const [, day, month, year, time] = date.toUTCString().split(' ');
+  return `${day}/${month}/${year}:${time} +0000`;
+}
+
+function toPayload(event: HttpEvent, body: Bytes, context: CallContext) {
   const { hostname, pathname: path, search } = new URL(event.url);
   const headers = joinRepeated(event.headers.map(([name, value]) => [name.toLowerCase(), value]));
-  const sourceIp = event.clientIp;
+  // The node's own requests have no client, and the zone of an IPv6 address is not part of the format.
+  const sourceIp = event.clientIp?.split('%')[0] ?? '127.0.0.1';
   return {
     version: '2.0', routeKey: '$default', rawPath: path, rawQueryString: search.slice(1), headers,
     cookies: headers.cookie?.split(/;\s*/),
     queryStringParameters: search ? joinRepeated(new URLSearchParams(search)) : undefined,
     requestContext: {
-      routeKey: '$default', stage: '$default', timeEpoch: Date.now(),
+      routeKey: '$default', stage: '$default', apiId: app.name,
+      time: toCommonLogTime(new Date()), timeEpoch: Date.now(),
       domainName: hostname, domainPrefix: hostname.split('.')[0],
-      http: { method: event.method, path, protocol: 'HTTP/1.1', sourceIp, userAgent: headers['user-agent'] },
+      http: { method: event.method, path, protocol: 'HTTP/1.1', sourceIp, userAgent: headers['user-agent'] ?? '' },
+      get accountId() { return accountOf(context); },
       get requestId() { return context.awsRequestId; },
     },
     ...encodeBody(body, headers),

@@ -1,21 +1,25 @@
 // The events that Lambda receives from SQS, S3, IoT rules and EventBridge.
-import { BadAnswer } from '../core/errors';
 import { log } from '../core/log';
 import type { Output } from '../core/message';
+import { failuresIn } from '../events/completion';
 import { parseBody, type QueueEvent, type QueueMessage } from '../events/queue';
 import type { ScheduledEvent } from '../events/scheduled';
-import { invoke } from './invoke';
+import { accountOf, createLambdaContext, invokeQueued } from './invoke';
 
 const REGION = 'us-east-1';
 
 function toRecord(message: QueueMessage, arn: string) {
-  const attributes = Object.entries(message.attributes ?? {}).map(([name, value]) =>
-    [name, { dataType: value.DataType, stringValue: value.StringValue, binaryValue: value.BinaryValue }]);
+  const attributes = Object.entries(message.attributes ?? {}).map(([name, value]) => [name, {
+    dataType: value.DataType, stringValue: value.StringValue, binaryValue: value.BinaryValue,
+    stringListValues: [], binaryListValues: [],
+  }]);
   return {
+    ...message.sqs,
     messageId: message.id,
     body: message.body,
     md5OfBody: message.md5,
     attributes: {
+      ...message.sqs?.attributes,
       ApproximateReceiveCount: String(message.attempts),
       SentTimestamp: String(message.timestamp),
       MessageGroupId: message.groupId,
@@ -27,13 +31,8 @@ function toRecord(message: QueueMessage, arn: string) {
 
 /** Delivers one bucket or topic message, or a batch of queue messages. Returns the ids of those that failed. */
 async function deliver(messages: QueueMessage[], arn: string): Promise<string[]> {
-  if (messages[0].source !== 'queue') return invoke(parseBody(messages[0])).then(() => []);
-  const result = await invoke({ Records: messages.map(message => toRecord(message, arn)) });
-  const failures: { itemIdentifier: string }[] = Object(result).batchItemFailures ?? [];
-  return failures.map(({ itemIdentifier }) => {
-    if (messages.some(({ id }) => id === itemIdentifier)) return itemIdentifier;
-    throw new BadAnswer(`The itemIdentifier "${itemIdentifier}" in batchItemFailures is no messageId of this batch.`);
-  });
+  if (messages[0].source !== 'queue') return invokeQueued(parseBody(messages[0])).then(() => []);
+  return failuresIn(await invokeQueued({ Records: messages.map(message => toRecord(message, arn)) }), messages);
 }
 
 export async function serveLambdaQueue({ messages, arn }: QueueEvent): Promise<Output> {
@@ -51,10 +50,11 @@ export async function serveLambdaQueue({ messages, arn }: QueueEvent): Promise<O
   return { head: { retry } };
 }
 
-export async function serveLambdaScheduled({ scheduledTime }: ScheduledEvent): Promise<Output> {
-  await invoke({
+export async function serveLambdaScheduled({ id, scheduledTime }: ScheduledEvent): Promise<Output> {
+  const context = createLambdaContext();
+  await invokeQueued({
     version: '0', 'detail-type': 'Scheduled Event', source: 'aws.scheduler', region: REGION, resources: [], detail: {},
-    time: new Date(scheduledTime).toISOString(),
-  });
+    id, account: accountOf(context), time: new Date(scheduledTime).toISOString(),
+  }, context);
   return { head: {} };
 }

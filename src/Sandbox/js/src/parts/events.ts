@@ -37,7 +37,8 @@ export class AbortSignal extends EventTarget {
   static timeout(ms: number): AbortSignal {
     const signal = new AbortSignal();
     signal[DEADLINE] = Date.now() + ms;
-    setTimeout(() => abort(signal, timeoutError()), ms);
+    // The mark keeps a finished handler from waiting for this timer.
+    setTimeout(Object.assign(() => abort(signal, timeoutError()), { [DEADLINE]: true }), ms);
     return signal;
   }
 

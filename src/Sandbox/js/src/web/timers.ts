@@ -1,4 +1,5 @@
 import { currentCall } from '../core/call';
+import { DEADLINE } from '../core/deadline';
 
 type Callback = (...args: unknown[]) => void;
 
@@ -8,7 +9,8 @@ function start(callback: Callback, ms: number, args: unknown[], repeats: boolean
   if (typeof callback !== 'function') throw new TypeError(`A timer needs a function, not ${typeof callback}.`);
   const id = ++lastId;
   const delay = Math.max(repeats ? 1 : 0, ms | 0);
-  const schedule = () => currentCall.tasks.add({ id, dueAt: Date.now() + delay, run });
+  const isUnreferenced = DEADLINE in callback;
+  const schedule = () => currentCall.tasks.add({ id, dueAt: Date.now() + delay, repeats, isUnreferenced, run });
   const run = () => {
     // First, so that the callback can clear it.
     if (repeats) schedule();
