@@ -85,6 +85,7 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
         {
             Label = $"{method} {url.AbsolutePath}",
             CheckOutput = static output => _ = new GuestResponse(output, isHead: false),
+            StatusOf = static output => new GuestResponse(output, isHead: false).Status,
         };
     }
 

@@ -61,7 +61,7 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         new ServedApps(ports.Directory, Client.IsCompleteAsync, Client.InvokeAsync), new AppHosts(Domain),
         new PrivateAppGuard(node.Services, node.RootKeys, node.Time), new SiteServer(Sites),
         node.Logs.CreateLogger<AppGateway>())
-    { Metrics = node.Metrics });
+    { Metrics = node.Metrics, RecordAsync = Client.RecordAsync });
 
     BlockBuffers Buffers => field ?? Create(ref field, () => new BlockBuffers(UploadBlocksMax, node.Time));
 

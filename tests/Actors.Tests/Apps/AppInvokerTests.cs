@@ -96,6 +96,34 @@ public sealed class AppInvokerTests : VirtualTest
         Assert.Equal((0, 2L), (_activity.Usage()[0].Running, _activity.Usage()[0].Failures));
     }
 
+    [Theory]
+    [InlineData(500, "Ok", false, "Http500", 500)]
+    [InlineData(404, "Ok", false, "Ok", 404)]
+    [InlineData(200, "TimedOut", false, "TimedOut", 504)]
+    [InlineData(200, "TimedOut", true, "TimedOut", 200)]
+    public void The_log_and_the_counters_have_the_status_that_the_client_got(
+        int given, string outcome, bool isEarly, string counted, int status)
+    {
+        _guest.Run = (_, host) =>
+        {
+            host.OnEarlyOutput(default);
+            return Task.FromResult(new GuestResult(Enum.Parse<CallOutcome>(outcome)));
+        };
+        Invoke(Request with { StatusOf = _ => given, AllowsEarlyOutput = isEarly });
+        Assert.Matches($": {counted} in .*, status {status}", AppLog());
+        Assert.Equal([counted], _activity.Usage()[0].Outcomes.Keys);
+        Assert.Equal([("shop", status, 1L)], _activity.Responses());
+    }
+
+    [Fact]
+    public void A_response_without_a_call_is_counted_and_logged_if_the_node_failed()
+    {
+        _activity.Record(new(Request.App, "GET /a", 404, "NotFound"));
+        _activity.Record(new(Request.App, "GET /b", 503, "Unavailable"));
+        Assert.Equal(("GET /b: Unavailable, status 503", 1L), (AppLog(), _activity.Usage()[0].Failures));
+        Assert.Equal([404, 503], _activity.Responses().Select(one => one.Status));
+    }
+
     [Fact]
     public void No_output_is_returned_without_its_receipt()
     {

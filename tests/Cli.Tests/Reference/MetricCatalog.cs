@@ -80,7 +80,9 @@ static class MetricCatalog
         ]),
         new("Apps", "These series appear with the first app. Each node counts the calls that it ran.",
         [
-            new("quil_app_calls_total", "app outcome", "`outcome` is `Ok` or an error code such as `OutOfFuel`."),
+            new("quil_app_calls_total", "app outcome",
+                "`outcome` is `Ok`, an error code such as `OutOfFuel`, or a server error such as `Http500`."),
+            new("quil_app_responses_total", "app status"),
             new("quil_app_call_seconds_total", "app"),
             new("quil_app_fuel_total", "app"),
             new("quil_app_version", "app"),

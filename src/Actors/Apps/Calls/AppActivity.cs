@@ -10,8 +10,6 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
 {
     const int TextCharsMax = 8_192, LabelCharsMax = 200;
 
-    static readonly CallOutcome[] Outcomes = Enum.GetValues<CallOutcome>();
-
     readonly Lock _lock = new();
     readonly NetworkTime _time = NetworkTime.Of(system);
     readonly AppLogs _logs = new((long)(NodeChance.Of(system).Random.Next() >> 2));
@@ -42,19 +40,36 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         }
     }
 
-    public void Record(InvokeApp request, AppCallResult call)
+    public void Record(InvokeApp request, AppCallResult call, int? status)
     {
         var (result, time, now) = (call.Result, _time.Now.UnixMilliseconds, _time.Monotonic);
         var summary = new CallSummary(Cut(request.Label, LabelCharsMax), result.Outcome, result.Detail, call.Duration,
-            result.FuelUsed, result.MemoryBytes);
+            result.FuelUsed, result.MemoryBytes, status);
         lock (_lock)
         {
             _logs.Add(request.App, time, call.CallId, result.Log, summary);
             var counters = CountersOf(request.App);
-            counters.Calls[(int)result.Outcome]++;
+            counters.Add(CallRules.NameOf(result.Outcome, status), status);
             counters.Fuel += result.FuelUsed;
             counters.Time += call.Duration;
             _runner.OnResult(result, now - call.Duration, now);
+        }
+    }
+
+    public void Record(DirectResponse response)
+    {
+        lock (_lock)
+            CountersOf(response.App).Add(response.IsFailure ? response.Error : null, response.Status);
+        if (response.IsFailure)
+            Log(response.App, $"{Cut(response.Label, LabelCharsMax)}: {response.Error}, status {response.Status}", "");
+    }
+
+    public List<(string App, int Status, long Count)> Responses()
+    {
+        lock (_lock)
+        {
+            return [.. _counters.Where(one => _directory.Find(one.Value.App)?.Serial == one.Key).SelectMany(
+                one => one.Value.Statuses.Select(status => (one.Value.App, status.Key, status.Value)))];
         }
     }
 
@@ -115,8 +130,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         lock (_lock)
         {
             var counters = _counters.GetValueOrDefault(app.Serial) ?? new Counters(app.Name);
-            var outcomes = Outcomes.Where(outcome => counters.Calls[(int)outcome] > 0)
-                .ToDictionary(static outcome => $"{outcome}", outcome => counters.Calls[(int)outcome]);
+            var outcomes = counters.Calls.ToDictionary();
             return new AppUsage(app.Name, app.Serial, app.Version, app.Revision, running, outcomes, counters.Fuel,
                 counters.Time.TotalSeconds);
         }
@@ -126,10 +140,20 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
     {
         public string App => app;
 
-        public long[] Calls { get; } = new long[Outcomes.Length];
+        public Dictionary<string, long> Calls { get; } = [];
+
+        public Dictionary<int, long> Statuses { get; } = [];
 
         public long Fuel { get; set; }
 
         public TimeSpan Time { get; set; }
+
+        public void Add(string? outcome, int? status)
+        {
+            if (outcome is not null)
+                Calls[outcome] = Calls.GetValueOrDefault(outcome) + 1;
+            if (status is { } sent)
+                Statuses[sent] = Statuses.GetValueOrDefault(sent) + 1;
+        }
     }
 }

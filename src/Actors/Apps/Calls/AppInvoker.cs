@@ -47,7 +47,7 @@ sealed class AppInvoker(
         slot?.Dispose();
         var ended = new AppCallResult(
             call.Id, CallRules.Explain(result, request.Limits, request.App.Manifest), call.Elapsed);
-        activity.Record(request, ended);
+        activity.Record(request, ended, call.StatusOf(result));
         if (!call.HasResponded)
             response.TrySetResult(ended);
     }

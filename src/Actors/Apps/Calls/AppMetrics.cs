@@ -13,6 +13,10 @@ static class AppMetrics
             () => activity.Usage().SelectMany(static app => app.Outcomes.Select(outcome
                 => new Measurement<long>(outcome.Value, Tag("app", app.App), Tag("outcome", outcome.Key)))),
             description: "Finished calls of apps, by outcome.");
+        meter.CreateObservableCounter("quil_app_responses_total",
+            () => activity.Responses().Select(static one
+                => new Measurement<long>(one.Count, Tag("app", one.App), Tag("status", $"{one.Status}"))),
+            description: "HTTP responses of apps by status, including static files and refusals.");
         meter.CreateObservableCounter("quil_app_call_seconds_total", () => ByApp(static app => app.Seconds),
             description: "Total duration of an app's calls, without the wait for a slot.");
         meter.CreateObservableCounter("quil_app_fuel_total", () => ByApp(static app => app.Fuel),

@@ -22,6 +22,7 @@ sealed class RunningCall(
     int _hostCalls;
     bool _isChecked;
     string? _outputError;
+    int? _earlyStatus;
 
     public string Id => id;
 
@@ -56,9 +57,13 @@ sealed class RunningCall(
         if (!invocation.AllowsEarlyOutput || Tape is not null || HasResponded)
             return;
         var result = new AppCallResult(id, Check(new GuestResult(CallOutcome.Ok) { Output = output }), Elapsed);
-        HasResponded = true;
+        (HasResponded, _earlyStatus) = (true, StatusOf(result.Result));
         system.Later(() => early.TrySetResult(result));
     }
+
+    /// <summary>The status that an HTTP client gets, which a failure after an early output cannot change.</summary>
+    public int? StatusOf(GuestResult result) => invocation.StatusOf is not { } read ? null : _earlyStatus
+        ?? (result.Outcome == CallOutcome.Ok ? read(result.Output) : CallRules.HttpStatusOf(result.Outcome));
 
     /// <summary>Applies <see cref="InvokeApp.CheckOutput"/> to the first output.</summary>
     public GuestResult Check(GuestResult result)

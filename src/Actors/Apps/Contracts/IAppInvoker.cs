@@ -54,6 +54,9 @@ sealed record InvokeApp(DeployedApp App, GuestMessage Event)
     /// <summary>Called once with a successful output. A <see cref="Refusal"/> makes the outcome
     /// <see cref="CallOutcome.BadAnswer"/>.</summary>
     public Action<GuestMessage>? CheckOutput { get; init; }
+
+    /// <summary>For an HTTP request: the status of an output that has passed <see cref="CheckOutput"/>.</summary>
+    public Func<GuestMessage, int>? StatusOf { get; init; }
 }
 
 /// <param name="CallId">A UUID.</param>

@@ -31,6 +31,18 @@ sealed class AppsClient(IActorRef os, AppPorts ports)
     public Task<AppCallResult> InvokeAsync(InvokeApp request)
         => _runtime?.Scope.Calls.InvokeAsync(request) ?? StartAndInvokeAsync(request);
 
+    public async ValueTask RecordAsync(DirectResponse response)
+    {
+        try
+        {
+            (_runtime ?? await StartAsync()).Activity.Record(response);
+        }
+        catch (Refusal)
+        {
+            // The node is starting or stopping, and has no counters.
+        }
+    }
+
     /// <summary>Reads the merged log of an app that exists.</summary>
     public async Task<AppLogPage> ReadLogsAsync(AppLogQuery query, CancellationToken cancel)
         => await (await StartAsync()).Members.ReadLogsAsync(query).WaitAsync(cancel);

@@ -25,15 +25,19 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
     /// <summary>Counts the requests that run no code. Calls have their own metrics.</summary>
     public GatewayMetrics? Metrics { get; init; }
 
+    /// <summary>Adds those requests to the counters of their app.</summary>
+    public Func<DirectResponse, ValueTask> RecordAsync { get; init; } = static _ => default;
+
     public async Task HandleAsync(HttpContext http)
     {
         var started = Stopwatch.GetTimestamp();
         var body = HttpEvent.HasBody(http.Request) ? ClientBody.Attach(http, ClientBody.SilenceMax) : null;
+        DeployedApp? app = null;
         try
         {
             // HttpRequest.Host would decode an international name, which manifests hold in ASCII.
             var host = new HostString(http.Request.Headers.Host.ToString()).Host;
-            var app = hosts.Find(apps.Directory, host) ?? await FindAgainAsync(host);
+            app = hosts.Find(apps.Directory, host) ?? await FindAgainAsync(host);
             if (app.Manifest.Function is { UrlCreatedAt: null })
                 throw new AppHttpError(404, "NoSuchApp", "the function has no URL; call CreateFunctionUrlConfig");
             if (app.IsDisabled)
@@ -50,8 +54,14 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         }
         if (body is not null)
             await body.FinishAsync();
-        if (!http.Response.Headers.ContainsKey(AppHttpError.CallHeader))
-            Count(http, Stopwatch.GetElapsedTime(started));
+        if (http.Response.Headers.ContainsKey(AppHttpError.CallHeader))
+            return;
+        Count(http, Stopwatch.GetElapsedTime(started));
+        if (app is not null && (http.Response.HasStarted || !http.RequestAborted.IsCancellationRequested))
+        {
+            await RecordAsync(new(app, $"{http.Request.Method} {http.Request.Path.Value}", http.Response.StatusCode,
+                http.Response.Headers[AppHttpError.CodeHeader]));
+        }
     }
 
     void Count(HttpContext http, TimeSpan duration)
@@ -105,6 +115,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
             Label = label[..Math.Min(label.Length, LabelCharsMax)],
             AllowsEarlyOutput = true,
             CheckOutput = output => response = new GuestResponse(output, isHead: method == "HEAD"),
+            StatusOf = _ => response!.Status,
         });
         if (!result.IsOk)
         {

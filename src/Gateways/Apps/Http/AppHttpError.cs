@@ -23,14 +23,14 @@ sealed class AppHttpError(int status, string code, string message) : Exception(m
     /// <summary>Leaves out the cause, which may contain the app's data.</summary>
     public static AppHttpError Of(CallOutcome outcome, string app, string callId)
     {
-        var (status, what) = outcome switch
+        var status = CallRules.HttpStatusOf(outcome);
+        var what = status switch
         {
-            CallOutcome.TooManyRequests => (429, "the app has too many calls in progress"),
-            CallOutcome.BadAnswer or CallOutcome.AnswerTooLarge => (502, "the app's response cannot be sent"),
-            CallOutcome.RunnerLost or CallOutcome.Unavailable
-                => (503, "the node could not complete the call, which may have had effects"),
-            CallOutcome.TimedOut => (504, "the app did not respond in time"),
-            _ => (500, "the app failed"),
+            429 => "the app has too many calls in progress",
+            502 => "the app's response cannot be sent",
+            503 => "the node could not complete the call, which may have had effects",
+            504 => "the app did not respond in time",
+            _ => "the app failed",
         };
         return new(status, $"{outcome}", $"{what}; see `quil app logs {app} --call {callId}`")
         {

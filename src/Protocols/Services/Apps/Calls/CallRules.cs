@@ -34,6 +34,20 @@ static class CallRules
     public static string ParseId(string text) => Guid.TryParse(text, out var id) ? id.ToString()
         : throw Input.Wrong($"the call id '{text}'", "a UUID, as in the response header x-quil-call");
 
+    /// <summary>The status that an HTTP client gets for a failed call.</summary>
+    public static int HttpStatusOf(CallOutcome failure) => failure switch
+    {
+        CallOutcome.TooManyRequests => 429,
+        CallOutcome.BadAnswer or CallOutcome.AnswerTooLarge => 502,
+        CallOutcome.RunnerLost or CallOutcome.Unavailable => 503,
+        CallOutcome.TimedOut => 504,
+        _ => 500,
+    };
+
+    /// <summary>The outcome in logs and counters, where a response with a server error is a failure.</summary>
+    public static string NameOf(CallOutcome outcome, int? status)
+        => outcome == CallOutcome.Ok && status >= 500 ? $"Http{status}" : outcome.ToString();
+
     public static GuestResult NoSlot(SlotPool pool, SlotLimits slots) => new(CallOutcome.TooManyRequests,
         $"no slot became free: this node runs {slots.Calls} such calls at once, {slots.CallsPerApp} per app, within "
         + $"{slots.MemoryBytes >> 20} MiB" + (pool == SlotPool.Jobs ? ""

@@ -27,9 +27,11 @@ sealed record AppLogEntry(long Sequence, long Time, string CallId, int Version, 
         if (Summary is not { } call)
             yield break;
         var cause = Split(call.Detail) is [var first, ..] ? $": {first}" : "";
-        var closing = $"{call.Label}: {call.Outcome} in {call.Duration.TotalMilliseconds:0.0} ms, version {Version}, "
-            + $"fuel {call.Fuel}, memory {call.MemoryBytes / 1048576.0:0.0} MiB{cause}";
-        yield return new(Time, node, CallId, Version, Escape(closing), $"{call.Outcome}");
+        var outcome = CallRules.NameOf(call.Outcome, call.Status);
+        var status = call.Status is { } sent ? $", status {sent}" : "";
+        var closing = $"{call.Label}: {outcome} in {call.Duration.TotalMilliseconds:0.0} ms, version {Version}, "
+            + $"fuel {call.Fuel}, memory {call.MemoryBytes / 1048576.0:0.0} MiB{status}{cause}";
+        yield return new(Time, node, CallId, Version, Escape(closing), outcome);
     }
 
     static bool NeedsEscape(char c)
@@ -43,5 +45,7 @@ sealed record AppLogEntry(long Sequence, long Time, string CallId, int Version, 
 }
 
 /// <summary>The content of a call's closing line.</summary>
+/// <param name="Status">What the client of an HTTP request received.</param>
 readonly record struct CallSummary(
-    string Label, CallOutcome Outcome, string Detail, TimeSpan Duration, long Fuel, long MemoryBytes);
+    string Label, CallOutcome Outcome, string Detail, TimeSpan Duration, long Fuel, long MemoryBytes,
+    int? Status = null);

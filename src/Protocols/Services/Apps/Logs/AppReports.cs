@@ -33,8 +33,16 @@ sealed record AppLogLine(long Time, string Node, string CallId, int Version, str
 sealed record AppLogPage(
     IReadOnlyList<AppLogLine> Lines, string Cursor, bool HasMore, IReadOnlyList<string> Unreachable);
 
+/// <summary>An HTTP response for which none of the app's code ran: a static file, or a refusal.</summary>
+/// <param name="Error">The code of a refusal.</param>
+sealed record DirectResponse(DeployedApp App, string Label, int Status, string? Error)
+{
+    /// <summary>Whether it counts as a failed call, because neither the client nor the operator caused it.</summary>
+    public bool IsFailure => Status is 429 or >= 500 && !App.IsDisabled;
+}
+
 /// <summary>The version of an app that a node serves, and its calls since the node started.</summary>
-/// <param name="Outcomes">The number of calls by the name of their <see cref="CallOutcome"/>.</param>
+/// <param name="Outcomes">The number of calls by <see cref="CallRules.NameOf"/>.</param>
 /// <param name="Seconds">The total duration of the calls.</param>
 sealed record AppUsage(
     string App, long Serial, int Version, long Revision, int Running, IReadOnlyDictionary<string, long> Outcomes,
