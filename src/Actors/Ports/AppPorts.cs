@@ -11,7 +11,7 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     /// <summary>The slots of handlers. Actors have half as many in addition.</summary>
     public SlotLimits Slots { get; init; } = new();
 
-    /// <summary>The most calls of jobs that run at once.</summary>
+    /// <summary>The most calls of one app's jobs that run at once.</summary>
     public int JobSlots { get; init; } = 1;
 
     public Meter? Meter { get; init; }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using QuilActors.Crypto.Sodium;
 using Wasmtime;
 
@@ -21,6 +22,7 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
     readonly ArrayBufferWriter<byte> _output = new();
     ulong _randomRequests;
     int _hostCalls;
+    long _started;
 
     public CallRequest Request => request;
 
@@ -59,9 +61,11 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
     {
         store.SetData(this);
         Refuel();
-        engine.SetDeadline(store, request.Limits.Time);
+        _started = Stopwatch.GetTimestamp();
+        store.SetEpochDeadline(1);
         try
         {
+            node?.AwaitTurn();
             guest();
             return null;
         }
@@ -73,6 +77,14 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
         {
             store.SetData(null);
         }
+    }
+
+    /// <exception cref="GuestFault">The call's deadline has passed.</exception>
+    public void OnInterrupt()
+    {
+        if (Stopwatch.GetElapsedTime(_started) >= request.Limits.Time)
+            throw GuestFault.TimedOut;
+        node?.AwaitTurn();
     }
 
     public GuestResult WithUsage(GuestResult result) => result with

@@ -7,4 +7,8 @@ interface INodeChannel
     HostResponse Ask(GuestMessage request);
 
     void SendEarlyOutput(GuestMessage output);
+
+    /// <summary>Blocks while the app's other calls use its share of the processors.</summary>
+    /// <exception cref="GuestFault">The call's deadline passed.</exception>
+    void AwaitTurn();
 }

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace QuilActors.Sandbox;
 
 /// <summary>Limits how many programs load at once. Callers for the same program share one load, which continues if they
-/// give up. Thread-safe.</summary>
+/// give up. The versions of one app load one after another, so they take only one slot. Thread-safe.</summary>
 sealed class LoadQueue(SemaphoreSlim slots)
 {
     // Invalid code would fail again, possibly after seconds of work for each request.
@@ -11,14 +11,21 @@ sealed class LoadQueue(SemaphoreSlim slots)
 
     readonly Dictionary<Bytes32, Task<LoadedProgram>> _loads = [];
     readonly Queue<(Bytes32 Id, long Failed)> _invalid = new();
+    readonly Dictionary<string, Task> _lastOfApp = [];
 
-    public Task<LoadedProgram> RunAsync(Bytes32 id, Func<Task<LoadedProgram>> load)
+    public Task<LoadedProgram> RunAsync(string app, Bytes32 id, Func<Task<LoadedProgram>> load)
     {
         lock (_loads)
         {
             while (_invalid.TryPeek(out var oldest) && Stopwatch.GetElapsedTime(oldest.Failed) > InvalidCodeRetention)
                 _loads.Remove(_invalid.Dequeue().Id);
-            return _loads.GetValueOrDefault(id) ?? (_loads[id] = Task.Run(() => RunInSlotAsync(id, load)));
+            if (_loads.TryGetValue(id, out var shared))
+                return shared;
+            foreach (var (idle, _) in _lastOfApp.Where(static one => one.Value.IsCompleted))
+                _lastOfApp.Remove(idle);
+            _lastOfApp[app] = _loads[id] = _lastOfApp.GetValueOrDefault(app, Task.CompletedTask)
+                .ContinueWith(_ => RunInSlotAsync(id, load), TaskScheduler.Default).Unwrap();
+            return _loads[id];
         }
     }
 

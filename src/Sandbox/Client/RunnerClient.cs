@@ -92,7 +92,7 @@ sealed class RunnerClient(
         }
         var stripper = ProgramSource.TypeStripper;
         var request = new CallRequest(stripper.Id, message, StripLimits, Seed: default, StartedAt: 0, IsFresh: false);
-        Task LoadStripper() => _scriptLoads.RunAsync(stripper.Id, () => SendAsync(stripper));
+        Task LoadStripper() => _scriptLoads.RunAsync(app: "", stripper.Id, () => SendAsync(stripper));
         var result = await LoadAndRunAsync(request, host: null, LoadStripper).WaitAsync(cancel);
         return result.Outcome switch
         {
@@ -116,8 +116,8 @@ sealed class RunnerClient(
     }
 
     Task<LoadedProgram> QueueLoadAsync(AppProgram program, IReadOnlyDictionary<string, byte[]>? files)
-        => (program.Manifest.IsJavaScript ? _scriptLoads : _wasiLoads)
-            .RunAsync(program.Id, async () => await SendAsync(await _reader.ReadAsync(program, files)));
+        => (program.Manifest.IsJavaScript ? _scriptLoads : _wasiLoads).RunAsync(
+            program.Manifest.Name, program.Id, async () => await SendAsync(await _reader.ReadAsync(program, files)));
 
     async Task<LoadedProgram> SendAsync(ProgramSource source)
     {

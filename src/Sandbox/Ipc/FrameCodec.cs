@@ -22,6 +22,7 @@ static class FrameCodec
         writer.B32(call.Seed);
         writer.I64(call.StartedAt);
         writer.Flag(call.IsFresh);
+        writer.Text(call.App);
         writer.Raw(call.Event.Bytes.Span);
         return channel;
     }
@@ -31,7 +32,7 @@ static class FrameCodec
         var reader = frame.Open(FrameKind.Call);
         return new(
             ProgramId: reader.B32(), Limits: new(reader.I64(), reader.I64(), new(reader.I64())), Seed: reader.B32(),
-            StartedAt: reader.I64(), IsFresh: reader.Flag(), Event: frame.Rest(reader));
+            StartedAt: reader.I64(), IsFresh: reader.Flag(), App: ReadText(ref reader), Event: frame.Rest(reader));
     }
 
     public static FrameChannel Write(this FrameChannel channel, GuestResult result)

@@ -43,6 +43,14 @@ sealed class ProgramHost(CodeCache cache) : IDisposable
         }
     }
 
+    /// <inheritdoc cref="WasmEngine.Interrupt"/>
+    public void Interrupt()
+    {
+        _deterministic.Interrupt();
+        if (_fast.IsValueCreated)
+            _fast.Value.Interrupt();
+    }
+
     /// <summary>Returns unused memory to the operating system. An idle process would never collect it.</summary>
     public void Trim()
     {

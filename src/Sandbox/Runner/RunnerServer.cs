@@ -29,9 +29,10 @@ static class RunnerServer
 
     static void Accept(Socket listener, ProgramHost programs)
     {
+        using var processors = new ProcessorGate(programs.Interrupt);
         while (true)
         {
-            var session = new RunnerSession(new(listener.Accept()), programs);
+            var session = new RunnerSession(new(listener.Accept()), programs, processors);
             new Thread(session.Serve, WasmEngine.ThreadStackBytes) { IsBackground = true, Name = "guest" }.Start();
         }
     }

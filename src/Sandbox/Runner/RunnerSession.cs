@@ -3,8 +3,10 @@ using QuilActors.Crypto.Threads;
 namespace QuilActors.Sandbox;
 
 /// <summary>The runner's end of a connection: a thread that serves either one load, or calls in sequence.</summary>
-sealed class RunnerSession(FrameChannel channel, ProgramHost programs) : INodeChannel
+sealed class RunnerSession(FrameChannel channel, ProgramHost programs, ProcessorGate processors) : INodeChannel
 {
+    ProcessorGate.Claim? _claim;
+
     public void Serve()
     {
         try
@@ -31,10 +33,15 @@ sealed class RunnerSession(FrameChannel channel, ProgramHost programs) : INodeCh
 
     public HostResponse Ask(GuestMessage request)
     {
+        _claim!.Release();
         channel.Write(FrameKind.HostCall, request).Send();
         var frame = channel.Receive();
-        return frame.Kind == FrameKind.DeadlinePassed ? throw GuestFault.TimedOut : frame.ReadHostResponse();
+        var response = frame.Kind == FrameKind.DeadlinePassed ? throw GuestFault.TimedOut : frame.ReadHostResponse();
+        AwaitTurn();
+        return response;
     }
+
+    public void AwaitTurn() => _claim!.AwaitTurn();
 
     public void SendEarlyOutput(GuestMessage output) => channel.Write(FrameKind.EarlyOutput, output).Send();
 
@@ -61,6 +68,8 @@ sealed class RunnerSession(FrameChannel channel, ProgramHost programs) : INodeCh
 
     FrameChannel Run(CallRequest request)
     {
+        using var claim = new ProcessorGate.Claim(processors, request);
+        _claim = claim;
         try
         {
             return programs.Find(request.ProgramId) is { } program

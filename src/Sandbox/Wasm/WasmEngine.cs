@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Wasmtime;
 
 namespace QuilActors.Sandbox;
@@ -35,10 +34,8 @@ sealed class WasmEngine : IDisposable
 
     static readonly TimeSpan EpochLength = TimeSpan.FromMilliseconds(100);
 
-    readonly Stopwatch _age = Stopwatch.StartNew();
     readonly Lock _gate = new();
     readonly Timer _timer;
-    long _epoch;
     bool _isDisposed;
 
     public WasmEngine(EngineOptions options)
@@ -59,7 +56,7 @@ sealed class WasmEngine : IDisposable
             .WithRelaxedSIMD(false, false)
             .WithMemory64(false)
             .WithMultiMemory(false));
-        _timer = new(_ => AdvanceEpoch(), null, EpochLength, EpochLength);
+        _timer = new(_ => Interrupt(), null, EpochLength, EpochLength);
     }
 
     public Wasmtime.Engine Native { get; }
@@ -75,14 +72,22 @@ sealed class WasmEngine : IDisposable
     {
         var store = new Store(Native);
         store.SetLimits(memoryBytes, TableElementsMax, InstancesMax, tables: 1, memories: 1);
+        store.SetEpochDeadlineCallback(static interrupted =>
+        {
+            (interrupted.GetData() as CallContext)?.OnInterrupt();
+            return 1;
+        });
         return store;
     }
 
-    /// <summary>Interrupts the store's guest once <paramref name="time"/> has passed, and never earlier.</summary>
-    public void SetDeadline(Store store, TimeSpan time)
+    /// <summary>Makes each guest that computes check its deadline and its turn. A guest cannot observe this.</summary>
+    public void Interrupt()
     {
-        var epochs = (_age.Elapsed + time).Ticks / EpochLength.Ticks + 1 - Volatile.Read(ref _epoch);
-        store.SetEpochDeadline((ulong)Math.Max(0, epochs));
+        lock (_gate)
+        {
+            if (!_isDisposed)
+                Native.IncrementEpoch();
+        }
     }
 
     public void Dispose()
@@ -91,15 +96,5 @@ sealed class WasmEngine : IDisposable
             _isDisposed = true;
         _timer.Dispose();
         Native.Dispose();
-    }
-
-    /// <summary>Catches up with the clock, because timers run late on a busy machine.</summary>
-    void AdvanceEpoch()
-    {
-        lock (_gate)
-        {
-            for (; !_isDisposed && _epoch < _age.Elapsed.Ticks / EpochLength.Ticks; _epoch++)
-                Native.IncrementEpoch();
-        }
     }
 }

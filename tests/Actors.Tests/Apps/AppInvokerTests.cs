@@ -46,11 +46,15 @@ public sealed class AppInvokerTests : VirtualTest
     }
 
     [Fact]
-    public void Reservations_leave_most_of_the_queue_to_requests()
+    public void Reservations_leave_most_of_the_queue_to_requests_and_to_other_apps()
     {
-        for (var i = 0; i < 300; i++)
-            Do(() => _ = _invoker.ReserveAsync(Request.App, SlotPool.Handlers));
-        Assert.Equal(64, _activity.Slots(SlotPool.Handlers).Waiting);
+        var slots = _activity.Slots(SlotPool.Handlers);
+        foreach (var (app, waiting) in ((string, int)[])[("a", 32), ("b", 64), ("c", 64)])
+        {
+            for (var i = 0; i < 100; i++)
+                Do(() => _ = slots.ReserveAsync(app, 1));
+            Assert.Equal(waiting, slots.Waiting);
+        }
     }
 
     [Fact]

@@ -112,7 +112,8 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         },
         SlotPool.Jobs => ports.Slots with
         {
-            Calls = ports.JobSlots,
+            // A step can take many minutes, during which the jobs of other apps must be able to run.
+            Calls = 2 * ports.JobSlots,
             CallsPerApp = ports.JobSlots,
             MemoryBytes = ports.Slots.MemoryBytes / 2,
         },

@@ -11,7 +11,7 @@ sealed class SlotGate(ActorSystem system, SlotLimits limits)
     readonly ActorSystem _system = system;
     readonly Lock _lock = new();
     readonly SlotScheduler _scheduler = new(limits);
-    int _reserving;
+    readonly List<string> _reserving = [];
     bool _hasTimer;
 
     public SlotLimits Limits { get; } = limits;
@@ -44,12 +44,20 @@ sealed class SlotGate(ActorSystem system, SlotLimits limits)
     }
 
     /// <summary>Like <see cref="EnterAsync"/>, for work that can be tried again later. It may fill only a quarter of
-    /// the queue, so that many triggers that fire together do not displace requests.</summary>
+    /// the queue, so that many triggers that fire together do not displace requests. One app gets half of that.
+    /// </summary>
     public async Task<IDisposable?> ReserveAsync(string app, long memoryBytes)
     {
-        var slot = Interlocked.Increment(ref _reserving) <= Math.Max(1, Limits.Waiting / 4)
-            ? await EnterAsync(app, memoryBytes) : null;
-        Interlocked.Decrement(ref _reserving);
+        lock (_lock)
+        {
+            var most = Math.Max(1, Limits.Waiting / 4);
+            if (_reserving.Count >= most || 2 * _reserving.Count(one => one == app) >= most)
+                return null;
+            _reserving.Add(app);
+        }
+        var slot = await EnterAsync(app, memoryBytes);
+        lock (_lock)
+            _reserving.Remove(app);
         return slot;
     }
 

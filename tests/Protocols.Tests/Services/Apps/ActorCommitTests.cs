@@ -168,6 +168,18 @@ public sealed class ActorCommitTests
     }
 
     [Fact]
+    public void An_app_may_use_half_of_what_the_others_leave()
+    {
+        var value = $"\"{new string('x', 400_000)}\"";
+        _world.Rows = _world.Rows.With(new Row(
+            TableTransaction.ActorBytesKey, Encoding.UTF8.GetBytes($"{ActorLimits.TotalBytesMax - (1 << 20)}")));
+        _world.Begin().Put("a", value).Commit();
+
+        Assert.Contains("app shop have reached their limit of 0.5 MiB",
+            Assert.Throws<Refusal>(() => _world.Begin().Put("b", value).Commit()).Message);
+    }
+
+    [Fact]
     public void A_removed_app_leaves_no_rows_and_its_successor_accepts_none_of_its_commits()
     {
         _world.Begin().Put("\uffff").SetAlarm(1_000_000).Commit();

@@ -71,6 +71,9 @@ public sealed class AppHttpRulesTests
         Assert.False(third.TryAdd(1));
         second.Dispose();
         Assert.True(third.TryAdd(50));
+        third.Dispose();
+        first.Add(500);
+        Assert.True(third.TryAdd(50));
     }
 
     static DeployedApp App(string name, params string[] hosts) => new()

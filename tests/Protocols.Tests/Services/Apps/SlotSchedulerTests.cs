@@ -27,6 +27,16 @@ public sealed class SlotSchedulerTests
         Assert.True(Ask("idle", 1, mebibytes)[0].IsGranted);
     }
 
+    [Theory]
+    [InlineData(256, 128, 12)]
+    [InlineData(256, 1024, 1)]
+    [InlineData(1024, 256, 6)]
+    public void One_app_leaves_half_of_the_memory(int busyMebibytes, int mebibytes, int granted)
+    {
+        Assert.Equal(2048 / busyMebibytes, Count(Ask("busy", 16, busyMebibytes), true));
+        Assert.Equal(granted, Count(Ask("other", 16, mebibytes), true));
+    }
+
     [Fact]
     public void A_full_queue_drops_from_the_longest_and_apps_take_turns()
     {

@@ -14,6 +14,9 @@ enum SlotPool
 /// <param name="MemoryBytes">The most that their memory limits add up to.</param>
 sealed record SlotLimits(int Calls = 64, int CallsPerApp = 16, long MemoryBytes = 4L << 30)
 {
+    /// <summary>Half of the memory, or the app's share of the calls if that is more. One call may exceed it.</summary>
+    public long MemoryBytesPerApp => (long)(MemoryBytes * Math.Clamp((double)CallsPerApp / Calls, 0.5, 1));
+
     /// <summary>The most calls that wait for a slot.</summary>
     public int Waiting { get; init; } = 256;
 

@@ -18,7 +18,7 @@ sealed class SlotScheduler(SlotLimits limits)
 {
     const int ReservedFraction = 8;
 
-    readonly Dictionary<string, int> _running = new(StringComparer.Ordinal);
+    readonly Dictionary<string, (int Calls, long Bytes)> _running = new(StringComparer.Ordinal);
 
     /// <summary>The apps with waiting requests, least recently served first.</summary>
     readonly List<AppQueue> _queues = [];
@@ -31,7 +31,7 @@ sealed class SlotScheduler(SlotLimits limits)
     /// <summary>When to call <see cref="Expire"/>; null if no request waits.</summary>
     public TimeSpan? NextDeadline => _queues.Min(static queue => (TimeSpan?)queue.Requests[0].Deadline);
 
-    public int RunningOf(string app) => _running.GetValueOrDefault(app);
+    public int RunningOf(string app) => _running.GetValueOrDefault(app).Calls;
 
     /// <summary>Takes a slot, without a call of <see cref="ISlotRequest.Decide"/>, if nothing waits.</summary>
     public bool TryTake(ISlotRequest request)
@@ -58,10 +58,7 @@ sealed class SlotScheduler(SlotLimits limits)
 
     public void Release(ISlotRequest request)
     {
-        Running--;
-        _memoryBytes -= request.MemoryBytes;
-        if (--_running[request.App] == 0)
-            _running.Remove(request.App);
+        Count(request, -1);
         Grant();
     }
 
@@ -104,18 +101,25 @@ sealed class SlotScheduler(SlotLimits limits)
     // An empty pool takes any call, so that a memory limit above the pool's size does not disable an app.
     bool Fits(ISlotRequest request)
     {
-        var own = RunningOf(request.App);
+        var (own, bytes) = _running.GetValueOrDefault(request.App);
         return Running == 0 || (own < limits.CallsPerApp && Running < Usable(limits.Calls)
+            && (own == 0 || bytes + request.MemoryBytes <= limits.MemoryBytesPerApp)
             && _memoryBytes + request.MemoryBytes <= Usable(limits.MemoryBytes));
 
         long Usable(long total) => own == 0 ? total : total - total / ReservedFraction;
     }
 
-    void Take(ISlotRequest request)
+    void Take(ISlotRequest request) => Count(request, 1);
+
+    void Count(ISlotRequest request, int sign)
     {
-        Running++;
-        _memoryBytes += request.MemoryBytes;
-        _running[request.App] = RunningOf(request.App) + 1;
+        Running += sign;
+        _memoryBytes += sign * request.MemoryBytes;
+        var (calls, bytes) = _running.GetValueOrDefault(request.App);
+        if (calls + sign == 0)
+            _running.Remove(request.App);
+        else
+            _running[request.App] = (calls + sign, bytes + (sign * request.MemoryBytes));
     }
 
     ISlotRequest Remove(AppQueue queue, int index)

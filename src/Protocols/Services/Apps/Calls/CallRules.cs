@@ -50,7 +50,7 @@ static class CallRules
 
     public static GuestResult NoSlot(SlotPool pool, SlotLimits slots) => new(CallOutcome.TooManyRequests,
         $"no slot became free: this node runs {slots.Calls} such calls at once, {slots.CallsPerApp} per app, within "
-        + $"{slots.MemoryBytes >> 20} MiB" + (pool == SlotPool.Jobs ? ""
+        + $"{slots.MemoryBytes >> 20} MiB, {slots.MemoryBytesPerApp >> 20} per app" + (pool == SlotPool.Jobs ? ""
             : "; raise quil.apps.calls, quil.apps.calls-per-app or quil.apps.memory"));
 
     /// <summary>Bounds the detail of a failure, and adds the exceeded limit with the setting that raises it.</summary>

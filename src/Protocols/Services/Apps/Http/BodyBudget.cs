@@ -18,7 +18,8 @@ sealed class BodyBudget(long bytesMax)
             var ofApp = _perApp.GetValueOrDefault(app) + bytes;
             if (mustFit && (ofApp > bytesMax / 2 || _total + bytes > bytesMax))
                 return false;
-            _total += bytes;
+            // Responses can take an app beyond its half. That stops its own requests, not those of the others.
+            _total += Math.Min(ofApp, bytesMax / 2) - Math.Min(ofApp - bytes, bytesMax / 2);
             if (ofApp == 0)
                 _perApp.Remove(app);
             else

@@ -12,7 +12,7 @@ static class ActorLimits
     public const int StateBytesMax = 1 << 20;
 
     /// <summary>For the rows of all actors of all apps, including their recent responses.</summary>
-    public const long TotalBytesMax = 256 << 20;
+    public const long TotalBytesMax = 512 << 20;
 
     public const int CallArgumentBytesMax = 1 << 20, SendArgumentBytesMax = 128 << 10, ResultBytesMax = 64 << 10;
 

@@ -41,11 +41,18 @@ sealed class ActorRows(TableTransaction tx, string app, long serial)
 
     public void Remove(string key) => Measure(() => tx.Remove(_prefix + key));
 
+    /// <summary>A dynamic threshold, as for the shared buffer of a switch: an app may use as much as it leaves free.
+    /// The largest app is therefore refused first, and there is always room for a small one.</summary>
     public void RequireSpace()
     {
-        if (Growth > 0 && tx.Get<long>(TableTransaction.ActorBytesKey) + Growth > ActorLimits.TotalBytesMax)
+        if (Growth <= 0)
+            return;
+        var own = tx.Get<ActorUsageRow>(UsageKey(serial))?.Bytes ?? 0;
+        var available = ActorLimits.TotalBytesMax - (tx.Get<long>(TableTransaction.ActorBytesKey) - own);
+        if (own + Growth > available / 2)
         {
-            throw new Refusal(Refusal.OverLimit, $"the actors of all apps have reached their limit of "
+            throw new Refusal(Refusal.OverLimit, $"the actors of the app {app} have reached their limit of "
+                + $"{available / 2097152.0:0.#} MiB, which is half of what other apps leave of "
                 + $"{ActorLimits.TotalBytesMax >> 20} MiB; remove some with `quil app actor rm`");
         }
     }
