@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Sandbox.Tests;

@@ -112,6 +112,9 @@ sealed class IpcService(TableTransaction tx, Input input)
             tx.RequireFewer(BrokerRows.Retained, MqttLimits.RetainedMax, "retained messages");
         }
         _broker.Defer(_broker.Accept(message.Encode(), message, 0) with { Hops = Content.HopsIn(input) });
+        // Only apps give a hop count.
+        if (message.Retain && payload.Length > 0 && Content.HopsIn(input) > 0)
+            RetainedUsage.Charge(tx, message.Topic, payload.Length);
     }
 
     JsonObject View(Session session) => new JsonObject

@@ -27,6 +27,7 @@ static class Routing
     public static void Retain(this Broker broker, string topic, StoredPublication? post)
     {
         var (tx, key, alarm) = (broker.Transaction, BrokerRows.Retained + topic, $"{BrokerRows.RetainedAlarm}/{topic}");
+        RetainedUsage.Release(tx, topic);
         if (tx.GetPost(key) is { } old)
         {
             tx.ClearAlarm(old.Expires, Broker.Alarm, alarm);

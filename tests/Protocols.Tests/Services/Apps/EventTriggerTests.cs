@@ -152,6 +152,26 @@ public sealed class EventTriggerTests
     }
 
     [Fact]
+    public void The_retained_messages_of_one_app_leave_room_for_those_of_another()
+    {
+        var world = new TriggerWorld(bytesMax: 200_000);
+        AppBinding[] bindings = [new("OUT", BindingKind.Topic, "#")];
+        foreach (var name in (string[])["large", "small"])
+            world.Do(AppCalls.Deploy(new() { Name = name, Main = "index.js", Bindings = bindings }));
+
+        Assert.Equal(["", "", Refusal.OverLimit, "", "", ""], (string[])
+        [
+            Retain("large", "a"), Retain("large", "a"), Retain("large", "b"), Retain("small", "c"),
+            Retain("large", "a", bytes: 0), Retain("large", "b"),
+        ]);
+
+        string Retain(string app, string topic, int bytes = 60_000) => world.Ask(Sends.ToCall(new(
+            AppCalls.ReadApp(world.Ask(AppCalls.Get(app))), GuestMessage.Of(
+                new() { ["op"] = Sends.Topic, ["binding"] = "OUT", ["topic"] = topic, ["retain"] = true },
+                new byte[bytes])))).Code;
+    }
+
+    [Fact]
     public void A_target_must_spell_the_name_of_its_function_exactly()
     {
         _world.Deploy();
