@@ -19,7 +19,7 @@ public sealed class AppHttpTests(RunningNetwork network)
         var video = new byte[2_500_000];
         new Random(1).NextBytes(video);
         await using var app = new TestApp(network, "http-site").Write("www/index.html", "hi").Write("www/ä.mp4", video);
-        await app.Configure("site.folder = www").DeployAsync();
+        await app.Write("www/a-3f9a1c7e.js", "old").Configure("site.folder = www").DeployAsync();
         await CheckAsync();
 
         await app.Configure("site { bucket = http-site, prefix = www }").DeployAsync();
@@ -33,6 +33,7 @@ public sealed class AppHttpTests(RunningNetwork network)
         async Task CheckAsync()
         {
             Assert.Equal("hi", await app.GetAsync(node: 1));
+            Assert.Equal("200 old", await OutcomeAsync(app.SendAsync(HttpMethod.Get, "/a-3f9a1c7e.js")));
             Assert.Equal("404 NotFound", await OutcomeAsync(app.SendAsync(HttpMethod.Get, "/app.conf")));
             using var head = await app.SendAsync(HttpMethod.Head, "/ä.mp4");
             Assert.Equal(video.Length, head.Content.Headers.ContentLength);

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -151,16 +152,67 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
     public async Task Files_have_conditions_and_ranges(string expected, params string[] headers)
         => Assert.Equal(expected, await AskAsync("GET /", null, headers));
 
-    Task<SiteFile?> ISiteFiles.FindAsync(DeployedApp app, string path, CancellationToken cancel)
-        => Task.FromResult(path is not ("index.html" or "a b/index.html" or "404.html" or "api/a") ? null
-            : new SiteFile((ulong)path.Length, "tag", null, "text/html", (http, range) => ResponseBody.SendAsync(
-                http, Encoding.UTF8.GetBytes(path, (int)range.Start, (int)range.Length)).AsTask()));
+    [Theory]
+    [InlineData("/about", "200 about.html")]
+    [InlineData("/about/", "302 ")]
+    [InlineData("/v1.2", "200 index.html", "Accept: */*")]
+    [InlineData("/repos/vue.js", "200 index.html", "Accept: text/html")]
+    [InlineData("/a.js", "404 404.html", "Accept: */*")]
+    [InlineData("/a", "404 404.html", "Accept: */*", "Sec-Fetch-Dest: script")]
+    [InlineData("/a", "404 404.html", "Accept: application/json")]
+    [InlineData("/a-3f9a1c7e.js", "200 earlier")]
+    public async Task Clean_URLs_and_old_assets_come_before_the_fallback_which_is_only_for_pages(
+        string path, string expected, params string[] headers)
+    {
+        Deploy(fallback: "index.html", main: null);
+        Assert.Equal(expected, await AskAsync($"GET {path}", null, headers));
+    }
+
+    [Theory]
+    [InlineData("gzip, br", "br")]
+    [InlineData("br;q=0.5, GZIP", "gzip")]
+    [InlineData("br;q=0, *", "gzip")]
+    [InlineData("gzip;q=0", null)]
+    [InlineData("gzip;q=0.1, identity", null)]
+    public async Task Each_coding_has_its_own_tag_and_ranges_are_not_compressed(string accepted, string? coding)
+    {
+        var header = $"Accept-Encoding: {accepted}";
+        using var response = await SendAsync("GET /", null, header);
+        var body = await response.Content.ReadAsStreamAsync();
+        using var reader = new StreamReader(coding is null ? body : coding == "br"
+            ? new BrotliStream(body, CompressionMode.Decompress) : new GZipStream(body, CompressionMode.Decompress));
+        Assert.Equal((coding, "index.html"),
+            (response.Content.Headers.ContentEncoding.SingleOrDefault(), await reader.ReadToEndAsync()));
+
+        var condition = $"If-None-Match: {response.Headers.ETag}";
+        using var unchanged = await SendAsync("GET /", null, header, condition);
+        Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);
+        Assert.All([response, unchanged], one => Assert.Equal(["Accept-Encoding"], one.Headers.Vary));
+        Assert.Equal(coding is null ? "304 " : "200 index.html", await AskAsync("GET /", null, condition));
+        Assert.Equal("206 nde", await AskAsync("GET /", null, header, "Range: bytes=1-3"));
+    }
+
+    [Fact]
+    public async Task A_failed_read_does_not_become_an_empty_compressed_file()
+        => Assert.Equal("503 Unavailable", await AskAsync("GET /unreadable", null, "Accept-Encoding: br"));
+
+    Task<SiteFile?> ISiteFiles.FindAsync(DeployedApp app, string path, CancellationToken cancel) => Task.FromResult(
+        path is "index.html" or "a b/index.html" or "404.html" or "api/a" or "about.html" or "unreadable"
+            ? FileWith(path) : null);
+
+    Task<SiteFile?> ISiteFiles.FindEarlierAsync(DeployedApp app, string path, CancellationToken cancel)
+        => Task.FromResult<SiteFile?>(FileWith("earlier"));
+
+    static SiteFile FileWith(string text) => new((ulong)text.Length, "tag", null, "text/html", (output, range, cancel)
+        => text == "unreadable" ? throw AppHttpError.Unavailable(text)
+            : output.WriteAsync(Encoding.UTF8.GetBytes(text, (int)range.Start, (int)range.Length), cancel).AsTask());
 
     void Deploy(string? main = "index.js", string? fallback = null, bool isDisabled = false) => _apps.Set(new()
     {
         Serial = 1,
         Version = 1,
         IsDisabled = isDisabled,
+        EarlierSites = [new(new(), long.MaxValue, null)],
         User = IAppObjects.Root,
         Manifest = new()
         {

@@ -13,11 +13,15 @@ static class ContentTypes
         {
             [".cjs"] = "text/javascript",
             [".flac"] = "audio/flac",
+            [".geojson"] = "application/geo+json",
+            [".jsonld"] = "application/ld+json",
             [".m3u8"] = "application/vnd.apple.mpegurl",
             [".m4s"] = "video/iso.segment",
             [".map"] = "application/json",
             [".opus"] = "audio/ogg",
             [".vtt"] = "text/vtt",
+            [".yaml"] = "application/yaml",
+            [".yml"] = "application/yaml",
         },
     };
 

@@ -8,6 +8,8 @@ sealed class ResponseBody(HttpContext http) : Stream
 
     static readonly TimeSpan PartTimeMax = TimeSpan.FromSeconds(60);
 
+    bool _isAbandoned;
+
     public override bool CanRead => false;
 
     public override bool CanSeek => false;
@@ -28,11 +30,28 @@ sealed class ResponseBody(HttpContext http) : Stream
             : body.Length <= PartBytes ? http.Response.Body.WriteAsync(body)
             : new ResponseBody(http).WriteAsync(body, http.RequestAborted);
 
+    /// <summary>Compresses and sends what <paramref name="write"/> produces.</summary>
+    public static async Task SendAsync(HttpContext http, string coding, Func<Stream, Task> write)
+    {
+        await using var body = new ResponseBody(http);
+        await using var compressor = ContentCoding.Open(coding, body);
+        try
+        {
+            await write(compressor);
+        }
+        catch
+        {
+            // The compressor's trailer would make the partial content look complete.
+            body._isAbandoned = true;
+            throw;
+        }
+    }
+
     public override async ValueTask WriteAsync(
         ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        for (var at = 0; at < buffer.Length; at += PartBytes)
+        for (var at = 0; at < buffer.Length && !_isAbandoned; at += PartBytes)
         {
             limit.CancelAfter(PartTimeMax);
             await http.Response.Body.WriteAsync(buffer.Slice(at, Math.Min(PartBytes, buffer.Length - at)), limit.Token);
@@ -42,6 +61,8 @@ sealed class ResponseBody(HttpContext http) : Stream
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public override void Flush() => throw new NotSupportedException();
 

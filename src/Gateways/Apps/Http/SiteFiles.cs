@@ -3,6 +3,7 @@ using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -11,10 +12,15 @@ namespace QuilActors.Gateways.Apps;
 /// its hash, so indexes and small files are cached without invalidation. Everything else is streamed.</summary>
 sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider time) : ISiteFiles, IDisposable
 {
-    const int CacheBytes = 64 << 20, CachedFileBytesMax = 256 << 10, EntryBytes = 512;
+    const int CacheBytes = 64 << 20, CachedFileBytesMax = 256 << 10, CompressedFileBytesMax = 4 << 20,
+        EntryBytes = 512;
 
     /// <summary>A parsed index takes about this many times the size of its JSON.</summary>
     const int IndexGrowth = 3;
+
+    /// <summary>Only the assets of an earlier index are kept. All of one app must fit into the cache together.
+    /// </summary>
+    const int EarlierIndexBytesMax = CacheBytes / 4 / VersionRetention.RecentCount;
 
     readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBytes, CompactionPercentage = 0.3 });
     readonly Lock _adding = new();
@@ -27,9 +33,30 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
     {
         { Index: { } index } => FindDeployedAsync(app, index, path, cancel),
         { Bucket: { } bucket } site when SitePaths.KeyOf(site, path) is var key && ObjectRules.IsKey(key)
-            => FindObjectAsync(app, bucket, key, cancel),
+            => FindObjectAsync(app, app.User, bucket, key, cancel),
         _ => Task.FromResult<SiteFile?>(null),
     };
+
+    public async Task<SiteFile?> FindEarlierAsync(DeployedApp app, string path, CancellationToken cancel)
+    {
+        var now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        foreach (var (site, _, user) in app.EarlierSites.Where(one => one.Until > now))
+        {
+            try
+            {
+                var file = site.Index is { } index ? await FindDeployedAsync(app, index, path, cancel)
+                    : user is not null && SitePaths.KeyOf(site, path) is var key && ObjectRules.IsKey(key)
+                        ? await FindObjectAsync(app, user, site.Bucket!, key, cancel) : null;
+                if (file is not null)
+                    return file;
+            }
+            catch (Exception fault) when (S3Error.From(fault)?.Status is 403 or 404)
+            {
+                // That site has been closed or deleted since.
+            }
+        }
+        return null;
+    }
 
     public void Dispose() => _cache.Dispose();
 
@@ -40,40 +67,44 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
 
     async Task<SiteFile?> FindDeployedAsync(DeployedApp app, AppFile index, string path, CancellationToken cancel)
     {
-        var files = await CachedAsync(index.Sha256, index.Size * IndexGrowth, async () =>
-            (await deployed.ReadIndexAsync(index, CancellationToken.None)).ToDictionary(file => file.Path), cancel);
-        return files.GetValueOrDefault(path) is not { } found ? null : new SiteFile((ulong)found.Size, found.Sha256,
-            null, ContentTypes.Of(path), (http, range) => SendAsync(http, app, found, range));
-    }
-
-    async Task SendAsync(HttpContext http, DeployedApp app, AppFile file, ByteRange range)
-    {
-        var cancel = http.RequestAborted;
-        if (file.Size <= CachedFileBytesMax)
-        {
-            var content = await CachedAsync(file.Sha256, file.Size, async () =>
+        var files = await (index == app.Manifest.Site?.Index
+            ? CachedAsync(index.Sha256, index.Size * IndexGrowth, () => ReadIndexAsync(index, static _ => true), cancel)
+            : CachedAsync($"{index.Sha256} assets", Math.Min(index.Size * IndexGrowth, EarlierIndexBytesMax),
+                () => ReadIndexAsync(index, SitePaths.IsFingerprinted), cancel));
+        return files.GetValueOrDefault(path) is not { } found ? null
+            : new SiteFile((ulong)found.Size, found.Sha256, null, ContentTypes.Of(path), async (output, range, token) =>
             {
-                using var reading = await EnterAsync(app, 0, CancellationToken.None);
-                return await deployed.ReadAsync(file, CancellationToken.None);
-            }, cancel);
-            await ResponseBody.SendAsync(http, content.AsMemory((int)range.Start, (int)range.Length));
-            return;
-        }
-        using var slot = await EnterAsync(app, range.Length, cancel);
-        var info = await deployed.FindAsync(file, cancel);
-        await objects.CopyAsync(IAppObjects.Root, info, range, new ResponseBody(http), cancel);
+                using var slot = await EnterAsync(app, range.Length, token);
+                await objects.CopyAsync(IAppObjects.Root, await deployed.FindAsync(found, token), range, output, token);
+            })
+            {
+                Cached = (coding, token) => found.Size > (coding is null ? CachedFileBytesMax : CompressedFileBytesMax)
+                    ? null : CachedAsync(found.Sha256 + coding, found.Size, () => ReadAsync(app, found, coding), token),
+            };
     }
 
-    async Task<SiteFile?> FindObjectAsync(DeployedApp app, string bucket, string key, CancellationToken cancel)
+    async Task<Dictionary<string, AppFile>> ReadIndexAsync(AppFile index, Func<string, bool> isWanted)
+        => (await deployed.ReadIndexAsync(index, CancellationToken.None)).Where(file => isWanted(file.Path))
+            .ToDictionary(file => file.Path);
+
+    async Task<byte[]> ReadAsync(DeployedApp app, AppFile file, string? coding)
+    {
+        using var reading = await EnterAsync(app, (ulong)file.Size, CancellationToken.None);
+        var content = await deployed.ReadAsync(file, CancellationToken.None);
+        return coding is null ? content : ContentCoding.Compress(coding, content);
+    }
+
+    async Task<SiteFile?> FindObjectAsync(
+        DeployedApp app, Signer user, string bucket, string key, CancellationToken cancel)
     {
         using var finding = await EnterAsync(app, 0, cancel);
         try
         {
-            return await objects.FindAsync(app.User, bucket, key, cancel) is not { } info ? null
-                : new SiteFile(info.Size, info.ETag, info.Modified, TypeOf(info), async (http, range) =>
+            return await objects.FindAsync(user, bucket, key, cancel) is not { } info ? null
+                : new SiteFile(info.Size, info.ETag, info.Modified, TypeOf(info), async (output, range, token) =>
                 {
-                    using var slot = await EnterAsync(app, range.Length, cancel);
-                    await objects.CopyAsync(app.User, info, range, new ResponseBody(http), cancel);
+                    using var slot = await EnterAsync(app, range.Length, token);
+                    await objects.CopyAsync(user, info, range, output, token);
                 })
                 { Headers = ObjectJson.HeadersOf(info) };
         }

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
 
-/// <summary>Responds with static files, with conditions and ranges as in S3.</summary>
+/// <summary>Responds with static files, with compression, and with conditions and ranges as in S3.</summary>
 sealed class SiteServer(ISiteFiles files)
 {
     /// <returns>False if the site has no file for the request.</returns>
@@ -17,17 +17,27 @@ sealed class SiteServer(ISiteFiles files)
                 Header = ("Allow", "GET, HEAD"),
             };
         }
-        foreach (var (name, needsSlash) in SitePaths.Candidates(path, app.Manifest.Site?.Fallback))
+        foreach (var candidate in SitePaths.Candidates(path))
         {
-            if (await files.FindAsync(app, name, http.RequestAborted) is not { } file)
-                continue;
-            if (needsSlash)
-                http.Response.Redirect($"{PercentEncoding.Encode(path, keepSlash: true)}/{QueryOf(http)}");
-            else
-                await ServeAsync(http, file);
+            if (await TryServeAsync(http, app, candidate))
+                return true;
+        }
+        if (app.EarlierSites.Count > 0 && SitePaths.FileOf(path) is { } name && SitePaths.IsFingerprinted(name)
+            && await files.FindEarlierAsync(app, name, http.RequestAborted) is { } asset)
+        {
+            await ServeAsync(http, asset);
             return true;
         }
-        return false;
+        var fallback = app.Manifest.Site?.Fallback?.TrimStart('/');
+        // Code of the first runtime may rely on getting /login although login.html exists.
+        if ((app.Manifest.Main is null || fallback is not null) && SitePaths.CleanUrl(path) is { } page
+            && await TryServeAsync(http, app, page))
+            return true;
+        if (fallback is null)
+            return false;
+        http.Response.Headers.Vary = "Accept, Sec-Fetch-Dest";
+        return (!MayBePage(fallback) || WantsPage(http.Request.Headers, path))
+            && await TryServeAsync(http, app, new SiteCandidate(fallback));
     }
 
     /// <returns>False if the site has no page for missing files.</returns>
@@ -37,8 +47,39 @@ sealed class SiteServer(ISiteFiles files)
             return false;
         http.Response.StatusCode = StatusCodes.Status404NotFound;
         WriteStoredHeaders(http.Response, page);
-        await SendAsync(http, page, new ByteRange(0, page.Size));
+        await SendAsync(http, page, new ByteRange(0, page.Size), Negotiate(http, page));
         return true;
+    }
+
+    /// <summary>Browsers ask for HTML when they navigate. They send Sec-Fetch-Dest only to secure origins, so a request
+    /// for any type is otherwise judged by its extension.</summary>
+    static bool WantsPage(IHeaderDictionary headers, string path)
+    {
+        var (accept, destination) = (headers.Accept.ToString(), headers["Sec-Fetch-Dest"].ToString());
+        return accept.Contains("text/html", StringComparison.OrdinalIgnoreCase)
+            || destination is "document" or "iframe" or "frame"
+            || (destination.Length == 0 && accept is "" or ['*', ..] && MayBePage(path));
+    }
+
+    static bool MayBePage(string path) => ContentTypes.Of(path).Split(';')[0] is ContentTypes.Binary or "text/html";
+
+    async Task<bool> TryServeAsync(HttpContext http, DeployedApp app, SiteCandidate candidate)
+    {
+        if (await files.FindAsync(app, candidate.File, http.RequestAborted) is not { } file)
+            return false;
+        if (candidate.Redirect is { } target)
+            http.Response.Redirect(PercentEncoding.Encode(target, keepSlash: true) + QueryOf(http));
+        else
+            await ServeAsync(http, file);
+        return true;
+    }
+
+    static string? Negotiate(HttpContext http, SiteFile file)
+    {
+        if (!ContentCoding.AppliesTo(file))
+            return null;
+        http.Response.Headers.AppendCommaSeparatedValues("Vary", "Accept-Encoding");
+        return ContentCoding.Choose(http.Request.Headers);
     }
 
     static string QueryOf(HttpContext http)
@@ -48,12 +89,17 @@ sealed class SiteServer(ISiteFiles files)
     {
         var (given, response) = (http.Request.Headers, http.Response);
         var conditions = new ReadConditions(name => given[name], file.ETag, file.Modified);
-        var verdict = conditions.Check(ReadConditions.Plain);
+        var range = conditions.AllowsRange ? ByteRange.Read(given.Range.ToString(), file.Size) : null;
+        // Compressed bytes may differ between nodes, so they have a weak tag, and can serve neither of these.
+        var coding = Negotiate(http, file) is var wanted && range is null && given.IfMatch.Count == 0 ? wanted : null;
+        var tag = coding is null ? file.ETag : $"{file.ETag}-{coding}";
+        var verdict = new ReadConditions(name => given[name], tag, file.Modified).Check(ReadConditions.Plain);
         if (verdict == ReadVerdict.Fails)
             throw new AppHttpError(412, "PreconditionFailed", "a condition of the request does not hold");
         WriteStoredHeaders(response, file);
-        response.Headers.ETag = S3Headers.Quote(file.ETag);
-        response.Headers.AcceptRanges = "bytes";
+        response.Headers.ETag = (coding is null ? "" : "W/") + S3Headers.Quote(tag);
+        if (coding is null)
+            response.Headers.AcceptRanges = "bytes";
         if (file.Modified is { } modified)
             response.Headers.LastModified = S3Headers.HttpTime(modified);
         if (verdict == ReadVerdict.NotModified)
@@ -61,9 +107,7 @@ sealed class SiteServer(ISiteFiles files)
             response.StatusCode = StatusCodes.Status304NotModified;
             return Task.CompletedTask;
         }
-        return conditions.AllowsRange && ByteRange.Read(given.Range.ToString(), file.Size) is { } range
-            ? SendPartAsync(http, file, range)
-            : SendAsync(http, file, new ByteRange(0, file.Size));
+        return range is { } part ? SendPartAsync(http, file, part) : SendAsync(http, file, new(0, file.Size), coding);
     }
 
     static void WriteStoredHeaders(HttpResponse response, SiteFile file)
@@ -86,12 +130,27 @@ sealed class SiteServer(ISiteFiles files)
         }
         http.Response.StatusCode = StatusCodes.Status206PartialContent;
         http.Response.Headers.ContentRange = $"bytes {range.Start}-{range.Start + range.Length - 1}/{file.Size}";
-        return SendAsync(http, file, range);
+        return SendAsync(http, file, range, coding: null);
     }
 
-    static Task SendAsync(HttpContext http, SiteFile file, ByteRange range)
+    static async Task SendAsync(HttpContext http, SiteFile file, ByteRange range, string? coding)
     {
-        (http.Response.ContentType, http.Response.ContentLength) = (file.ContentType, (long)range.Length);
-        return http.Request.Method == "HEAD" || range.Length == 0 ? Task.CompletedTask : file.SendAsync(http, range);
+        var (response, cancel) = (http.Response, http.RequestAborted);
+        (response.ContentType, response.ContentLength) = (file.ContentType, coding is null ? (long)range.Length : null);
+        if (coding is not null)
+            response.Headers.ContentEncoding = coding;
+        if (http.Request.Method == "HEAD" || range.Length == 0)
+            return;
+        if (file.Cached(coding, cancel) is { } cached)
+        {
+            ReadOnlyMemory<byte> content = await cached;
+            content = coding is null ? content.Slice((int)range.Start, (int)range.Length) : content;
+            response.ContentLength = content.Length;
+            await ResponseBody.SendAsync(http, content);
+        }
+        else if (coding is null)
+            await file.CopyAsync(new ResponseBody(http), range, cancel);
+        else
+            await ResponseBody.SendAsync(http, coding, output => file.CopyAsync(output, range, cancel));
     }
 }

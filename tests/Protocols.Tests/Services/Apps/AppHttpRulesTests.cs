@@ -51,14 +51,21 @@ public sealed class AppHttpRulesTests
         => Assert.Equal(sent, CookieRules.ForClient(given, isShared));
 
     [Theory]
-    [InlineData("/", "index.html app.html")]
-    [InlineData("/a", "a a/index.html app.html")]
-    [InlineData("/a/", "a/index.html app.html")]
-    [InlineData("//a", "app.html")]
-    [InlineData("/../a", "app.html")]
-    [InlineData("", "app.html")]
-    public void A_path_names_a_file_then_an_index_page_then_the_fallback(string path, string files)
-        => Assert.Equal(files.Split(' '), SitePaths.Candidates(path, "app.html").Select(one => one.File));
+    [InlineData("/", "index.html", null)]
+    [InlineData("/a", "a a/index.html", "a.html")]
+    [InlineData("/a/", "a/index.html", "a.html")]
+    [InlineData("//a", "", null)]
+    [InlineData("/../a", "", null)]
+    [InlineData("", "", null)]
+    public void A_path_names_a_file_then_an_index_page_then_a_page(string path, string files, string? page)
+        => Assert.Equal((files, page),
+            (string.Join(' ', SitePaths.Candidates(path).Select(one => one.File)), SitePaths.CleanUrl(path)?.File));
+
+    [Theory]
+    [InlineData(true, "assets/cart-3f9a1c7e.js index-Bx_KqWmZ.css chunk-ABCD2345.js a/DxKqwmza.js logo.3f9a1c7e.png")]
+    [InlineData(false, "config.js serviceworker.js a-3f9a1c7e.html a-3f9a1c7e.pdf IMG_20240101.jpg my-Passport.png")]
+    public void Only_assets_with_a_hash_outlive_their_version(bool expected, string files)
+        => Assert.All(files.Split(' '), file => Assert.Equal(expected, SitePaths.IsFingerprinted(file)));
 
     [Fact]
     public void An_app_gets_half_of_the_memory_for_bodies_and_unread_responses_count()

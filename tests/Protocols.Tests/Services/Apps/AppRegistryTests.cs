@@ -7,6 +7,16 @@ namespace QuilActors.Protocols.Tests.Services.Apps;
 public sealed class AppRegistryTests : RegistryTest
 {
     [Fact]
+    public void Nodes_learn_the_sites_of_replaced_versions_except_private_ones()
+    {
+        foreach (var name in (string[])["private", "a", "a", "b"])
+            Deploy(Shop with { Http = new(name != "private", [], []), Site = new() { Bucket = "www", Prefix = name } });
+        Assert.Equal("a", Assert.Single(Live().EarlierSites).Site.Prefix);
+        Change(AppCalls.Rollback("shop"));
+        Assert.Equal("b", Assert.Single(Live().EarlierSites).Site.Prefix);
+    }
+
+    [Fact]
     public void A_rollback_restores_settings_keeps_secrets_and_skips_a_version_that_was_rolled_back()
     {
         Deploy(Shop with { WarmUp = "/good" });

@@ -1,9 +1,13 @@
+using System.Text.RegularExpressions;
 using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
 
+/// <param name="Redirect">The path at which the file is served, if that is not the requested one.</param>
+sealed record SiteCandidate(string File, string? Redirect = null);
+
 /// <summary>Decides between an app's code and its static files. Paths are decoded, and begin with a slash.</summary>
-static class SitePaths
+static partial class SitePaths
 {
     public const string NotFoundPage = "404.html";
 
@@ -18,19 +22,40 @@ static class SitePaths
     public static string KeyOf(AppSite site, string file)
         => site.Prefix is null or "" or [.., '/'] ? site.Prefix + file : $"{site.Prefix}/{file}";
 
-    /// <summary>The files that may answer a path, in order. The index page of a folder that was requested without its
-    /// final slash needs a redirect, or its relative links would break.</summary>
-    public static IEnumerable<(string File, bool NeedsSlash)> Candidates(string path, string? fallback)
+    /// <summary>The files that a path names, in order. The index page of a folder that was requested without its final
+    /// slash needs a redirect, or its relative links would break.</summary>
+    public static SiteCandidate[] Candidates(string path) => FileOf(path) is not { } file ? []
+        : path.EndsWith('/') ? [new(file + IndexPage)] : [new(file), new($"{file}/{IndexPage}", path + "/")];
+
+    /// <summary>The page for which a path is the clean URL, as /about is for about.html.</summary>
+    public static SiteCandidate? CleanUrl(string path) => FileOf(path) switch
     {
-        if (path is ['/', .. var file] && !path.Contains("//", StringComparison.Ordinal)
-            && !file.Split('/').Any(segment => segment is "." or ".."))
+        null or "" => null,
+        [.. var name, '/'] => new(name + ".html", path[..^1]),
+        var name => new(name + ".html"),
+    };
+
+    /// <summary>Whether a file looks like an asset that a bundler has named by a hash. Only these outlive their
+    /// version, so that a deploy withdraws pages and documents at once.</summary>
+    public static bool IsFingerprinted(string file) => file.Length <= AppPaths.CharsMax
+        && Path.GetExtension(file) switch
         {
-            var isFolder = path.EndsWith('/');
-            yield return (isFolder ? file + IndexPage : file, false);
-            if (!isFolder)
-                yield return ($"{file}/{IndexPage}", true);
-        }
-        if (fallback is not null)
-            yield return (fallback.TrimStart('/'), false);
-    }
+            ".js" or ".mjs" or ".css" or ".wasm" or ".woff" or ".woff2" or ".ttf" or ".otf"
+                => Hash().IsMatch(file) || AnyId().IsMatch(file),
+            ".json" or ".svg" or ".png" or ".jpg" or ".jpeg" or ".gif" or ".webp" or ".avif" => Hash().IsMatch(file),
+            _ => false,
+        };
+
+    /// <returns>Null if the path cannot name a file.</returns>
+    public static string? FileOf(string path)
+        => path is ['/', .. var file] && !path.Contains("//", StringComparison.Ordinal)
+            && !file.Split('/').Any(segment => segment is "." or "..") ? file : null;
+
+    /// <summary>Hexadecimal as from webpack, or eight characters as from Rollup and esbuild.</summary>
+    [GeneratedRegex(@"(^|[-._/])(?=\d*[a-f])[\da-f]{8,}[-._/]|[-.](?=[\w-]{1,7}[A-Z])[\w-]{8}\.")]
+    private static partial Regex Hash();
+
+    /// <summary>Eight characters in a row with a digit or a capital, which covers the hashes of all bundlers.</summary>
+    [GeneratedRegex(@"(?=[\w-]{0,7}[\dA-Z])[\w-]{8}")]
+    private static partial Regex AnyId();
 }

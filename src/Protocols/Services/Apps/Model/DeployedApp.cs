@@ -18,6 +18,8 @@ sealed class DeployedApp
 
     public required AppManifest Manifest { get; init; }
 
+    public IReadOnlyList<EarlierSite> EarlierSites { get; init; } = [];
+
     public bool IsDisabled { get; init; }
 
     public IReadOnlyDictionary<string, string> Secrets { get; init; } = new Dictionary<string, string>();

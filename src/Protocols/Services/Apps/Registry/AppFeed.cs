@@ -62,10 +62,13 @@ static class AppFeed
         // A leader of an earlier release lets IAM delete the user. One such app must not stop the whole feed.
         var name = AppNames.User(app.Name);
         var user = Users.Find(tx, name) ?? new UserRow(name, name, 0, [], []);
+        var manifest = JsonNode.Parse(tx.Rows[AppRows.ManifestKey(version.ManifestId)])!;
         return new()
         {
             ["App"] = RegistryJson.ToNode(app with { Version = number }),
-            ["Manifest"] = JsonNode.Parse(tx.Rows[AppRows.ManifestKey(version.ManifestId)]),
+            ["Manifest"] = manifest,
+            ["EarlierSites"] = manifest[nameof(AppManifest.Site)] is null ? null
+                : EarlierSite.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
             ["Secrets"] = AppSecrets.Of(tx, app).ToJson(),
             ["User"] = Signer.Write(user, "", FunctionRoles.PolicyOf(tx, version) is { } policy ? [policy] : []),
         };
@@ -81,6 +84,7 @@ static class AppFeed
             Revision = app.Revision,
             IsDisabled = app.IsDisabled,
             Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
+            EarlierSites = [.. output["EarlierSites"]?.AsArray().Select(EarlierSite.Read) ?? []],
             Secrets = RegistryJson.From<Dictionary<string, string>>(output["Secrets"]),
             User = Signer.Read(output["User"]!.AsObject()).From("", RequestContext.Internal, null),
         };

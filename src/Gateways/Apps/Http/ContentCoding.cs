@@ -1,0 +1,46 @@
+using System.IO.Compression;
+using Microsoft.Net.Http.Headers;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>Chooses and applies the compression of a static file (RFC 9110 section 12.5.3).</summary>
+static class ContentCoding
+{
+    const string Brotli = "br", Gzip = "gzip";
+
+    public static bool AppliesTo(SiteFile file) => file.Size > 0 && IsCompressible(file.ContentType)
+        && !file.Headers.Any(static header => header.Name == "content-encoding" || (header.Name == "cache-control"
+            && header.Value.Contains("no-transform", StringComparison.OrdinalIgnoreCase)));
+
+    /// <returns>Null for no compression.</returns>
+    public static string? Choose(IHeaderDictionary request)
+    {
+        if (!StringWithQualityHeaderValue.TryParseList(request.AcceptEncoding, out var accepted))
+            return null;
+        var best = QualityOf(Brotli) >= QualityOf(Gzip) ? Brotli : Gzip;
+        return QualityOf(best) > 0 && QualityOf(best) >= QualityOf("identity") ? best : null;
+
+        double QualityOf(string coding) => (Find(coding) ?? Find("*")) is { } entry ? entry.Quality ?? 1 : 0;
+
+        StringWithQualityHeaderValue? Find(string coding)
+            => accepted.FirstOrDefault(one => one.Value.Equals(coding, StringComparison.OrdinalIgnoreCase));
+    }
+
+    /// <summary>For content that is compressed once and cached, which is worth a higher level.</summary>
+    public static byte[] Compress(string coding, byte[] content)
+    {
+        using var output = new MemoryStream();
+        using (var compressor = Open(coding, output, level: 6))
+            compressor.Write(content);
+        return output.ToArray();
+    }
+
+    public static Stream Open(string coding, Stream output, int level = 2) => coding == Brotli
+        ? new BrotliStream(output, new BrotliCompressionOptions { Quality = level }, leaveOpen: true)
+        : new GZipStream(output, new ZLibCompressionOptions { CompressionLevel = level }, leaveOpen: true);
+
+    static bool IsCompressible(string type) => type.Split(';')[0].Trim().ToLowerInvariant().Split('/', '+')
+        is ["text", ..] or [.., "json" or "xml" or "javascript" or "x-javascript" or "ecmascript" or "x-ndjson"
+            or "yaml" or "x-yaml" or "toml" or "x-sh" or "wasm" or "ttf" or "x-font-ttf" or "otf" or "x-icon"
+            or "vnd.microsoft.icon" or "vnd.apple.mpegurl"];
+}

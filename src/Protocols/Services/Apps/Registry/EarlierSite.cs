@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The site of a replaced version, whose assets the pages in open browser tabs may still request.</summary>
+/// <param name="Until">In milliseconds since 1970.</param>
+/// <param name="User">That version's rights; null unless the site is in a bucket.</param>
+sealed record EarlierSite(AppSite Site, long Until, Signer? User)
+{
+    const long LifetimeMs = 7 * 86_400_000L;
+
+    /// <summary>The most recently replaced comes first. A private site stays private if the app becomes public.
+    /// </summary>
+    public static JsonArray WriteAll(TableTransaction tx, AppRow app, AppManifest live, UserRow user) => (
+        from version in AppRows.Versions(tx, app.Serial)
+        where version.Number != app.Version && version.Number > app.LastVersion - VersionRetention.RecentCount
+            && version.Retired + LifetimeMs > app.Changed
+        let manifest = tx.Get<AppManifest>(AppRows.ManifestKey(version.ManifestId))!
+        where manifest.Site is not null && manifest.Site != live.Site && (manifest.Http.IsPublic || !live.Http.IsPublic)
+        orderby version.Retired descending
+        select (manifest.Site, version.Retired, version.Policy)).DistinctBy(one => one.Site)
+        .ToJson(one => new JsonObject
+        {
+            [nameof(Site)] = RegistryJson.ToNode(one.Site),
+            [nameof(Until)] = one.Retired + LifetimeMs,
+            [nameof(User)] = one is { Site.Bucket: not null, Policy: { } own } ? Signer.Write(user, "", [own]) : null,
+        });
+
+    public static EarlierSite Read(JsonNode? json) => new(
+        RegistryJson.From<AppSite>(json![nameof(Site)]), (long)json[nameof(Until)]!,
+        json[nameof(User)] is JsonObject user ? Signer.Read(user).From("", RequestContext.Internal, null) : null);
+}
