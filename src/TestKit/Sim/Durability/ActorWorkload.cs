@@ -28,7 +28,7 @@ sealed class ActorWorkload(Cluster cluster, AppDeployments deployments)
             if (guest.Event.Text("method") == "add" && !_started.Add($"{guest.Json![0]}"))
                 cluster.World.Hit(RanAgain);
             return CounterApp.HandleAsync(guest);
-        });
+        }, breaks: guest => guest.Event.Text("method") is "add" or "alarm");
         cluster.AddClients(settings, random => (random.Pick(Ids), random.Below(20)) switch
         {
             (var id, < 6) => WriteAsync(random, id, "add", Called),

@@ -25,7 +25,7 @@ sealed class TriggerWorkload(Cluster cluster, AppDeployments deployments)
     {
         AppTrigger[] triggers =
             [new(TriggerKind.Queue, Standard), new(TriggerKind.Queue, Fifo), new(TriggerKind.Bucket, Bucket)];
-        deployments.Add(new() { Name = App, Main = "index.js", Triggers = triggers }, HandleAsync);
+        deployments.Add(new() { Name = App, Main = "index.js", Triggers = triggers }, HandleAsync, breaks: _ => true);
         cluster.AddClients(settings, random => random.Below(4) switch
         {
             0 => UploadAsync(cluster.Pick(random), settings.Bytes),
