@@ -105,7 +105,6 @@ static class CallResults
         return parts[^1] switch
         {
             "wasm trap: all fuel consumed by WebAssembly" => GuestFault.OutOfFuel.Result,
-            "wasm trap: interrupt" => GuestFault.TimedOut.Result,
             "wasm trap: call stack exhausted" => GuestFault.StackOverflow.Result,
             var cause => new(CallOutcome.Trap, Truncate(parts is [.., var frames, _] ? $"{cause}\n{frames}" : cause)),
         };
