@@ -16,7 +16,7 @@ static class AccountCommand
 
     static Command Status(CliContext context) => Verb.Ask(context, "status",
         "Show the newest recovery point, and the rent on a market", static async (_, admin, printer, cancel)
-            => Print(printer, await admin.GetAsync("account", AccountJson.Default.AccountStatusView, cancel)));
+            => Print(printer, await admin.CallAsync(AccountRoutes.GetStatus, cancel)));
 
     static Command Phrase(CliContext context)
     {
@@ -44,10 +44,8 @@ static class AccountCommand
         return Verb.Ask(context, "backup", "Store a recovery point on the holders now",
             async (parsed, admin, printer, cancel) =>
         {
-            using var body = new ByteArrayContent([]);
-            var status = await admin.UploadAsync(HttpMethod.Post,
-                "account/recovery-points" + (parsed.GetValue(force) ? "?force=true" : ""), body,
-                AccountJson.Default.AccountStatusView, cancel);
+            var status = await admin.CallAsync(
+                AccountRoutes.MakeRecoveryPoint.With(AccountRoutes.Force, parsed.GetValue(force)), cancel);
             Print(printer, status);
             if (status.RecoveryPoint is { OmittedObjects: > 0 and var omitted })
             {

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using QuilActors.Cli.Token;
 using QuilActors.Host.Setup;
 
@@ -22,10 +21,7 @@ static class JoinVerb
         {
             var units = BudgetOf(parsed.GetValue(budget)!);
             var json = parsed.GetValue(file) is { } path ? MarketSetup.Read(path).ToJson() : null;
-            using var body = JsonContent.Create(
-                new JoinMarketRequest(json, units), PurchaseJson.Default.JoinMarketRequest);
-            var view = await admin.UploadAsync(
-                HttpMethod.Put, "account/market", body, PurchaseJson.Default.PurchaseView, cancel);
+            var view = await admin.CallAsync(AccountRoutes.JoinMarket, new JoinMarketRequest(json, units), cancel);
             printer.One(view, PurchaseJson.Default.PurchaseView, [.. Describe(printer, view)]);
             if (units == 0)
                 context.Say(parsed, "Rent is paid until your own holders have the pieces; see `quil storage status`.");

@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.Json;
-
 namespace QuilActors.Cli.Actor;
 
 /// <summary><c>quil actor tell|stop|restart|suspend|resume</c>. The node refuses them unless it runs with
@@ -10,19 +7,18 @@ static class ActorChanges
     public static IEnumerable<Command> Build(CliContext context) =>
     [
         Tell(context),
-        Change(context, "stop", "Stop an actor and its descendants"),
-        Change(context, "restart", "Restart an actor as its supervisor would"),
-        Change(context, "suspend", "Pause message processing for an actor and its descendants"),
-        Change(context, "resume", "Undo one suspension of an actor"),
+        Change(context, "stop", ActorRoutes.Stop, "Stop an actor and its descendants"),
+        Change(context, "restart", ActorRoutes.Restart, "Restart an actor as its supervisor would"),
+        Change(context, "suspend", ActorRoutes.Suspend, "Pause message processing for an actor and its descendants"),
+        Change(context, "resume", ActorRoutes.Resume, "Undo one suspension of an actor"),
     ];
 
-    static Command Change(CliContext context, string action, string description)
+    static Command Change(CliContext context, string action, AdminRoute<ActorActionView> route, string description)
     {
         var path = ActorCommand.PathArgument();
         return Verb.Ask(context, action, description, async (parsed, admin, print, cancel) =>
         {
-            var done = await admin.PostAsync($"actors/{action}?{ActorCommand.Query(parsed.GetValue(path)!)}", null,
-                AdminJson.Default.ActorActionView, cancel);
+            var done = await admin.CallAsync(route.With(ActorRoutes.Target, parsed.GetValue(path)), cancel);
             if (!done.Done)
                 throw new CliException(ExitCode.Timeout, "NotYet", $"{done.Path} has not completed the {action} yet",
                     $"it is still handling a message; see `quil actor state {done.Path}`");
@@ -39,12 +35,9 @@ static class ActorChanges
         kind.AcceptOnlyFromAmong("text", "number", "signal");
         return Verb.Ask(context, "tell", "Send a message to an actor", async (parsed, admin, print, cancel) =>
         {
-            var body = new StringContent(JsonSerializer.Serialize(
-                Request(parsed.GetValue(kind)!, parsed.GetValue(text)!), AdminJson.Default.TellRequest),
-                Encoding.UTF8, "application/json");
-            Say(context, parsed, print, await admin.PostAsync(
-                $"actors/tell?{ActorCommand.Query(parsed.GetValue(path)!)}", body, AdminJson.Default.ActorActionView,
-                cancel));
+            var request = Request(parsed.GetValue(kind)!, parsed.GetValue(text)!);
+            var route = ActorRoutes.Tell.With(ActorRoutes.Target, parsed.GetValue(path));
+            Say(context, parsed, print, await admin.CallAsync(route, request, cancel));
         }, path, text, kind);
     }
 

@@ -10,6 +10,4 @@ static class ActorCommand
     ]);
 
     public static Argument<string> PathArgument() => new("path") { Description = "actor path, e.g. /user/net" };
-
-    public static string Query(string path) => $"path={Uri.EscapeDataString(path)}";
 }

@@ -29,10 +29,10 @@ static class ActorList
         string? next = null;
         do
         {
-            var query = $"{ActorCommand.Query(path)}&sort={sort}&limit={Math.Min(PageMax, top - items.Count)}"
-                + (type is null ? "" : $"&type={Uri.EscapeDataString(type)}")
-                + (next is null ? "" : $"&after={Uri.EscapeDataString(next)}");
-            var page = await admin.GetAsync($"actors/list?{query}", AdminJson.Default.ActorPageView, cancel);
+            var route = ActorRoutes.List.With(ActorRoutes.Path, path).With(ActorRoutes.Sort, sort)
+                .With(ActorRoutes.Type, type).With(ActorRoutes.After, next)
+                .With(ActorRoutes.Limit, Math.Min(PageMax, top - items.Count));
+            var page = await admin.CallAsync(route, cancel);
             items.AddRange(page.Items);
             next = page.Next;
         }

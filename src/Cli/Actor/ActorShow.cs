@@ -42,7 +42,7 @@ static class ActorShow
     }
 
     static Task<ActorDetailView> FetchAsync(AdminClient admin, string path, CancellationToken cancel)
-        => admin.GetAsync($"actors/inspect?{ActorCommand.Query(path)}", AdminJson.Default.ActorDetailView, cancel);
+        => admin.CallAsync(ActorRoutes.Inspect.With(ActorRoutes.Path, path), cancel);
 
     static IEnumerable<(string, string)> Lines(ActorDetailView detail, Printer print)
     {

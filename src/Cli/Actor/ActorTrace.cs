@@ -29,10 +29,11 @@ static class ActorTrace
                     "omit both to see both directions");
             var direction = parsed.GetValue(onlyIn) ? "in" : parsed.GetValue(onlyOut) ? "out" : "both";
             var seconds = (long)parsed.GetValue(duration).TotalSeconds;
-            var query = $"actors/trace?{ActorCommand.Query(parsed.GetValue(path)!)}&direction={direction}"
-                + $"&limit={parsed.GetValue(limit)}&seconds={seconds}";
+            var route = ActorRoutes.Trace.With(ActorRoutes.Path, parsed.GetValue(path))
+                .With(ActorRoutes.Direction, direction).With(ActorRoutes.Rate, parsed.GetValue(limit))
+                .With(ActorRoutes.Seconds, seconds);
             var skipped = 0L;
-            await foreach (var line in admin.LinesAsync(query, AdminJson.Default.TraceLine, cancel))
+            await foreach (var line in admin.LinesAsync(route, cancel))
             {
                 print.Line(line, AdminJson.Default.TraceLine, Text);
                 skipped = line.Skipped;

@@ -17,9 +17,8 @@ static class ActorTree
         return Verb.Ask(context, "tree", "Show the supervision tree", async (parsed, admin, print, cancel)
             => await Verb.Repeat(parsed.GetValue(watch), async () =>
             {
-                var root = await admin.GetAsync(
-                    $"actors?{ActorCommand.Query(parsed.GetValue(path)!)}&depth={parsed.GetValue(depth)}",
-                    AdminJson.Default.ActorView, cancel);
+                var root = await admin.CallAsync(ActorRoutes.GetTree.With(ActorRoutes.Path, parsed.GetValue(path))
+                    .With(ActorRoutes.Depth, parsed.GetValue(depth)), cancel);
                 if (print.IsTable)
                     Draw(context, parsed, root, parsed.GetValue(mailbox));
                 else

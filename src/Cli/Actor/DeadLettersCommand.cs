@@ -11,11 +11,11 @@ static class DeadLettersCommand
             if (parsed.GetValue(follow))
             {
                 await foreach (var letter in admin.LinesAsync(
-                    "deadletters?follow", AdminJson.Default.DeadLetterLine, cancel))
+                    LogRoutes.ReadDeadLetters.With(LogRoutes.Follow, ""), cancel))
                     print.Line(letter, AdminJson.Default.DeadLetterLine, Text);
                 return;
             }
-            var letters = await admin.GetAsync("deadletters", AdminJson.Default.DeadLetters, cancel);
+            var letters = await admin.CallAsync(LogRoutes.ReadDeadLetters, cancel);
             print.List(letters.Items, AdminJson.Default.DeadLetterView,
                 new("CLASS", d => d.Class), new("RECIPIENT", d => d.Recipient), new("SENDER", d => d.Sender),
                 new("TYPE", d => d.Type),

@@ -26,9 +26,6 @@ sealed class AppActorCommand(CliContext context)
     static Argument<string?> Optional(string name, string description)
         => new(name) { Description = description, Arity = ArgumentArity.ZeroOrOne };
 
-    static string Parameter(string name, string? value)
-        => value is null ? "" : $"{name}={Uri.EscapeDataString(value)}&";
-
     Command Group() => Verb.Group("actor", "Inspect and move the state of an app's actors",
         Verb.Ask(context, "ls", "List the actors that have state", ListAsync, _app, _anyClass),
         Verb.Ask(context, "show", "Show an actor's values and alarm", ShowAsync, _app, _class, _id),
@@ -36,17 +33,18 @@ sealed class AppActorCommand(CliContext context)
         Verb.Ask(context, "import", "Load the state of actors from an export", ImportAsync, _app, _file, _replace),
         Verb.Ask(context, "rm", "Delete an actor's values and alarm", RemoveAsync, _app, _class, _anyId, _all));
 
-    string Route(ParseResult parsed, string path, string? className, string? id = null, string? after = null)
-        => _app.Route(parsed, $"{path}?") + Parameter("class", className) + Parameter("id", id)
-            + Parameter("after", after);
+    AdminRoute<T> Route<T>(
+        ParseResult parsed, AdminRoute<T> route, string? className, string? id = null, string? after = null)
+        => _app.Route(parsed, route).With(AppActorRoutes.Class, className).With(AppActorRoutes.Id, id)
+            .With(AppActorRoutes.After, after);
 
     async Task ListAsync(ParseResult parsed, AdminClient admin, Printer print, CancellationToken cancel)
     {
         var (actors, after) = (new List<AppActorView>(), (string?)null);
         do
         {
-            (var items, after) = await admin.GetAsync(Route(parsed, "/actors", parsed.GetValue(_anyClass), null, after),
-                AppActorJson.Default.AppActorPageView, cancel);
+            (var items, after) = await admin.CallAsync(
+                Route(parsed, AppActorRoutes.List, parsed.GetValue(_anyClass), null, after), cancel);
             actors.AddRange(items);
         }
         while (after is not null);
@@ -58,8 +56,8 @@ sealed class AppActorCommand(CliContext context)
 
     async Task ShowAsync(ParseResult parsed, AdminClient admin, Printer print, CancellationToken cancel)
     {
-        var actor = (await admin.GetAsync(Route(parsed, "/actors/state", parsed.GetValue(_class), parsed.GetValue(_id)),
-            ActorDocumentJson.Default.AppActorStatePageView, cancel)).Items[0];
+        var actor = (await admin.CallAsync(
+            Route(parsed, AppActorRoutes.Export, parsed.GetValue(_class), parsed.GetValue(_id)), cancel)).Items[0];
         if (print.IsTable)
         {
             print.Fields([("class", actor.Class), ("id", actor.Id),
@@ -84,9 +82,8 @@ sealed class AppActorCommand(CliContext context)
         var (count, after) = (0, (string?)null);
         do
         {
-            (var actors, after) = await admin.GetAsync(
-                Route(parsed, "/actors/state", parsed.GetValue(_anyClass), parsed.GetValue(_anyId), after),
-                ActorDocumentJson.Default.AppActorStatePageView, cancel);
+            (var actors, after) = await admin.CallAsync(Route(
+                parsed, AppActorRoutes.Export, parsed.GetValue(_anyClass), parsed.GetValue(_anyId), after), cancel);
             // Escaping for a terminal would change the size of the values, so a file gets them unchanged.
             foreach (var line in actors.Select(actor => actor.ToLine()))
                 await context.Output.WriteLineAsync(context.TerminalWidth is null ? line : Plain.Line(line));
@@ -99,15 +96,14 @@ sealed class AppActorCommand(CliContext context)
     async Task ImportAsync(ParseResult parsed, AdminClient admin, Printer print, CancellationToken cancel)
     {
         var (actors, count) = (await ReadAsync(parsed.GetValue(_file)!, cancel), 0);
-        var route = _app.Route(parsed, $"/actors/state?replace={parsed.GetValue(_replace)}");
+        var route = _app.Route(parsed, AppActorRoutes.Import).With(AppActorRoutes.Replace, parsed.GetValue(_replace));
         try
         {
             do
             {
                 var lines = ActorAdministration.OneImport(actors.Skip(count)).Select(actor => actor.ToLine());
                 using var body = new StringContent(string.Join('\n', lines));
-                count += (await admin.UploadAsync(
-                    HttpMethod.Put, route, body, AppActorJson.Default.AppActorCountView, cancel)).Count;
+                count += (await admin.UploadAsync(route, body, cancel)).Count;
             }
             while (count < actors.Count);
         }
@@ -124,10 +120,8 @@ sealed class AppActorCommand(CliContext context)
         var (id, all) = (parsed.GetValue(_anyId), parsed.GetValue(_all));
         if (all == id is not null)
             throw new CliException(ExitCode.Usage, "Usage", "pass either an id or --all", "see `quil app actor ls`");
-        using var body = new ByteArrayContent([]);
-        Report(parsed, print, "removed", await admin.UploadAsync(HttpMethod.Delete,
-            $"{Route(parsed, "/actors", parsed.GetValue(_class), id)}all={all}", body,
-            AppActorJson.Default.AppActorCountView, cancel));
+        var route = Route(parsed, AppActorRoutes.Delete, parsed.GetValue(_class), id).With(AppActorRoutes.All, all);
+        Report(parsed, print, "removed", await admin.CallAsync(route, cancel));
     }
 
     void Report(ParseResult parsed, Printer print, string done, AppActorCountView result)

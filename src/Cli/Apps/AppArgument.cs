@@ -17,6 +17,7 @@ sealed class AppArgument : Argument<string>
         };
     }
 
-    /// <summary>The app's route in the admin API, followed by <paramref name="rest"/>.</summary>
-    public string Route(ParseResult parsed, string rest = "") => $"apps/{parsed.GetValue(this)}{rest}";
+    /// <summary>The route for the app that the command names.</summary>
+    public TRoute Route<TRoute>(ParseResult parsed, TRoute route) where TRoute : AdminRoute
+        => route.With(AppRoutes.App, parsed.GetValue(this));
 }

@@ -36,7 +36,7 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
         AppLogPageView page;
         do
         {
-            page = await admin.GetAsync($"apps/{app}/logs?{Query()}", AppViewJson.Default.AppLogPageView, cancel);
+            page = await admin.CallAsync(NextPage(), cancel);
             foreach (var node in page.Unreachable.Except(_unreachable))
                 context.Complain($"quil: {node} did not respond, so its lines are missing");
             (_cursor, _unreachable) = (page.Cursor, page.Unreachable);
@@ -47,12 +47,11 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
         while (page.HasMore);
     }
 
-    string Query()
+    AdminRoute<AppLogPageView> NextPage()
     {
-        var filter = (SinceSeconds is { } seconds ? $"&seconds={seconds}" : "")
-            + (CallId is { } id ? $"&call={Uri.EscapeDataString(id)}" : "")
-            + (_cursor is { } cursor ? $"&cursor={Uri.EscapeDataString(cursor)}" : "");
-        return $"limit={(filter.Length == 0 ? RecentLines : AppLogQuery.LimitMax)}{filter}";
+        var limit = (SinceSeconds, CallId, _cursor) is (null, null, null) ? RecentLines : AppLogQuery.LimitMax;
+        return AppCallRoutes.ReadLog.With(AppRoutes.App, app).With(AppCallRoutes.Seconds, SinceSeconds)
+            .With(AppCallRoutes.Call, CallId).With(AppCallRoutes.Cursor, _cursor).With(AppCallRoutes.Limit, limit);
     }
 
     string Format(AppLogLineView line)

@@ -3,19 +3,11 @@ namespace QuilActors.Cli.Apps;
 /// <summary>Requests a change of an app, and reports which nodes have applied it.</summary>
 static class ChangeClient
 {
-    /// <summary>Waits as long as the node is alive, because a change may have to compile code.</summary>
-    public static async Task<AppChangeView> SendAsync(
-        AdminClient admin, HttpMethod method, string route, CancellationToken cancel, string text = "")
-    {
-        using var body = new StringContent(text);
-        return await admin.UploadAsync(method, route, body, AppViewJson.Default.AppChangeView, cancel);
-    }
-
     public static async Task<AppChangeView> DeployAsync(AdminClient admin, Stream zip, CancellationToken cancel)
     {
         zip.Position = 0;
         using var body = new StreamContent(zip) { Headers = { ContentType = new("application/zip") } };
-        return await admin.UploadAsync(HttpMethod.Post, "apps", body, AppViewJson.Default.AppChangeView, cancel);
+        return await admin.UploadAsync(AppRoutes.Deploy, body, cancel);
     }
 
     public static void ReportVersion(CliContext context, ParseResult parsed, AppChangeView change)

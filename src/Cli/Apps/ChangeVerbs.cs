@@ -29,20 +29,19 @@ static class ChangeVerbs
         return Verb.Ask(context, "rollback", "Switch to another version; data and secrets stay",
             async (parsed, admin, _, cancel) =>
             {
-                var query = parsed.GetValue(version) is { } text ? $"?version={Uri.EscapeDataString(text)}" : "";
-                var change = await ChangeClient.SendAsync(
-                    admin, HttpMethod.Post, app.Route(parsed, $"/rollback{query}"), cancel);
+                var route = app.Route(parsed, AppRoutes.Rollback).With(AppRoutes.Version, parsed.GetValue(version));
+                var change = await admin.CallAsync(route, cancel);
                 ChangeClient.ReportVersion(context, parsed, change);
             }, app, version);
     }
 
     /// <param name="verb">disable or enable.</param>
-    public static Command Switch(CliContext context, string verb, string description)
+    public static Command Switch(CliContext context, string verb, AdminRoute<AppChangeView> route, string description)
     {
         var app = new AppArgument();
         return Verb.Ask(context, verb, description, async (parsed, admin, _, cancel) =>
         {
-            var change = await ChangeClient.SendAsync(admin, HttpMethod.Post, app.Route(parsed, $"/{verb}"), cancel);
+            var change = await admin.CallAsync(app.Route(parsed, route), cancel);
             ChangeClient.Report(context, parsed, change, $"{change.Name} is {verb}d");
         }, app);
     }
@@ -54,8 +53,8 @@ static class ChangeVerbs
         return Verb.Ask(context, "rm", "Delete an app with its versions and secrets",
             async (parsed, admin, _, cancel) =>
             {
-                var route = app.Route(parsed, parsed.GetValue(withData) ? "?withData=true" : "");
-                var change = await ChangeClient.SendAsync(admin, HttpMethod.Delete, route, cancel);
+                var route = app.Route(parsed, AppRoutes.Delete).With(AppRoutes.WithData, parsed.GetValue(withData));
+                var change = await admin.CallAsync(route, cancel);
                 ChangeClient.Report(context, parsed, change, $"{change.Name} is deleted");
             }, app, withData);
     }

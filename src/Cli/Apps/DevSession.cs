@@ -41,7 +41,7 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
     {
         try
         {
-            await admin.GetAsync("apps", AppViewJson.Default.AppPageView, cancel);
+            await admin.CallAsync(AppRoutes.List, cancel);
             return true;
         }
         catch (CliException e) when (IsTemporary(e))
@@ -95,7 +95,7 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
         _log = new AppLogReader(context, admin, context.Printer(parsed), change.Name);
         // After a rename, the old app would compete for the messages of the triggers.
         if (oldName is not null)
-            await ChangeClient.SendAsync(admin, HttpMethod.Delete, $"apps/{oldName}?withData=true", cancel);
+            await admin.CallAsync(AppRoutes.Delete.With(AppRoutes.App, oldName).With(AppRoutes.WithData, true), cancel);
     }
 
     async Task PrintLogAsync(CancellationToken cancel)

@@ -19,10 +19,9 @@ static class InvokeVerb
                 var text = parsed.GetValue(payload) ?? "";
                 using var body = new StringContent(
                     text == "-" ? await context.ReadInputAsync(AppLimits.MessageBytesMax, cancel) : text);
-                var route = app.Route(parsed, $"/invoke?path={Uri.EscapeDataString(parsed.GetValue(path) ?? "")}"
-                    + $"&method={Uri.EscapeDataString(parsed.GetValue(method) ?? "")}");
-                var call = await admin.UploadAsync(
-                    HttpMethod.Post, route, body, AppViewJson.Default.AppInvocationView, cancel);
+                var route = app.Route(parsed, AppCallRoutes.Invoke).With(AppCallRoutes.Path, parsed.GetValue(path))
+                    .With(AppCallRoutes.Method, parsed.GetValue(method));
+                var call = await admin.UploadAsync(route, body, cancel);
                 if (print.IsTable)
                     Print(context, parsed, call);
                 else

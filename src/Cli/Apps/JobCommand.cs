@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
@@ -25,9 +24,7 @@ static class JobCommand
         return Verb.Ask(context, "run", "Start a job and show its progress", async (parsed, admin, print, cancel) =>
         {
             var request = new AppJobRequest(parsed.GetValue(over)!, parsed.GetValue(output)!, parsed.GetValue(rounds));
-            using var body = JsonContent.Create(request, Json.AppJobRequest);
-            var job = await admin.UploadAsync(
-                HttpMethod.Post, app.Route(parsed, "/jobs"), body, Json.AppJobView, cancel);
+            var job = await admin.CallAsync(app.Route(parsed, AppJobRoutes.Start), request, cancel);
             if (parsed.GetValue(detach))
                 Print(print, job);
             else
@@ -39,7 +36,7 @@ static class JobCommand
     {
         var app = new AppArgument();
         return Verb.Ask(context, "ls", "List an app's running and recent jobs", async (parsed, admin, print, cancel)
-            => print.List((await admin.GetAsync(app.Route(parsed, "/jobs"), Json.Jobs, cancel)).Items, Json.AppJobView,
+            => print.List((await admin.CallAsync(app.Route(parsed, AppJobRoutes.List), cancel)).Items, Json.AppJobView,
                 new("JOB", job => job.Id), new("STATE", job => job.State),
                 new("ROUND", job => $"{job.Round}/{job.Rounds}", Right: true),
                 new("OBJECTS", job => $"{job.Mapped}/{job.Objects}", Right: true), new("STARTED", job => job.Started),
@@ -52,7 +49,8 @@ static class JobCommand
         var wait = new Option<bool>("--wait") { Description = "show progress until the job ends, and fail if it does" };
         return Verb.Ask(context, "show", "Show a job's progress or result", async (parsed, admin, print, cancel) =>
         {
-            var job = await admin.GetAsync(app.Route(parsed, $"/jobs/{parsed.GetValue(id)}"), Json.AppJobView, cancel);
+            var job = await admin.CallAsync(
+                app.Route(parsed, AppJobRoutes.Get).With(AppJobRoutes.Job, parsed.GetValue(id)), cancel);
             if (parsed.GetValue(wait))
                 Finish(print, await new JobProgress(context, parsed, admin).FollowAsync(job, cancel));
             else
@@ -64,8 +62,8 @@ static class JobCommand
     {
         var (app, id) = (new AppArgument(), IdArgument());
         return Verb.Ask(context, "cancel", "Stop a job and keep its results", async (parsed, admin, print, cancel)
-            => Print(print, await admin.PostAsync(
-                app.Route(parsed, $"/jobs/{parsed.GetValue(id)}/cancel"), null, Json.AppJobView, cancel)), app, id);
+            => Print(print, await admin.CallAsync(
+                app.Route(parsed, AppJobRoutes.Cancel).With(AppJobRoutes.Job, parsed.GetValue(id)), cancel)), app, id);
     }
 
     static Argument<string> IdArgument() => new("job")

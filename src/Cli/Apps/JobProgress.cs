@@ -56,7 +56,8 @@ sealed class JobProgress(CliContext context, ParseResult parsed, AdminClient adm
             await Task.Delay(failures == 0 ? PollInterval : RetryDelay, cancel);
             try
             {
-                return await admin.GetAsync($"apps/{job.App}/jobs/{job.Id}", AppJobJson.Default.AppJobView, cancel);
+                return await admin.CallAsync(
+                    AppJobRoutes.Get.With(AppRoutes.App, job.App).With(AppJobRoutes.Job, job.Id), cancel);
             }
             catch (CliException fault)
                 when (fault.ExitCode is ExitCode.Unavailable or ExitCode.Timeout && failures < FailuresMax)

@@ -24,9 +24,9 @@ static class SecretCommand
             if (!ManifestRules.IsIdentifier(secret) || isSet && parsed.GetValue(extra) is [_, ..])
                 throw new CliException(ExitCode.Usage, "Usage", $"give one name of {ManifestRules.Identifier}",
                     "a secret's value comes from standard input");
-            var value = isSet ? await ReadValueAsync(context, cancel) : "";
-            var change = await ChangeClient.SendAsync(admin, isSet ? HttpMethod.Put : HttpMethod.Delete,
-                app.Route(parsed, $"/secrets/{secret}"), cancel, value);
+            using var value = new StringContent(isSet ? await ReadValueAsync(context, cancel) : "");
+            var route = app.Route(parsed, isSet ? AppRoutes.SetSecret : AppRoutes.DeleteSecret);
+            var change = await admin.UploadAsync(route.With(AppRoutes.Secret, secret), value, cancel);
             ChangeClient.Report(context, parsed, change, $"{secret} is {(isSet ? "set" : "deleted")}");
         }
 
@@ -35,7 +35,7 @@ static class SecretCommand
                 (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: true, cancel), app, name, extra),
             Verb.Ask(context, "ls", "List the names of the secrets", async (parsed, admin, print, cancel) =>
             {
-                var detail = await admin.GetAsync(app.Route(parsed), AppViewJson.Default.AppDetailView, cancel);
+                var detail = await admin.CallAsync(app.Route(parsed, AppRoutes.Get), cancel);
                 print.List([.. detail.Secrets.Select(static secret => new JsonObject { ["name"] = secret })],
                     ServiceJson.Default.JsonObject, new Column<JsonObject>("SECRET", static row => $"{row["name"]}"));
             }, app),

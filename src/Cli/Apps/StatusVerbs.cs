@@ -9,8 +9,7 @@ static class StatusVerbs
             var apps = new List<AppView>();
             for (string? cursor = ""; cursor is not null;)
             {
-                var page = await admin.GetAsync(
-                    $"apps?cursor={Uri.EscapeDataString(cursor)}", AppViewJson.Default.AppPageView, cancel);
+                var page = await admin.CallAsync(AppRoutes.List.With(AppRoutes.Cursor, cursor), cancel);
                 apps.AddRange(page.Items);
                 cursor = page.Next;
             }
@@ -30,7 +29,7 @@ static class StatusVerbs
         return Verb.Ask(context, "show", "Show an app's settings, nodes and versions",
             async (parsed, admin, print, cancel) =>
             {
-                var detail = await admin.GetAsync(app.Route(parsed), AppViewJson.Default.AppDetailView, cancel);
+                var detail = await admin.CallAsync(app.Route(parsed, AppRoutes.Get), cancel);
                 print.One(detail, AppViewJson.Default.AppDetailView,
                     [.. Fields(detail).Where(static line => line.Value.Length > 0)]);
                 if (print.IsTable)

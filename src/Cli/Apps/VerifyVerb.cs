@@ -15,7 +15,7 @@ static class VerifyVerb
                     throw new CliException(ExitCode.Usage, "Usage", $"'{parsed.GetValue(call)}' is not a call id",
                         "a call id is a UUID; see the response header x-quil-call, or `quil app logs`");
                 var type = AppReceiptJson.Default.AppVerificationView;
-                var view = await admin.PostAsync($"app-calls/{id}/verify", null, type, cancel);
+                var view = await admin.CallAsync(AppCallRoutes.Verify.With(AppCallRoutes.CallId, $"{id}"), cancel);
                 print.One(view, type, [.. RowsOf(view)]);
                 if (view.Verdict == nameof(ReceiptVerdict.Differs))
                     throw new CliException(ExitCode.Integrity, view.Verdict, $"verification failed: {view.Reason}");

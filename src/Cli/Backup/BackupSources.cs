@@ -44,7 +44,7 @@ static class BackupSources
         IReadOnlyList<ConfigEntryView> running;
         try
         {
-            running = (await admin.GetAsync("config", AdminJson.Default.ConfigEntries, cancel)).Items;
+            running = (await admin.CallAsync(NodeRoutes.ListSettings, cancel)).Items;
         }
         catch (CliException)
         {

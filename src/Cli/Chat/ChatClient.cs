@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using QuilActors.Protocols.Comms;
 
@@ -13,10 +12,8 @@ sealed class ChatClient(AdminClient admin, string with)
     /// <summary>How often the node is polled for new messages.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    string Query => $"?with={Uri.EscapeDataString(with)}";
-
     public Task<ConversationView> ShowAsync(CancellationToken cancel)
-        => admin.GetAsync($"chat/conversation{Query}", ChatJson.Default.ConversationView, cancel);
+        => admin.CallAsync(ChatRoutes.Get.With(ChatRoutes.Conversation, with), cancel);
 
     public async IAsyncEnumerable<ChatLineView> LinesAsync(
         long after, [EnumeratorCancellation] CancellationToken cancel)
@@ -24,9 +21,9 @@ sealed class ChatClient(AdminClient admin, string with)
         IReadOnlyList<ChatLineView> page;
         do
         {
-            page = (await admin.GetAsync(
-                $"chat/lines{Query}&after={Math.Max(0, after)}&limit={PageLines}",
-                    ChatJson.Default.Lines, cancel)).Items;
+            var route = ChatRoutes.ListLines.With(ChatRoutes.Conversation, with)
+                .With(ChatRoutes.After, Math.Max(0, after)).With(ChatRoutes.Limit, PageLines);
+            page = (await admin.CallAsync(route, cancel)).Items;
             foreach (var line in page)
             {
                 after = line.Number;
@@ -37,11 +34,9 @@ sealed class ChatClient(AdminClient admin, string with)
     }
 
     public Task<ChatLineView> SendAsync(string text, Route? route, CancellationToken cancel)
-        => admin.PostAsync("chat/send", Body(new(with, text, route)), ChatJson.Default.ChatLineView, cancel);
+        => admin.CallAsync(ChatRoutes.Send, new ChatRequest(with, text, route), cancel);
 
-    public Task<ConversationView> OrderAsync(string verb, ChatRequest request, CancellationToken cancel)
-        => admin.PostAsync(
-            $"chat/{verb}", Body(request with { With = with }), ChatJson.Default.ConversationView, cancel);
-
-    static JsonContent Body(ChatRequest request) => JsonContent.Create(request, ChatJson.Default.ChatRequest);
+    public Task<ConversationView> OrderAsync(
+        AdminRoute<ChatRequest, ConversationView> route, ChatRequest request, CancellationToken cancel)
+        => admin.CallAsync(route, request with { With = with }, cancel);
 }

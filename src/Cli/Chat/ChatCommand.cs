@@ -30,16 +30,18 @@ sealed class ChatCommand(CliContext context)
             Verb.Ask(context, "ls", "Nodes and groups, who is here, what is unread",
                 (_, admin, print, cancel) => ListAsync(admin, print, cancel)),
             Send(always: null), History(), Who(), Verify(),
-            Order("create", "Creates a group", "is made", parsed => new(
+            Order("create", ChatRoutes.Create, "Creates a group", "is made", parsed => new(
                 Members: string.Join(',', parsed.GetValue(members)!).Split(',', StringSplitOptions.RemoveEmptyEntries),
                 Route: RouteIn(parsed), ByMajority: parsed.GetValue(majority)), members, _mix, majority),
-            Order("add", "Adds a node to a group; it reads nothing earlier", "takes the node in",
+            Order("add", ChatRoutes.Add, "Adds a node to a group; it reads nothing earlier", "takes the node in",
                 parsed => new(Members: [parsed.GetValue(member)!]), member),
-            Order("remove", "Removes a node from a group; it reads nothing later", "makes a key without the node",
-                parsed => new(Members: [parsed.GetValue(member)!]), member),
-            Order("leave", "Leaves a group", "goes on without this node", _ => new()),
-            Order("heal", "Replaces a group's keys after a compromise", "begins a new epoch", _ => new()),
-            Order("clear", "Erases a history on this node", "has no history here any more", _ => new())])
+            Order("remove", ChatRoutes.Remove, "Removes a node from a group; it reads nothing later",
+                "makes a key without the node", parsed => new(Members: [parsed.GetValue(member)!]), member),
+            Order("leave", ChatRoutes.Leave, "Leaves a group", "goes on without this node", _ => new()),
+            Order("heal", ChatRoutes.Heal, "Replaces a group's keys after a compromise", "begins a new epoch",
+                _ => new()),
+            Order("clear", ChatRoutes.Clear, "Erases a history on this node", "has no history here any more",
+                _ => new())])
             chat.Add(verb);
         return chat;
     }
@@ -90,7 +92,7 @@ sealed class ChatCommand(CliContext context)
     }
 
     static async Task ListAsync(AdminClient admin, Printer print, CancellationToken cancel) => print.List(
-        (await admin.GetAsync("chat", ChatJson.Default.Conversations, cancel)).Items, ChatJson.Default.ConversationView,
+        (await admin.CallAsync(ChatRoutes.List, cancel)).Items, ChatJson.Default.ConversationView,
         new("WITH", view => view.Name),
         new("WHO", view => view is { IsGroup: false, People: [var peer] }
             ? $"{ChatText.Presence(peer)}, {ChatText.TrustOf(peer)}"
@@ -123,7 +125,7 @@ sealed class ChatCommand(CliContext context)
                         print.Line(line, ChatJson.Default.ChatLineView, ChatText.Of);
                 }
                 if (print.IsTable && after > 0)
-                    await chat.OrderAsync("read", new(Line: after), cancel);
+                    await chat.OrderAsync(ChatRoutes.MarkRead, new(Line: after), cancel);
             }, cancel);
         }, last, follow);
     }
@@ -140,7 +142,7 @@ sealed class ChatCommand(CliContext context)
         {
             var (typed, view) = (string.Concat(parsed.GetValue(digits) ?? []), await chat.ShowAsync(cancel));
             if (typed.Length > 0 || view.IsGroup)
-                view = await chat.OrderAsync("verify", new(Text: typed), cancel);
+                view = await chat.OrderAsync(ChatRoutes.Verify, new(Text: typed), cancel);
             if (print.IsTable)
                 context.Print(ChatText.SafetyNumber(view.People[0]));
             else
@@ -151,10 +153,11 @@ sealed class ChatCommand(CliContext context)
     }
 
     Command Order(
-        string name, string description, string done, Func<ParseResult, ChatRequest> ask, params Symbol[] more)
+        string name, AdminRoute<ChatRequest, ConversationView> route, string description, string done,
+        Func<ParseResult, ChatRequest> ask, params Symbol[] more)
         => About(name, description, async (parsed, chat, print, cancel) =>
         {
-            var view = await chat.OrderAsync(name, ask(parsed), cancel);
+            var view = await chat.OrderAsync(route, ask(parsed), cancel);
             if (print.IsTable)
                 context.Say(parsed, $"{view.Name} {done}{(view.Trouble is { } trouble ? $"; {trouble}" : "")}");
             else

@@ -87,6 +87,15 @@ sealed class ChatRoom
         }
     }
 
+    static AdminRoute<ChatRequest, ConversationView>? GroupRoute(string verb, int members) => (verb, members) switch
+    {
+        ("add", 1) => ChatRoutes.Add,
+        ("remove", 1) => ChatRoutes.Remove,
+        ("heal", 0) => ChatRoutes.Heal,
+        ("leave", 0) => ChatRoutes.Leave,
+        _ => null,
+    };
+
     async Task OnCommandAsync(string[] words, CancellationToken cancel)
     {
         var verb = words[0][1..].ToLowerInvariant();
@@ -94,8 +103,8 @@ sealed class ChatRoom
             Note(ChatText.Who(_view));
         else if (verb == "verify")
             await VerifyAsync(words[1..], cancel);
-        else if ((verb, words.Length) is ("add" or "remove", 2) or ("heal" or "leave", 1))
-            await _chat.OrderAsync(verb, new(Members: words[1..]), cancel);
+        else if (GroupRoute(verb, words.Length - 1) is { } route)
+            await _chat.OrderAsync(route, new(Members: words[1..]), cancel);
         else
             Note("commands:\n" + Help);
     }
@@ -106,7 +115,7 @@ sealed class ChatRoom
         var (chat, digits) = isNamed ? (new ChatClient(_admin, words[0]), words[1..]) : (_chat, words);
         var view = await (digits.Length == 0
             ? chat.ShowAsync(cancel)
-            : chat.OrderAsync("verify", new(Text: string.Concat(digits)), cancel));
+            : chat.OrderAsync(ChatRoutes.Verify, new(Text: string.Concat(digits)), cancel));
         var others = view.People.Where(static person => person.SafetyNumber is not null).ToList();
         others.ForEach(person => Note(ChatText.SafetyNumber(person)));
         if (others.Find(static person => person.Trust != Trust.Verified) is { } open)
@@ -144,7 +153,7 @@ sealed class ChatRoom
                 _print.Line(line, ChatJson.Default.ChatLineView, ChatText.Of);
         }
         _shown = Math.Max(_shown, last);
-        await _chat.OrderAsync("read", new(Line: _shown), cancel);
+        await _chat.OrderAsync(ChatRoutes.MarkRead, new(Line: _shown), cancel);
     }
 
     void TellChanges(ConversationView view)

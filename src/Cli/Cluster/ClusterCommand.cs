@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.Json;
-
 namespace QuilActors.Cli.Cluster;
 
 /// <summary><c>quil cluster</c>: manages the machines that together run one node.</summary>
@@ -9,12 +6,13 @@ static class ClusterCommand
     public static Command Build(CliContext context) => Verb.Group("cluster", "Manage a node's machines",
         Ls(context),
         Moves(context),
-        Change(context, "leave", "Hand a machine's work over to the others, then stop its process", "leaves"),
-        Change(context, "down", "Remove an unreachable machine from the cluster", "is taken out"));
+        Change(context, "leave", ClusterRoutes.Leave, "Hand a machine's work over to the others, then stop its process",
+            "leaves"),
+        Change(context, "down", ClusterRoutes.Down, "Remove an unreachable machine from the cluster", "is taken out"));
 
     static Command Ls(CliContext context)
         => Verb.Ask(context, "ls", "List the machines and their roles", async (_, admin, print, cancel)
-            => print.List((await admin.GetAsync("cluster", AdminJson.Default.Machines, cancel)).Items,
+            => print.List((await admin.CallAsync(ClusterRoutes.List, cancel)).Items,
                 AdminJson.Default.MachineView,
                 new("MACHINE", m => m.IsSelf ? $"{m.Name} *" : m.Name),
                 new("STATE", m => m.State),
@@ -28,7 +26,7 @@ static class ClusterCommand
 
     static Command Moves(CliContext context) => Verb.Ask(context, "moves",
         "List moves of the node and its shards between machines", async (_, admin, print, cancel)
-            => print.List((await admin.GetAsync("cluster/moves", AdminJson.Default.MachineMoves, cancel)).Items,
+            => print.List((await admin.CallAsync(ClusterRoutes.ListMoves, cancel)).Items,
                 AdminJson.Default.MachineMove,
                 new("TIME", m => m.Time),
                 new("WHAT", m => m.Shards.Length == 0 ? "the node" : $"shard {m.Shards}"),
@@ -39,7 +37,8 @@ static class ClusterCommand
         ? string.Create(CultureInfo.InvariantCulture, $"{seconds * 1000:0} ms")
         : string.Create(CultureInfo.InvariantCulture, $"{seconds:0.0} s");
 
-    static Command Change(CliContext context, string name, string description, string done)
+    static Command Change(CliContext context, string name, AdminRoute<MachineRequest, MachineRequest> route,
+        string description, string done)
     {
         var machine = new Argument<string?>("machine")
         {
@@ -48,11 +47,7 @@ static class ClusterCommand
         };
         return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
         {
-            var body = new StringContent(
-                JsonSerializer.Serialize(
-                    new MachineRequest(parsed.GetValue(machine)), AdminJson.Default.MachineRequest),
-                Encoding.UTF8, "application/json");
-            var answer = await admin.PostAsync($"cluster/{name}", body, AdminJson.Default.MachineRequest, cancel);
+            var answer = await admin.CallAsync(route, new MachineRequest(parsed.GetValue(machine)), cancel);
             if (print.IsTable)
                 context.Say(parsed, $"{answer.Machine} {done}");
             else

@@ -64,7 +64,7 @@ static class NetworkChecks
             try
             {
                 using var admin = AdminClient.ForSocket(node.AdminSocket, AnswerWithin);
-                var view = await admin.GetAsync("upgrade", UpgradeJson.Default.UpgradeView, cancel);
+                var view = await admin.CallAsync(UpgradeRoutes.Get, cancel);
                 var found = $"the network runs at level {view.Level}";
                 return UpgradeCheck.NextStep(view) is { } step
                     ? Finding.Warning("level", found, step) : Finding.Good("level", found);
@@ -131,8 +131,8 @@ static class NetworkChecks
         try
         {
             using var admin = AdminClient.ForSocket(node.AdminSocket, AnswerWithin);
-            status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
-            return (status, await admin.GetAsync("members", AdminJson.Default.MembersView, cancel), null);
+            status = await admin.CallAsync(NodeRoutes.GetStatus, cancel);
+            return (status, await admin.CallAsync(MemberRoutes.List, cancel), null);
         }
         catch (CliException) when (status is not null)
         {

@@ -15,7 +15,7 @@ static partial class EarnCommand
         => Verb.Ask(context, "now", "Earned so far, and the formula of the newest frame", async (_, admin, print,
             cancel) =>
         {
-            var e = await admin.GetAsync("earnings", AdminJson.Default.EarningsView, cancel);
+            var e = await admin.CallAsync(EarningRoutes.Get, cancel);
             if (print.IsTable && e.Pending)
             {
                 print.One(e, AdminJson.Default.EarningsView,

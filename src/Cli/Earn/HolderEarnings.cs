@@ -62,7 +62,7 @@ static class HolderEarnings
         try
         {
             using var admin = context.Admin(parsed);
-            return await admin.GetAsync("holder", HolderProcessJson.Default.HolderProcessView, cancel);
+            return await admin.CallAsync(HolderRoutes.GetStatus, cancel);
         }
         catch (CliException e) when (e.ExitCode != ExitCode.Timeout)
         {

@@ -27,14 +27,14 @@ static class FrameCommand
 
     static Command Head(CliContext context)
         => Verb.Ask(context, "head", "Show the newest frame", async (_, admin, print, cancel)
-            => Show(print, await admin.GetAsync("frames/head", AdminJson.Default.FrameView, cancel)));
+            => Show(print, await admin.CallAsync(ChainRoutes.GetHead, cancel)));
 
     static Command Get(CliContext context)
     {
         var number = new Argument<ulong>("number") { Description = "the frame's number" };
         return Verb.Ask(context, "get", "Show a frame by number", async (parsed, admin, print, cancel)
-            => Show(print, await admin.GetAsync($"frames/{parsed.GetValue(number)}", AdminJson.Default.FrameView,
-                cancel)), number);
+            => Show(print, await admin.CallAsync(
+                ChainRoutes.GetFrame.With(ChainRoutes.Number, parsed.GetValue(number)), cancel)), number);
     }
 
     static Command Ls(CliContext context)
@@ -44,9 +44,9 @@ static class FrameCommand
         var count = NumberOption.Of("--count", "number of frames, 1 to 256", 1, 256, 20);
         return Verb.Ask(context, "ls", "List frames in order", async (parsed, admin, print, cancel) =>
         {
-            var query = $"frames?count={parsed.GetValue(count)}"
-                + (parsed.GetValue(from) is { } first ? $"&from={first}" : "");
-            print.List((await admin.GetAsync(query, AdminJson.Default.Frames, cancel)).Items,
+            var query = ChainRoutes.ListFrames.With(ChainRoutes.Count, parsed.GetValue(count))
+                .With(ChainRoutes.From, parsed.GetValue(from));
+            print.List((await admin.CallAsync(query, cancel)).Items,
                 AdminJson.Default.FrameView, Columns);
         }, from, count);
     }
@@ -54,7 +54,7 @@ static class FrameCommand
     static Command Compare(CliContext context)
         => Verb.Ask(context, "compare", "List forks and the branch that other fork-choice rules would pick",
             async (_, admin, print, cancel) => print.List(
-                (await admin.GetAsync("consensus", AdminJson.Default.ConsensusView, cancel)).Forks,
+                (await admin.CallAsync(ChainRoutes.GetConsensus, cancel)).Forks,
                 AdminJson.Default.ForkView,
                 [new("BRANCH", f => f.Selector.ToShortString()),
                 new("BEHIND", f => f.From.ToString(CultureInfo.InvariantCulture), Right: true),
@@ -70,13 +70,14 @@ static class FrameCommand
             using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
             do
             {
-                var head = (await admin.GetAsync("frames?count=1", AdminJson.Default.Frames, cancel)).Items;
+                var head = (await admin.CallAsync(ChainRoutes.ListFrames.With(ChainRoutes.Count, 1), cancel)).Items;
                 if (head.Count == 0 || head[^1].Number == last)
                     continue;
                 var query = last is { } seen && seen < head[^1].Number
-                    ? $"frames?from={seen + 1}&count={Math.Min(256, head[^1].Number - seen)}"
-                    : "frames?count=1";
-                foreach (var frame in (await admin.GetAsync(query, AdminJson.Default.Frames, cancel)).Items)
+                    ? ChainRoutes.ListFrames.With(ChainRoutes.From, seen + 1)
+                        .With(ChainRoutes.Count, Math.Min(256, head[^1].Number - seen))
+                    : ChainRoutes.ListFrames.With(ChainRoutes.Count, 1);
+                foreach (var frame in (await admin.CallAsync(query, cancel)).Items)
                 {
                     if (print.IsTable)
                         context.Print(Plain.Line(string.Join("  ", Columns.Where(c => !c.WideOnly)

@@ -27,9 +27,9 @@ static class BucketCommands
         var state = new Argument<string>("state") { Description = "off keeps the existing versions" };
         state.AcceptOnlyFromAmong("on", "off");
         return Verb.Ask(context, "versioning", "Keep replaced and deleted objects as older versions",
-            (parsed, admin, _, cancel) => admin.DoAsync(HttpMethod.Put,
-                RemotePath.ParseBucket(parsed.GetValue(bucket)!).SettingRoute("versioning")
-                + $"&status={(parsed.GetValue(state) == "on" ? "Enabled" : "Suspended")}", null, cancel),
+            (parsed, admin, _, cancel) => admin.DoAsync(
+                RemotePath.ParseBucket(parsed.GetValue(bucket)!).BucketRoute(BucketRoutes.SetVersioning)
+                    .With(BucketRoutes.Status, parsed.GetValue(state) == "on" ? "Enabled" : "Suspended"), null, cancel),
             bucket, state);
     }
 
@@ -38,7 +38,8 @@ static class BucketCommands
         var path = new Argument<string>("path") { Description = "bucket, or bucket/prefix" };
         return Verb.Ask(context, "versions", "All versions and delete markers, newest first",
             async (parsed, admin, print, cancel) => print.List(
-                await FsCommand.Objects(admin, RemotePath.Parse(parsed.GetValue(path)!), "versions", cancel),
+                await FsCommand.Objects(
+                    admin, RemotePath.Parse(parsed.GetValue(path)!), ObjectRoutes.ListVersions, cancel),
                 AdminJson.Default.ObjectView,
                 new("VERSION", o => o.Version ?? "null"),
                 new("SIZE", o => o.IsDeleteMarker == true ? "deleted"
@@ -65,11 +66,11 @@ static class BucketCommands
             using var body = name is null ? null
                 : new ByteArrayContent(await NamedFile.ReadAsync(name, BucketPolicy.BytesMax, cancel));
             if (isPublic)
-                await admin.DoAsync(HttpMethod.Put,
-                    $"{target.SettingRoute("public")}&prefix={Uri.EscapeDataString(target.Key)}", null, cancel);
+                await admin.DoAsync(
+                    target.BucketRoute(BucketRoutes.Publish).With(BucketRoutes.Prefix, target.Key), null, cancel);
             else if (removes || body is not null)
                 await admin.DoAsync(
-                    removes ? HttpMethod.Delete : HttpMethod.Put, target.SettingRoute("policy"), body, cancel);
+                    target.BucketRoute(removes ? BucketRoutes.DeletePolicy : BucketRoutes.SetPolicy), body, cancel);
             else if ((await FindAsync(admin, target, cancel)).Documents!.GetValueOrDefault("policy") is { } policy)
                 context.Print(policy.TrimEnd());
             else
@@ -80,7 +81,7 @@ static class BucketCommands
     public static Command Expire(CliContext context) => Verb.Ask(context, "expire",
         "Apply the lifecycle rules of all buckets now", async (_, admin, print, cancel) =>
         {
-            var done = await admin.PostAsync("storage/expire", null, AdminJson.Default.ExpiredView, cancel);
+            var done = await admin.CallAsync(DiskRoutes.Expire, cancel);
             print.One(done, AdminJson.Default.ExpiredView,
                 ("objects and versions", $"{done.Versions}"), ("unfinished uploads", $"{done.Uploads}"));
         });
@@ -92,7 +93,7 @@ static class BucketCommands
     }.OfType<string>());
 
     static Task<BucketView> FindAsync(AdminClient admin, RemotePath bucket, CancellationToken cancel)
-        => admin.GetAsync(bucket.BucketRoute, AdminJson.Default.BucketView, cancel);
+        => admin.CallAsync(bucket.BucketRoute(BucketRoutes.Get), cancel);
 
     static string OneLine(string text)
         => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));

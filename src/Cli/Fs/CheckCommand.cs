@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 
 namespace QuilActors.Cli.Fs;
 
@@ -23,7 +22,7 @@ static class CheckCommand
                 NodeStatus? status = null;
                 try
                 {
-                    status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
+                    status = await admin.CallAsync(NodeRoutes.GetStatus, cancel);
                     if (admins.Count > 1 && status.Health?.Issues.Any(i => i.Check == HealthModel.Membership) == true)
                         continue;
                     results.Add(await CheckAsync(admin, status.Name, scope, line => context.Say(parsed, line), cancel));
@@ -74,7 +73,7 @@ static class CheckCommand
     {
         var (objects, blocks, bytes, damaged) = (0L, 0L, 0L, new List<DamageView>());
         var quiet = Stopwatch.StartNew();
-        var paths = scope is { } only ? [only] : (await admin.GetAsync("buckets", AdminJson.Default.Buckets, cancel))
+        var paths = scope is { } only ? [only] : (await admin.CallAsync(BucketRoutes.List, cancel))
             .Items.Select(static bucket => new RemotePath(bucket.Name, ""));
         foreach (var path in paths)
         {
@@ -83,13 +82,11 @@ static class CheckCommand
                 CheckPage page;
                 try
                 {
-                    using var body = JsonContent.Create(next, CheckJson.Default.CheckRequest);
-                    page = await admin.UploadAsync(
-                        HttpMethod.Post, "storage/check", body, CheckJson.Default.CheckPage, cancel);
+                    page = await admin.CallAsync(DiskRoutes.Check, next, cancel);
                 }
                 catch (CliException e) when (scope is null && e.ExitCode == ExitCode.NotFound)
                 {
-                    var buckets = await admin.GetAsync("buckets", AdminJson.Default.Buckets, cancel);
+                    var buckets = await admin.CallAsync(BucketRoutes.List, cancel);
                     if (buckets.Items.Any(bucket => bucket.Name == path.Bucket))
                         throw;
                     // It was deleted during the check.

@@ -15,7 +15,7 @@ static class DiskCommands
                 {
                     try
                     {
-                        found.Add(await admin.GetAsync("storage", AdminJson.Default.StorageView, cancel));
+                        found.Add(await admin.CallAsync(DiskRoutes.GetUsage, cancel));
                         if (found[^1].StripedBytes is not null && context.Printer(parsed).IsTable)
                             holders ??= (await new Stripes.StorageClient(admin, cancel).StatusAsync()).Holders;
                     }
@@ -59,8 +59,7 @@ static class DiskCommands
             async (parsed, admin, print, cancel) =>
             {
                 var isDryRun = parsed.GetValue(dryRun);
-                var found = await admin.PostAsync(
-                    $"storage/gc?dryRun={isDryRun}", null, AdminJson.Default.GarbageView, cancel);
+                var found = await admin.CallAsync(DiskRoutes.Collect.With(DiskRoutes.DryRun, isDryRun), cancel);
                 if (!print.IsTable)
                 {
                     print.One(found, AdminJson.Default.GarbageView);

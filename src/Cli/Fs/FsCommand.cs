@@ -25,12 +25,13 @@ static class FsCommand
         {
             if (parsed.GetValue(path) is not { } text)
             {
-                print.List((await admin.GetAsync("buckets", AdminJson.Default.Buckets, cancel)).Items,
+                print.List((await admin.CallAsync(BucketRoutes.List, cancel)).Items,
                     AdminJson.Default.BucketView,
                     new("BUCKET", b => b.Name), new("CREATED", b => b.Created));
                 return;
             }
-            print.List(await Objects(admin, RemotePath.Parse(text), "objects", cancel), AdminJson.Default.ObjectView,
+            print.List(
+                await Objects(admin, RemotePath.Parse(text), ObjectRoutes.List, cancel), AdminJson.Default.ObjectView,
                 new("SIZE", o => o.Size.ToString("N0", CultureInfo.InvariantCulture), Right: true),
                 new("MODIFIED", o => o.Modified), new("KEY", o => o.Key),
                 new("ETAG", o => o.Etag, WideOnly: true), new("TYPE", o => o.ContentType, WideOnly: true));
@@ -38,18 +39,17 @@ static class FsCommand
     }
 
     public static async Task<List<ObjectView>> Objects(
-        AdminClient admin, RemotePath path, string route, CancellationToken cancel)
+        AdminClient admin, RemotePath path, AdminRoute<ObjectListView> route, CancellationToken cancel)
     {
         var all = new List<ObjectView>();
-        for (var after = ""; ;)
+        for (var next = route; ;)
         {
-            var page = await admin.GetAsync(
-                $"{route}?bucket={Uri.EscapeDataString(path.Bucket)}&prefix={Uri.EscapeDataString(path.Key)}"
-                + $"{after}&max=1000", AdminJson.Default.ObjectListView, cancel);
+            var page = await admin.CallAsync(
+                next.With(ObjectRoutes.Bucket, path.Bucket).With(ObjectRoutes.Prefix, path.Key), cancel);
             all.AddRange(page.Items);
             if (!page.IsTruncated)
                 return all;
-            after = $"&after={Uri.EscapeDataString(page.Next)}&afterVersion={page.NextVersion}";
+            next = route.With(ObjectRoutes.After, page.Next).With(ObjectRoutes.AfterVersion, page.NextVersion);
         }
     }
 
@@ -92,8 +92,7 @@ static class FsCommand
         await using var file = new FileStream(source, FileMode.Open, FileAccess.Read, FileShare.Read, CopyBufferBytes);
         using var body = new StreamContent(file, CopyBufferBytes);
         body.Headers.ContentType = MediaTypeHeaderValue.Parse(AppUpload.ContentTypeOf(path.Key));
-        var stored = await admin.UploadAsync(
-            HttpMethod.Put, path.ObjectRoute, body, AdminJson.Default.ObjectView, cancel);
+        var stored = await admin.UploadAsync(path.ObjectRoute(ObjectRoutes.Put), body, cancel);
         if (print.IsTable)
             context.Say(parsed, $"stored {path}: {Units.Bytes(stored.Size)} in {Units.Count(stored.Blocks, "block")}");
         else
@@ -111,7 +110,7 @@ static class FsCommand
         try
         {
             await using (var file = new FileStream(temporary, FileMode.Create, FileAccess.Write))
-                await admin.DownloadAsync(path.VersionRoute(version), file, cancel);
+                await admin.DownloadAsync(path.ObjectRoute(ObjectRoutes.Get, version), file, cancel);
             File.Move(temporary, target, overwrite: true);
         }
         catch (HttpIOException e)
@@ -135,7 +134,8 @@ static class FsCommand
             await using var output = Console.OpenStandardOutput();
             try
             {
-                await admin.DownloadAsync(source.VersionRoute(parsed.GetValue(version)), output, cancel);
+                await admin.DownloadAsync(
+                    source.ObjectRoute(ObjectRoutes.Get, parsed.GetValue(version)), output, cancel);
             }
             catch (HttpIOException e)
             {
@@ -155,9 +155,8 @@ static class FsCommand
         return Verb.Ask(context, "stat", "Vertices, shards and holders of an object", async (parsed, admin, print,
             cancel) =>
         {
-            var stat = await admin.GetAsync(
-                RemotePath.ParseObject(parsed.GetValue(path)!).VersionRoute(parsed.GetValue(version)) + "&stat",
-                AdminJson.Default.ObjectStatView, cancel);
+            var stat = await admin.CallAsync(RemotePath.ParseObject(parsed.GetValue(path)!)
+                .ObjectRoute(ObjectRoutes.Get, parsed.GetValue(version)).With(ObjectRoutes.Stat, ""), cancel);
             if (!print.IsTable)
             {
                 print.One(stat, AdminJson.Default.ObjectStatView);
@@ -193,8 +192,8 @@ static class FsCommand
         var path = new Argument<string>("path") { Description = "bucket/key" };
         var version = VersionOption("permanently remove this version or delete marker");
         return Verb.Ask(context, "rm", "Remove an object", (parsed, admin, _, cancel)
-            => admin.DoAsync(HttpMethod.Delete,
-                RemotePath.ParseObject(parsed.GetValue(path)!).VersionRoute(parsed.GetValue(version)), null, cancel),
+            => admin.DoAsync(RemotePath.ParseObject(parsed.GetValue(path)!)
+                .ObjectRoute(ObjectRoutes.Delete, parsed.GetValue(version)), null, cancel),
             path, version);
     }
 
@@ -202,8 +201,8 @@ static class FsCommand
     {
         var bucket = new Argument<string>("bucket") { Description = "bucket name" };
         return Verb.Ask(context, "mb", "Make a bucket", (parsed, admin, _, cancel)
-            => admin.DoAsync(HttpMethod.Put, RemotePath.ParseBucket(parsed.GetValue(bucket)!).BucketRoute, null,
-                cancel),
+            => admin.CallAsync(
+                RemotePath.ParseBucket(parsed.GetValue(bucket)!).BucketRoute(BucketRoutes.Create), cancel),
             bucket);
     }
 
@@ -211,8 +210,8 @@ static class FsCommand
     {
         var bucket = new Argument<string>("bucket") { Description = "bucket name" };
         return Verb.Ask(context, "rb", "Remove an empty bucket", (parsed, admin, _, cancel)
-            => admin.DoAsync(HttpMethod.Delete, RemotePath.ParseBucket(parsed.GetValue(bucket)!).BucketRoute, null,
-                cancel),
+            => admin.DoAsync(
+                RemotePath.ParseBucket(parsed.GetValue(bucket)!).BucketRoute(BucketRoutes.Delete), null, cancel),
             bucket);
     }
 }

@@ -42,15 +42,10 @@ readonly record struct RemotePath(string Bucket, string Key)
     }
 
     // The key goes in the query because Uri and servers normalise paths: fs://a/../b/c would be another object.
-    public string ObjectRoute => $"object?bucket={Uri.EscapeDataString(Bucket)}&key={Uri.EscapeDataString(Key)}";
+    public TRoute ObjectRoute<TRoute>(TRoute route, string? version = null) where TRoute : AdminRoute
+        => route.With(ObjectRoutes.Bucket, Bucket).With(ObjectRoutes.Key, Key).With(ObjectRoutes.Version, version);
 
-    /// <param name="version">Null for the current object.</param>
-    public string VersionRoute(string? version)
-        => version is null ? ObjectRoute : $"{ObjectRoute}&version={Uri.EscapeDataString(version)}";
-
-    public string SettingRoute(string setting) => $"bucket/{setting}?name={Uri.EscapeDataString(Bucket)}";
-
-    public string BucketRoute => $"bucket?name={Uri.EscapeDataString(Bucket)}";
+    public TRoute BucketRoute<TRoute>(TRoute route) where TRoute : AdminRoute => route.With(BucketRoutes.Name, Bucket);
 
     /// <summary>The name of a file for the object in <paramref name="folder"/>.</summary>
     /// <exception cref="CliException">The last segment of the key is not a valid file name.</exception>

@@ -13,10 +13,12 @@ static class HolderCommand
         Show(context, "status", "Show a running holder's pieces, space, offer and deals", HolderReport.Print),
         Leave(context),
         AcceptDisk(context),
-        Order(context, "prune", "Move unlisted pieces, and deals that the market does not know, to the trash"),
+        Order(context, "prune", HolderRoutes.Prune,
+            "Move unlisted pieces, and deals that the market does not know, to the trash"),
         Verb.Group("trash", "Restore or delete dropped pieces",
-            Order(context, "trash/restore", "Keep the pieces in the trash until they are listed again or pruned"),
-            Order(context, "trash/empty", "Delete the pieces in the trash for good")),
+            Order(context, "restore", HolderRoutes.RestoreTrash,
+                "Keep the pieces in the trash until they are listed again or pruned"),
+            Order(context, "empty", HolderRoutes.EmptyTrash, "Delete the pieces in the trash for good")),
         Show(context, "address", "Print a running holder's address, for `quil storage add`", static (print, view)
             => print.Line(view, HolderProcessJson.Default.HolderProcessView,
                 static one => string.Concat(one.Addresses.Take(1)))));
@@ -39,15 +41,14 @@ static class HolderCommand
         }, config.All);
     }
 
-    static Command Order(CliContext context, string route, string description)
+    static Command Order(CliContext context, string name, AdminRoute<HolderProcessView> route, string description)
     {
         var account = new Option<string?>("--account")
         { Description = "only the account whose key begins with these digits", HelpName = "key" };
-        return Call(context, route.Split('/')[^1], description, async (parsed, admin, cancel) =>
+        return Call(context, name, description, async (parsed, admin, cancel) =>
         {
-            var query = parsed.GetValue(account) is { } key ? $"?account={Uri.EscapeDataString(key)}" : "";
-            HolderReport.Print(context.Printer(parsed), await admin.PostAsync(
-                $"holder/{route}{query}", null, HolderProcessJson.Default.HolderProcessView, cancel));
+            var view = await admin.CallAsync(route.With(HolderRoutes.Account, parsed.GetValue(account)), cancel);
+            HolderReport.Print(context.Printer(parsed), view);
         }, account);
     }
 
@@ -58,7 +59,7 @@ static class HolderCommand
             async (parsed, admin, cancel) =>
             {
                 var isStaying = parsed.GetValue(stay);
-                await admin.DoAsync(isStaying ? HttpMethod.Delete : HttpMethod.Put, "holder/leaving", null, cancel);
+                await admin.CallAsync(isStaying ? HolderRoutes.Stay : HolderRoutes.Leave, cancel);
                 context.Say(parsed, isStaying ? "the holder stays on the market; see `quil holder status`"
                     : "the holder takes no new pieces; keep it running until `quil holder status` says it has left");
             }, stay);
@@ -66,7 +67,7 @@ static class HolderCommand
 
     static Command Show(CliContext context, string name, string description, Action<Printer, HolderProcessView> show)
         => Call(context, name, description, async (parsed, admin, cancel) => show(context.Printer(parsed),
-            await admin.GetAsync("holder", HolderProcessJson.Default.HolderProcessView, cancel)));
+            await admin.CallAsync(HolderRoutes.GetStatus, cancel)));
 
     static Command Call(
         CliContext context, string name, string description,

@@ -14,12 +14,12 @@ sealed class BufferedQueryResult(CliContext context) : IAsyncDisposable
     public StreamWriter Text => field ??= new StreamWriter(_bytes);
 
     /// <param name="body">Null for a GET.</param>
-    public async Task FetchAsync(ParseResult parsed, string path, HttpContent? body, CancellationToken cancel)
+    public async Task FetchAsync(ParseResult parsed, AdminRoute route, HttpContent? body, CancellationToken cancel)
     {
         using var admin = context.Admin(parsed);
         try
         {
-            await admin.ExchangeAsync(body is null ? HttpMethod.Get : HttpMethod.Post, path, body, _bytes, cancel);
+            await admin.ExchangeAsync(route, body, _bytes, cancel);
         }
         catch (IOException e) when (!FullDisk.Is(e))
         {

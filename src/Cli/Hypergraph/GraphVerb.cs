@@ -27,7 +27,8 @@ static class GraphVerb
     static async Task<string> OfUserAsync(AdminClient admin, string name, CancellationToken cancel)
     {
         using var answer = new MemoryStream();
-        await admin.ExchangeAsync(HttpMethod.Post, "os/iam/GetUser",
+        await admin.ExchangeAsync(
+            ServiceRoutes.Call.With(ServiceRoutes.Service, "iam").With(ServiceRoutes.Action, "GetUser"),
             new StringContent(new JsonObject { ["UserName"] = name }.ToJsonString()), answer, cancel);
         return GraphRights.GraphOf($"{JsonNode.Parse(answer.ToArray())!["User"]!["UserId"]}").Text;
     }
@@ -36,7 +37,7 @@ static class GraphVerb
     static async Task<string> OfKeyAsync(AdminClient admin, CancellationToken cancel)
     {
         using var answer = new MemoryStream();
-        await admin.DownloadAsync("sparql", answer, cancel);
+        await admin.DownloadAsync(GraphRoutes.GetQuery, answer, cancel);
         return Array.Find(Encoding.UTF8.GetString(answer.ToArray()).Split('<', '>'),
                 static word => word.StartsWith(GraphRights.IriFront, StringComparison.Ordinal))
             ?? throw new CliException(ExitCode.Usage, "Usage", "the admin can use all graphs but has none of its own",

@@ -31,8 +31,8 @@ static class ListVerb
             }
             // Atoms are listed as the admin, whose default graph differs from a user's.
             admin.GraphKey = null;
-            var atoms = await admin.GetAsync($"hypergraph/atoms?limit={parsed.GetValue(limit)}&prefix="
-                + Uri.EscapeDataString(parsed.GetValue(prefix)!), AdminJson.Default.Atoms, cancel);
+            var atoms = await admin.CallAsync(AtomRoutes.List.With(AtomRoutes.Limit, parsed.GetValue(limit))
+                .With(AtomRoutes.Prefix, parsed.GetValue(prefix)), cancel);
             Print(print, await WithEdgesAsync(atoms.Items, graph, line => context.Say(parsed, line), cancel));
         }, limit, prefix, edges, named);
     }

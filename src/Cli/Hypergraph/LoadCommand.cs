@@ -104,10 +104,9 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
         {
             foreach (var (part, count, replaces) in Parts(lines, skip))
             {
-                await admin.UploadAsync(
-                    HttpMethod.Post, $"graphs?document={document}{(replaces ? "&replace=subjects" : "")}",
-                    new StringContent(part, null, RdfFormat.NQuads.MediaTypes[0]), GraphJson.Default.StoredView,
-                    cancel);
+                var route = GraphRoutes.Add.With(GraphRoutes.Document, document)
+                    .With(GraphRoutes.Replace, replaces ? "subjects" : null);
+                await admin.UploadAsync(route, new StringContent(part, null, RdfFormat.NQuads.MediaTypes[0]), cancel);
                 done += count;
                 var perSecond = (done - skip) / watch.Elapsed.TotalSeconds;
                 Show($"[{new string('#', (int)(BarWidth * done / _total)).PadRight(BarWidth, '.')}] "

@@ -24,32 +24,32 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
 
     public async Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
     {
-        using var answer = await PostAsync(
-            "sparql?format=json", new StringContent(query, null, "application/sparql-query"), cancel);
+        using var answer = await PostAsync(GraphRoutes.PostQuery.With(GraphRoutes.Format, "json"),
+            new StringContent(query, null, "application/sparql-query"), cancel);
         return await SparqlRows.ReadAsync(answer, cancel);
     }
 
     public Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
-        => StoreAsync("sparql/update", update, cancel);
+        => StoreAsync(GraphRoutes.Update, update, cancel);
 
     public Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
-        => StoreAsync("sparql/update?atomic=true", update, cancel);
+        => StoreAsync(GraphRoutes.Update.With(GraphRoutes.Atomic, true), update, cancel);
 
     public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
     {
         var body = new ByteArrayContent(request) { Headers = { ContentType = new(PageRequest.MediaType) } };
-        using var answer = await PostAsync(scope.Route, body, cancel);
+        using var answer = await PostAsync(GraphRoutes.ExchangeIn(scope), body, cancel);
         return answer.ToArray();
     }
 
     public void Dispose() => admin.Dispose();
 
-    async Task<MemoryStream> PostAsync(string route, HttpContent body, CancellationToken cancel)
+    async Task<MemoryStream> PostAsync(AdminRoute route, HttpContent body, CancellationToken cancel)
     {
         var answer = new MemoryStream();
         try
         {
-            await admin.ExchangeAsync(HttpMethod.Post, route, body, answer, cancel);
+            await admin.ExchangeAsync(route, body, answer, cancel);
         }
         catch (IOException)
         {
@@ -59,10 +59,11 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
         return answer;
     }
 
-    async Task<(long Inserted, long Deleted)> StoreAsync(string route, string update, CancellationToken cancel)
+    async Task<(long Inserted, long Deleted)> StoreAsync(
+        AdminRoute<StoredView> route, string update, CancellationToken cancel)
     {
-        var stored = await admin.UploadAsync(HttpMethod.Post, route,
-            new StringContent(update, null, "application/sparql-update"), GraphJson.Default.StoredView, cancel);
+        var stored = await admin.UploadAsync(
+            route, new StringContent(update, null, "application/sparql-update"), cancel);
         return (stored.Inserted, stored.Deleted);
     }
 }

@@ -108,8 +108,9 @@ sealed class SchemaCommand(CliContext context)
             return check;
         }
         await using var answer = new BufferedQueryResult(context);
-        await answer.FetchAsync(parsed, "graphs?format=nq" + (graph is null ? ""
-            : graph.IsDefaultGraph ? "&default" : "&graph=" + Uri.EscapeDataString(graph.Text)), null, cancel);
+        var route = graph is { IsDefaultGraph: true } ? GraphRoutes.Export.With(GraphRoutes.DefaultGraph, "")
+            : GraphRoutes.Export.With(GraphRoutes.Graph, graph?.Text);
+        await answer.FetchAsync(parsed, route.With(GraphRoutes.Format, "nq"), null, cancel);
         await LocalGraphs.ReadAsync(answer.Rewound(), RdfFormat.NQuads, null, "",
             quad => check.Add(quad with { Graph = graph ?? quad.Graph })).WaitAsync(cancel);
         return check;

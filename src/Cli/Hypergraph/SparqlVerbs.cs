@@ -41,8 +41,8 @@ sealed class SparqlVerbs(CliContext context)
         }
         else
         {
-            await AskAsync(parsed, text,
-                string.Join('&', formats.Select(name => "format=" + Uri.EscapeDataString(name))), answer, cancel);
+            var route = formats.Aggregate(GraphRoutes.PostQuery, (one, name) => one.With(GraphRoutes.Format, name));
+            await AskAsync(parsed, text, route, answer, cancel);
         }
         if (asked is null) answer.Show(print);
         else answer.Copy();
@@ -58,7 +58,8 @@ sealed class SparqlVerbs(CliContext context)
             if (await DataAsync(parsed, cancel) is { } data)
                 await LocalGraphs.ExplainAsync(data, text, BaseOf(parsed), runs, answer.Text).WaitAsync(cancel);
             else
-                await AskAsync(parsed, text, runs ? "explain=analyze" : "explain=1", answer, cancel);
+                await AskAsync(parsed, text, GraphRoutes.PostQuery.With(GraphRoutes.Explain, runs ? "analyze" : "true"),
+                    answer, cancel);
             answer.ShowPlan(context.Printer(parsed));
         }, [.. Input, analyze]);
     }
@@ -72,8 +73,8 @@ sealed class SparqlVerbs(CliContext context)
             return;
         }
         using var admin = context.Admin(parsed);
-        var stored = await admin.UploadAsync(HttpMethod.Post, $"sparql/update?{BaseParameter(parsed)}",
-            new StringContent(text, null, "application/sparql-update"), GraphJson.Default.StoredView, cancel);
+        var stored = await admin.UploadAsync(GraphRoutes.Update.With(GraphRoutes.BaseIri, BaseOf(parsed)),
+            new StringContent(text, null, "application/sparql-update"), cancel);
         context.Printer(parsed).One(
             stored, GraphJson.Default.StoredView, ("inserted", $"{stored.Inserted}"), ("deleted", $"{stored.Deleted}"));
     }, [.. Input, _format]);
@@ -86,13 +87,11 @@ sealed class SparqlVerbs(CliContext context)
         {
             var which = parsed.GetValue(graph) switch
             {
-                null => "",
-                "default" or "DEFAULT" => "&default",
-                var iri => "&graph=" + Uri.EscapeDataString(iri),
+                "default" or "DEFAULT" => GraphRoutes.Export.With(GraphRoutes.DefaultGraph, ""),
+                var iri => GraphRoutes.Export.With(GraphRoutes.Graph, iri),
             };
             await using var answer = new BufferedQueryResult(context);
-            await answer.FetchAsync(
-                parsed, $"graphs?format={Uri.EscapeDataString(FormatOf(parsed))}{which}", null, cancel);
+            await answer.FetchAsync(parsed, which.With(GraphRoutes.Format, FormatOf(parsed)), null, cancel);
             answer.Copy();
         }, graph, _format);
     }
@@ -121,11 +120,9 @@ sealed class SparqlVerbs(CliContext context)
 
     string? BaseOf(ParseResult parsed) => _files.BaseOf(parsed, parsed.GetValue(_text)!);
 
-    string BaseParameter(ParseResult parsed) => "base=" + Uri.EscapeDataString(BaseOf(parsed) ?? "");
-
     Task AskAsync(
-        ParseResult parsed, string text, string parameters, BufferedQueryResult answer, CancellationToken cancel)
-        => answer.FetchAsync(parsed, $"sparql?{parameters}&{BaseParameter(parsed)}",
+        ParseResult parsed, string text, AdminRoute route, BufferedQueryResult answer, CancellationToken cancel)
+        => answer.FetchAsync(parsed, route.With(GraphRoutes.BaseIri, BaseOf(parsed)),
             new StringContent(text, null, "application/sparql-query"), cancel);
 
     async Task PrintAsync(ParseResult parsed, IQuadSource quads)

@@ -86,9 +86,8 @@ static class JournalCommand
         return Verb.Ask(context, "replay", "Rebuild and show an actor's earlier state, without side effects",
             async (parsed, admin, print, cancel) =>
             {
-                var state = await admin.GetAsync(
-                    $"journal/replay?id={Uri.EscapeDataString(parsed.GetValue(id)!)}&at={parsed.GetValue(at)}",
-                    AdminJson.Default.ReplayedStateView, cancel);
+                var state = await admin.CallAsync(JournalRoutes.Replay.With(JournalRoutes.Id, parsed.GetValue(id))
+                    .With(JournalRoutes.At, parsed.GetValue(at)), cancel);
                 print.One(state, AdminJson.Default.ReplayedStateView,
                 [
                     ("stream", state.Id), ("type", state.Type),

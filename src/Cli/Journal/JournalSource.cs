@@ -26,7 +26,7 @@ sealed class JournalSource(CliContext context, Option<bool>? allowWrite = null)
         var admin = context.Admin(parsed);
         try
         {
-            await admin.GetAsync("session", AdminJson.Default.SessionView, cancel);
+            await admin.CallAsync(SessionRoutes.Get, cancel);
             return new RemoteJournal(admin);
         }
         catch (CliException e) when (e.ExitCode == ExitCode.Unavailable && StoppedNode(parsed) is { } settings)

@@ -9,32 +9,28 @@ namespace QuilActors.Cli.Journal;
 sealed class RemoteJournal(AdminClient admin) : IJournalAccess
 {
     public Task<JournalView> ListAsync(string after, CancellationToken cancel)
-        => admin.GetAsync($"journal?after={Uri.EscapeDataString(after)}", AdminJson.Default.JournalView, cancel);
+        => admin.CallAsync(JournalRoutes.List.With(JournalRoutes.After, after), cancel);
 
     public async Task<JournalPageView?> EventsAsync(string id, long from, long to, CancellationToken cancel)
-        => await admin.GetAsync($"journal/events?id={Uri.EscapeDataString(id)}&from={from}&to={to}",
-            AdminJson.Default.JournalPageView, cancel);
+        => await admin.CallAsync(JournalRoutes.ListEvents.With(JournalRoutes.Id, id).With(JournalRoutes.From, from)
+            .With(JournalRoutes.To, to), cancel);
 
     public IAsyncEnumerable<JournalCheckView> CheckAsync(CancellationToken cancel)
-        => admin.LinesAsync("journal/verify", AdminJson.Default.JournalCheckView, cancel);
+        => admin.LinesAsync(JournalRoutes.Verify, cancel);
 
     public IAsyncEnumerable<FrameAccountView> ExplainAsync(AccountQuery query, CancellationToken cancel)
-        => admin.LinesAsync(
-            $"earnings/explain?from={query.From}&to={query.To}&epoch={query.Epoch}&profile="
-                + Uri.EscapeDataString(string.Join(',', query.Profiles.Select(profile => profile.Name))),
-            AdminJson.Default.FrameAccountView, cancel);
+        => admin.LinesAsync(EarningRoutes.Explain.With(EarningRoutes.From, query.From).With(EarningRoutes.To, query.To)
+            .With(EarningRoutes.Epoch, query.Epoch)
+            .With(EarningRoutes.Profile, string.Join(',', query.Profiles.Select(profile => profile.Name))), cancel);
 
     public async Task<IReadOnlyList<EarningEntryView>> HistoryAsync(string since, CancellationToken cancel)
-        => (await admin.GetAsync($"earnings/history?since={Uri.EscapeDataString(since)}",
-            AdminJson.Default.EarningEntries, cancel)).Items;
+        => (await admin.CallAsync(EarningRoutes.ListHistory.With(EarningRoutes.Since, since), cancel)).Items;
 
     public IAsyncEnumerable<JournalRecord> ExportAsync(string? id, CancellationToken cancel)
-        => admin.LinesAsync($"journal/export?id={Uri.EscapeDataString(id ?? "")}", AdminJson.Default.JournalRecord,
-            cancel);
+        => admin.LinesAsync(JournalRoutes.Export.With(JournalRoutes.OnlyId, id), cancel);
 
     public Task<ImportedView> ImportAsync(IAsyncEnumerable<JournalRecord> records, CancellationToken cancel)
-        => admin.UploadAsync(HttpMethod.Post, "journal/import", new Lines(records, cancel),
-            AdminJson.Default.ImportedView, cancel);
+        => admin.UploadAsync(JournalRoutes.Import, new Lines(records, cancel), cancel);
 
     public ValueTask DisposeAsync()
     {

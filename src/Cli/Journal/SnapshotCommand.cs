@@ -12,11 +12,13 @@ static class SnapshotCommand
         { Description = "persistence id; defaults to all streams", Arity = ArgumentArity.ZeroOrOne };
         return Verb.Ask(context, "ls", "List snapshots, oldest first", async (parsed, admin, print, cancel) =>
         {
-            var stream = Uri.EscapeDataString(parsed.GetValue(id) ?? "");
-            var snapshots = await admin.GetAsync($"snapshots?id={stream}", AdminJson.Default.Snapshots, cancel);
+            var stream = parsed.GetValue(id) ?? "";
+            var snapshots = await admin.CallAsync(
+                JournalRoutes.ListSnapshots.With(JournalRoutes.OnlyId, stream), cancel);
             // An empty list is valid, but an unknown stream is an error, which only the events route reports.
             if (snapshots.Items.Count == 0 && stream.Length > 0)
-                await admin.GetAsync($"journal/events?id={stream}&limit=1", AdminJson.Default.JournalPageView, cancel);
+                await admin.CallAsync(
+                    JournalRoutes.ListEvents.With(JournalRoutes.Id, stream).With(JournalRoutes.Limit, 1), cancel);
             print.List(snapshots.Items, AdminJson.Default.SnapshotView, new("STREAM", s => s.Id),
                 new("EVENT", s => s.Number.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("SIZE", s => Units.Bytes((ulong)s.Bytes), Right: true),
@@ -30,7 +32,8 @@ static class SnapshotCommand
         return Verb.Ask(context, "create", "Snapshot an actor's current state", async (parsed, admin, print, cancel)
             =>
         {
-            var made = await admin.PostAsync(Path(parsed.GetValue(id)!), null, AdminJson.Default.SnapshotView, cancel);
+            var made = await admin.CallAsync(
+                JournalRoutes.CreateSnapshot.With(JournalRoutes.Id, parsed.GetValue(id)), cancel);
             print.One(made, AdminJson.Default.SnapshotView, ("stream", made.Id),
                 ("event", made.Number.ToString(CultureInfo.InvariantCulture)),
                 ("size", Units.Bytes((ulong)made.Bytes)));
@@ -44,11 +47,9 @@ static class SnapshotCommand
         { Description = "sequence number of the snapshot, the second column of `quil snapshot ls`" };
         return Verb.Ask(context, "delete", "Delete a snapshot", async (parsed, admin, _, cancel) =>
         {
-            await admin.DoAsync(HttpMethod.Delete,
-                $"{Path(parsed.GetValue(id)!)}&number={parsed.GetValue(number)}", null, cancel);
+            await admin.DoAsync(JournalRoutes.DeleteSnapshot.With(JournalRoutes.Id, parsed.GetValue(id))
+                .With(JournalRoutes.Number, parsed.GetValue(number)), null, cancel);
             context.Say(parsed, $"snapshot {parsed.GetValue(number)} of {parsed.GetValue(id)} is deleted");
         }, id, number);
     }
-
-    static string Path(string id) => $"snapshots?id={Uri.EscapeDataString(id)}";
 }

@@ -1,7 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
 
@@ -17,7 +14,7 @@ static class KeyCommand
         Rotate(context), Recover(context), Veto(context), Remove(context));
 
     static Command List(CliContext context) => Ask(context, "ls", "List the node's identities", static async call
-        => KeyText.List(call.Print, (await call.Admin.GetAsync("keys", KeyJson.Default.Keys, call.Cancel)).Items));
+        => KeyText.List(call.Print, (await call.Admin.CallAsync(KeyRoutes.List, call.Cancel)).Items));
 
     static Command Show(CliContext context)
     {
@@ -32,8 +29,8 @@ static class KeyCommand
         { Description = "omit the PCAS-L recovery key, so the identity can never have a successor" };
         return Ask(context, "create", "Switch to a new identity and keep the previous one", async call =>
         {
-            var query = call.Parsed.GetValue(bare) ? "?recovery=none" : "";
-            KeyText.One(call.Print, await call.PostAsync("create" + query));
+            var route = KeyRoutes.Create.With(KeyRoutes.Recovery, call.Parsed.GetValue(bare) ? "none" : null);
+            KeyText.One(call.Print, await call.PostAsync(route));
             call.Say(KeyText.Changed);
             call.Say(KeyText.BackUp);
         }, bare);
@@ -49,9 +46,9 @@ static class KeyCommand
         return Ask(context, "backup", "Write an identity to a passphrase-protected file", async call =>
         {
             using var once = AgreementKey.Create(RandomNumberGenerator.GetBytes);
-            var answer = await call.Admin.PostAsync("keys/backup" + Of(call.Parsed.GetValue(whose)),
-                Body(new KeyExportRequest(once.Public, call.Parsed.GetValue(only)), KeyJson.Default.KeyExportRequest),
-                KeyJson.Default.SealedKeyView, call.Cancel);
+            var answer = await call.Admin.CallAsync(
+                KeyRoutes.Export.With(KeyRoutes.Address, Of(call.Parsed.GetValue(whose))),
+                new KeyExportRequest(once.Public, call.Parsed.GetValue(only)), call.Cancel);
             var identity = HeldIdentity.Open(once, answer.Box) ?? throw new CliException(ExitCode.Integrity,
                 "Integrity", "the node did not return a valid identity", "use the version of quil that the node runs");
             file.Write(call.Parsed, identity);
@@ -73,7 +70,7 @@ static class KeyCommand
         var file = new BackupFile(context);
         return Ask(context, "restore", "Switch to the identity in a backup", async call =>
         {
-            var (before, restored) = await call.SendAsync("restore", file);
+            var (before, restored) = await call.SendAsync(KeyRoutes.Restore, file);
             KeyText.One(call.Print, restored);
             call.Say(restored.Address == before.Address ? "it was in use already"
                 : $"{KeyText.Changed}\nno other node may use this identity at the same time");
@@ -83,7 +80,7 @@ static class KeyCommand
     static Command Rotate(CliContext context) => Ask(
         context, "rotate", "Switch to a new identity and record it on chain as the successor", static async call =>
         {
-            var old = await call.FollowAsync(await call.PostAsync("rotate"));
+            var old = await call.FollowAsync(await call.PostAsync(KeyRoutes.Rotate));
             var successor = await call.RequireOwnSuccessorAsync(old);
             KeyText.One(call.Print, successor);
             call.Say($"{old.Address} was {KeyText.Standing(old)}");
@@ -96,7 +93,7 @@ static class KeyCommand
         var file = new BackupFile(context);
         return Ask(context, "recover", "Make this node's identity the successor of the one in a backup", async call =>
         {
-            var old = await call.FollowAsync((await call.SendAsync("recover", file)).Answer);
+            var old = await call.FollowAsync((await call.SendAsync(KeyRoutes.Recover, file)).Answer);
             await call.RequireOwnSuccessorAsync(old);
             KeyText.One(call.Print, old);
             call.Say("peers of the old identity see a new safety number, and its groups must add this node; they "
@@ -109,7 +106,8 @@ static class KeyCommand
         var whose = AddressArgument();
         return Ask(context, "veto", "Refuse a successor that a recovery key has named", async call =>
         {
-            var key = await call.FollowAsync(await call.PostAsync("veto" + Of(call.Parsed.GetValue(whose))));
+            var key = await call.FollowAsync(
+                await call.PostAsync(KeyRoutes.Veto.With(KeyRoutes.Address, Of(call.Parsed.GetValue(whose)))));
             if (key.Standing != KeyStanding.Vetoed)
                 throw Decided(CommsError.PcasExpired, "the veto came too late", key);
             KeyText.One(call.Print, key);
@@ -121,7 +119,8 @@ static class KeyCommand
     {
         var whose = new Argument<string>("address") { Description = "identity address from `quil key ls`" };
         return Ask(context, "rm", "Erase the keys of a former identity", async call
-            => KeyText.One(call.Print, await call.PostAsync("rm" + Of(call.Parsed.GetValue(whose)))), whose);
+            => KeyText.One(call.Print, await call.PostAsync(
+                KeyRoutes.Remove.With(KeyRoutes.FormerAddress, Of(call.Parsed.GetValue(whose))))), whose);
     }
 
     static Argument<string?> AddressArgument() => new("address")
@@ -130,15 +129,12 @@ static class KeyCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    static string Of(string? text) => text is null ? ""
-        : IdentityAddress.TryParse(text, out var address, out var fault) ? $"?address={address}"
+    static string? Of(string? text) => text is null ? null
+        : IdentityAddress.TryParse(text, out var address, out var fault) ? $"{address}"
         : throw new CliException(ExitCode.Usage, "BadAddress", fault, "copy it from `quil key ls`");
 
     static CliException Decided(CommsError error, string what, KeyView key) => new(
         ExitCode.Conflict, $"{error}", $"{what}: {KeyText.Standing(key)}", $"see `quil key show {key.Address}`");
-
-    static StringContent Body<T>(T value, JsonTypeInfo<T> type)
-        => new(JsonSerializer.Serialize(value, type), Encoding.UTF8, "application/json");
 
     static Command Ask(
         CliContext context, string name, string description, Func<Call, Task> run, params Symbol[] parameters)
@@ -165,18 +161,18 @@ static class KeyCommand
         public void Say(string message) => Context.Say(Parsed, message);
 
         public Task<KeyView> ShowAsync(string? address)
-            => Admin.GetAsync("keys/show" + Of(address), KeyJson.Default.KeyView, Cancel);
+            => Admin.CallAsync(KeyRoutes.Get.With(KeyRoutes.Address, Of(address)), Cancel);
 
-        public Task<KeyView> PostAsync(string verb, HttpContent? body = null)
-            => Admin.PostAsync("keys/" + verb, body, KeyJson.Default.KeyView, Cancel);
+        public Task<KeyView> PostAsync(AdminRoute<KeyView> route) => Admin.CallAsync(route, Cancel);
 
         /// <summary>Sends the identity in a backup to the node, encrypted to the node's current identity.</summary>
-        public async Task<(KeyView InUseBefore, KeyView Answer)> SendAsync(string verb, BackupFile file)
+        public async Task<(KeyView InUseBefore, KeyView Answer)> SendAsync(
+            AdminRoute<SealedKeyView, KeyView> route, BackupFile file)
         {
             var inUse = await ShowAsync(null);
             var box = (await file.OpenAsync(Parsed, Cancel))
                 .SealTo(inUse.AgreementKey.GetValueOrDefault(), RandomNumberGenerator.GetBytes);
-            return (inUse, await PostAsync(verb, Body(new SealedKeyView(box), KeyJson.Default.SealedKeyView)));
+            return (inUse, await Admin.CallAsync(route, new SealedKeyView(box), Cancel));
         }
 
         /// <summary>Reports progress until the outcome is final on the chain.</summary>

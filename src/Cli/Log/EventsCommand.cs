@@ -17,7 +17,7 @@ static class EventsCommand
         {
             var wanted = string.Join(',', parsed.GetValue(types)!);
             await foreach (var item in admin.LinesAsync(
-                $"events?format=jsonl&types={wanted}", AdminJson.Default.EventEnvelope, cancel))
+                LogRoutes.FollowEvents.With(LogRoutes.Format, "jsonl").With(LogRoutes.Types, wanted), cancel))
                 print.Line(item, AdminJson.Default.EventEnvelope, e => $"{e.Id}  {e.Type}  {e.Data.GetRawText()}");
         }, types);
     }

@@ -17,15 +17,15 @@ static class LogCommand
         var count = NumberOption.Of("--count", "number of recent lines, 0 to 1000", 0, 1000, follow ? 10 : 100, "-n");
         return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
         {
-            var query = $"logs?level={parsed.GetValue(level)}&count={parsed.GetValue(count)}"
-                + (parsed.GetValue(actor) is { } glob ? $"&actor={Uri.EscapeDataString(glob)}" : "");
+            var route = LogRoutes.ReadLog.With(LogRoutes.Level, parsed.GetValue(level))
+                .With(LogRoutes.Count, parsed.GetValue(count)).With(LogRoutes.Actor, parsed.GetValue(actor));
             if (follow)
             {
-                await foreach (var line in admin.LinesAsync($"{query}&follow", AdminJson.Default.LogLine, cancel))
+                await foreach (var line in admin.LinesAsync(route.With(LogRoutes.Follow, ""), cancel))
                     print.Line(line, AdminJson.Default.LogLine, Text, below: l => l.Cause);
                 return;
             }
-            var lines = (await admin.GetAsync(query, AdminJson.Default.LogLines, cancel)).Items;
+            var lines = (await admin.CallAsync(route, cancel)).Items;
             if (!print.IsTable)
             {
                 print.List(lines, AdminJson.Default.LogLine);

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using QuilActors.Cli.Token;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
@@ -22,15 +21,14 @@ static class MarketCommand
                 => context.Print((await FileAsync(context, parsed, admin, cancel)).ToJson().TrimEnd())));
 
     public static Task<MarketView> ReadAsync(AdminClient admin, CancellationToken cancel)
-        => admin.GetAsync("market", MarketJson.Default.MarketView, cancel);
+        => admin.CallAsync(MarketRoutes.Get, cancel);
 
     /// <summary>Returns once this member's vote is final.</summary>
     public static async Task<MarketView> VoteAsync(AdminClient admin, UInt128 bond, CancellationToken cancel)
     {
         while (true)
         {
-            using var body = JsonContent.Create(new OpenMarketRequest(bond), MarketJson.Default.OpenMarketRequest);
-            var view = await admin.PostAsync("market/open", body, MarketJson.Default.MarketView, cancel);
+            var view = await admin.CallAsync(MarketRoutes.Open, new OpenMarketRequest(bond), cancel);
             if (view.IsOpen || view.Votes.Any(vote => vote.IsOwn && vote.BondUnits == bond))
                 return view;
             await Task.Delay(PollInterval, cancel);
@@ -80,7 +78,7 @@ static class MarketCommand
     static async Task<MarketFile> FileAsync(
         CliContext context, ParseResult parsed, AdminClient admin, CancellationToken cancel)
     {
-        var view = await admin.GetAsync("market/file", MarketJson.Default.MarketFileView, cancel);
+        var view = await admin.CallAsync(MarketRoutes.GetFile, cancel);
         var file = MarketFile.Parse(view.Text);
         if (file.Nodes[0].Reach < Reach.Everywhere)
             context.Say(parsed, "the addresses are not public; for the internet, set quil.p2p.announce at the members");

@@ -9,7 +9,7 @@ static class MeshCommand
     static Command List(CliContext context)
         => Verb.Ask(context, "ls", "List meshes by topic and mask", async (_, admin, print, cancel) =>
         {
-            var meshes = await admin.GetAsync("mesh", AdminJson.Default.Meshes, cancel);
+            var meshes = await admin.CallAsync(NodeRoutes.ListMeshes, cancel);
             print.List(meshes.Items, AdminJson.Default.MeshView,
                 new("KEY", m => m.Key),
                 new("MESH", m => Text((ulong)m.Peers.Count(p => p.InMesh)), Right: true),
@@ -29,8 +29,8 @@ static class MeshCommand
         return Verb.Ask(context, "graph", "Draw the node's mesh peers and other subscribers", async (
             parsed, admin, print, cancel) =>
         {
-            var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
-            var meshes = await admin.GetAsync("mesh", AdminJson.Default.Meshes, cancel);
+            var status = await admin.CallAsync(NodeRoutes.GetStatus, cancel);
+            var meshes = await admin.CallAsync(NodeRoutes.ListMeshes, cancel);
             var wanted = parsed.GetValue(key);
             var shown = meshes.Items.Where(mesh => wanted is null || mesh.Key == wanted).ToArray();
             if (wanted is not null && shown.Length == 0)
@@ -50,7 +50,7 @@ static class MeshCommand
             _, admin, print, cancel) =>
         {
             await foreach (var item in admin.LinesAsync(
-                $"events?format=jsonl&types={AdminEvents.Mesh}", AdminJson.Default.EventEnvelope, cancel))
+                LogRoutes.FollowEvents.With(LogRoutes.Format, "jsonl").With(LogRoutes.Types, AdminEvents.Mesh), cancel))
             {
                 if (item.Type != AdminEvents.Mesh)
                     continue;

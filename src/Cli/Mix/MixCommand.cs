@@ -18,7 +18,7 @@ static class MixCommand
             using var admin = context.Admin(parsed);
             await Verb.Repeat(parsed.GetValue(watch), async () =>
             {
-                var mix = await admin.GetAsync("mix", MixJson.Default.MixView, cancel);
+                var mix = await admin.CallAsync(NodeRoutes.GetMix, cancel);
                 context.Printer(parsed).One(mix, MixJson.Default.MixView, [.. Lines(mix)]);
             }, cancel);
             return ExitCode.Ok;

@@ -14,5 +14,5 @@ static class DashboardCommand
         });
 
     public static Task<DashboardLinkView> FetchAsync(AdminClient admin, CancellationToken cancel)
-        => admin.PostAsync("session/token", null, AdminJson.Default.DashboardLinkView, cancel);
+        => admin.CallAsync(SessionRoutes.CreateLink, cancel);
 }

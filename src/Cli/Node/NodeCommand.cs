@@ -9,7 +9,7 @@ static class NodeCommand
     static Command Info(CliContext context)
         => Verb.Ask(context, "info", "Show the node's identity and version", async (_, admin, print, cancel) =>
         {
-            var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
+            var status = await admin.CallAsync(NodeRoutes.GetStatus, cancel);
             print.One(status, AdminJson.Default.NodeStatus, ("name", status.Name), ("peer id", status.PeerId),
                 ("address", status.ChecksumAddress), ("in hex", status.Address.ToString()),
                 ("version", status.Version));
@@ -18,7 +18,7 @@ static class NodeCommand
     static Command Peers(CliContext context)
         => Verb.Ask(context, "peers", "List connected peers", async (parsed, admin, print, cancel) =>
         {
-            var peers = await admin.GetAsync("peers", AdminJson.Default.Peers, cancel);
+            var peers = await admin.CallAsync(NodeRoutes.ListPeers, cancel);
             print.List(peers.Items, AdminJson.Default.PeerView,
                 new("NAME", p => p.Name), new("PEER", p => p.Id, Short: p => $"..{p.Id[^Math.Min(8, p.Id.Length)..]}"),
                 new("DIRECTION", p => p.Direction),
@@ -34,7 +34,7 @@ static class NodeCommand
                 new("AGENT", p => p.Agent),
                 new("ADDRESSES", p => string.Join(' ', p.Addresses), WideOnly: true),
                 new("PROTOCOLS", p => string.Join(' ', p.Protocols), WideOnly: true));
-            var refused = (await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel)).InboundRefused;
+            var refused = (await admin.CallAsync(NodeRoutes.GetStatus, cancel)).InboundRefused;
             if (print.IsTable && refused.Count > 0)
             {
                 context.Say(parsed, "inbound connections that failed: "
@@ -52,7 +52,7 @@ static class NodeCommand
         var explain = new Option<bool>("--explain") { Description = "show every term of the score, by topic and mask" };
         return Verb.Ask(context, "score", "Show the gossip scores of peers", async (parsed, admin, print, cancel) =>
         {
-            var scores = (await admin.GetAsync("scores", AdminJson.Default.Scores, cancel)).Items;
+            var scores = (await admin.CallAsync(NodeRoutes.ListScores, cancel)).Items;
             if (parsed.GetValue(peer) is { } wanted)
             {
                 scores = [.. scores.Where(s => s.Peer == wanted || s.Name == wanted)];
@@ -80,7 +80,7 @@ static class NodeCommand
     static Command Topics(CliContext context)
         => Verb.Ask(context, "topics", "List gossip topics and their meshes", async (_, admin, print, cancel) =>
         {
-            var topics = await admin.GetAsync("topics", AdminJson.Default.Topics, cancel);
+            var topics = await admin.CallAsync(NodeRoutes.ListTopics, cancel);
             print.List(topics.Items, AdminJson.Default.TopicView,
                 new("TOPIC", t => t.Topic), new("MESH", t => t.Mesh.Count.ToString(CultureInfo.InvariantCulture),
                     Right: true),

@@ -114,8 +114,8 @@ static class LookupVerbs
         var found = new IReadOnlyList<AtomSheet>[addresses.Length];
         for (var i = 0; i < found.Length; i++)
         {
-            found[i] = (await admin.GetAsync(
-                $"hypergraph/atom?address={addresses[i].Text}", LookupJson.Default.AtomSheets, cancel)).Items;
+            found[i] = (await admin.CallAsync(
+                AtomRoutes.Find.With(AtomRoutes.Address, addresses[i].Text), cancel)).Items;
         }
         return found;
     }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using System.Net.Http.Json;
 using System.Security.Cryptography;
 using QuilActors.Cli.Hypergraph;
 using QuilActors.Protocols.Comms;
@@ -25,8 +24,7 @@ sealed class ObliviousReader(
     static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
 
     public static ObliviousReader Over(AdminClient admin, string home, Action<string> say, CancellationToken cancel)
-        => new(request => admin.UploadAsync(HttpMethod.Post, "hypergraph/oblivious",
-            JsonContent.Create(request, LookupJson.Default.ByteArray), LookupJson.Default.ByteArray, cancel),
+        => new(request => admin.CallAsync(AtomRoutes.Exchange, request, cancel),
             new HintFile(home), say, cancel);
 
     /// <summary>The atoms of each address.</summary>

@@ -84,7 +84,7 @@ sealed class IpcCommand(CliContext context) : ServiceCommand(context, "ipc")
         {
             if (parsed.GetValue(filters)!.FirstOrDefault(filter => !Topics.IsFilter(filter)) is { } wrong)
                 throw Wrong(wrong, "filter");
-            using var client = new IpcClient(await admin.OpenSocketAsync("ipc", "mqtt", cancel));
+            using var client = new IpcClient(await admin.OpenSocketAsync(ServiceRoutes.OpenAdminMqtt, "mqtt", cancel));
             await client.SubscribeAsync(parsed.GetValue(session), parsed.GetValue(filters)!, cancel);
             for (long left = parsed.GetValue(count) is > 0 and var wanted ? wanted : long.MaxValue; left > 0; left--)
             {
@@ -108,7 +108,8 @@ sealed class IpcCommand(CliContext context) : ServiceCommand(context, "ipc")
                     throw Wrong(topic, "topic");
                 var text = await new ServiceRun(Context, "ipc", parsed, admin, print, cancel)
                     .TextAsync(parsed.GetValue(_message)!);
-                using var client = new IpcClient(await admin.OpenSocketAsync("ipc", "mqtt", cancel));
+                using var client = new IpcClient(
+                    await admin.OpenSocketAsync(ServiceRoutes.OpenAdminMqtt, "mqtt", cancel));
                 await client.SubscribeAsync(null, [answers], cancel);
                 await client.AskAsync(topic, Encoding.UTF8.GetBytes(text), answers, cancel);
                 var within = TimeSpan.FromSeconds(Math.Min(parsed.GetValue(wait) ?? CallSeconds, CallSecondsMax));

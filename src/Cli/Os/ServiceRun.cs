@@ -20,7 +20,8 @@ sealed class ServiceRun(
     public async Task<JsonObject> CallAsync(string action, JsonObject input, string? other = null)
     {
         using var body = new ByteArrayContent(Answer.Utf8(input));
-        return await admin.PostAsync($"os/{other ?? service}/{action}", body, ServiceJson.Default.JsonObject, cancel);
+        var route = ServiceRoutes.Call.With(ServiceRoutes.Service, other ?? service).With(ServiceRoutes.Action, action);
+        return await admin.CallAsync(route, body, ServiceJson.Default.JsonObject, cancel);
     }
 
     /// <summary>Calls an action and reports success.</summary>

@@ -6,7 +6,7 @@ static class PaletteCommand
     public static Command Build(CliContext context) => Verb.Group("palette", "Inspect the admin API", Verb.Ask(
         context, "ls", "List the node's commands and API routes, by group", async (_, admin, print, cancel) =>
         {
-            var palettes = (await admin.GetAsync("palettes", AdminJson.Default.Palettes, cancel)).Items;
+            var palettes = (await admin.CallAsync(NodeRoutes.ListPalettes, cancel)).Items;
             if (!print.IsTable)
             {
                 print.List(palettes, AdminJson.Default.PaletteView);

@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
@@ -15,7 +13,7 @@ static class MemberVerbs
     public static Command Members(CliContext context)
         => Verb.Ask(context, "members", "List the network's members", async (_, admin, print, cancel) =>
         {
-            var members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
+            var members = await admin.CallAsync(MemberRoutes.List, cancel);
             print.List(members.Items, AdminJson.Default.MemberView,
                 new("NODE", m => m.Name.Length > 0 ? m.Name : m.Address.ToShortString()),
                 new("STATE", m => m.State),
@@ -27,16 +25,16 @@ static class MemberVerbs
                 new("KEY", m => m.PublicKey.ToString(), WideOnly: true));
         });
 
-    public static Command Join(CliContext context) => StateChangeCommand(context, "join",
+    public static Command Join(CliContext context) => StateChangeCommand(context, "join", MemberRoutes.Join,
         "Make the node a member, which holds shards, leads and votes", nameof(MemberState.Active));
 
-    public static Command Resume(CliContext context) => StateChangeCommand(context, "resume",
+    public static Command Resume(CliContext context) => StateChangeCommand(context, "resume", MemberRoutes.Resume,
         "Resume the node's paused membership", nameof(MemberState.Active));
 
-    public static Command Pause(CliContext context) => StateChangeCommand(context, "pause",
+    public static Command Pause(CliContext context) => StateChangeCommand(context, "pause", MemberRoutes.Pause,
         "Pause the node's membership; the others continue without it", nameof(MemberState.Paused));
 
-    public static Command Leave(CliContext context) => StateChangeCommand(context, "leave",
+    public static Command Leave(CliContext context) => StateChangeCommand(context, "leave", MemberRoutes.Leave,
         "End the node's membership", nameof(MemberState.Left));
 
     public static Command Admit(CliContext context)
@@ -52,10 +50,7 @@ static class MemberVerbs
                 throw new CliException(
                     ExitCode.Usage, "BadId", $"'{text}' is not a valid key or address", fault);
             }
-            var body = new StringContent(
-                JsonSerializer.Serialize(new AdmitRequest(id), AdminJson.Default.AdmitRequest), Encoding.UTF8,
-                "application/json");
-            var members = await admin.PostAsync("members/admit", body, AdminJson.Default.MembersView, cancel);
+            var members = await admin.CallAsync(MemberRoutes.Admit, new AdmitRequest(id), cancel);
             if (print.IsTable)
                 context.Say(parsed,
                     "this member admits the node; it joins once more than two thirds of the members do");
@@ -76,7 +71,7 @@ static class MemberVerbs
         const string what = "Print a recovery file that lets members continue after others are permanently lost";
         return Verb.Ask(context, "recover", what, async (parsed, admin, _, cancel) =>
         {
-            var members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
+            var members = await admin.CallAsync(MemberRoutes.List, cancel);
             Bytes32[] keys = [.. parsed.GetValue(who)!.Select(text => members.Items.FirstOrDefault(
                 one => one.State == nameof(MemberState.Active) && text.Trim() is var name && name.Length > 0
                     && (one.Name == name || CoinAddress.TryParse(name, out var id, out var _)
@@ -97,25 +92,26 @@ static class MemberVerbs
 
     /// <summary>Builds a command that requests a membership state and waits for it. The node continues even if the
     /// command exits.</summary>
-    static Command StateChangeCommand(CliContext context, string name, string description, string state)
+    static Command StateChangeCommand(
+        CliContext context, string name, AdminRoute<MembersView> route, string description, string state)
     {
         var noWait = new Option<bool>("--no-wait")
         { Description = "return at once; the change continues in the background" };
         return Verb.Ask(context, name, description, (parsed, admin, _, cancel)
-            => ReachAsync(context, parsed, admin, name, state, !parsed.GetValue(noWait), cancel), noWait);
+            => ReachAsync(context, parsed, admin, route, state, !parsed.GetValue(noWait), cancel), noWait);
     }
 
-    public static async Task ReachAsync(CliContext context, ParseResult parsed, AdminClient admin, string name,
-        string state, bool wait, CancellationToken cancel)
+    public static async Task ReachAsync(CliContext context, ParseResult parsed, AdminClient admin,
+        AdminRoute<MembersView> route, string state, bool wait, CancellationToken cancel)
     {
-        var members = await admin.PostAsync("members/" + name, null, AdminJson.Default.MembersView, cancel);
+        var members = await admin.CallAsync(route, cancel);
         var told = "";
         while (wait && !HasReached(members, state))
         {
             if (Step(members) is var step && step != told)
                 context.Say(parsed, told = step);
             await Task.Delay(PollInterval, cancel);
-            members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
+            members = await admin.CallAsync(MemberRoutes.List, cancel);
         }
         context.Printer(parsed).One(members, AdminJson.Default.MembersView,
             ("state", members.State), ("frame", members.Frame.ToString(CultureInfo.InvariantCulture)),

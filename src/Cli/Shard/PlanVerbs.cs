@@ -12,20 +12,20 @@ static class PlanVerbs
             async (_, admin, print, cancel) => Print(print, await GetAsync(admin, cancel)));
 
     public static Command Split(CliContext context)
-        => Change(context, "split", "Split every shard in two on all members, without downtime");
+        => Change(context, "split", ShardingRoutes.Split, "Split every shard in two on all members, without downtime");
 
     public static Command Merge(CliContext context)
-        => Change(context, "merge", "Merge the shards in pairs on all members, without downtime");
+        => Change(context, "merge", ShardingRoutes.Merge, "Merge the shards in pairs on all members, without downtime");
 
     /// <summary>Builds a command that requests resharding and waits for it. The network continues even if the command
     /// exits.</summary>
-    static Command Change(CliContext context, string name, string description)
+    static Command Change(CliContext context, string name, AdminRoute<ShardPlanView> route, string description)
     {
         var noWait = new Option<bool>("--no-wait")
         { Description = "return at once; resharding continues in the background" };
         return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
         {
-            var asked = await admin.PostAsync("shards/" + name, null, AdminJson.Default.ShardPlanView, cancel);
+            var asked = await admin.CallAsync(route, cancel);
             var (plan, told) = (asked, "");
             while (!parsed.GetValue(noWait) && plan.Step != Steady)
             {
@@ -45,7 +45,7 @@ static class PlanVerbs
     }
 
     static Task<ShardPlanView> GetAsync(AdminClient admin, CancellationToken cancel)
-        => admin.GetAsync("shards/plan", AdminJson.Default.ShardPlanView, cancel);
+        => admin.CallAsync(ShardingRoutes.GetPlan, cancel);
 
     static void Print(Printer print, ShardPlanView plan) => print.One(plan, AdminJson.Default.ShardPlanView,
         ("shards", plan.Goal == plan.Shards ? $"{plan.Shards}" : $"{plan.Shards}, soon {plan.Goal}"),

@@ -135,7 +135,7 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         foreach (var other in nodes)
         {
             using var admin = AdminOf(other);
-            var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
+            var status = await admin.CallAsync(NodeRoutes.GetStatus, cancel);
             issues.AddRange((status.Health?.Issues ?? []).Select(issue => (issue.Check, other)));
         }
         return issues.ToLookup(static one => one.Check, static one => one.Node);
@@ -158,7 +158,7 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
     async Task RequireSilentAsync(NodeLayout witness, Bytes32 lost, CancellationToken cancel)
     {
         using var admin = AdminOf(witness);
-        var peers = await admin.GetAsync("peers", AdminJson.Default.Peers, cancel);
+        var peers = await admin.CallAsync(NodeRoutes.ListPeers, cancel);
         if (peers.Items.Any(peer => peer.Id == $"{PeerOf(lost)}" && peer.SilentSeconds is null))
         {
             throw new CliException(ExitCode.Conflict, "Running",
@@ -203,7 +203,7 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         for (var polls = 0; polls < 120 && await MembersAtAsync(node, cancel) is null; polls++)
             await Task.Delay(PollEvery, cancel);
         using var admin = AdminOf(node);
-        await MemberVerbs.ReachAsync(context, parsed, admin, "join", Active, wait: true, cancel);
+        await MemberVerbs.ReachAsync(context, parsed, admin, MemberRoutes.Join, Active, wait: true, cancel);
     }
 
     async Task<MembersView?> MembersAtAsync(NodeLayout at, CancellationToken cancel)
@@ -213,7 +213,7 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         using var admin = AdminOf(at);
         try
         {
-            return await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
+            return await admin.CallAsync(MemberRoutes.List, cancel);
         }
         catch (CliException)
         {

@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.Json;
-
 namespace QuilActors.Cli.Shard;
 
 /// <summary><c>quil shard</c>: manages the hypergraph's shards and the members that hold them.</summary>
@@ -15,7 +12,7 @@ static class ShardCommand
 
     static Command Ls(CliContext context)
         => Verb.Ask(context, "ls", "List shards", async (_, admin, print, cancel)
-            => print.List((await admin.GetAsync("shards", AdminJson.Default.Shards, cancel)).Items,
+            => print.List((await admin.CallAsync(ShardingRoutes.List, cancel)).Items,
                 AdminJson.Default.ShardView,
                 new("SHARD", s => s.Id.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("ATOMS", s => s.Atoms.ToString(CultureInfo.InvariantCulture), Right: true),
@@ -36,10 +33,7 @@ static class ShardCommand
         const string what = "Hand the node and all its shards over to another of its machines";
         return Verb.Ask(context, "move", what, async (parsed, admin, print, cancel) =>
         {
-            var body = new StringContent(
-                JsonSerializer.Serialize(new MoveRequest(parsed.GetValue(to)), AdminJson.Default.MoveRequest),
-                Encoding.UTF8, "application/json");
-            var done = await admin.PostAsync("shards/move", body, AdminJson.Default.MoveView, cancel);
+            var done = await admin.CallAsync(ShardingRoutes.Move, new MoveRequest(parsed.GetValue(to)), cancel);
             if (print.IsTable)
                 context.Say(parsed, $"{done.To} takes over; this machine stands by");
             else
@@ -56,7 +50,7 @@ static class ShardCommand
         var id = new Argument<uint>("shard") { Description = "shard number" };
         return Verb.Ask(context, "show", "Show a shard", async (parsed, admin, print, cancel) =>
         {
-            var s = await admin.GetAsync($"shards/{parsed.GetValue(id)}", AdminJson.Default.ShardView, cancel);
+            var s = await admin.CallAsync(ShardingRoutes.Get.With(ShardingRoutes.Id, $"{parsed.GetValue(id)}"), cancel);
             print.One(s, AdminJson.Default.ShardView,
             [
                 ("shard", s.Id.ToString(CultureInfo.InvariantCulture)), ("address", s.Address?.ToString() ?? "-"),

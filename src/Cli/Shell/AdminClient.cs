@@ -51,62 +51,57 @@ sealed class AdminClient : IDisposable
         return new AdminClient(http, endpoint, timeout);
     }
 
-    /// <summary>GET of a path below <c>/api/v1/</c>.</summary>
-    public async Task<T> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancel)
+    /// <summary>Calls a route without a request body.</summary>
+    public Task<T> CallAsync<T>(AdminRoute<T> route, CancellationToken cancel)
+        => CallAsync(route, null, route.Response, cancel);
+
+    public Task<T> CallAsync<T, TLine>(FeedRoute<T, TLine> route, CancellationToken cancel)
+        => CallAsync(route, null, route.Response, cancel);
+
+    public async Task<T> CallAsync<TRequest, T>(
+        AdminRoute<TRequest, T> route, TRequest request, CancellationToken cancel)
     {
-        using var answer = await SendAsync(HttpMethod.Get, path, null, cancel);
+        using var body = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(request, route.Request));
+        body.Headers.ContentType = new("application/json");
+        return await UploadAsync(route, body, cancel);
+    }
+
+    /// <summary>For a route whose declaration leaves the type of its response open.</summary>
+    public async Task<T> CallAsync<T>(
+        AdminRoute route, HttpContent? body, JsonTypeInfo<T> type, CancellationToken cancel)
+    {
+        using var answer = await SendAsync(route, body, cancel);
         return await ReadAsync(answer, type, cancel);
     }
 
-    /// <summary>A request without an answer body; <paramref name="body"/> may be null.</summary>
-    public async Task DoAsync(HttpMethod method, string path, HttpContent? body, CancellationToken cancel)
-        => (await SendAsync(method, path, body, cancel)).Dispose();
+    /// <summary>Sends a body that is not one JSON value.</summary>
+    public Task<T> UploadAsync<T>(AdminRoute<T> route, HttpContent body, CancellationToken cancel)
+        => CallAsync(route, body, route.Response, cancel);
+
+    /// <summary>Calls a route, and ignores the body of its response.</summary>
+    public async Task DoAsync(AdminRoute route, HttpContent? body, CancellationToken cancel)
+        => (await SendAsync(route, body, cancel)).Dispose();
 
     /// <summary>The body of a GET, written to <paramref name="to"/> as it arrives.</summary>
     /// <exception cref="IOException">The transfer was interrupted.</exception>
-    public Task DownloadAsync(string path, Stream to, CancellationToken cancel)
-        => ExchangeAsync(HttpMethod.Get, path, null, to, cancel);
+    public Task DownloadAsync(AdminRoute route, Stream to, CancellationToken cancel)
+        => ExchangeAsync(route, null, to, cancel);
 
     /// <summary>Sends a request and streams the response body, which may take any time to begin.</summary>
-    public async Task ExchangeAsync(
-        HttpMethod method, string path, HttpContent? body, Stream to, CancellationToken cancel)
+    public async Task ExchangeAsync(AdminRoute route, HttpContent? body, Stream to, CancellationToken cancel)
     {
-        using var answer = await WhileAliveAsync(SendAsync(Request(method, path, body), cancel), cancel);
+        using var answer = await WhileAliveAsync(SendAsync(Request(route, body), cancel), cancel);
         await using var from = await (await RequireSuccessAsync(answer, cancel)).Content.ReadAsStreamAsync(cancel);
         var buffer = new byte[CopyBufferBytes];
         while (await WhileAliveAsync(from.ReadAsync(buffer, cancel).AsTask(), cancel) is > 0 and var count)
             await to.WriteAsync(buffer.AsMemory(0, count), cancel);
     }
 
-    /// <summary>Sends a body of any size and reads the answer to it.</summary>
-    public async Task<T> UploadAsync<T>(
-        HttpMethod method, string path, HttpContent body, JsonTypeInfo<T> type, CancellationToken cancel)
-    {
-        using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        try
-        {
-            var sending = SendAsync(Request(method, path, body), giveUp.Token);
-            using var answer = await WhileAliveAsync(sending, cancel);
-            return await ReadAsync(await RequireSuccessAsync(answer, cancel), type, cancel);
-        }
-        finally
-        {
-            await giveUp.CancelAsync();
-        }
-    }
-
-    public async Task<T> PostAsync<T>(string path, HttpContent? body, JsonTypeInfo<T> type, CancellationToken cancel)
-    {
-        using var answer = await SendAsync(HttpMethod.Post, path, body, cancel);
-        return await ReadAsync(answer, type, cancel);
-    }
-
-    /// <summary>A WebSocket at a path below <c>/api/v1/</c>.</summary>
-    public async Task<WebSocket> OpenSocketAsync(string path, string subProtocol, CancellationToken cancel)
+    public async Task<WebSocket> OpenSocketAsync(AdminRoute route, string subProtocol, CancellationToken cancel)
     {
         var socket = new ClientWebSocket();
         socket.Options.AddSubProtocol(subProtocol);
-        var url = new UriBuilder(new Uri(_http.BaseAddress!, $"/api/v1/{path}"));
+        var url = new UriBuilder(new Uri(_http.BaseAddress!, route.Target()));
         url.Scheme = url.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeWss : Uri.UriSchemeWs;
         try
         {
@@ -118,16 +113,17 @@ sealed class AdminClient : IDisposable
             socket.Dispose();
             // An ordinary request fails with the specific cause: no node, no token or no such route.
             if (e is WebSocketException)
-                await DoAsync(HttpMethod.Get, path, null, cancel);
+                await DoAsync(route, null, cancel);
             throw Silent();
         }
     }
 
     /// <summary>A stream of JSON lines, each as it comes, until the node ends it.</summary>
     public async IAsyncEnumerable<T> LinesAsync<T>(
-        string path, JsonTypeInfo<T> type, [EnumeratorCancellation] CancellationToken cancel)
+        LinesRoute<T> route, [EnumeratorCancellation] CancellationToken cancel)
     {
-        using var answer = await SendAsync(HttpMethod.Get, path, null, cancel);
+        using var answer = await SendAsync(route, null, cancel);
+        var type = route.Line;
         using var reader = new StreamReader(await answer.Content.ReadAsStreamAsync(cancel));
         while (true)
         {
@@ -150,27 +146,34 @@ sealed class AdminClient : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method, string path, HttpContent? body, CancellationToken cancel)
+    async Task<HttpResponseMessage> SendAsync(AdminRoute route, HttpContent? body, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(_timeout);
+        if (!route.IsLongRunning)
+            limit.CancelAfter(_timeout);
+        var sending = SendAsync(Request(route, body), limit.Token);
         try
         {
-            return await RequireSuccessAsync(await SendAsync(Request(method, path, body), limit.Token), cancel);
+            var answer = await (route.IsLongRunning ? WhileAliveAsync(sending, cancel) : sending);
+            return await RequireSuccessAsync(answer, cancel);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             throw Silent();
         }
+        finally
+        {
+            if (!sending.IsCompleted)
+                await limit.CancelAsync();
+        }
     }
 
-    HttpRequestMessage Request(HttpMethod method, string path, HttpContent? body)
+    HttpRequestMessage Request(AdminRoute route, HttpContent? body)
     {
-        var request = new HttpRequestMessage(method, $"/api/v1/{path}") { Content = body };
-        if (method != HttpMethod.Get)
+        var request = new HttpRequestMessage(HttpMethod.Parse(route.Method), route.Target()) { Content = body };
+        if (request.Method != HttpMethod.Get)
             request.Headers.Add("x-quil-csrf", "1");
-        if (GraphKey is not null && path.Split('?', '/')[0] is "sparql" or "graphs")
+        if (GraphKey is not null && route.Right.AcceptsAccessKey)
             request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(GraphKey)));
         return request;
     }

@@ -10,7 +10,7 @@ static class StatusCommand
             cancel)
             => await Verb.Repeat(parsed.GetValue(watch), async () =>
             {
-                var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
+                var status = await admin.CallAsync(NodeRoutes.GetStatus, cancel);
                 print.One(status, AdminJson.Default.NodeStatus, [.. Lines(status)]);
             }, cancel), watch);
     }

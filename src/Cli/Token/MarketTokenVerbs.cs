@@ -45,14 +45,13 @@ sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClien
         : throw new CliException(ExitCode.Usage, "Usage", "on a market, only the own balance is shown",
             "leave out the address"));
 
-    public async Task ClaimAsync() => Print(await FollowAsync(await PostAsync("claim", null)));
+    public async Task ClaimAsync() => Print(await FollowAsync(await admin.CallAsync(MarketRoutes.Claim, cancel)));
 
-    public async Task TransferAsync(Func<HttpContent> request)
+    public async Task TransferAsync(TransferRequest request)
     {
         for (var count = 0; count < StepsMax; count++)
         {
-            using var body = request();
-            var step = await PostAsync("transfer", body);
+            var step = await admin.CallAsync(MarketRoutes.Transfer, request, cancel);
             var after = await FollowAsync(step);
             if (step.Kind != "transfer")
                 continue;
@@ -73,7 +72,7 @@ sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClien
     {
         try
         {
-            await node.DoAsync(HttpMethod.Get, "holder", null, stop);
+            await node.DoAsync(HolderRoutes.GetStatus, null, stop);
             return true;
         }
         catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
@@ -104,10 +103,7 @@ sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClien
         return now;
     }
 
-    Task<MarketBalanceView> ReadAsync() => admin.GetAsync("market/token", MarketJson.Default.MarketBalanceView, cancel);
-
-    Task<MarketStepView> PostAsync(string verb, HttpContent? body)
-        => admin.PostAsync($"market/token/{verb}", body, MarketJson.Default.MarketStepView, cancel);
+    Task<MarketBalanceView> ReadAsync() => admin.CallAsync(MarketRoutes.GetBalance, cancel);
 
     void Print(MarketBalanceView view) => context.Printer(parsed).One(view, MarketJson.Default.MarketBalanceView,
         ("address", CoinAddress.Format(view.Address)),

@@ -5,17 +5,16 @@ static class OrderVerbs
 {
     static readonly TimeSpan PollEvery = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A verb that posts to <c>token/NAME</c> and waits until the order is included, or final.</summary>
+    /// <summary>A verb that places an order and waits until it is included, or final.</summary>
     public static Command Placing(
         CliContext context, string name, string description,
-        Func<ParseResult, AdminClient, CancellationToken, Task<HttpContent?>> body, params Symbol[] parameters)
+        Func<ParseResult, AdminClient, CancellationToken, Task<OrderView>> place, params Symbol[] parameters)
     {
         var wait = new Option<bool>("--wait")
         { Description = "wait until the order is final, not just included in a frame" };
         return Verb.Ask(context, name, description, async (parsed, admin, _, cancel) =>
         {
-            var order = await admin.PostAsync(
-                $"token/{name}", await body(parsed, admin, cancel), AdminJson.Default.OrderView, cancel);
+            var order = await place(parsed, admin, cancel);
             await FollowAsync(context, parsed, admin, order, parsed.GetValue(wait), cancel);
         }, [.. parameters, wait]);
     }
@@ -32,7 +31,7 @@ static class OrderVerbs
     public static Command List(CliContext context)
         => Verb.Ask(context, "orders", "List recent orders and their state", async (_, admin, print, cancel)
             => print.List(
-                (await admin.GetAsync("token/orders", AdminJson.Default.Orders, cancel)).Items,
+                (await admin.CallAsync(TokenRoutes.ListOrders, cancel)).Items,
                 AdminJson.Default.OrderView,
                 new("ORDER", order => $"{order.Id}", Right: true),
                 new("STATE", StateOf),
@@ -70,7 +69,7 @@ static class OrderVerbs
     }
 
     static Task<OrderView> GetAsync(AdminClient admin, long id, CancellationToken cancel)
-        => admin.GetAsync($"token/orders/{id}", AdminJson.Default.OrderView, cancel);
+        => admin.CallAsync(TokenRoutes.GetOrder.With(TokenRoutes.Id, id), cancel);
 
     static string StateOf(OrderView order)
         => order.Phase != "Done" ? order.Phase.ToLowerInvariant() : order.IsFinal ? "final" : "included";

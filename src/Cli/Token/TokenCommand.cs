@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
@@ -19,16 +16,14 @@ static class TokenCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    static string Of(string? address) => address is null ? "" : $"?address={Uri.EscapeDataString(address)}";
-
     static Command Balance(CliContext context)
     {
         var whose = AddressArgument();
         var verb = Verb.Ask(context, "balance", "Show the balance and claimable earnings", async (parsed, admin, print,
             cancel) =>
         {
-            var view = await admin.GetAsync(
-                "token" + Of(parsed.GetValue(whose)), AdminJson.Default.BalanceView, cancel);
+            var view = await admin.CallAsync(
+                TokenRoutes.GetBalance.With(TokenRoutes.Address, parsed.GetValue(whose)), cancel);
             print.One(view, AdminJson.Default.BalanceView,
                 ("address", view.ChecksumAddress),
                 ("in hex", view.Address.ToString()),
@@ -45,8 +40,8 @@ static class TokenCommand
         var whose = AddressArgument();
         return Verb.Ask(context, "coins", "List coins, largest first", async (parsed, admin, print, cancel)
             => print.List(
-                (await admin.GetAsync(
-                    "token/coins" + Of(parsed.GetValue(whose)), AdminJson.Default.Coins, cancel)).Items,
+                (await admin.CallAsync(
+                    TokenRoutes.ListCoins.With(TokenRoutes.Address, parsed.GetValue(whose)), cancel)).Items,
                 AdminJson.Default.CoinView,
                 new("COIN", coin => coin.Id.ToString()),
                 new("AMOUNT", coin => Units.Quil(coin.Units), Right: true),
@@ -64,14 +59,13 @@ static class TokenCommand
         {
             var (payee, units) = (Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!));
             if (context.IsInteractive && !parsed.GetValue(yes)
-                && await admin.GetAsync("token" + Of($"{payee}"), AdminJson.Default.BalanceView, cancel)
+                && await admin.CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, $"{payee}"), cancel)
                     is { IsKnown: false } unknown)
                 await ConfirmAsync(context, unknown, parsed.GetValue(amount)!.Trim(), cancel);
-            return Body(new TransferRequest(payee, units), AdminJson.Default.TransferRequest);
+            return await admin.CallAsync(TokenRoutes.Transfer, new TransferRequest(payee, units), cancel);
         }, to, amount, yes);
-        return MarketTokenVerbs.AddTo(verb, context, (parsed, market) => market.TransferAsync(() => Body(
-            new TransferRequest(Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!)),
-            AdminJson.Default.TransferRequest)));
+        return MarketTokenVerbs.AddTo(verb, context, (parsed, market) => market.TransferAsync(
+            new TransferRequest(Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!))));
     }
 
     static async Task ConfirmAsync(CliContext context, BalanceView payee, string amount, CancellationToken cancel)
@@ -87,7 +81,8 @@ static class TokenCommand
     }
 
     static Command Claim(CliContext context) => MarketTokenVerbs.AddTo(
-        Order(context, "claim", "Turn the earnings of final frames into a coin", static _ => null),
+        OrderVerbs.Placing(context, "claim", "Turn the earnings of final frames into a coin",
+            static (_, admin, cancel) => admin.CallAsync(TokenRoutes.Claim, cancel)),
         context, static (_, market) => market.ClaimAsync());
 
     static Command Split(CliContext context)
@@ -98,9 +93,9 @@ static class TokenCommand
             Description = "2 to 100 amounts in QUIL that add up to the coin's value",
             Arity = new ArgumentArity(2, Coin.AtOnceMax),
         };
-        return Order(context, "split", "Split a coin into several", parsed
-            => Body(new SplitRequest(Id(parsed.GetValue(coin)!, "coin"), [.. parsed.GetValue(amounts)!.Select(Amount)]),
-                AdminJson.Default.SplitRequest), coin, amounts);
+        return Order(context, "split", TokenRoutes.Split, "Split a coin into several", parsed
+            => new SplitRequest(Id(parsed.GetValue(coin)!, "coin"), [.. parsed.GetValue(amounts)!.Select(Amount)]),
+            coin, amounts);
     }
 
     static Command Merge(CliContext context)
@@ -110,21 +105,18 @@ static class TokenCommand
             Description = "2 to 100 coin ids; defaults to the smallest coins",
             Arity = new ArgumentArity(0, Coin.AtOnceMax),
         };
-        return Order(context, "merge", "Merge several coins into one", parsed
-            => Body(new MergeRequest([.. parsed.GetValue(coins)!.Select(static coin => Id(coin, "coin"))]),
-                AdminJson.Default.MergeRequest), coins);
+        return Order(context, "merge", TokenRoutes.Merge, "Merge several coins into one", parsed
+            => new MergeRequest([.. parsed.GetValue(coins)!.Select(static coin => Id(coin, "coin"))]), coins);
     }
 
-    static Command Order(
-        CliContext context, string name, string description, Func<ParseResult, HttpContent?> body,
-        params Symbol[] parameters)
-        => OrderVerbs.Placing(context, name, description, (parsed, _, _) => Task.FromResult(body(parsed)), parameters);
+    static Command Order<TRequest>(
+        CliContext context, string name, AdminRoute<TRequest, OrderView> route, string description,
+        Func<ParseResult, TRequest> request, params Symbol[] parameters)
+        => OrderVerbs.Placing(context, name, description,
+            (parsed, admin, cancel) => admin.CallAsync(route, request(parsed), cancel), parameters);
 
     static Bytes32 Address(string text) => CoinAddress.TryParse(text, out var address, out var fault) ? address
         : throw new CliException(ExitCode.Usage, "BadId", fault, "copy it from `quil token balance` of its owner");
-
-    static StringContent Body<T>(T value, JsonTypeInfo<T> type)
-        => new(JsonSerializer.Serialize(value, type), Encoding.UTF8, "application/json");
 
     static Bytes32 Id(string text, string what) => Bytes32.TryParse(text.Trim(), out var id) ? id
         : throw new CliException(ExitCode.Usage, "BadId", $"'{text}' is not a valid {what} id", "use 64 hex digits");

@@ -27,7 +27,7 @@ static class VerifiedBalance
                 throw new CliException(ExitCode.Usage, "Usage", wrong, null);
             var genesis = GenesisSetup.Read(parsed.GetValue(file)
                 ?? Path.Combine(context.HomeOf(parsed), "genesis.json"));
-            var view = await admin.GetAsync($"token/proof?address={address}", AdminJson.Default.LightView, cancel);
+            var view = await admin.CallAsync(TokenRoutes.GetProof.With(TokenRoutes.Address, $"{address}"), cancel);
             var trail = VoterTrail.None;
             if (!Canonical.TryRead<LightBalance>(view.Proof, out var light)
                 || (view.Trail is not null && !Canonical.TryRead(view.Trail, out trail)))

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using QuilActors.Cli.Market;
 using QuilActors.Cli.Stripes;
 using QuilActors.Host.Setup;
@@ -46,34 +45,32 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
     async Task PayAsync(List<MarketGrant> grants)
     {
         var total = grants.Aggregate(UInt128.Zero, static (sum, grant) => sum + grant.Units);
-        await UntilAsync(Payer, admin => admin.GetAsync("token", AdminJson.Default.BalanceView, cancel),
+        await UntilAsync(Payer, admin => admin.CallAsync(TokenRoutes.GetBalance, cancel),
             view => view.ClaimableUnits > total);
         say($"sending {Units.Quil(total)} of {Payer.Name}'s earnings to the holders and accounts ...");
-        await OrderAsync("claim", null);
+        await OrderAsync("claim", admin => admin.CallAsync(TokenRoutes.Claim, cancel));
         // One split for all, since each transfer would otherwise wait for its own.
-        var coins = await UntilAsync(Payer, admin => admin.GetAsync("token/coins", AdminJson.Default.Coins, cancel));
+        var coins = await UntilAsync(Payer, admin => admin.CallAsync(TokenRoutes.ListCoins, cancel));
         if (coins.Items.FirstOrDefault(one => one.Units > total) is { } coin)
         {
             var split = new SplitRequest(coin.Id, [.. grants.Select(static grant => grant.Units), coin.Units - total]);
-            using var body = JsonContent.Create(split, AdminJson.Default.SplitRequest);
-            await OrderAsync("split", body);
+            await OrderAsync("split", admin => admin.CallAsync(TokenRoutes.Split, split, cancel));
         }
         foreach (var grant in grants)
         {
-            using var body = JsonContent.Create(
-                new TransferRequest(ChainHashes.AddressOf(grant.Key), grant.Units), AdminJson.Default.TransferRequest);
-            await OrderAsync("transfer", body);
+            var transfer = new TransferRequest(ChainHashes.AddressOf(grant.Key), grant.Units);
+            await OrderAsync("transfer", admin => admin.CallAsync(TokenRoutes.Transfer, transfer, cancel));
             SettingsFile.WriteIfRoom(MarkerOf(grant), grant.Key.ToArray());
         }
         say("waiting until the payments and the holders' offers are final ...");
     }
 
-    async Task OrderAsync(string verb, HttpContent? body)
+    async Task OrderAsync(string verb, Func<AdminClient, Task<OrderView>> place)
     {
         using var client = AdminClient.ForSocket(Payer.AdminSocket, Patience);
-        var placed = await client.PostAsync($"token/{verb}", body, AdminJson.Default.OrderView, cancel);
+        var placed = await place(client);
         var order = await UntilAsync(Payer,
-            admin => admin.GetAsync($"token/orders/{placed.Id}", AdminJson.Default.OrderView, cancel),
+            admin => admin.CallAsync(TokenRoutes.GetOrder.With(TokenRoutes.Id, placed.Id), cancel),
             static view => view.Phase != "Waiting");
         if (order.Phase != "Done")
             throw new CliException(ExitCode.Failed, order.Phase, $"a {verb} failed: {order.Reason}");
@@ -85,18 +82,17 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
         var status = await storage.StatusAsync();
         // Repeated at each start, since the market's ports may have changed.
         var request = new JoinMarketRequest(market.File.ToJson(), status.Market?.BudgetUnits ?? Budget);
-        using var body = JsonContent.Create(request, PurchaseJson.Default.JoinMarketRequest);
-        await admin.DoAsync(HttpMethod.Put, "account/market", body, cancel);
+        await admin.CallAsync(AccountRoutes.JoinMarket, request, cancel);
         return status.Code is null && HolderRegistration.SuggestCode(market.Holders.Count) is { } code
             ? await storage.SetCodeAsync(code)
             : status;
     }
 
     Task<MarketBalanceView> BalanceAsync(AdminClient admin)
-        => admin.GetAsync("market/token", MarketJson.Default.MarketBalanceView, cancel);
+        => admin.CallAsync(MarketRoutes.GetBalance, cancel);
 
     Task<HolderProcessView> HolderAsync(AdminClient admin)
-        => admin.GetAsync("holder", HolderProcessJson.Default.HolderProcessView, cancel);
+        => admin.CallAsync(HolderRoutes.GetStatus, cancel);
 
     /// <summary>Repeats a call while its node or the market is starting, or the result is not the awaited one.
     /// </summary>

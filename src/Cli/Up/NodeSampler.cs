@@ -90,7 +90,7 @@ sealed class NodeSampler(IReadOnlyList<ChildNode> nodes) : IDisposable
             var isAnswer = true;
             try
             {
-                status = await _admin.GetAsync("status", AdminJson.Default.NodeStatus, CancellationToken.None);
+                status = await _admin.CallAsync(NodeRoutes.GetStatus, CancellationToken.None);
             }
             catch (CliException e)
             {

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Text;
-using System.Text.Json;
 
 namespace QuilActors.Cli.Upgrade;
 
@@ -39,7 +37,7 @@ static class UpgradeCommand
     {
         try
         {
-            return await admin.GetAsync("upgrade", UpgradeJson.Default.UpgradeView, cancel);
+            return await admin.CallAsync(UpgradeRoutes.Get, cancel);
         }
         catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
         {
@@ -53,12 +51,10 @@ static class UpgradeCommand
     {
         // Reports an older node, which has neither route.
         await ReadAsync(admin, cancel);
-        var json = JsonSerializer.Serialize(request, UpgradeJson.Default.FinishUpgradeRequest);
         var (started, told) = (Stopwatch.GetTimestamp(), "");
         while (true)
         {
-            using var body = new StringContent(json, Encoding.UTF8, "application/json");
-            var view = await admin.PostAsync("upgrade/finish", body, UpgradeJson.Default.UpgradeView, cancel);
+            var view = await admin.CallAsync(UpgradeRoutes.Finish, request, cancel);
             if (view.Level >= view.Highest)
                 return view;
             var step = (view.IsRising ? "the members have voted; waiting for finality" : "collecting the votes")

@@ -38,20 +38,21 @@ sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
 
     public async Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
     {
-        using var answer = await PostAsync("sparql?format=json", query, "application/sparql-query", cancel);
+        using var answer = await PostAsync(
+            GraphRoutes.PostQuery.With(GraphRoutes.Format, "json"), query, "application/sparql-query", cancel);
         return await SparqlRows.ReadAsync(await answer.Content.ReadAsStreamAsync(cancel), cancel);
     }
 
     public Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
-        => StoreAsync("sparql/update", update, cancel);
+        => StoreAsync(GraphRoutes.Update, update, cancel);
 
     public Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
-        => StoreAsync("sparql/update?atomic=true", update, cancel);
+        => StoreAsync(GraphRoutes.Update.With(GraphRoutes.Atomic, true), update, cancel);
 
     public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
     {
         using var body = new ByteArrayContent(request) { Headers = { ContentType = new(PageRequest.MediaType) } };
-        using var answer = await PostAsync(scope.Route, body, cancel);
+        using var answer = await PostAsync(GraphRoutes.ExchangeIn(scope), body, cancel);
         return await answer.Content.ReadAsByteArrayAsync(cancel);
     }
 
@@ -94,18 +95,18 @@ sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
         return new GraphException(fault, error.Message, error.Hint) { Budget = error.Budget };
     }
 
-    async Task<HttpResponseMessage> PostAsync(string route, string text, string type, CancellationToken cancel)
+    async Task<HttpResponseMessage> PostAsync(AdminRoute route, string text, string type, CancellationToken cancel)
     {
         using var body = new StringContent(text, SavedText.Utf8, type);
         return await PostAsync(route, body, cancel);
     }
 
-    async Task<HttpResponseMessage> PostAsync(string route, HttpContent body, CancellationToken cancel)
+    async Task<HttpResponseMessage> PostAsync(AdminRoute route, HttpContent body, CancellationToken cancel)
     {
         HttpResponseMessage answer;
         try
         {
-            answer = await _http.PostAsync(new Uri($"/api/v1/{route}", UriKind.Relative), body, cancel);
+            answer = await _http.PostAsync(new Uri(route.Target(), UriKind.Relative), body, cancel);
         }
         catch (Exception fault) when (fault is HttpRequestException
             || (fault is OperationCanceledException && !cancel.IsCancellationRequested))
@@ -127,7 +128,8 @@ sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
         $"{_where} answered {(int)answer.StatusCode} and does not look like a node's admin port",
         "`quil env -o json` lists the ports");
 
-    async Task<(long Inserted, long Deleted)> StoreAsync(string route, string update, CancellationToken cancel)
+    async Task<(long Inserted, long Deleted)> StoreAsync(
+        AdminRoute<StoredView> route, string update, CancellationToken cancel)
     {
         using var answer = await PostAsync(route, update, "application/sparql-update", cancel);
         var stored = await ReadAsync(answer, GraphJson.Default.StoredView, cancel) ?? throw NoNode(answer);

@@ -7,35 +7,32 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>The routes of <c>quil account</c>. None of them returns or accepts the recovery phrase.</summary>
 sealed class AccountEndpoints(AdminContext context) : ICommandPalette
 {
-    const int BodyBytesMax = 256 << 10;
-
     public string Name => "account";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil account status", "account",
-            http => RunAsync(http, new GetAccountStatus(), StorageCommand.Timeout)),
-        new("quil account backup", HttpMethods.Post, "account/recovery-points",
-            http => RunAsync(http, new MakeRecoveryPoint(AdminReply.Flag(http, "force")), MakeRecoveryPoint.Timeout)),
-        PaletteCommand.Change("quil account join", HttpMethods.Put, "account/market", JoinAsync),
+        AccountRoutes.GetStatus.Handle(http => RunAsync(http, new GetAccountStatus(), StorageCommand.Timeout)),
+        AccountRoutes.MakeRecoveryPoint.Handle(
+            http => RunAsync(http, new MakeRecoveryPoint(http.Flag(AccountRoutes.Force)), MakeRecoveryPoint.Timeout)),
+        AccountRoutes.JoinMarket.Handle(JoinAsync),
     ];
 
-    async Task JoinAsync(HttpContext http)
+    async Task<PurchaseView> JoinAsync(HttpContext http)
     {
-        var request = await AdminReply.ReadAsync(http, PurchaseJson.Default.JoinMarketRequest, BodyBytesMax)
+        var request = await AccountRoutes.JoinMarket.ReadAsync(http)
             ?? throw AdminException.BadRequest("the body must be JSON with the fields market and budgetUnits");
         var answer = await context.Actors.Storage.Ask<object>(
             new JoinMarket(request.Market, request.BudgetUnits), StorageCommand.Timeout, http.RequestAborted);
         if (answer is StorageRefused refused)
             throw StripeEndpoints.ErrorOf(refused);
-        await AdminReply.JsonAsync(http, (PurchaseView)answer, PurchaseJson.Default.PurchaseView);
+        return (PurchaseView)answer;
     }
 
-    async Task RunAsync(HttpContext http, RecoveryCommand command, TimeSpan timeout)
+    async Task<AccountStatusView> RunAsync(HttpContext http, RecoveryCommand command, TimeSpan timeout)
     {
         var answer = await context.Actors.Storage.Ask<object>(command, timeout, http.RequestAborted);
         if (answer is StorageRefused refused)
             throw StripeEndpoints.ErrorOf(refused);
-        await AdminReply.JsonAsync(http, (AccountStatusView)answer, AccountJson.Default.AccountStatusView);
+        return (AccountStatusView)answer;
     }
 }

@@ -7,49 +7,45 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Routes that inspect running actors and, with <c>allow-write</c>, control them.</summary>
 sealed class ActorEndpoints(AdminContext context) : ICommandPalette
 {
-    const int DepthMax = 32;
-    const int TellBytesMax = 64 << 10;
     static readonly TimeSpan _stateTimeout = TimeSpan.FromSeconds(1);
     static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(5);
 
     public string Name => "actor";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil actor tree", "actors", TreeAsync),
-        PaletteCommand.Get("quil actor ls, quil actor top", "actors/list", ListAsync),
-        PaletteCommand.Get("quil actor show, quil actor state", "actors/inspect", InspectAsync),
-        PaletteCommand.Get("quil actor trace", "actors/trace", new TraceEndpoint(context).HandleAsync),
-        PaletteCommand.Change("quil actor tell", HttpMethods.Post, "actors/tell", TellAsync),
-        PaletteCommand.Change("quil actor stop", HttpMethods.Post, "actors/stop", StopAsync),
-        PaletteCommand.Change("quil actor restart", HttpMethods.Post, "actors/restart", RestartAsync),
-        PaletteCommand.Change("quil actor suspend", HttpMethods.Post, "actors/suspend", SuspendAsync),
-        PaletteCommand.Change("quil actor resume", HttpMethods.Post, "actors/resume", ResumeAsync),
+        ActorRoutes.GetTree.Handle(Tree),
+        ActorRoutes.List.Handle(List),
+        ActorRoutes.Inspect.Handle(InspectAsync),
+        ActorRoutes.Trace.HandleRaw(new TraceEndpoint(context).HandleAsync),
+        ActorRoutes.Tell.Handle(TellAsync),
+        ActorRoutes.Stop.Handle(StopAsync),
+        ActorRoutes.Restart.Handle(Restart),
+        ActorRoutes.Suspend.Handle(Suspend),
+        ActorRoutes.Resume.Handle(Resume),
     ];
 
-    public Task TreeAsync(HttpContext http)
+    public ActorView Tree(HttpContext http)
     {
         var path = Path(http);
-        var depth = (int)NodeEndpoints.Number(http, "depth", 0, DepthMax, 3);
-        var limit = (int)NodeEndpoints.Number(http, "limit", 1, ActorQuery.LimitMax, ActorQuery.LimitMax);
-        var tree = Inspector.Of(context.System).Tree(path, depth, limit) ?? throw NoActor(path);
-        return AdminReply.JsonAsync(http, tree, AdminJson.Default.ActorView);
+        var depth = (int)http.Number(ActorRoutes.Depth);
+        var limit = (int)http.Number(ActorRoutes.Limit);
+        return Inspector.Of(context.System).Tree(path, depth, limit) ?? throw NoActor(path);
     }
 
-    public Task ListAsync(HttpContext http)
+    public ActorPageView List(HttpContext http)
     {
         var query = new ActorQuery
         {
             Path = Path(http),
-            Order = Order(http.Request.Query["sort"].ToString()),
-            Type = http.Request.Query["type"].ToString() is { Length: > 0 } type ? type : null,
-            After = http.Request.Query["after"].ToString() is { Length: > 0 } after ? after : null,
-            Limit = (int)NodeEndpoints.Number(http, "limit", 1, ActorQuery.LimitMax, ActorQuery.LimitMax),
+            Order = Order(http.Text(ActorRoutes.Sort)),
+            Type = http.OptionalText(ActorRoutes.Type),
+            After = http.OptionalText(ActorRoutes.After),
+            Limit = (int)http.Number(ActorRoutes.Limit),
         };
         try
         {
-            var page = Inspector.Of(context.System).List(query) ?? throw NoActor(query.Path);
-            return AdminReply.JsonAsync(http, page, AdminJson.Default.ActorPageView);
+            return Inspector.Of(context.System).List(query) ?? throw NoActor(query.Path);
         }
         catch (FormatException e)
         {
@@ -57,41 +53,39 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
         }
     }
 
-    public async Task InspectAsync(HttpContext http)
+    public async Task<ActorDetailView> InspectAsync(HttpContext http)
     {
         var path = Path(http);
-        var details = await Inspector.Of(context.System).Details(path, _stateTimeout) ?? throw NoActor(path);
-        await AdminReply.JsonAsync(http, details, AdminJson.Default.ActorDetailView);
+        return await Inspector.Of(context.System).Details(path, _stateTimeout) ?? throw NoActor(path);
     }
 
-    public async Task StopAsync(HttpContext http)
+    public async Task<ActorActionView> StopAsync(HttpContext http)
     {
         var (path, actor) = Target(http);
         var inspector = Inspector.Of(context.System);
         if (!inspector.Stop(path))
             throw NoActor(path);
-        await DoneAsync(http, path, "stop", await Inspector.Gone(actor, _stopTimeout));
+        return new(path, "stop", await Inspector.Gone(actor, _stopTimeout));
     }
 
-    public Task RestartAsync(HttpContext http) => DoAsync(http, "restart", static (on, path) => on.Restart(path));
+    public ActorActionView Restart(HttpContext http) => Do(http, "restart", static (on, path) => on.Restart(path));
 
-    public Task SuspendAsync(HttpContext http) => DoAsync(http, "suspend", static (on, path) => on.Suspend(path));
+    public ActorActionView Suspend(HttpContext http) => Do(http, "suspend", static (on, path) => on.Suspend(path));
 
-    public Task ResumeAsync(HttpContext http)
+    public ActorActionView Resume(HttpContext http)
     {
         var (path, _) = Target(http);
         return Inspector.Of(context.System).Resume(path)
-            ? DoneAsync(http, path, "resume", true)
+            ? new(path, "resume", true)
             : throw new AdminException(409, AdminErrors.Conflict, $"{path} was not suspended by an operator",
                 "only an actor suspended with `quil actor suspend` can be resumed");
     }
 
-    public async Task TellAsync(HttpContext http)
+    public async Task<ActorActionView> TellAsync(HttpContext http)
     {
         var (path, actor) = Target(http);
-        actor.Tell(Message(await AdminReply.ReadAsync(http, AdminJson.Default.TellRequest, TellBytesMax)),
-            ActorRefs.NoSender);
-        await DoneAsync(http, path, "tell", true);
+        actor.Tell(Message(await ActorRoutes.Tell.ReadAsync(http)), ActorRefs.NoSender);
+        return new(path, "tell", true);
     }
 
     static object Message(TellRequest? request) => request switch
@@ -104,22 +98,17 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
             "the body must be {\"text\":\"..\"}, {\"number\":1} or {\"signal\":\"poison-pill\" or \"kill\"}"),
     };
 
-    Task DoAsync(HttpContext http, string action, Func<Inspector, string, bool> act)
+    ActorActionView Do(HttpContext http, string action, Func<Inspector, string, bool> act)
     {
         var (path, _) = Target(http);
-        return act(Inspector.Of(context.System), path) ? DoneAsync(http, path, action, true) : throw NoActor(path);
+        return act(Inspector.Of(context.System), path) ? new(path, action, true) : throw NoActor(path);
     }
-
-    static Task DoneAsync(HttpContext http, string path, string action, bool done)
-        => AdminReply.JsonAsync(http, new ActorActionView(path, action, done), AdminJson.Default.ActorActionView);
 
     /// <summary>Resolves the actor that a request wants to change, and checks that this is allowed.</summary>
     (string Path, IActorRef Actor) Target(HttpContext http)
     {
-        context.RequireWrite("change its actors");
-        if (http.Request.Query["path"].ToString().Length == 0)
-            throw AdminException.BadRequest("the query parameter 'path' is required");
-        var path = "/" + string.Join('/', Path(http).Split('/', StringSplitOptions.RemoveEmptyEntries));
+        var path = "/" + string.Join('/', CheckPath(http.RequiredText(ActorRoutes.Target))
+            .Split('/', StringSplitOptions.RemoveEmptyEntries));
         if (path is "/" or "/user" or "/system" || path.StartsWith("/system/", StringComparison.Ordinal))
             throw new AdminException(403, AdminErrors.Denied, $"{path} is a system actor",
                 "only actors below /user can be changed; `quil stop` stops a local network");
@@ -137,10 +126,10 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
         _ => throw AdminException.BadRequest("sort must be tree, mailbox, cpu, restarts, age or processed"),
     };
 
-    internal static string Path(HttpContext http)
-        => http.Request.Query["path"].ToString() is { Length: > 0 } path
-            ? path.StartsWith('/') ? path : throw AdminException.BadRequest("an actor path must begin with '/'")
-            : "/user";
+    internal static string Path(HttpContext http) => CheckPath(http.OptionalText(ActorRoutes.Path) ?? "/user");
+
+    static string CheckPath(string path)
+        => path.StartsWith('/') ? path : throw AdminException.BadRequest("an actor path must begin with '/'");
 
     internal static AdminException NoActor(string path)
         => AdminException.NotFound($"no actor at {path}", "see `quil actor tree`");

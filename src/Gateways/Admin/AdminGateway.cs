@@ -12,7 +12,7 @@ public sealed class AdminGateway
     {
     }
 
-    /// <summary>Adds the middleware and all routes; the routing services must be registered. Every endpoint of
+    /// <summary>Adds the middleware and all routes; the routing services must be registered. Any other endpoint of
     /// <paramref name="app"/> then requires authentication unless it is marked <c>AllowAnonymous</c>.</summary>
     public static void MapQuilAdmin(WebApplication app, AdminContext context, ILogger<AdminGateway> log)
     {
@@ -20,13 +20,7 @@ public sealed class AdminGateway
             context.IsOpenToOthers, context.Time, log)
         { AdmitKey = (http, id, secret) => GraphPrincipal.AdmitAsync(context, http, id, secret) };
         pipeline.UseMiddleware(app);
-        var probes = new ProbeEndpoints(context);
-        foreach (var (path, answer) in (ReadOnlySpan<(string, RequestDelegate)>)[
-            ("/livez", ProbeEndpoints.LiveAsync), ("/readyz", probes.ReadyAsync), ("/healthz", probes.HealthAsync),
-            ("/metrics", probes.MetricsAsync)])
-            app.MapGet(path, answer).AllowAnonymous().WithMetadata(new AllowAnyHost());
         var mqtt = new Mqtt.MqttEndpoints(context.Mqtt);
-        mqtt.Map(app);
         pipeline.Map(app, context.DashboardUrl,
         [
             new NodeEndpoints(context), new MeshEndpoints(context), new ActorEndpoints(context),
@@ -37,13 +31,13 @@ public sealed class AdminGateway
             new KeyEndpoints(context), new BucketEndpoints(context),
             new LookupEndpoints(context), new MarketEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),
-            new ClusterEndpoints(context.Cluster, context.AllowWrite),
+            new ClusterEndpoints(context.Cluster),
             new ServiceEndpoints(context.Services, context.Files),
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
             new AppJobEndpoints(context), new AppReceiptEndpoints(context), new StripeEndpoints(context),
             new AccountEndpoints(context),
             mqtt,
-        ]);
+        ], [.. new ProbeEndpoints(context).Handlers, .. mqtt.PublicHandlers]);
     }
 
     /// <summary>Maps the admin port of a standby machine: only probes, metrics, sessions and cluster routes.</summary>
@@ -52,17 +46,16 @@ public sealed class AdminGateway
         var pipeline = new AdminPipeline(context.Token, context.AllowWrite, hasCluster: true,
             context.IsOpenToOthers, TimeProvider.System, log);
         pipeline.UseMiddleware(app);
-        app.MapGet("/livez", ProbeEndpoints.LiveAsync).AllowAnonymous().WithMetadata(new AllowAnyHost());
         // A standby's S3 gateway relays requests, so it is ready whenever some machine leads.
-        app.MapGet("/readyz", http =>
+        var ready = ProbeRoutes.Ready.HandleRaw(http =>
         {
             var isReady = context.Cluster.State().Leader is not null;
             http.Response.StatusCode = isReady ? 200 : 503;
             return http.Response.WriteAsync(isReady ? "ok\n" : context.Why() + "\n", http.RequestAborted);
-        }).AllowAnonymous().WithMetadata(new AllowAnyHost());
-        app.MapGet("/metrics", http => ProbeEndpoints.MetricsAsync(http, context.Metrics))
-            .AllowAnonymous().WithMetadata(new AllowAnyHost());
-        pipeline.Map(app, context.DashboardUrl, [new ClusterEndpoints(context.Cluster, context.AllowWrite)],
+        });
+        var metrics = ProbeRoutes.Metrics.HandleRaw(http => ProbeEndpoints.MetricsAsync(http, context.Metrics));
+        pipeline.Map(app, context.DashboardUrl, [new ClusterEndpoints(context.Cluster)],
+            [ProbeEndpoints.Live, ready, metrics],
             _ => throw new AdminException(503, AdminErrors.Unavailable, context.Why(),
                 "send the request to the leading machine; see `quil cluster ls`"));
     }

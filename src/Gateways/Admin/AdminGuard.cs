@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Gateways.Http;
-using QuilActors.Gateways.Sparql;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
@@ -115,7 +114,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
                 ? (parts[0], parts[^1])
                 : null;
 
-    static bool TakesBasic(HttpContext http) => SparqlEndpoints.Serve(http) && !IsBrowser(http);
+    static bool TakesBasic(HttpContext http) => AdminHandler.RightOf(http).AcceptsAccessKey && !IsBrowser(http);
 
     /// <summary>Browsers may not use Basic: they cache the password and attach it to cross-site requests.</summary>
     static bool IsBrowser(HttpContext http)

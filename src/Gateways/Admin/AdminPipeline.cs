@@ -12,8 +12,6 @@ namespace QuilActors.Gateways.Admin;
 sealed class AdminPipeline(
     string token, bool allowWrite, bool hasCluster, bool isOpenToOthers, TimeProvider time, ILogger log)
 {
-    const int SessionBytesMax = 4096;
-
     readonly AdminGuard _guard = new(token, allowWrite, hasCluster, time);
 
     /// <summary>Throws unless the id and secret are a valid access key. Null if no route accepts keys.</summary>
@@ -27,34 +25,50 @@ sealed class AdminPipeline(
         app.Use(CheckCallerAsync);
     }
 
-    /// <summary>The whole pipeline, for a server that selects its endpoints without the routing middleware.</summary>
-    public RequestDelegate Handler(Func<HttpRequest, Endpoint> route) => http => HandleErrorsAsync(http, _ =>
+    /// <summary>The whole pipeline, for a server without the routing middleware. Its paths have no parameters.
+    /// </summary>
+    /// <param name="rest">Handles the requests that match no route.</param>
+    public RequestDelegate Handler(IEnumerable<AdminHandler> handlers, RequestDelegate rest)
     {
-        var endpoint = route(http.Request);
-        http.SetEndpoint(endpoint);
-        return CheckCallerAsync(http, endpoint.RequestDelegate!);
-    });
+        var endpoints = handlers.ToDictionary(
+            static one => (one.Route.Method, one.Route.Path), static one => new Endpoint(one.Handle, new(one), null));
+        return http => HandleErrorsAsync(http, _ =>
+        {
+            var endpoint = endpoints.GetValueOrDefault((http.Request.Method, $"{http.Request.Path}".TrimEnd('/')));
+            http.SetEndpoint(endpoint);
+            return CheckCallerAsync(http, endpoint?.RequestDelegate ?? rest);
+        });
+    }
 
     /// <summary>Maps the palettes, the session routes and a fallback for the rest of <c>/api</c>.</summary>
     /// <param name="app">Receives the routes.</param>
     /// <param name="dashboardUrl">Base URL for dashboard links.</param>
     /// <param name="palettes">The routes.</param>
+    /// <param name="others">Routes outside the palettes.</param>
     /// <param name="rest">The fallback; null responds with 404.</param>
     public void Map(
         IEndpointRouteBuilder app, string dashboardUrl, IReadOnlyList<ICommandPalette> palettes,
-        RequestDelegate? rest = null)
+        IReadOnlyList<AdminHandler> others, RequestDelegate? rest = null)
     {
-        foreach (var command in palettes.SelectMany(palette => palette.Commands))
-            app.MapMethods("/api/v1/" + command.Route, [command.Method], command.Handler);
-        app.MapGet("/api/v1/palettes", http => AdminReply.JsonAsync(http, new ItemList<PaletteView>(
-            [.. palettes.Select(palette => new PaletteView(
-                palette.Name, [.. palette.Commands.Select(command => command.View(allowWrite))]))]),
-            AdminJson.Default.Palettes));
-        app.MapPost("/api/v1/session", (RequestDelegate)OpenSessionAsync).AllowAnonymous();
-        app.MapGet("/api/v1/session", SessionAsync).AllowAnonymous();
-        app.MapPost("/api/v1/session/token", http => IssueTokenAsync(http, dashboardUrl));
+        AdminHandler[] handlers =
+        [
+            .. others,
+            .. palettes.SelectMany(palette => palette.Handlers.Select(one => one with { Palette = palette.Name })),
+            NodeRoutes.ListPalettes.Handle(_ => new ItemList<PaletteView>([.. palettes.Select(ViewOf)])),
+            SessionRoutes.Open.Handle(OpenSessionAsync),
+            SessionRoutes.Get.Handle(_guard.Session),
+            SessionRoutes.CreateLink.Handle(_ => IssueToken(dashboardUrl)),
+        ];
+        foreach (var handler in handlers)
+            app.MapMethods(handler.Route.Path, [handler.Route.Method], handler.Handle).WithMetadata(handler);
         app.Map("/api/{**rest}", rest ?? NoRouteAsync);
     }
+
+    PaletteView ViewOf(ICommandPalette palette) => new(palette.Name,
+    [
+        .. palette.Handlers.Select(static one => one.Route).Select(route => new PaletteCommandView(
+            route.Commands, route.Method, route.Path, allowWrite || route.Right.GuardedChange is null)),
+    ]);
 
     async Task HandleErrorsAsync(HttpContext http, RequestDelegate next)
     {
@@ -83,46 +97,44 @@ sealed class AdminPipeline(
         await body.FinishAsync();
     }
 
-    /// <summary>Authenticates by the matched endpoint's metadata rather than by the path, because routing accepts more
+    /// <summary>Checks the right of the matched endpoint rather than of the path, because routing accepts more
     /// spellings of a path than a text comparison would. Unmatched requests need authentication too.</summary>
     async Task CheckCallerAsync(HttpContext http, RequestDelegate next)
     {
-        var about = http.GetEndpoint()?.Metadata;
+        var right = AdminHandler.RightOf(http);
         var key = AdmitKey is null ? null : _guard.KeyIn(http);
         // As with MQTT, an access key works under any host name. Some clients send it only after a challenge.
-        var isForOthers = about?.GetMetadata<AllowAnyHost>() is not null || key is not null
+        var isForOthers = right.AcceptsAnyHost || key is not null
             || (AdmitKey is not null && AdminGuard.NeedsBasicChallenge(http));
         if (!isOpenToOthers || !isForOthers)
             AdminGuard.CheckHost(http);
         if (key is var (id, secret))
             await AdmitKey!(http, id, secret);
-        else if (about?.GetMetadata<IAllowAnonymous>() is null)
+        else if (!right.IsAnonymous && http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is null)
             _guard.CheckCaller(http);
+        AdminHandler.Of(http)?.RequireFeature?.Invoke();
+        if (!allowWrite && right.GuardedChange is { } change)
+            throw AdminException.WriteDisabled(change);
         await next(http);
     }
 
-    async Task OpenSessionAsync(HttpContext http)
+    async Task<SessionView> OpenSessionAsync(HttpContext http)
     {
-        var request = await AdminReply.ReadAsync(http, AdminJson.Default.SessionRequest, SessionBytesMax);
+        var request = await SessionRoutes.Open.ReadAsync(http);
         if (request?.Token is not { } token)
             throw AdminException.BadRequest("the body must be {\"token\":\"..\"}");
-        var session = _guard.TryOpenSession(http, token)
+        return _guard.TryOpenSession(http, token)
             ?? throw new AdminException(401, AdminErrors.Denied,
                 "the dashboard token is invalid, expired or already used",
                 "`quil dashboard` prints a new address");
-        await AdminReply.JsonAsync(http, session, AdminJson.Default.SessionView);
     }
 
-    Task IssueTokenAsync(HttpContext http, string dashboardUrl)
+    DashboardLinkView IssueToken(string dashboardUrl)
     {
         var (token, expires) = _guard.Tokens.Issue();
-        return AdminReply.JsonAsync(http, new DashboardLinkView(
-            $"{dashboardUrl}/#token={token}", token, new Instant(expires.UtcTicks)),
-            AdminJson.Default.DashboardLinkView);
+        return new DashboardLinkView(
+            $"{dashboardUrl}/#token={token}", token, new Instant(expires.UtcTicks));
     }
-
-    Task SessionAsync(HttpContext http)
-        => AdminReply.JsonAsync(http, _guard.Session(http), AdminJson.Default.SessionView);
 
     static Task NoRouteAsync(HttpContext http)
         => throw AdminException.NotFound($"no route {http.Request.Method} {http.Request.Path}");

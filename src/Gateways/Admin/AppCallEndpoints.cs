@@ -16,34 +16,33 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "app-call";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        context.AppRoute("quil app logs", HttpMethods.Get, "apps/{app}/logs", LogsAsync),
-        context.AppRoute("quil app invoke", HttpMethods.Post, "apps/{app}/invoke", InvokeAsync),
+        AppCallRoutes.ReadLog.Handle(context, LogsAsync),
+        AppCallRoutes.Invoke.Handle(context, InvokeAsync),
     ];
 
     async Task<DeployedApp> FindAsync(HttpContext http, AppPlatform apps)
     {
-        var name = AppRoutes.Name(http);
+        var name = AppRequests.Name(http);
         return apps.Client.Directory.Find(name)
             ?? AppCalls.ReadApp(await context.Services!.AskAsync(AppCalls.Get(name), http.RequestAborted));
     }
 
-    async Task LogsAsync(HttpContext http, AppPlatform apps)
+    async Task<AppLogPageView> LogsAsync(HttpContext http, AppPlatform apps)
     {
-        var seconds = NodeEndpoints.Number(http, "seconds", 0, int.MaxValue, absent: -1);
         var query = new AppLogQuery((await FindAsync(http, apps)).Name)
         {
-            Since = seconds < 0 ? null : TimeSpan.FromSeconds(seconds),
-            CallId = AppRoutes.Query(http, "call") is { } id ? CallRules.ParseId(id) : null,
-            Cursor = AppRoutes.Query(http, "cursor"),
-            Limit = (int)NodeEndpoints.Number(http, "limit", 1, AppLogQuery.LimitMax, absent: 100),
+            Since = http.OptionalNumber(AppCallRoutes.Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+            CallId = http.OptionalText(AppCallRoutes.Call) is { } id ? CallRules.ParseId(id) : null,
+            Cursor = http.OptionalText(AppCallRoutes.Cursor),
+            Limit = (int)http.Number(AppCallRoutes.Limit),
         };
         var page = await apps.Client.ReadLogsAsync(query, http.RequestAborted);
-        await AdminReply.JsonAsync(http, AppViews.LogOf(page), AppViewJson.Default.AppLogPageView);
+        return AppViews.LogOf(page);
     }
 
-    async Task InvokeAsync(HttpContext http, AppPlatform apps)
+    async Task<AppInvocationView> InvokeAsync(HttpContext http, AppPlatform apps)
     {
         var app = await FindAsync(http, apps);
         if (app.IsDisabled)
@@ -51,14 +50,13 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
         if (app.Manifest.Main is null)
             throw AdminException.BadRequest($"the app {app.Name} is a static site and has no code to call");
         var body = await ServiceGateway.ReadAsync(http.Request, http.RequestAborted);
-        var isHttp = (AppRoutes.Query(http, "path") ?? AppRoutes.Query(http, "method")) is not null
+        var isHttp = (http.OptionalText(AppCallRoutes.Path) ?? http.OptionalText(AppCallRoutes.Method)) is not null
             || await ServesOnlyHttpAsync(apps, app, http.RequestAborted);
         var call = await apps.Client.InvokeAsync(isHttp ? HttpCall(http, apps, app, body) : JsonCall(app, body));
-        var view = new AppInvocationView(call.CallId, app.Version, $"{call.Outcome}", call.Detail,
+        return new AppInvocationView(call.CallId, app.Version, $"{call.Outcome}", call.Detail,
             call.IsOk && isHttp ? new GuestResponse(call.Output, isHead: false).Status : null,
             call.IsOk ? Encoding.UTF8.GetString(call.Output.Body.Span) : "", call.Result.Log,
             call.Duration.TotalSeconds, call.Result.FuelUsed, call.Result.MemoryBytes);
-        await AdminReply.JsonAsync(http, view, AppViewJson.Default.AppInvocationView);
     }
 
     static async Task<bool> ServesOnlyHttpAsync(AppPlatform apps, DeployedApp app, CancellationToken cancel)
@@ -71,9 +69,9 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
 
     static InvokeApp HttpCall(HttpContext http, AppPlatform apps, DeployedApp app, byte[] body)
     {
-        var method = AppRoutes.Query(http, "method")?.ToUpperInvariant() ?? (body.Length == 0 ? "GET" : "POST");
+        var method = http.OptionalText(AppCallRoutes.Method)?.ToUpperInvariant() ?? (body.Length == 0 ? "GET" : "POST");
         var origin = apps.UrlOf(app.Name) ?? $"http://{app.Name}.localhost";
-        var path = AppRoutes.Query(http, "path")?.TrimStart('/');
+        var path = http.OptionalText(AppCallRoutes.Path)?.TrimStart('/');
         if (!method.All(char.IsAsciiLetter) || !Uri.TryCreate($"{origin}/{path}", UriKind.Absolute, out var url))
             throw AdminException.BadRequest("the method and path must be like GET and /api?a=1");
         var headers = new JsonArray((JsonNode)new JsonArray("host", url.Authority));

@@ -13,26 +13,23 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>The admin routes that start, show and cancel the jobs of apps.</summary>
 sealed class AppJobEndpoints(AdminContext context) : ICommandPalette
 {
-    const int RequestBytesMax = 8 << 10, IdChars = 12;
+    const int IdChars = 12;
 
     public string Name => "app-jobs";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        context.AppRoute("quil app job run", HttpMethods.Post, "apps/{app}/jobs", StartAsync),
-        context.AppRoute("quil app job ls", HttpMethods.Get, "apps/{app}/jobs", ListAsync),
-        context.AppRoute("quil app job show", HttpMethods.Get, "apps/{app}/jobs/{job}",
-            (http, platform) => ReplyAsync(http, platform, JobCalls.Get)),
-        context.AppRoute("quil app job cancel", HttpMethods.Post, "apps/{app}/jobs/{job}/cancel",
-            (http, platform) => ReplyAsync(http, platform, JobCalls.Cancel)),
+        AppJobRoutes.Start.Handle(context, StartAsync),
+        AppJobRoutes.List.Handle(context, ListAsync),
+        AppJobRoutes.Get.Handle(context, (http, platform) => ReplyAsync(http, platform, JobCalls.Get)),
+        AppJobRoutes.Cancel.Handle(context, (http, platform) => ReplyAsync(http, platform, JobCalls.Cancel)),
     ];
 
-    async Task StartAsync(HttpContext http, AppPlatform platform)
+    async Task<AppJobView> StartAsync(HttpContext http, AppPlatform platform)
     {
-        if (await AdminReply.ReadAsync(http, AppJobJson.Default.AppJobRequest, RequestBytesMax)
-            is not { Over: not null, Out: not null } request)
+        if (await AppJobRoutes.Start.ReadAsync(http) is not { Over: not null, Out: not null } request)
             throw AdminException.BadRequest("the body must be JSON with the fields over and out");
-        var spec = new JobSpec(AppRoutes.Name(http), RandomNumberGenerator.GetHexString(IdChars, lowercase: true),
+        var spec = new JobSpec(AppRequests.Name(http), RandomNumberGenerator.GetHexString(IdChars, lowercase: true),
             JobLocation.Parse(request.Over), JobLocation.Parse(request.Out), request.Rounds ?? 1);
         spec.Check();
         // A mistyped app or input must not leave a new bucket behind.
@@ -44,21 +41,20 @@ sealed class AppJobEndpoints(AdminContext context) : ICommandPalette
         var starter = new JobStarter(
             platform.Objects, call => context.Services!.AskAsync(call, CancellationToken.None));
         var job = await starter.StartAsync(spec, http.RequestAborted);
-        await AdminReply.JsonAsync(http, ViewOf(job, platform), AppJobJson.Default.AppJobView);
+        return ViewOf(job, platform);
     }
 
-    async Task ListAsync(HttpContext http, AppPlatform platform)
+    async Task<ItemList<AppJobView>> ListAsync(HttpContext http, AppPlatform platform)
     {
-        var list = await AskAsync<JobList>(http, JobCalls.List(AppRoutes.Name(http)));
-        await AdminReply.JsonAsync(
-            http, new([.. list.Jobs.Select(job => ViewOf(job, platform))]), AppJobJson.Default.Jobs);
+        var list = await AskAsync<JobList>(http, JobCalls.List(AppRequests.Name(http)));
+        return new([.. list.Jobs.Select(job => ViewOf(job, platform))]);
     }
 
-    async Task ReplyAsync(HttpContext http, AppPlatform platform, Func<string, string, Call> callOf)
+    async Task<AppJobView> ReplyAsync(HttpContext http, AppPlatform platform, Func<string, string, Call> callOf)
     {
-        var id = $"{http.Request.RouteValues["job"]}".ToLowerInvariant();
-        var job = await AskAsync<JobRow>(http, callOf(AppRoutes.Name(http), id));
-        await AdminReply.JsonAsync(http, ViewOf(job, platform), AppJobJson.Default.AppJobView);
+        var id = http.PathValue(AppJobRoutes.Job).ToLowerInvariant();
+        var job = await AskAsync<JobRow>(http, callOf(AppRequests.Name(http), id));
+        return ViewOf(job, platform);
     }
 
     async Task<T> AskAsync<T>(HttpContext http, Call call)

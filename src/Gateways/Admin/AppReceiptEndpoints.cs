@@ -8,15 +8,13 @@ sealed class AppReceiptEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "app-receipts";
 
-    public IReadOnlyList<PaletteCommand> Commands
-        => [context.AppRoute("quil app verify", HttpMethods.Post, "app-calls/{call}/verify", VerifyAsync)];
+    public IReadOnlyList<AdminHandler> Handlers => [AppCallRoutes.Verify.Handle(context, VerifyAsync)];
 
-    static async Task VerifyAsync(HttpContext http, AppPlatform platform)
+    static async Task<AppVerificationView> VerifyAsync(HttpContext http, AppPlatform platform)
     {
-        var call = $"{http.Request.RouteValues["call"]}";
-        var view = await platform.Client.VerifyAsync(call, http.RequestAborted)
+        var call = http.PathValue(AppCallRoutes.CallId);
+        return await platform.Client.VerifyAsync(call, http.RequestAborted)
             ?? throw new AdminException(404, AdminErrors.NotFound, $"there is no receipt for the call {call}",
                 "receipts need `receipts = on` in app.conf, and expire after a day");
-        await AdminReply.JsonAsync(http, view, AppReceiptJson.Default.AppVerificationView);
     }
 }

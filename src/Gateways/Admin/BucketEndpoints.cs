@@ -12,25 +12,25 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "bucket";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil fs show", "bucket", ShowAsync),
-        new("quil fs versioning", HttpMethods.Put, "bucket/versioning",
-            http => SetAsync(http, BucketSetting.Versioning, http.Request.Query["status"].ToString())),
-        new("quil fs policy", HttpMethods.Put, "bucket/policy", SetPolicyAsync),
-        new("quil fs policy", HttpMethods.Put, "bucket/public", PublishAsync),
-        new("quil fs policy", HttpMethods.Delete, "bucket/policy", http => SetAsync(http, BucketSetting.Policy, null)),
-        new("quil fs expire", HttpMethods.Post, "storage/expire", ExpireAsync),
+        BucketRoutes.Get.Handle(ShowAsync),
+        BucketRoutes.SetVersioning.HandleRaw(
+            http => SetAsync(http, BucketSetting.Versioning, http.Text(BucketRoutes.Status))),
+        BucketRoutes.SetPolicy.HandleRaw(SetPolicyAsync),
+        BucketRoutes.Publish.HandleRaw(PublishAsync),
+        BucketRoutes.DeletePolicy.HandleRaw(http => SetAsync(http, BucketSetting.Policy, null)),
+        DiskRoutes.Expire.Handle(ExpireAsync),
     ];
 
-    public async Task ShowAsync(HttpContext http)
+    public async Task<BucketView> ShowAsync(HttpContext http)
     {
         var bucket = await FindAsync(http);
-        await AdminReply.JsonAsync(http, AdminViews.BucketOf(bucket) with
+        return AdminViews.BucketOf(bucket) with
         {
             Documents = Enum.GetValues<BucketSetting>().Where(setting => bucket.TextOf(setting) is not null)
                 .ToDictionary(AdminViews.NameOf, setting => bucket.TextOf(setting)!),
-        }, AdminJson.Default.BucketView);
+        };
     }
 
     public async Task SetPolicyAsync(HttpContext http)
@@ -56,7 +56,7 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
 
     public async Task PublishAsync(HttpContext http)
     {
-        var (bucket, prefix) = (await FindAsync(http), http.Request.Query["prefix"].ToString());
+        var (bucket, prefix) = (await FindAsync(http), http.Text(BucketRoutes.Prefix));
         if (prefix.AsSpan().ContainsAny("*?$"))
             throw AdminException.BadRequest("the prefix must not contain '*', '?' or '$'");
         var text = BucketPolicy.PublicReading(bucket.Name, prefix);
@@ -66,11 +66,10 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
         await SetAsync(http, BucketSetting.Policy, text);
     }
 
-    public async Task ExpireAsync(HttpContext http)
+    public async Task<ExpiredView> ExpireAsync(HttpContext http)
     {
         var expired = await context.Files.AskAsync<ObjectsExpired>(new ExpireObjects(), http.RequestAborted);
-        await AdminReply.JsonAsync(
-            http, new ExpiredView(expired.Versions, expired.Uploads), AdminJson.Default.ExpiredView);
+        return new ExpiredView(expired.Versions, expired.Uploads);
     }
 
     Task<BucketInfo> FindAsync(HttpContext http)

@@ -27,18 +27,17 @@ sealed class ChainEndpoints(AdminContext context) : ICommandPalette
 
     public string Name => "chain";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("", "consensus", ConsensusAsync),
-        PaletteCommand.Get("", "tokenomics", http => AdminReply.JsonAsync(http, _supply, AdminJson.Default.SupplyView)),
+        ChainRoutes.GetConsensus.Handle(_ => ConsensusAsync()),
+        ChainRoutes.GetSupply.Handle(_ => _supply),
     ];
 
-    async Task ConsensusAsync(HttpContext http)
+    async Task<ConsensusView> ConsensusAsync()
     {
         var round = context.Actors.Consensus.Ask<ChainRound>(GetRound.Instance, context.AskTimeout);
         var status = context.Actors.Consensus.Ask<ChainStatus>(GetChainStatus.Instance, context.AskTimeout);
-        await AdminReply.JsonAsync(http, context.Views.Consensus.Of(await round, await status, context.Feed.Reorgs),
-            AdminJson.Default.ConsensusView);
+        return context.Views.Consensus.Of(await round, await status, context.Feed.Reorgs);
     }
 
     static SupplyPointView PointOf(int day)

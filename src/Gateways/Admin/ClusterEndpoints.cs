@@ -13,29 +13,26 @@ public sealed record ClusterAccess(
     Func<ClusterState> State, Func<IReadOnlyList<MachineMove>> Moves, Action<string> Leave, Action<string> Drop);
 
 /// <summary>Routes for the node's cluster. Every machine serves them, standbys included.</summary>
-sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : ICommandPalette
+sealed class ClusterEndpoints(ClusterAccess? cluster) : ICommandPalette
 {
-    const int BodyBytesMax = 4 << 10;
-
     public string Name => "cluster";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil cluster ls", "cluster", ListAsync),
-        PaletteCommand.Get("quil cluster moves", "cluster/moves", http => AdminReply.JsonAsync(
-            http, new ItemList<MachineMove>([.. Cluster.Moves()]), AdminJson.Default.MachineMoves)),
-        PaletteCommand.Change("quil cluster leave", HttpMethods.Post, "cluster/leave", LeaveAsync),
-        PaletteCommand.Change("quil cluster down", HttpMethods.Post, "cluster/down", DropAsync),
+        ClusterRoutes.List.Handle(_ => List()),
+        ClusterRoutes.ListMoves.Handle(_ => new ItemList<MachineMove>([.. Cluster.Moves()])),
+        ClusterRoutes.Leave.Handle(LeaveAsync) with { RequireFeature = () => _ = Cluster },
+        ClusterRoutes.Down.Handle(DropAsync) with { RequireFeature = () => _ = Cluster },
     ];
 
     ClusterAccess Cluster => cluster ?? throw new AdminException(
         409, AdminErrors.Conflict, "this node runs on one machine",
         "`quil init --machines` sets up a node on several machines");
 
-    Task ListAsync(HttpContext http)
+    ItemList<MachineView> List()
     {
         var state = Cluster.State();
-        return AdminReply.JsonAsync(http, new ItemList<MachineView>([.. state.Machines.Select(one => new MachineView
+        return new ItemList<MachineView>([.. state.Machines.Select(one => new MachineView
         {
             Name = one.Machine.Name,
             Address = one.Machine.Address,
@@ -49,36 +46,32 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
             Load = one.Machine.Load / 1000.0,
             MemoryBytes = one.Machine.MemoryBytes,
             LagSeconds = one.Lag.TotalSeconds,
-        })]), AdminJson.Default.Machines);
+        })]);
     }
 
-    async Task LeaveAsync(HttpContext http)
+    async Task<MachineRequest> LeaveAsync(HttpContext http)
     {
         var state = Cluster.State();
-        var machine = await FindAsync(http, state);
+        var machine = await FindAsync(ClusterRoutes.Leave, http, state);
         if (!machine.IsReachable)
             throw new AdminException(409, AdminErrors.Conflict, $"{machine.Machine.Name} does not answer",
                 $"remove it with: quil cluster down {machine.Machine.Name}");
         Cluster.Leave(machine.Machine.Name);
-        await AnswerAsync(http, machine);
+        return new(machine.Machine.Name);
     }
 
-    async Task DropAsync(HttpContext http)
+    async Task<MachineRequest> DropAsync(HttpContext http)
     {
-        var machine = await FindAsync(http, Cluster.State());
+        var machine = await FindAsync(ClusterRoutes.Down, http, Cluster.State());
         Cluster.Drop(machine.Machine.Name);
-        await AnswerAsync(http, machine);
+        return new(machine.Machine.Name);
     }
-
-    static Task AnswerAsync(HttpContext http, MachineState machine)
-        => AdminReply.JsonAsync(http, new MachineRequest(machine.Machine.Name), AdminJson.Default.MachineRequest);
 
     /// <summary>The machine that the request names, or this machine if it names none.</summary>
-    async Task<MachineState> FindAsync(HttpContext http, ClusterState state)
+    static async Task<MachineState> FindAsync(
+        AdminRoute<MachineRequest, MachineRequest> route, HttpContext http, ClusterState state)
     {
-        if (!allowWrite)
-            throw AdminException.WriteDisabled("change its machines");
-        var asked = await AdminReply.ReadAsync(http, AdminJson.Default.MachineRequest, BodyBytesMax);
+        var asked = await route.ReadAsync(http);
         if (asked is null && http.Request.ContentLength > 0)
             throw AdminException.BadRequest("""the body must be empty, or JSON such as {"machine":"m2"}""");
         var name = asked?.Machine is { Length: > 0 } given

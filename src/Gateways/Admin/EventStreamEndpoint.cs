@@ -16,15 +16,15 @@ sealed class EventStreamEndpoint(AdminContext context)
     public async Task HandleAsync(HttpContext http)
     {
         var ring = context.Feed.Events;
-        var wanted = http.Request.Query["types"].ToString()
+        var wanted = http.Text(LogRoutes.Types)
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        Write write = http.Request.Query["format"] == "jsonl" ? WriteLineAsync : WriteAsync;
+        Write write = http.Query(LogRoutes.Format) == "jsonl" ? WriteLineAsync : WriteAsync;
         http.Response.ContentType = write == WriteAsync ? "text/event-stream" : JsonLines.ContentType;
         http.Response.Headers.CacheControl = "no-store";
         http.Response.Headers["X-Accel-Buffering"] = "no";
         using var place = ring.Join();
         // A new client fetches history from the other routes, so it starts at the newest event.
-        var resumed = ulong.TryParse(http.Request.Headers["Last-Event-ID"].ToString(), NumberStyles.None,
+        var resumed = ulong.TryParse(http.Request.Headers[LogRoutes.LastEventId.Name].ToString(), NumberStyles.None,
             CultureInfo.InvariantCulture, out var after);
         if (!resumed)
             after = ring.Last == 0 ? 0 : ring.Last - 1;
@@ -91,7 +91,7 @@ sealed class EventStreamEndpoint(AdminContext context)
     {
         using var parsed = JsonDocument.Parse(data);
         return JsonLines.WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(
-            new EventEnvelope(id, type, parsed.RootElement), AdminJson.Default.EventEnvelope));
+            new EventEnvelope(id, type, parsed.RootElement), LogRoutes.FollowEvents.Line));
     }
 
     delegate Task Write(HttpContext http, ulong id, string type, ReadOnlyMemory<byte> data);

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Actors.Stripes;
 using QuilActors.Gateways.Http;
@@ -12,30 +11,27 @@ namespace QuilActors.Gateways.Admin;
 /// <param name="findWallet">Gives null while the holder knows no chain.</param>
 sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<Task<MarketWallet?>> findWallet)
 {
-    public RequestDelegate Handler(string token, bool isOpenToOthers) => new AdminPipeline(
-        token, false, hasCluster: false, isOpenToOthers, TimeProvider.System, NullLogger.Instance).Handler(Route);
+    public IReadOnlyList<AdminHandler> Handlers =>
+    [
+        ProbeEndpoints.Live,
+        ProbeRoutes.Ready.HandleRaw(http => ProbeAsync(http, static _ => null)),
+        ProbeRoutes.Health.HandleRaw(http => ProbeAsync(http, ProblemOf)),
+        ProbeRoutes.Metrics.HandleRaw(MetricsAsync),
+        HolderRoutes.GetStatus.Handle(_ => StatusAsync(leave: null)),
+        HolderRoutes.Leave.Handle(_ => StatusAsync(leave: true)),
+        HolderRoutes.Stay.Handle(_ => StatusAsync(leave: false)),
+        HolderRoutes.Prune.Handle(http => OrderAsync(http, TrashOrder.Prune)),
+        HolderRoutes.RestoreTrash.Handle(http => OrderAsync(http, TrashOrder.Restore)),
+        HolderRoutes.EmptyTrash.Handle(http => OrderAsync(http, TrashOrder.Empty)),
+        .. new MarketTokenEndpoints(WalletAsync).Handlers,
+    ];
 
-    Endpoint Route(HttpRequest request) => $"{request.Method} {request.Path.Value?.TrimEnd('/')}" switch
-    {
-        "GET /livez" => Anonymous(ProbeEndpoints.LiveAsync),
-        "GET /readyz" => Anonymous(http => ProbeAsync(http, static _ => null)),
-        "GET /healthz" => Anonymous(http => ProbeAsync(http, ProblemOf)),
-        "GET /metrics" => Anonymous(MetricsAsync),
-        "GET /api/v1/holder" => Guarded(http => StatusAsync(http, leave: null)),
-        "PUT /api/v1/holder/leaving" => Guarded(http => StatusAsync(http, leave: true)),
-        "DELETE /api/v1/holder/leaving" => Guarded(http => StatusAsync(http, leave: false)),
-        "POST /api/v1/holder/prune" => Guarded(http => OrderAsync(http, TrashOrder.Prune)),
-        "POST /api/v1/holder/trash/restore" => Guarded(http => OrderAsync(http, TrashOrder.Restore)),
-        "POST /api/v1/holder/trash/empty" => Guarded(http => OrderAsync(http, TrashOrder.Empty)),
-        var line => Guarded(http => TokenAsync(http, line)),
-    };
+    public RequestDelegate Handler(string token, bool isOpenToOthers)
+        => new AdminPipeline(token, false, hasCluster: false, isOpenToOthers, TimeProvider.System, NullLogger.Instance)
+            .Handler(Handlers, static _ => throw AdminException.NotFound(
+                "this node is a holder, not a member", "use `quil holder status`, or send the request to a member"));
 
-    static Endpoint Anonymous(RequestDelegate handle)
-        => new(handle, new EndpointMetadataCollection(new AllowAnonymousAttribute(), new AllowAnyHost()), null);
-
-    static Endpoint Guarded(RequestDelegate handle) => new(handle, null, null);
-
-    async Task StatusAsync(HttpContext http, bool? leave)
+    async Task<HolderProcessView> StatusAsync(bool? leave)
     {
         var view = await ViewAsync(new GetHolderView(Refreshes: true, leave));
         if (leave is not null && view.Market is null or { State: OfferStates.Own })
@@ -43,16 +39,15 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
             throw new AdminException(409, AdminErrors.Conflict, "this holder serves one account, not a market",
                 "run `quil storage drain NAME` at a member");
         }
-        await AdminReply.JsonAsync(http, view, HolderProcessJson.Default.HolderProcessView);
+        return view;
     }
 
-    async Task OrderAsync(HttpContext http, TrashOrder order)
+    async Task<HolderProcessView> OrderAsync(HttpContext http, TrashOrder order)
     {
         var question = new GetHolderView(Refreshes: true);
-        if (http.Request.Query.TryGetValue("account", out var digits))
-            question = question with { Account = AccountOf(await ViewAsync(question), $"{digits}".Trim()) };
-        var view = await ViewAsync(question with { Order = order });
-        await AdminReply.JsonAsync(http, view, HolderProcessJson.Default.HolderProcessView);
+        if (http.Query(HolderRoutes.Account) is { } digits)
+            question = question with { Account = AccountOf(await ViewAsync(question), digits.Trim()) };
+        return await ViewAsync(question with { Order = order });
     }
 
     static string AccountOf(HolderProcessView view, string digits)
@@ -61,11 +56,6 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
             .ToList() is [var account] ? account
             : throw new AdminException(409, AdminErrors.Conflict, $"'{digits}' does not name exactly one account",
                 "give the first digits of a key from `quil holder status`");
-
-    Task TokenAsync(HttpContext http, string line) => new MarketTokenEndpoints(WalletAsync).Commands
-        .FirstOrDefault(command => line == $"{command.Method} /api/v1/{command.Route}")?.Handler(http)
-        ?? throw AdminException.NotFound(
-            "this node is a holder, not a member", "use `quil holder status`, or send the request to a member");
 
     async Task<MarketWallet> WalletAsync() => await findWallet() ?? throw new AdminException(
         503, AdminErrors.Unavailable, "this holder has not read its account's chain yet",

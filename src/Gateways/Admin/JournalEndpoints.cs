@@ -10,8 +10,6 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
     /// <summary>The longest line of an import: a 64 MiB snapshot in Base64, plus its other fields.</summary>
     const int LineBytesMax = 90 << 20;
 
-    const string ChangeJournal = "change its journal";
-
     readonly JournalDesk? _journal = JournalDesk.Of(context.System);
     readonly SnapshotShelf? _snapshots = SnapshotShelf.Of(context.System);
 
@@ -21,39 +19,37 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
 
     public string Name => "journal";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil journal ls", "journal", ListAsync),
-        PaletteCommand.Get("quil journal show", "journal/events", EventsAsync),
-        PaletteCommand.Get("quil journal replay", "journal/replay", ReplayAsync),
-        PaletteCommand.Get("quil journal verify", "journal/verify", VerifyAsync),
-        PaletteCommand.Get("quil journal export", "journal/export", ExportAsync),
-        PaletteCommand.Change("quil journal import", HttpMethods.Post, "journal/import", ImportAsync),
-        PaletteCommand.Get("quil snapshot ls", "snapshots", SnapshotsAsync),
-        PaletteCommand.Change("quil snapshot create", HttpMethods.Post, "snapshots", CreateSnapshotAsync),
-        PaletteCommand.Change("quil snapshot delete", HttpMethods.Delete, "snapshots", DeleteSnapshotAsync),
+        JournalRoutes.List.Handle(ListAsync),
+        JournalRoutes.ListEvents.Handle(EventsAsync),
+        JournalRoutes.Replay.Handle(ReplayAsync),
+        JournalRoutes.Verify.HandleRaw(VerifyAsync),
+        JournalRoutes.Export.HandleRaw(ExportAsync),
+        JournalRoutes.Import.Handle(ImportAsync),
+        JournalRoutes.ListSnapshots.Handle(SnapshotsAsync),
+        JournalRoutes.CreateSnapshot.Handle(CreateSnapshotAsync),
+        JournalRoutes.DeleteSnapshot.HandleRaw(DeleteSnapshotAsync),
     ];
 
-    public async Task ListAsync(HttpContext http) => await AdminReply.JsonAsync(http,
-        await Journal.ListAsync(http.Request.Query["after"].ToString(), Limit(http)), AdminJson.Default.JournalView);
+    public async Task<JournalView> ListAsync(HttpContext http)
+        => await Journal.ListAsync(http.Text(JournalRoutes.After), Limit(http));
 
-    public async Task EventsAsync(HttpContext http)
+    public async Task<JournalPageView> EventsAsync(HttpContext http)
     {
-        var id = Id(http);
-        var from = NodeEndpoints.Number(http, "from", 1, long.MaxValue, 1);
-        var to = NodeEndpoints.Number(http, "to", 1, long.MaxValue, long.MaxValue);
-        var page = await Journal.EventsAsync(id, from, to, Limit(http)) ?? throw NoStream(id);
-        await AdminReply.JsonAsync(http, page, AdminJson.Default.JournalPageView);
+        var id = http.RequiredText(JournalRoutes.Id);
+        var from = http.OptionalNumber(JournalRoutes.From) ?? 1;
+        var to = http.OptionalNumber(JournalRoutes.To) ?? long.MaxValue;
+        return await Journal.EventsAsync(id, from, to, Limit(http)) ?? throw NoStream(id);
     }
 
-    public async Task ReplayAsync(HttpContext http)
+    public async Task<ReplayedStateView> ReplayAsync(HttpContext http)
     {
-        var id = Id(http);
-        var at = NodeEndpoints.Number(http, "at", 0, long.MaxValue, long.MaxValue);
+        var id = http.RequiredText(JournalRoutes.Id);
+        var at = http.OptionalNumber(JournalRoutes.At) ?? long.MaxValue;
         try
         {
-            var state = await Journal.ReplayAsync(id, at) ?? throw NoActor(id);
-            await AdminReply.JsonAsync(http, state, AdminJson.Default.ReplayedStateView);
+            return await Journal.ReplayAsync(id, at) ?? throw NoActor(id);
         }
         catch (JournalFailedException e)
         {
@@ -62,27 +58,25 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
     }
 
     public Task VerifyAsync(HttpContext http)
-        => JsonLines.AllAsync(http, Journal.CheckAsync(), AdminJson.Default.JournalCheckView);
+        => JsonLines.AllAsync(http, Journal.CheckAsync(), JournalRoutes.Verify.Line);
 
     public async Task ExportAsync(HttpContext http)
     {
-        var id = http.Request.Query["id"].ToString() is { Length: > 0 } one ? one : null;
+        var id = http.OptionalText(JournalRoutes.OnlyId);
         if (id is not null && await Journal.EventsAsync(id, 1, long.MaxValue, 1) is null)
             throw NoStream(id);
         await JsonLines.AllAsync(
-            http, new JournalExport(context.System, Journal).RunAsync(id), AdminJson.Default.JournalRecord);
+            http, new JournalExport(context.System, Journal).RunAsync(id), JournalRoutes.Export.Line);
     }
 
-    public async Task ImportAsync(HttpContext http)
+    public async Task<ImportedView> ImportAsync(HttpContext http)
     {
-        context.RequireWrite(ChangeJournal);
         // An import reads the body twice. A large body is buffered in a file until the response is sent.
         http.Request.EnableBuffering();
         try
         {
-            var imported = await Journal.ImportAsync(
-                JsonLines.ReadAsync(http, AdminJson.Default.JournalRecord, LineBytesMax, http.RequestAborted));
-            await AdminReply.JsonAsync(http, imported, AdminJson.Default.ImportedView);
+            return await Journal.ImportAsync(
+                JsonLines.ReadAsync(http, JournalRoutes.Export.Line, LineBytesMax, http.RequestAborted));
         }
         catch (ImportRefusedException e)
         {
@@ -90,25 +84,23 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
         }
     }
 
-    public async Task SnapshotsAsync(HttpContext http)
+    public async Task<ItemList<SnapshotView>> SnapshotsAsync(HttpContext http)
     {
         var items = new List<SnapshotView>();
-        if (http.Request.Query["id"].ToString() is { Length: > 0 } id)
+        if (http.OptionalText(JournalRoutes.OnlyId) is { } id)
             items.AddRange(await Snapshots.ListAsync(id));
         else
             await foreach (var stream in Journal.StreamsAsync())
                 items.AddRange(await Snapshots.ListAsync(stream.Id));
-        await AdminReply.JsonAsync(http, new ItemList<SnapshotView>(items), AdminJson.Default.Snapshots);
+        return new ItemList<SnapshotView>(items);
     }
 
-    public async Task CreateSnapshotAsync(HttpContext http)
+    public async Task<SnapshotView> CreateSnapshotAsync(HttpContext http)
     {
-        context.RequireWrite(ChangeJournal);
-        var id = Id(http);
+        var id = http.RequiredText(JournalRoutes.Id);
         try
         {
-            var made = await Snapshots.CreateAsync(id, context.AskTimeout) ?? throw NoActor(id);
-            await AdminReply.JsonAsync(http, made, AdminJson.Default.SnapshotView, 201);
+            return await Snapshots.CreateAsync(id, context.AskTimeout) ?? throw NoActor(id);
         }
         catch (NotSupportedException e)
         {
@@ -118,11 +110,8 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
 
     public async Task DeleteSnapshotAsync(HttpContext http)
     {
-        context.RequireWrite(ChangeJournal);
-        var id = Id(http);
-        var number = NodeEndpoints.Number(http, "number", 1, long.MaxValue, -1);
-        if (number < 0)
-            throw AdminException.BadRequest("the query parameter 'number' is required");
+        var id = http.RequiredText(JournalRoutes.Id);
+        var number = http.Number(JournalRoutes.Number);
         try
         {
             if (!await Snapshots.DeleteAsync(id, number))
@@ -135,12 +124,7 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
         http.Response.StatusCode = 204;
     }
 
-    static int Limit(HttpContext http)
-        => (int)NodeEndpoints.Number(http, "limit", 1, JournalDesk.PageMax, JournalDesk.PageMax);
-
-    static string Id(HttpContext http) => http.Request.Query["id"].ToString() is { Length: > 0 } id
-        ? id
-        : throw AdminException.BadRequest("the query parameter 'id' is required");
+    static int Limit(HttpContext http) => (int)http.Number(JournalRoutes.Limit);
 
     static AdminException NoStream(string id) => AdminException.NotFound($"no events of {id}", "see `quil journal ls`");
 

@@ -7,29 +7,28 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Routes that list or follow recent log entries, dead letters and events.</summary>
 sealed class LogEndpoints(AdminContext context) : ICommandPalette
 {
-    const int LinesMax = 1000;
     static readonly string[] _levels = ["debug", "info", "warning", "error"];
 
     public string Name => "log";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil log peek, quil log tail", "logs", LogsAsync),
-        PaletteCommand.Get("quil deadletters", "deadletters", DeadLettersAsync),
-        PaletteCommand.Get("quil events", "events", new EventStreamEndpoint(context).HandleAsync),
+        LogRoutes.ReadLog.HandleRaw(LogsAsync),
+        LogRoutes.ReadDeadLetters.HandleRaw(DeadLettersAsync),
+        LogRoutes.FollowEvents.HandleRaw(new EventStreamEndpoint(context).HandleAsync),
     ];
 
     public async Task LogsAsync(HttpContext http)
     {
-        var least = Level(http.Request.Query["level"].ToString());
-        var actor = http.Request.Query["actor"].ToString();
-        var count = (int)NodeEndpoints.Number(http, "count", 0, LinesMax, 100);
+        var least = Level(http.Text(LogRoutes.Level));
+        var actor = http.Text(LogRoutes.Actor);
+        var count = (int)http.Number(LogRoutes.Count);
         var ring = context.Feed.Logs;
         var newest = ring.Read(ring.Oldest - 1).Events.Where(item => Fits(item.Data)).TakeLast(count).ToArray();
-        if (!http.Request.Query.ContainsKey("follow"))
+        if (http.Query(LogRoutes.Follow) is null)
         {
             var lines = newest.Select(item => Parse(item.Data)).ToArray();
-            await AdminReply.JsonAsync(http, new ItemList<LogLine>(lines), AdminJson.Default.LogLines);
+            await AdminReply.JsonAsync(http, new ItemList<LogLine>(lines), LogRoutes.ReadLog.Response);
             return;
         }
         var after = newest.Length == 0 ? ring.Last : newest[0].Id - 1;
@@ -44,10 +43,10 @@ sealed class LogEndpoints(AdminContext context) : ICommandPalette
     }
 
     public Task DeadLettersAsync(HttpContext http)
-        => http.Request.Query.ContainsKey("follow")
+        => http.Query(LogRoutes.Follow) is not null
             ? JsonLines.FollowAsync(http, context.Feed.Letters, context.Feed.Letters.Last, static _ => true)
             : AdminReply.JsonAsync(
-                http, new ItemList<DeadLetterView>(context.Feed.DeadLetters), AdminJson.Default.DeadLetters);
+                http, new ItemList<DeadLetterView>(context.Feed.DeadLetters), LogRoutes.ReadDeadLetters.Response);
 
     static bool Matches(string pattern, ReadOnlySpan<char> text)
         => FileSystemName.MatchesSimpleExpression(pattern, text, ignoreCase: false);
@@ -61,7 +60,7 @@ sealed class LogEndpoints(AdminContext context) : ICommandPalette
     }
 
     static LogLine Parse(ReadOnlyMemory<byte> data)
-        => JsonSerializer.Deserialize(data.Span, AdminJson.Default.LogLine)!;
+        => JsonSerializer.Deserialize(data.Span, LogRoutes.ReadLog.Line)!;
 
     static int Level(string text)
     {

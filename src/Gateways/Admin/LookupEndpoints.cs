@@ -8,34 +8,30 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Admin routes that look up atoms by address and relay opaque oblivious-lookup messages.</summary>
 sealed class LookupEndpoints(AdminContext context) : ICommandPalette
 {
-    /// <summary>Twice the query of the widest table that a node builds.</summary>
-    const int RequestBytesMax = 96 << 10;
-
     /// <summary>The first question waits until all atoms have been read once.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     public string Name => "lookup";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil hg get", "hypergraph/atom", FindAsync),
-        new("quil hg get --oblivious, quil hg member", HttpMethods.Post, "hypergraph/oblivious", ExchangeAsync),
+        AtomRoutes.Find.Handle(FindAsync),
+        AtomRoutes.Exchange.Handle(ExchangeAsync),
     ];
 
-    async Task FindAsync(HttpContext http)
+    async Task<AtomSheets> FindAsync(HttpContext http)
     {
-        var address = AddressDigits.Parse(http.Request.Query["address"].ToString())
+        var address = AddressDigits.Parse(http.Text(AtomRoutes.Address))
             ?? throw AdminException.BadRequest("address must be the first 16 to 64 hex digits of an address");
-        await AdminReply.JsonAsync(
-            http, await AskAsync<AtomSheets>(new FindAtoms(address), http), LookupJson.Default.AtomSheets);
+        return await AskAsync<AtomSheets>(new FindAtoms(address), http);
     }
 
-    async Task ExchangeAsync(HttpContext http)
+    async Task<byte[]> ExchangeAsync(HttpContext http)
     {
-        var request = await AdminReply.ReadAsync(http, LookupJson.Default.ByteArray, RequestBytesMax)
+        var request = await AtomRoutes.Exchange.ReadAsync(http)
             ?? throw AdminException.BadRequest("the body must be one JSON string of base64");
         var reply = await AskAsync<ObliviousReply>(new ObliviousRequest(request), http);
-        await AdminReply.JsonAsync(http, reply.Bytes, LookupJson.Default.ByteArray);
+        return reply.Bytes;
     }
 
     async Task<T> AskAsync<T>(LookupQuestion question, HttpContext http)

@@ -17,8 +17,6 @@ namespace QuilActors.Gateways.Admin;
 /// </summary>
 sealed class MarketEndpoints(AdminContext context) : ICommandPalette
 {
-    const int BodyBytesMax = 1 << 10;
-
     /// <summary>A downloaded list of offers is shown for one frame per this many offers.</summary>
     const int OffersPerFrame = 100;
 
@@ -26,26 +24,23 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
 
     public string Name => "market";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil market status", "market", StatusAsync),
-        PaletteCommand.Get("quil market file", "market/file", FileAsync),
-        new("quil market open", HttpMethods.Post, "market/open", OpenAsync),
-        .. new MarketTokenEndpoints(WalletAsync).Commands,
+        MarketRoutes.Get.Handle(_ => StatusAsync()),
+        MarketRoutes.GetFile.Handle(_ => FileAsync()),
+        MarketRoutes.Open.Handle(OpenAsync),
+        .. new MarketTokenEndpoints(WalletAsync).Handlers,
     ];
 
     Genesis Genesis => context.Genesis ?? throw Starting();
 
-    async Task StatusAsync(HttpContext http)
-    {
-        var view = await JoinedAsync() is { } joined ? await ViewAsync(joined) : ViewOf(await OwnAsync());
-        await AdminReply.JsonAsync(http, view, MarketJson.Default.MarketView);
-    }
+    async Task<MarketView> StatusAsync()
+        => await JoinedAsync() is { } joined ? await ViewAsync(joined) : ViewOf(await OwnAsync());
 
     /// <summary>Votes unless the vote is final already, so the caller can repeat it until it is.</summary>
-    async Task OpenAsync(HttpContext http)
+    async Task<MarketView> OpenAsync(HttpContext http)
     {
-        var asked = await AdminReply.ReadAsync(http, MarketJson.Default.OpenMarketRequest, BodyBytesMax);
+        var asked = await MarketRoutes.Open.ReadAsync(http);
         if (asked is not { BondUnits: var bond } || bond == 0 || bond > ulong.MaxValue)
             throw AdminException.BadRequest($"the bond must be 1 to {ulong.MaxValue} units");
         var final = await OwnAsync();
@@ -59,11 +54,11 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
                 is RequestRefused { Reason: var reason }
             && reason != MarketAdmission.Explain(RequestResult.NoChange))
             throw Conflict($"the vote was refused: {reason}", "only an Active member can vote; see `quil status`");
-        await AdminReply.JsonAsync(http, view, MarketJson.Default.MarketView);
+        return view;
     }
 
     /// <summary>Lists this node and the connected members, by the addresses that reach furthest.</summary>
-    async Task FileAsync(HttpContext http)
+    async Task<MarketFileView> FileAsync()
     {
         var ring = (await OwnAsync()).State.Ring;
         var peers = await AskAsync<PeerList>(context.Actors.Net, new GetPeers());
@@ -73,7 +68,7 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
             .GroupBy(static address => address.Reach).MaxBy(static group => group.Key)
             ?? throw Conflict("no member has an address that can be dialled", "set quil.p2p.announce");
         var file = new MarketFile(Genesis, [.. widest.Distinct().Take(MarketFile.NodesMax)]);
-        await AdminReply.JsonAsync(http, new MarketFileView(file.ToJson()), MarketJson.Default.MarketFileView);
+        return new MarketFileView(file.ToJson());
     }
 
     async Task<MarketWallet> WalletAsync() => await JoinedAsync() is { } joined

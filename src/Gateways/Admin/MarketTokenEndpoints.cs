@@ -16,38 +16,35 @@ sealed record MarketWallet(IMarketClient Client, Bytes32 Key, Func<Request, Requ
 /// <param name="find">Throws an <see cref="AdminException"/> if the node has no market.</param>
 sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find) : ICommandPalette
 {
-    const int BodyBytesMax = 1 << 10;
-
     public string Name => "market";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil token balance", "market/token", BalanceAsync),
-        new("quil token claim", HttpMethods.Post, "market/token/claim",
-            http => StepAsync(http, static payment => payment.Claim(), "there is nothing to claim")),
-        new("quil token transfer", HttpMethods.Post, "market/token/transfer", TransferAsync),
+        MarketRoutes.GetBalance.Handle(_ => BalanceAsync()),
+        MarketRoutes.Claim.Handle(_ => StepAsync(static payment => payment.Claim(), "there is nothing to claim")),
+        MarketRoutes.Transfer.Handle(TransferAsync),
     ];
 
     public static T Require<T>(MarketResult<T> result)
         where T : class
         => result.IsOk ? result.Value : throw Unavailable(result.Failure);
 
-    async Task BalanceAsync(HttpContext http)
+    async Task<MarketBalanceView> BalanceAsync()
     {
         var (position, payment) = await ReadAsync(await find());
-        await AdminReply.JsonAsync(http, ViewOf(position, payment), MarketJson.Default.MarketBalanceView);
+        return ViewOf(position, payment);
     }
 
-    async Task TransferAsync(HttpContext http)
+    async Task<MarketStepView> TransferAsync(HttpContext http)
     {
-        var asked = await AdminReply.ReadAsync(http, AdminJson.Default.TransferRequest, BodyBytesMax);
+        var asked = await MarketRoutes.Transfer.ReadAsync(http);
         if (asked is not { To: { } to, Units: { } units } || units == 0)
             throw AdminException.BadRequest("'to' must be an address, and 'units' must be greater than zero");
-        await StepAsync(http, payment => payment.Next(to, units),
+        return await StepAsync(payment => payment.Next(to, units),
             "the coins and the claimable part of the escrow do not cover the amount and its fees");
     }
 
-    async Task StepAsync(HttpContext http, Func<EscrowPayment, PricedRequest?> plan, string shortage)
+    async Task<MarketStepView> StepAsync(Func<EscrowPayment, PricedRequest?> plan, string shortage)
     {
         var wallet = await find();
         var (position, payment) = await ReadAsync(wallet);
@@ -61,9 +58,8 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find) : ICommandPalet
                 "the request may still take effect; watch `quil token balance --market` before you repeat it");
         }
         var (kind, coin) = Describe(step.Body);
-        await AdminReply.JsonAsync(http,
-            new MarketStepView(kind, coin, position.Head.Frame + MarketHead.RequestFrames, ViewOf(position, payment)),
-            MarketJson.Default.MarketStepView);
+        return new MarketStepView(
+            kind, coin, position.Head.Frame + MarketHead.RequestFrames, ViewOf(position, payment));
     }
 
     static (string Kind, Bytes32? Coin) Describe(IRequestBody body) => body switch

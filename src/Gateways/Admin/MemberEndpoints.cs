@@ -9,41 +9,38 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Routes that list the network's members and request membership changes.</summary>
 sealed class MemberEndpoints(AdminContext context) : ICommandPalette
 {
-    const int BodyBytesMax = 1 << 10;
-
     public string Name => "members";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil shard members", "members", http => AnswerAsync(http, GetMembers.Instance)),
-        Aim("quil shard join", "members/join", MemberAim.Member),
-        Aim("quil shard resume", "members/resume", MemberAim.Member),
-        Aim("quil shard pause", "members/pause", MemberAim.Away),
-        Aim("quil shard leave", "members/leave", MemberAim.Out),
-        new("quil shard admit", HttpMethods.Post, "members/admit", AdmitAsync),
+        MemberRoutes.List.Handle(_ => AnswerAsync(GetMembers.Instance)),
+        Aim(MemberRoutes.Join, MemberAim.Member),
+        Aim(MemberRoutes.Resume, MemberAim.Member),
+        Aim(MemberRoutes.Pause, MemberAim.Away),
+        Aim(MemberRoutes.Leave, MemberAim.Out),
+        MemberRoutes.Admit.Handle(AdmitAsync),
     ];
 
-    PaletteCommand Aim(string verb, string route, MemberAim aim)
-        => new(verb, HttpMethods.Post, route, http => AnswerAsync(http, new SetAim(aim)));
+    AdminHandler Aim(AdminRoute<MembersView> route, MemberAim aim) => route.Handle(_ => AnswerAsync(new SetAim(aim)));
 
-    async Task AdmitAsync(HttpContext http)
+    async Task<MembersView> AdmitAsync(HttpContext http)
     {
-        var asked = await AdminReply.ReadAsync(http, AdminJson.Default.AdmitRequest, BodyBytesMax);
+        var asked = await MemberRoutes.Admit.ReadAsync(http);
         if (asked?.Who is not { } who)
             throw AdminException.BadRequest("'who' must be an address, or a public key of 64 hex digits");
         var known = await AskAsync(GetMembers.Instance);
         // An address can be resolved to a key only if its owner is an applicant or a member.
         var key = known.Applicants.Concat(known.Members.Select(static one => one.Member.PublicKey))
             .Where(key => ChainHashes.AddressOf(key) == who).DefaultIfEmpty(who).First();
-        await AnswerAsync(http, new AdmitMember(key));
+        return await AnswerAsync(new AdmitMember(key));
     }
 
-    async Task AnswerAsync(HttpContext http, object question)
-        => await AdminReply.JsonAsync(http, context.Views.MembersOf(await AskAsync(question)) with
+    async Task<MembersView> AnswerAsync(object question)
+        => context.Views.MembersOf(await AskAsync(question)) with
         {
             Recoveries = [.. (context.Genesis?.Recoveries ?? []).Reverse()
                 .Select(static one => new RecoveryView(one.From, one.MemberKeys))],
-        }, AdminJson.Default.MembersView);
+        };
 
     async Task<MemberStanding> AskAsync(object question)
     {

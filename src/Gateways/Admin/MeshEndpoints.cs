@@ -10,35 +10,32 @@ sealed class MeshEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "mesh";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil mesh ls, quil mesh graph", "mesh", MeshAsync),
-        PaletteCommand.Get("quil node score", "scores", ScoresAsync),
-        PaletteCommand.Get("quil node topics", "topics", TopicsAsync),
+        NodeRoutes.ListMeshes.Handle(_ => MeshAsync()),
+        NodeRoutes.ListScores.Handle(_ => ScoresAsync()),
+        NodeRoutes.ListTopics.Handle(_ => TopicsAsync()),
     ];
 
-    public async Task ScoresAsync(HttpContext http)
+    public async Task<ItemList<ScoreView>> ScoresAsync()
     {
         var list = await AskAsync<ScoreList>(new GetScores());
         var views = list.Items.Select(score => context.Views.Mesh.ScoreOf(score, list.Thresholds));
-        await AdminReply.JsonAsync(http, new ItemList<ScoreView>([.. views]), AdminJson.Default.Scores);
+        return new ItemList<ScoreView>([.. views]);
     }
 
-    public async Task TopicsAsync(HttpContext http)
+    public async Task<ItemList<TopicView>> TopicsAsync()
     {
         var list = await AskAsync<TopicList>(new GetTopics());
-        await AdminReply.JsonAsync(
-            http, new ItemList<TopicView>([.. list.Items.Select(AdminViews.TopicOf)]), AdminJson.Default.Topics);
+        return new ItemList<TopicView>([.. list.Items.Select(AdminViews.TopicOf)]);
     }
 
-    public async Task MeshAsync(HttpContext http)
+    public async Task<ItemList<MeshView>> MeshAsync()
     {
         var topics = await AskAsync<TopicList>(new GetTopics());
         var scores = await AskAsync<ScoreList>(new GetScores());
         var byPeer = scores.Items.ToDictionary(score => score.Peer, score => score.Report.Score);
-        await AdminReply.JsonAsync(
-            http, new ItemList<MeshView>([.. topics.Items.Select(t => context.Views.Mesh.MeshOf(t, byPeer))]),
-            AdminJson.Default.Meshes);
+        return new ItemList<MeshView>([.. topics.Items.Select(t => context.Views.Mesh.MeshOf(t, byPeer))]);
     }
 
     Task<T> AskAsync<T>(object question) => context.Actors.Topics.Ask<T>(question, context.AskTimeout);

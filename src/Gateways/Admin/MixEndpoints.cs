@@ -12,14 +12,14 @@ sealed class MixEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "mix";
 
-    public IReadOnlyList<PaletteCommand> Commands => [PaletteCommand.Get("quil mix stats", "mix", StatsAsync)];
+    public IReadOnlyList<AdminHandler> Handlers => [NodeRoutes.GetMix.Handle(_ => StatsAsync())];
 
-    async Task StatsAsync(HttpContext http)
+    async Task<MixView> StatsAsync()
     {
         if (context.Actors.Mix.IsNobody())
             throw new AdminException(503, AdminErrors.Unavailable, "this node was started without the mixnet");
         var stats = await context.Actors.Mix.Ask<MixStats>(new GetMixStats(), context.AskTimeout);
-        await AdminReply.JsonAsync(http, ViewOf(stats), MixJson.Default.MixView);
+        return ViewOf(stats);
     }
 
     MixView ViewOf(MixStats stats)

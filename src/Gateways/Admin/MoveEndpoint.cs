@@ -5,12 +5,9 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Hands the node over to a standby machine. Its shard replicas and its chain all move together.</summary>
 sealed class MoveEndpoint(AdminContext context)
 {
-    const int BodyBytesMax = 4 << 10;
-
-    public async Task HandleAsync(HttpContext http)
+    public async Task<MoveView> HandleAsync(HttpContext http)
     {
-        context.RequireWrite("move its shards");
-        var asked = await AdminReply.ReadAsync(http, AdminJson.Default.MoveRequest, BodyBytesMax);
+        var asked = await ShardingRoutes.Move.ReadAsync(http);
         if (context.Handover is not { } handover)
             throw new AdminException(409, AdminErrors.Conflict, "this node cannot move: its journal is a local file",
                 "other members hold each shard too; to use a standby machine, set quil.journal.store = postgres");
@@ -24,6 +21,6 @@ sealed class MoveEndpoint(AdminContext context)
             : machines.Count == 1 ? machines[0] : throw AdminException.BadRequest(
                 $"more than one machine stands by: name one of {string.Join(", ", machines)}");
         handover.To(to);
-        await AdminReply.JsonAsync(http, new MoveView(to), AdminJson.Default.MoveView);
+        return new MoveView(to);
     }
 }

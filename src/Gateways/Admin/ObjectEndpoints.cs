@@ -14,37 +14,35 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 
     public string Name => "fs";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil fs ls", "buckets", BucketsAsync),
-        new("quil fs mb", HttpMethods.Put, "bucket", MakeBucketAsync),
-        new("quil fs mb", HttpMethods.Put, "buckets/{bucket}", MakeBucketAsync),
-        new("quil fs rb", HttpMethods.Delete, "bucket", DeleteBucketAsync),
-        new("quil fs rb", HttpMethods.Delete, "buckets/{bucket}", DeleteBucketAsync),
-        PaletteCommand.Get("quil fs ls", "objects", ListAsync),
-        PaletteCommand.Get("quil fs versions", "versions", ListVersionsAsync),
-        PaletteCommand.Get("quil fs cat, quil fs cp, quil fs stat", "object", GetAsync),
-        PaletteCommand.Get("quil fs cat, quil fs cp, quil fs stat", "objects/{**target}", GetAsync),
-        new("quil fs cp", HttpMethods.Put, "object", PutAsync),
-        new("quil fs cp", HttpMethods.Put, "objects/{**target}", PutAsync),
-        new("quil fs rm", HttpMethods.Delete, "object", DeleteAsync),
-        new("quil fs rm", HttpMethods.Delete, "objects/{**target}", DeleteAsync),
+        BucketRoutes.List.Handle(BucketsAsync),
+        BucketRoutes.Create.Handle(MakeBucketAsync),
+        BucketRoutes.CreateByPath.Handle(MakeBucketAsync),
+        BucketRoutes.Delete.HandleRaw(DeleteBucketAsync),
+        BucketRoutes.DeleteByPath.HandleRaw(DeleteBucketAsync),
+        ObjectRoutes.List.Handle(ListAsync),
+        ObjectRoutes.ListVersions.Handle(ListVersionsAsync),
+        ObjectRoutes.Get.HandleRaw(GetAsync),
+        ObjectRoutes.GetByPath.HandleRaw(GetAsync),
+        ObjectRoutes.Put.Handle(PutAsync),
+        ObjectRoutes.PutByPath.Handle(PutAsync),
+        ObjectRoutes.Delete.HandleRaw(DeleteAsync),
+        ObjectRoutes.DeleteByPath.HandleRaw(DeleteAsync),
     ];
 
-    public async Task BucketsAsync(HttpContext http)
+    public async Task<ItemList<BucketView>> BucketsAsync(HttpContext http)
     {
         var list = await context.Files.AskAsync<BucketList>(new ListBuckets(), http.RequestAborted);
-        await AdminReply.JsonAsync(
-            http, new ItemList<BucketView>([.. list.Items.Select(AdminViews.BucketOf)]), AdminJson.Default.Buckets);
+        return new ItemList<BucketView>([.. list.Items.Select(AdminViews.BucketOf)]);
     }
 
-    public async Task MakeBucketAsync(HttpContext http)
+    public async Task<BucketView> MakeBucketAsync(HttpContext http)
     {
         var bucket = ObjectRequestNames.Bucket(http);
         await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
         var made = await context.Files.AskAsync<BucketCreated>(new CreateBucket(bucket), http.RequestAborted);
-        await AdminReply.JsonAsync(
-            http, new BucketView(made.Bucket, made.Created), AdminJson.Default.BucketView, 201);
+        return new BucketView(made.Bucket, made.Created);
     }
 
     public async Task DeleteBucketAsync(HttpContext http)
@@ -55,24 +53,24 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         http.Response.StatusCode = 204;
     }
 
-    public async Task ListAsync(HttpContext http)
-        => await SendAsync(http, await context.Files.AskAsync<ObjectPage>(KeysOf(http), http.RequestAborted), null);
+    public async Task<ObjectListView> ListAsync(HttpContext http)
+        => ViewOf(await context.Files.AskAsync<ObjectPage>(KeysOf(http), http.RequestAborted), null);
 
-    public async Task ListVersionsAsync(HttpContext http)
+    public async Task<ObjectListView> ListVersionsAsync(HttpContext http)
     {
         var list = await context.Files.AskAsync<VersionList>(
-            new ListVersions(KeysOf(http), http.Request.Query["afterVersion"].ToString()), http.RequestAborted);
-        await SendAsync(http, list.Page, list.NextVersion);
+            new ListVersions(KeysOf(http), http.Text(ObjectRoutes.AfterVersion)), http.RequestAborted);
+        return ViewOf(list.Page, list.NextVersion);
     }
 
     public async Task GetAsync(HttpContext http)
     {
         var (bucket, key) = ObjectRequestNames.Object(http);
-        if (http.Request.Query.ContainsKey("stat"))
+        if (http.Query(ObjectRoutes.Stat) is not null)
         {
             var stat = await context.Files.AskAsync<ObjectStat>(
                 new StatObject(bucket, key) { Version = VersionOf(http) }, http.RequestAborted);
-            await AdminReply.JsonAsync(http, context.Views.StatOf(stat), AdminJson.Default.ObjectStatView);
+            await AdminReply.JsonAsync(http, context.Views.StatOf(stat), ObjectRoutes.Get.Response);
             return;
         }
         var info = await context.Files.AskAsync<ObjectInfo>(
@@ -90,7 +88,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         await new BlockReader(context.Files).CopyAsync(info, 0, info.Size, http.Response.Body, http.RequestAborted);
     }
 
-    public async Task PutAsync(HttpContext http)
+    public async Task<ObjectView> PutAsync(HttpContext http)
     {
         var (bucket, key) = ObjectRequestNames.Object(http);
         await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
@@ -113,7 +111,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
                 md5.AppendData(buffer.Span[..count]);
                 return count;
             }, () => new BodyEnd(md5.GetHashAndReset()), http.RequestAborted);
-        await AdminReply.JsonAsync(http, AdminViews.ObjectOf(stored.Info), AdminJson.Default.ObjectView, 201);
+        return AdminViews.ObjectOf(stored.Info);
     }
 
     public async Task DeleteAsync(HttpContext http)
@@ -128,24 +126,18 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         http.Response.StatusCode = 204;
     }
 
-    static string? VersionOf(HttpContext http) => (string?)http.Request.Query["version"] is not { } version ? null
+    static string? VersionOf(HttpContext http) => http.Query(ObjectRoutes.Version) is not { } version ? null
         : Protocols.Os.Versions.VersionIds.IsId(version) ? version
         : throw AdminException.NotFound($"there is no version '{version}'", "see `quil fs versions`");
 
-    static ListObjects KeysOf(HttpContext http)
-    {
-        var query = http.Request.Query;
-        if (query["bucket"].ToString() is not { Length: > 0 } bucket)
-            throw AdminException.BadRequest("the query parameter 'bucket' is required");
-        return new ListObjects(
-            bucket, query["prefix"].ToString(), query["delimiter"].ToString(), query["after"].ToString(),
-            (int)NodeEndpoints.Number(http, "max", 0, FilesLimits.ListItemsMax, FilesLimits.ListItemsMax));
-    }
+    static ListObjects KeysOf(HttpContext http) => new(
+        http.RequiredText(ObjectRoutes.Bucket), http.Text(ObjectRoutes.Prefix), http.Text(ObjectRoutes.Delimiter),
+        http.Text(ObjectRoutes.After), (int)http.Number(ObjectRoutes.Max));
 
-    static Task SendAsync(HttpContext http, ObjectPage page, string? nextVersion) => AdminReply.JsonAsync(http,
-        new ObjectListView(
+    static ObjectListView ViewOf(ObjectPage page, string? nextVersion)
+        => new(
             [.. page.Items.Select(AdminViews.ObjectOf)], page.CommonPrefixes, page.IsTruncated, page.NextStartAfter)
         {
             NextVersion = nextVersion,
-        }, AdminJson.Default.ObjectListView);
+        };
 }

@@ -14,17 +14,17 @@ static class ObjectRequestNames
     /// <exception cref="AdminException">The name is missing or ambiguous.</exception>
     public static string Bucket(HttpContext http)
     {
-        var inPath = http.Request.RouteValues["bucket"]?.ToString();
+        var inPath = http.Request.RouteValues[BucketRoutes.Bucket.Name]?.ToString();
         if (inPath is not null)
             RequireNoDots(PathOf(http));
-        return inPath ?? Item(http, "name");
+        return inPath ?? Item(http, BucketRoutes.Name);
     }
 
     /// <exception cref="AdminException">The name is missing or ambiguous.</exception>
     public static (string Bucket, string Key) Object(HttpContext http)
     {
-        if (!http.Request.RouteValues.ContainsKey("target"))
-            return (Item(http, "bucket"), Item(http, "key"));
+        if (!http.Request.RouteValues.ContainsKey(ObjectRoutes.Target.Name))
+            return (Item(http, ObjectRoutes.Bucket), Item(http, ObjectRoutes.Key));
         // Use the raw target: the decoded path does not distinguish %2F from %252F.
         var path = PathOf(http);
         RequireNoDots(path);
@@ -51,9 +51,9 @@ static class ObjectRequestNames
     }
 
     /// <summary>Decodes a query parameter strictly. Request.Query would replace invalid UTF-8.</summary>
-    static string Item(HttpContext http, string name)
+    static string Item(HttpContext http, RouteParameter parameter)
     {
-        var start = name + "=";
+        var (name, start) = (parameter.Name, parameter.Name + "=");
         var item = (http.Request.QueryString.Value ?? "").TrimStart('?').Split('&')
             .FirstOrDefault(item => item.StartsWith(start, StringComparison.Ordinal));
         return item is not null && PercentEncoding.TryDecode(item[start.Length..].Replace('+', ' '), out var value)

@@ -7,7 +7,16 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Health probes and metrics. They need no token and must reveal no secrets.</summary>
 sealed class ProbeEndpoints(AdminContext context)
 {
-    public static Task LiveAsync(HttpContext http) => http.Response.WriteAsync("ok\n", http.RequestAborted);
+    public static AdminHandler Live
+        => ProbeRoutes.Live.HandleRaw(static http => http.Response.WriteAsync("ok\n", http.RequestAborted));
+
+    public IReadOnlyList<AdminHandler> Handlers =>
+    [
+        Live,
+        ProbeRoutes.Ready.HandleRaw(ReadyAsync),
+        ProbeRoutes.Health.HandleRaw(HealthAsync),
+        ProbeRoutes.Metrics.HandleRaw(MetricsAsync),
+    ];
 
     public async Task ReadyAsync(HttpContext http)
     {
@@ -20,7 +29,7 @@ sealed class ProbeEndpoints(AdminContext context)
     public Task HealthAsync(HttpContext http)
     {
         var health = Health();
-        return AdminReply.JsonAsync(http, health, AdminJson.Default.HealthView, health.Ready ? 200 : 503);
+        return AdminReply.JsonAsync(http, health, ProbeRoutes.Health.Response, health.Ready ? 200 : 503);
     }
 
     public Task MetricsAsync(HttpContext http) => MetricsAsync(http, context.Metrics);

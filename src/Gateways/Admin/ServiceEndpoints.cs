@@ -13,12 +13,12 @@ sealed class ServiceEndpoints(ServicesClient? services, FilesClient files) : ICo
 {
     public string Name => "os";
 
-    public IReadOnlyList<PaletteCommand> Commands => services is null ? [] :
-        [new("quil queue|kms|schedule|task|lease|access|ipc", HttpMethods.Post, "os/{service}/{action}", CallAsync)];
+    public IReadOnlyList<AdminHandler> Handlers => services is null ? [] :
+        [ServiceRoutes.Call.HandleRaw(CallAsync)];
 
     async Task CallAsync(HttpContext http)
     {
-        var (service, action) = ($"{http.Request.RouteValues["service"]}", $"{http.Request.RouteValues["action"]}");
+        var (service, action) = (http.PathValue(ServiceRoutes.Service), http.PathValue(ServiceRoutes.Action));
         try
         {
             var input = await ServiceGateway.ReadAsync(http.Request, http.RequestAborted);

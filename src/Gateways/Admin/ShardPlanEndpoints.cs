@@ -10,11 +10,11 @@ sealed class ShardPlanEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "shards";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil shard plan", "shards/plan", http => AnswerAsync(http, new GetShardChange())),
-        PaletteCommand.Change("quil shard split", HttpMethods.Post, "shards/split", http => ChangeAsync(http, true)),
-        PaletteCommand.Change("quil shard merge", HttpMethods.Post, "shards/merge", http => ChangeAsync(http, false)),
+        ShardingRoutes.GetPlan.Handle(_ => AnswerAsync(new GetShardChange())),
+        ShardingRoutes.Split.Handle(_ => AnswerAsync(new ChangeShards(true))),
+        ShardingRoutes.Merge.Handle(_ => AnswerAsync(new ChangeShards(false))),
     ];
 
     static string TextOf(ShardChangeStep step) => step switch
@@ -27,19 +27,13 @@ sealed class ShardPlanEndpoints(AdminContext context) : ICommandPalette
         _ => "no split or merge is under way",
     };
 
-    Task ChangeAsync(HttpContext http, bool isSplit)
-    {
-        context.RequireWrite(isSplit ? "split the shards" : "merge the shards");
-        return AnswerAsync(http, new ChangeShards(isSplit));
-    }
-
-    async Task AnswerAsync(HttpContext http, object question)
+    async Task<ShardPlanView> AnswerAsync(object question)
     {
         var answer = await context.Actors.Shards.Ask<object>(question, Deadlines.Shards);
         if (answer is ShardsStay stay)
             throw new AdminException(StatusCodes.Status409Conflict, AdminErrors.Conflict, stay.Reason, stay.Hint);
         var (now, goal, step) = (ShardChange)answer;
-        await AdminReply.JsonAsync(http, new ShardPlanView
+        return new ShardPlanView
         {
             Shards = now.ShardCount,
             First = now.First,
@@ -47,6 +41,6 @@ sealed class ShardPlanEndpoints(AdminContext context) : ICommandPalette
             Goal = goal.ShardCount,
             Step = step.ToString().ToLowerInvariant(),
             Text = TextOf(step),
-        }, AdminJson.Default.ShardPlanView);
+        };
     }
 }

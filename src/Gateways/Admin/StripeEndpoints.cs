@@ -8,26 +8,22 @@ namespace QuilActors.Gateways.Admin;
 /// </summary>
 sealed class StripeEndpoints(AdminContext context) : ICommandPalette
 {
-    const int BodyBytesMax = 4096;
-
     public string Name => "holders";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil storage status", "storage/status", http => RunAsync(http, new GetStorageStatus())),
-        PaletteCommand.Change("quil storage add", HttpMethods.Post, "storage/holders", AddAsync),
-        PaletteCommand.Change("quil storage code", HttpMethods.Put, "storage/code", SetCodeAsync),
-        PaletteCommand.Change("quil storage drain", HttpMethods.Post, "storage/holders/{holder}/drain",
-            http => RunAsync(http, new DrainHolder(HolderOf(http)))),
-        PaletteCommand.Change("quil storage rm", HttpMethods.Delete, "storage/holders/{holder}",
-            http => RunAsync(http, new RemoveHolder(HolderOf(http), AdminReply.Flag(http, "force")))),
-        PaletteCommand.Change("quil storage check", HttpMethods.Post, "storage/audit",
-            http => RunAsync(http, new CheckStorage(AdminReply.Flag(http, "readAll")))),
-        PaletteCommand.Change("quil storage prune", HttpMethods.Delete, "storage/unknown-pieces",
-            http => RunAsync(http, new DropUnknownPieces())),
+        StorageRoutes.GetStatus.Handle(http => RunAsync(http, new GetStorageStatus())),
+        StorageRoutes.AddHolder.Handle(AddAsync),
+        StorageRoutes.SetCode.Handle(SetCodeAsync),
+        StorageRoutes.DrainHolder.Handle(http => RunAsync(http, new DrainHolder(HolderOf(http)))),
+        StorageRoutes.RemoveHolder.Handle(
+            http => RunAsync(http, new RemoveHolder(HolderOf(http), http.Flag(StorageRoutes.Force)))),
+        StorageRoutes.Audit.Handle(
+            http => AskAsync<StorageCheckView>(http, new CheckStorage(http.Flag(StorageRoutes.ReadAll)))),
+        StorageRoutes.Prune.Handle(http => RunAsync(http, new DropUnknownPieces())),
     ];
 
-    static string HolderOf(HttpContext http) => (string)http.Request.RouteValues["holder"]!;
+    static string HolderOf(HttpContext http) => http.PathValue(StorageRoutes.Holder);
 
     public static AdminException ErrorOf(StorageRefused refused) => refused.Kind switch
     {
@@ -37,30 +33,26 @@ sealed class StripeEndpoints(AdminContext context) : ICommandPalette
         _ => new(StatusCodes.Status503ServiceUnavailable, AdminErrors.Unavailable, refused.Message),
     };
 
-    async Task AddAsync(HttpContext http)
+    async Task<StorageStatusView> AddAsync(HttpContext http)
     {
-        if (await AdminReply.ReadAsync(http, StorageRequestJson.Default.AddHolderRequest, BodyBytesMax)
-            is not { Address: not null } request)
+        if (await StorageRoutes.AddHolder.ReadAsync(http) is not { Address: not null } request)
             throw AdminException.BadRequest("the body must be JSON with the field address");
-        await RunAsync(http, new AddHolder(request.Address, request.Name, request.Zone, request.SizeBytes));
+        return await RunAsync(http, new AddHolder(request.Address, request.Name, request.Zone, request.SizeBytes));
     }
 
-    async Task SetCodeAsync(HttpContext http)
+    async Task<StorageStatusView> SetCodeAsync(HttpContext http)
     {
-        if (await AdminReply.ReadAsync(http, StorageRequestJson.Default.StorageCodeRequest, BodyBytesMax)
-            is not { Code: not null } request)
+        if (await StorageRoutes.SetCode.ReadAsync(http) is not { Code: not null } request)
             throw AdminException.BadRequest("""the body must be JSON such as {"code":"4/6"}""");
-        await RunAsync(http, new SetStorageCode(request.Code));
+        return await RunAsync(http, new SetStorageCode(request.Code));
     }
 
-    async Task RunAsync(HttpContext http, StorageCommand command)
+    Task<StorageStatusView> RunAsync(HttpContext http, StorageCommand command)
+        => AskAsync<StorageStatusView>(http, command);
+
+    async Task<T> AskAsync<T>(HttpContext http, StorageCommand command)
     {
         var answer = await context.Actors.Storage.Ask<object>(command, StorageCommand.Timeout, http.RequestAborted);
-        await (answer switch
-        {
-            StorageRefused refused => throw ErrorOf(refused),
-            StorageCheckView check => AdminReply.JsonAsync(http, check, StorageJson.Default.StorageCheckView),
-            _ => AdminReply.JsonAsync(http, (StorageStatusView)answer, StorageJson.Default.StorageStatusView),
-        });
+        return answer is StorageRefused refused ? throw ErrorOf(refused) : (T)answer;
     }
 }

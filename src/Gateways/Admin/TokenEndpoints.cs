@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using QuilActors.Actors.Ledger;
 using QuilActors.Gateways.Http;
@@ -12,7 +11,6 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Routes for balances, coins and the orders of this node's wallet.</summary>
 sealed class TokenEndpoints(AdminContext context) : ICommandPalette
 {
-    const int BodyBytesMax = 16 << 10;
     const int CoinsShownMax = 1_000;
     const int LightAttempts = 5;
 
@@ -20,26 +18,26 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
 
     public string Name => "token";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        PaletteCommand.Get("quil token balance", "token", BalanceAsync),
-        PaletteCommand.Get("quil token coins", "token/coins", CoinsAsync),
-        PaletteCommand.Get("quil token orders", "token/orders", OrdersAsync),
-        PaletteCommand.Get("quil token wait", "token/orders/{id}", OrderAsync),
-        PaletteCommand.Get("quil token verify", "token/proof", LightAsync),
-        new("quil token transfer", HttpMethods.Post, "token/transfer", TransferAsync),
-        new("quil token split", HttpMethods.Post, "token/split", SplitAsync),
-        new("quil token merge", HttpMethods.Post, "token/merge", MergeAsync),
-        new("quil token claim", HttpMethods.Post, "token/claim", http => AnswerAsync(http, new ClaimOrder())),
+        TokenRoutes.GetBalance.Handle(BalanceAsync),
+        TokenRoutes.ListCoins.Handle(CoinsAsync),
+        TokenRoutes.ListOrders.Handle(_ => OrdersAsync()),
+        TokenRoutes.GetOrder.Handle(OrderAsync),
+        TokenRoutes.GetProof.Handle(LightAsync),
+        TokenRoutes.Transfer.Handle(TransferAsync),
+        TokenRoutes.Split.Handle(SplitAsync),
+        TokenRoutes.Merge.Handle(MergeAsync),
+        TokenRoutes.Claim.Handle(_ => AnswerAsync(new ClaimOrder())),
     ];
 
     Bytes32 Own => context.Feed.Status?.Address ?? throw Starting();
 
-    async Task BalanceAsync(HttpContext http)
+    async Task<BalanceView> BalanceAsync(HttpContext http)
     {
         var (address, list) = await ListAsync(http);
         var confirmed = (await context.EarningsAsync()).ConfirmedUnits;
-        await AdminReply.JsonAsync(http, new BalanceView
+        return new BalanceView
         {
             Address = address,
             Units = list.Items.Aggregate(UInt128.Zero, static (sum, coin) => checked(sum + coin.Amount)),
@@ -50,7 +48,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
             IsKnown = list.IsKnown,
             FramesBehind = context.Feed.Status!.FramesBehind,
             Warning = WhyStale(context.Feed.Status) is { } why ? $"{why}, so these amounts may be out of date" : null,
-        }, AdminJson.Default.BalanceView);
+        };
     }
 
     /// <summary>A node that follows the chain can be a frame behind for a moment; that is not reported.</summary>
@@ -63,17 +61,17 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         _ => null,
     };
 
-    async Task CoinsAsync(HttpContext http)
+    async Task<ItemList<CoinView>> CoinsAsync(HttpContext http)
     {
         var (_, list) = await ListAsync(http);
-        await AdminReply.JsonAsync(http, new ItemList<CoinView>([.. list.Items
+        return new ItemList<CoinView>([.. list.Items
             .OrderByDescending(static coin => coin.Amount).Take(CoinsShownMax)
-            .Select(static coin => new CoinView(coin.Id, coin.Amount, coin.OriginFrame))]), AdminJson.Default.Coins);
+            .Select(static coin => new CoinView(coin.Id, coin.Amount, coin.OriginFrame))]);
     }
 
     /// <summary>Returns a balance proof for light clients. It retries, because the newest certificate can briefly be
     /// older or newer than the newest final frame.</summary>
-    async Task LightAsync(HttpContext http)
+    async Task<LightView> LightAsync(HttpContext http)
     {
         var owner = AddressIn(http) ?? Own;
         for (var left = LightAttempts; left > 0; left--)
@@ -89,43 +87,41 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
                         "ask a node that followed the chain when the members changed");
                 }
                 var links = trail.Links.Count == 0 ? null : Canonical.ToArray(trail);
-                await AdminReply.JsonAsync(
-                    http, new LightView(Canonical.ToArray(balance), links), AdminJson.Default.LightView);
-                return;
+                return new LightView(Canonical.ToArray(balance), links);
             }
             await Task.Delay(LightPause, http.RequestAborted);
         }
         throw Starting();
     }
 
-    async Task OrderAsync(HttpContext http)
+    async Task<OrderView> OrderAsync(HttpContext http)
     {
-        if (!long.TryParse(http.Request.RouteValues["id"]?.ToString(), NumberStyles.None, CultureInfo.InvariantCulture,
+        if (!long.TryParse(http.PathValue(TokenRoutes.Id), NumberStyles.None, CultureInfo.InvariantCulture,
             out var id))
             throw AdminException.BadRequest("an order id must be a non-negative integer");
-        await AnswerAsync(http, new GetOrder(id));
+        return await AnswerAsync(new GetOrder(id));
     }
 
-    async Task TransferAsync(HttpContext http)
+    async Task<OrderView> TransferAsync(HttpContext http)
     {
-        var asked = await ReadAsync(http, AdminJson.Default.TransferRequest);
+        var asked = await ReadAsync(http, TokenRoutes.Transfer);
         if (asked.To is not { } to || asked.Units is not { } units || units == 0)
             throw AdminException.BadRequest("'to' must be an address, and 'units' must be greater than zero");
-        await AnswerAsync(http, new PayOrder(to, units));
+        return await AnswerAsync(new PayOrder(to, units));
     }
 
-    async Task SplitAsync(HttpContext http)
+    async Task<OrderView> SplitAsync(HttpContext http)
     {
-        var asked = await ReadAsync(http, AdminJson.Default.SplitRequest);
+        var asked = await ReadAsync(http, TokenRoutes.Split);
         if (asked is not { Coin: { } coin, Units: { Count: >= 2 and <= Coin.AtOnceMax } units }
             || units.Contains(UInt128.Zero))
             throw AdminException.BadRequest($"a split needs a coin and 2 to {Coin.AtOnceMax} amounts above zero");
-        await AnswerAsync(http, new CoinOrder(new Split(coin, units)));
+        return await AnswerAsync(new CoinOrder(new Split(coin, units)));
     }
 
-    async Task MergeAsync(HttpContext http)
+    async Task<OrderView> MergeAsync(HttpContext http)
     {
-        var coins = (await ReadAsync(http, AdminJson.Default.MergeRequest)).Coins ?? [];
+        var coins = (await ReadAsync(http, TokenRoutes.Merge)).Coins ?? [];
         if (coins.Count == 0)
         {
             coins = [.. (await AskAsync<CoinList>(context.Actors.Consensus, new GetCoins(Own))).Items
@@ -133,17 +129,17 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         }
         if (coins.Count is < 2 or > Coin.AtOnceMax || coins.Distinct().Count() < coins.Count)
             throw AdminException.BadRequest($"a merge needs 2 to {Coin.AtOnceMax} coins, without duplicates");
-        await AnswerAsync(http, new CoinOrder(new Merge(coins)));
+        return await AnswerAsync(new CoinOrder(new Merge(coins)));
     }
 
-    async Task OrdersAsync(HttpContext http)
+    async Task<ItemList<OrderView>> OrdersAsync()
     {
         var orders = await AskAsync<OrderState[]>(context.Actors.Wallet, new ListOrders());
-        await AdminReply.JsonAsync(http, new ItemList<OrderView>([.. orders.Select(ViewOf)]), AdminJson.Default.Orders);
+        return new ItemList<OrderView>([.. orders.Select(ViewOf)]);
     }
 
-    async Task AnswerAsync(HttpContext http, object question) => await AdminReply.JsonAsync(
-        http, ViewOf(await AskAsync<OrderState>(context.Actors.Wallet, question)), AdminJson.Default.OrderView);
+    async Task<OrderView> AnswerAsync(object question)
+        => ViewOf(await AskAsync<OrderState>(context.Actors.Wallet, question));
 
     static OrderView ViewOf(OrderState order)
         => new(order.Id, $"{order.Phase}", order.Reason, order.Frame, order.Fee > 0 ? order.Fee : null)
@@ -155,7 +151,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
 
     static Bytes32? AddressIn(HttpContext http)
     {
-        var text = http.Request.Query["address"].ToString();
+        var text = http.Text(TokenRoutes.Address);
         return text.Length == 0 ? null : CoinAddress.TryParse(text, out var address, out var fault) ? address
             : throw AdminException.BadRequest(fault);
     }
@@ -167,8 +163,8 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         return list.ExecutedUpTo is null ? throw Starting() : (address, list);
     }
 
-    static async Task<T> ReadAsync<T>(HttpContext http, JsonTypeInfo<T> type) where T : class
-        => await AdminReply.ReadAsync(http, type, BodyBytesMax)
+    static async Task<T> ReadAsync<T>(HttpContext http, AdminRoute<T, OrderView> route) where T : class
+        => await route.ReadAsync(http)
             ?? throw AdminException.BadRequest($"the body is not a valid {typeof(T).Name}; see docs/openapi.json");
 
     static AdminException Starting()

@@ -10,24 +10,21 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>GET /api/v1/actors/trace: streams one actor's messages as JSON Lines for a limited time.</summary>
 sealed class TraceEndpoint(AdminContext context)
 {
-    const int SecondsMax = 3600;
-    const int PerSecondMax = 10_000;
-
     /// <summary>Messages buffered for a slow client; further ones are dropped.</summary>
     const int WaitingMax = 1000;
 
     public async Task HandleAsync(HttpContext http)
     {
         var path = ActorEndpoints.Path(http);
-        var direction = http.Request.Query["direction"].ToString() switch
+        var direction = http.Text(ActorRoutes.Direction) switch
         {
             "" or "both" => TraceDirection.Both,
             "in" => TraceDirection.In,
             "out" => TraceDirection.Out,
             _ => throw AdminException.BadRequest("direction must be in, out or both"),
         };
-        var limit = (int)NodeEndpoints.Number(http, "limit", 1, PerSecondMax, 100);
-        var seconds = NodeEndpoints.Number(http, "seconds", 1, SecondsMax, 10);
+        var limit = (int)http.Number(ActorRoutes.Rate);
+        var seconds = http.Number(ActorRoutes.Seconds);
         var waiting = Channel.CreateBounded<TraceLine>(
             new BoundedChannelOptions(WaitingMax) { FullMode = BoundedChannelFullMode.DropWrite });
         using var trace = Begin(path, direction, limit, waiting.Writer);
@@ -38,7 +35,7 @@ sealed class TraceEndpoint(AdminContext context)
             .SelectAsync(1, async message =>
             {
                 await JsonLines.WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(
-                    message with { Skipped = trace.Skipped }, AdminJson.Default.TraceLine));
+                    message with { Skipped = trace.Skipped }, ActorRoutes.Trace.Line));
                 return message;
             })
             .RunWith(Sink.Ignore<TraceLine>(), context.System.Materializer());

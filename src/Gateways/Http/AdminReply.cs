@@ -73,7 +73,7 @@ sealed class AdminException(int status, string code, string message, string hint
     }
 }
 
-/// <summary>Reads JSON requests and writes JSON responses.</summary>
+/// <summary>Writes JSON responses.</summary>
 static class AdminReply
 {
     public static async Task JsonAsync<T>(HttpContext http, T value, JsonTypeInfo<T> type, int status = 200)
@@ -83,33 +83,6 @@ static class AdminReply
         http.Response.Headers.CacheControl = "no-store";
         await JsonSerializer.SerializeAsync(http.Response.Body, value, type, http.RequestAborted);
     }
-
-    /// <summary>Deserializes the body; null if it is not valid JSON of that type.</summary>
-    /// <exception cref="AdminException">It has more than <paramref name="bytesMax"/> bytes.</exception>
-    public static async Task<T?> ReadAsync<T>(HttpContext http, JsonTypeInfo<T> type, int bytesMax)
-        where T : class
-    {
-        var body = new byte[bytesMax + 1];
-        var length = await http.Request.Body.ReadAtLeastAsync(
-            body, body.Length, throwOnEndOfStream: false, http.RequestAborted);
-        if (length > bytesMax)
-            throw AdminException.BadRequest($"the body has more than {bytesMax} bytes");
-        try
-        {
-            return JsonSerializer.Deserialize(body.AsSpan(0, length), type);
-        }
-        catch (BadAddressException bad)
-        {
-            throw AdminException.BadRequest(bad.Message);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Whether a query parameter is <c>true</c>.</summary>
-    public static bool Flag(HttpContext http, string name) => bool.TryParse(http.Request.Query[name], out var on) && on;
 
     public static Task ErrorAsync(HttpContext http, AdminException error)
     {

@@ -17,17 +17,11 @@ sealed class MqttEndpoints(MqttGateway? gateway) : ICommandPalette
 
     public string Name => "ipc";
 
-    public IReadOnlyList<PaletteCommand> Commands => gateway is null ? []
-        : [PaletteCommand.Get("quil ipc sub|call", "ipc", http => UpgradeAsync(http, isAdmin: true))];
+    public IReadOnlyList<AdminHandler> Handlers => gateway is null ? []
+        : [ServiceRoutes.OpenAdminMqtt.HandleRaw(http => UpgradeAsync(http, isAdmin: true))];
 
-    public void Map(WebApplication app)
-    {
-        if (gateway is not null)
-        {
-            app.MapGet("/mqtt", http => UpgradeAsync(http, isAdmin: false))
-                .AllowAnonymous().WithMetadata(new AllowAnyHost());
-        }
-    }
+    public IReadOnlyList<AdminHandler> PublicHandlers => gateway is null ? []
+        : [ServiceRoutes.OpenMqtt.HandleRaw(http => UpgradeAsync(http, isAdmin: false))];
 
     /// <summary>Intercepts WebSocket upgrades to <c>/mqtt</c> over HTTPS; other requests there address a bucket of that
     /// name.</summary>

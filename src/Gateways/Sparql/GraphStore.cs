@@ -50,7 +50,7 @@ static class GraphStore
             "body", $"{bytesMax} bytes", "`quil hg load` stores larger files", GraphFault.TooLarge);
         var named = graph is { IsDefaultGraph: false } ? graph.Text : null;
         var isNew = false;
-        var isUpsert = call["replace"] switch
+        var isUpsert = call[GraphRoutes.Replace] switch
         {
             null => false,
             "subjects" => true,
@@ -87,7 +87,7 @@ static class GraphStore
         }));
     }
 
-    static Term? GraphOf(SparqlCall call) => (call["graph"], call["default"]) switch
+    static Term? GraphOf(SparqlCall call) => (call[GraphRoutes.Graph], call[GraphRoutes.DefaultGraph]) switch
     {
         (null, null) => null,
         (null, _) => Term.DefaultGraph,
@@ -96,7 +96,7 @@ static class GraphStore
     };
 
     /// <summary>Requests that name the same document share the labels of their blank nodes.</summary>
-    static BlankNodes? BlanksOf(SparqlCall call, RdfFormat format) => call["document"] switch
+    static BlankNodes? BlanksOf(SparqlCall call, RdfFormat format) => call[GraphRoutes.Document] switch
     {
         null => null,
         _ when !format.IsLines => throw AdminException.BadRequest("a document in parts must be N-Triples or N-Quads"),

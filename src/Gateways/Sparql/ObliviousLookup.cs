@@ -10,7 +10,7 @@ static class ObliviousLookup
     public static async Task<RequestDelegate> ExchangeAsync(HttpContext http, GraphDatabase graphs, GraphTurn turn)
     {
         var call = new SparqlCall(http);
-        var scope = LookupScope.Parse(call["graph"], call["store"]);
+        var scope = LookupScope.Parse(call[GraphRoutes.LookupGraph], call[GraphRoutes.Store]);
         if (call.MediaType != PageRequest.MediaType)
             throw call.WrongMediaType(PageRequest.MediaType);
         using var body = await call.ReadBodyAsync(PageRequest.BytesMax)

@@ -36,6 +36,8 @@ sealed class SparqlCall
         _ => throw AdminException.BadRequest($"the parameter '{name}' is given more than once"),
     };
 
+    public string? this[RouteParameter parameter] => this[parameter.Name];
+
     public AdminException WrongMediaType(params IEnumerable<string> known) => new(415, AdminErrors.BadRequest,
         $"a body of type '{GraphException.Excerpt(MediaType)}' is not supported",
         $"set Content-Type to one of {string.Join(", ", known)}");
@@ -67,12 +69,13 @@ sealed class SparqlCall
         return body;
     }
 
-    public Dataset? DatasetBy(string merged, string named) => Dataset.Of(Graphs(merged), Graphs(named));
+    public Dataset? DatasetBy(RouteParameter merged, RouteParameter named)
+        => Dataset.Of(Graphs(merged.Name), Graphs(named.Name));
 
     /// <summary>There is no default base IRI: using the node's URL would give different IRIs on each node.</summary>
     public SparqlRequest Begin(GraphTurn turn, Dataset? dataset = null) => turn.Request(
-        this["base"] is { Length: > 0 } iri ? Iris.Named(iri).Text : null, dataset,
-        this["timeout"] is not { Length: > 0 } text ? null
+        this[GraphRoutes.BaseIri] is { Length: > 0 } iri ? Iris.Named(iri).Text : null, dataset,
+        this[GraphRoutes.Timeout] is not { Length: > 0 } text ? null
             : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var seconds) && seconds > 0
                 ? TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue))
                 : throw AdminException.BadRequest("timeout must be a number of seconds above 0"));
@@ -81,14 +84,15 @@ sealed class SparqlCall
     /// format.</summary>
     public RdfFormat Choose(IReadOnlyList<RdfFormat> formats)
     {
-        if (All("format").Select(name => RdfFormat.Find(formats, name)).OfType<RdfFormat>()
+        if (All(GraphRoutes.Format.Name).Select(name => RdfFormat.Find(formats, name)).OfType<RdfFormat>()
             .FirstOrDefault() is { } named)
             return named;
         var accepted = _http.Request.GetTypedHeaders().Accept;
-        if (accepted.Count == 0 && !All("format").Any())
+        if (accepted.Count == 0 && !All(GraphRoutes.Format.Name).Any())
             return formats[0];
         var best = formats.MaxBy(format => Preference(format, accepted))!;
-        return Preference(best, accepted) is ( > 0, var exactness) && (exactness > 0 || !All("format").Any())
+        return Preference(best, accepted) is ( > 0, var exactness)
+            && (exactness > 0 || !All(GraphRoutes.Format.Name).Any())
             ? best
             : throw new GraphException(GraphFault.Format, "this result cannot be written in the requested format",
                 $"use one of {string.Join(", ", formats.Select(format => $"{format} ({format.MediaTypes[0]})"))}");

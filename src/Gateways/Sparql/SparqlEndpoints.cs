@@ -19,35 +19,28 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
 
     public string Name => "graphs";
 
-    public IReadOnlyList<PaletteCommand> Commands =>
+    public IReadOnlyList<AdminHandler> Handlers =>
     [
-        Route("", HttpMethods.Get, "sparql", AnswerAsync),
-        Route("quil hg query, explain", HttpMethods.Post, "sparql", AnswerAsync),
-        Route("quil hg update", HttpMethods.Post, "sparql/update", AnswerAsync),
-        Route("quil hg dump", HttpMethods.Get, "graphs", GraphStore.GetAsync),
-        Route("", HttpMethods.Head, "graphs", GraphStore.GetAsync),
-        Route("quil hg load", HttpMethods.Post, "graphs", GraphStore.StoreAsync),
-        Route("", HttpMethods.Put, "graphs", GraphStore.StoreAsync),
-        Route("", HttpMethods.Delete, "graphs", GraphStore.DeleteAsync),
-        Route("quil hg kv get --oblivious", HttpMethods.Post, "graphs/oblivious", ObliviousLookup.ExchangeAsync),
+        Route(GraphRoutes.GetQuery, AnswerAsync),
+        Route(GraphRoutes.PostQuery, AnswerAsync),
+        Route(GraphRoutes.Update, AnswerAsync),
+        Route(GraphRoutes.Export, GraphStore.GetAsync),
+        Route(GraphRoutes.Exists, GraphStore.GetAsync),
+        Route(GraphRoutes.Add, GraphStore.StoreAsync),
+        Route(GraphRoutes.Put, GraphStore.StoreAsync),
+        Route(GraphRoutes.Delete, GraphStore.DeleteAsync),
+        Route(GraphRoutes.Exchange, ObliviousLookup.ExchangeAsync),
     ];
 
-    /// <summary>Whether routing chose one of these.</summary>
-    public static bool Serve(HttpContext http) => http.GetEndpoint() is Microsoft.AspNetCore.Routing.RouteEndpoint
-    {
-        RoutePattern.RawText: "/api/v1/sparql" or "/api/v1/sparql/update" or "/api/v1/graphs"
-            or "/api/v1/graphs/oblivious",
-    };
-
     public static RequestDelegate Tell(Stored stored, int status = 200) => http => AdminReply.JsonAsync(
-        http, new StoredView(stored.Inserted, stored.Deleted), GraphJson.Default.StoredView, status);
+        http, new StoredView(stored.Inserted, stored.Deleted), GraphRoutes.Update.Response, status);
 
     static async Task<RequestDelegate> AnswerAsync(HttpContext http, GraphDatabase graphs, GraphTurn turn)
     {
         var (call, isPost) = (new SparqlCall(http), HttpMethods.IsPost(http.Request.Method));
         if (isPost)
             await call.ReadTextAsync(graphs.Limits);
-        return (call["query"], call["update"]) switch
+        return (call[GraphRoutes.Query], call["update"]) switch
         {
             ({ } query, null) => (await QueryAsync(query, call, graphs, turn)).SendAsync,
             (null, { } update) when isPost => Tell(await UpdateAsync(update, call, turn)),
@@ -60,9 +53,9 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
 
     static async Task<BufferedResponse> QueryAsync(string text, SparqlCall call, GraphDatabase graphs, GraphTurn turn)
     {
-        var request = call.Begin(turn, call.DatasetBy("default-graph-uri", "named-graph-uri"));
+        var request = call.Begin(turn, call.DatasetBy(GraphRoutes.DefaultGraphUri, GraphRoutes.NamedGraphUri));
         var query = await turn.ComputeAsync(() => new Query(text, request));
-        var explain = call["explain"]?.ToLowerInvariant();
+        var explain = call[GraphRoutes.Explain]?.ToLowerInvariant();
         var format = explain is null or "0" or "false" ? call.Choose(query.Formats) : null;
         return await turn.ReadAsync(stored => Answer(ServiceSource.Beside(stored, graphs.Services, request.Budget)));
 
@@ -74,11 +67,11 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
 
     static async Task<Stored> UpdateAsync(string text, SparqlCall call, GraphTurn turn)
     {
-        if (call["explain"] is not null)
+        if (call[GraphRoutes.Explain] is not null)
             throw AdminException.BadRequest("an update has no plan to show; explain its WHERE clause in a SELECT");
-        var request = call.Begin(turn, call.DatasetBy("using-graph-uri", "using-named-graph-uri"));
+        var request = call.Begin(turn, call.DatasetBy(GraphRoutes.UsingGraphUri, GraphRoutes.UsingNamedGraphUri));
         var update = await turn.ComputeAsync(() => new Update(text, request));
-        return await turn.ChangeAsync(update.Run, update.Reads, call["atomic"]?.ToLowerInvariant() switch
+        return await turn.ChangeAsync(update.Run, update.Reads, call[GraphRoutes.Atomic]?.ToLowerInvariant() switch
         {
             null or "0" or "false" => Atomicity.Default,
             "" or "1" or "true" => Atomicity.Required,
@@ -94,7 +87,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         return BufferedResponse.Of(graphs.Folder, format.MediaTypes[0], output => AnswerWriter.Write(
         [
             new(service, RdfNames.Type, Term.Iri(Described + "Service")),
-            Has("endpoint", $"http://{http.Request.Host}/api/v1/sparql"),
+            Has("endpoint", $"http://{http.Request.Host}{GraphRoutes.GetQuery.Path}"),
             Has("supportedLanguage", Described + "SPARQL11Query"),
             Has("supportedLanguage", Described + "SPARQL11Update"),
             .. formats.Select(name => Has("resultFormat", "http://www.w3.org/ns/formats/" + name)),
@@ -113,8 +106,8 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         static Quad Says(Term node, string property, Term value) => new(node, Term.Iri(Described + property), value);
     }
 
-    PaletteCommand Route(string verbs, string method, string route, GraphHandler handle)
-        => new(verbs, method, route, async http =>
+    AdminHandler Route(AdminRoute route, GraphHandler handle)
+        => route.HandleRaw(async http =>
         {
             var graphs = database ?? throw new AdminException(503, AdminErrors.Unavailable, "this node has no graphs");
             var (user, gone) = (http.Features.Get<IGraphUser>(), http.RequestAborted);

@@ -7,9 +7,8 @@ namespace QuilActors.Protocols.Lookups;
 /// <param name="Store">The class of a key-value store's entries; null for the subjects of the graph.</param>
 sealed record LookupScope(Term Graph, Term? Store)
 {
-    /// <summary>The route below <c>/api/v1/</c>, with its parameters.</summary>
-    public string Route
-        => $"graphs/oblivious?graph={Uri.EscapeDataString(Graph.Text)}&store={Uri.EscapeDataString(Store?.Text ?? "")}";
+    /// <summary>A text that identifies the scope. IRIs have no spaces.</summary>
+    public string Key => $"{Graph.Text} {Store?.Text}";
 
     /// <exception cref="GraphException">A parameter is neither empty nor an IRI.</exception>
     public static LookupScope Parse(string? graph, string? store) => new(

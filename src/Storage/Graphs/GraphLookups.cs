@@ -39,7 +39,7 @@ sealed class GraphLookups(TimeProvider time) : IDisposable
         var request = PageRequest.Parse(message);
         if (request.Kind != RequestKind.Hello)
             return await turn.ComputeAsync(() => Find(scope, request.Table)?.Answer(request) ?? PageRequest.Stale());
-        using var alone = await _builders.EnterAsync(scope.Route, cancel);
+        using var alone = await _builders.EnterAsync(scope.Key, cancel);
         var budget = turn.Request().Budget;
         var table = await turn.ReadUnrestrictedAsync((source, view) => Refresh(scope, user, source, view, budget));
         return table.Answer(request);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Shell;
+using QuilActors.Protocols.Admin;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Apps;
@@ -29,7 +30,8 @@ public sealed class TriggerFaultTests(FaultNetwork network) : FaultTest(network)
             if (i == Uploads / 4)
                 await Network.KillAsync(2);
             using var content = new StringContent($"{i}");
-            await admin.DoAsync(HttpMethod.Put, $"objects/intake/in/{i}", content, cancel);
+            await admin.DoAsync(ObjectRoutes.Put.With(ObjectRoutes.Bucket, "intake").With(ObjectRoutes.Key, $"in/{i}"),
+                content, cancel);
         });
         await Eventually.ReadAsync(CountUnhandledAsync, count => count == 0);
         Assert.Equal(0, (int)(await app.CommandAsync("show"))["deadLetters"]!);

@@ -80,14 +80,16 @@ public sealed class ClusterTests
         await killed.KillAsync(default);
         await WriteOn(2);
         using var admin = AdminClient.ForSocket(leader.Layout.AdminSocket, Hang.Limit);
-        Assert.Contains((await admin.GetAsync("cluster/moves", AdminJson.Default.MachineMoves, default)).Items,
+        Assert.Contains((await admin.CallAsync(ClusterRoutes.ListMoves, default)).Items,
             move => move.From == killed.Layout.Name && move.Shards.Length > 0);
         Assert.All(await machines.AskAsync(leader), static one => Assert.Equal(one.IsSelf, one.LagSeconds == 0));
 
         // A request that names no machine means the one that receives it, but a malformed request must not.
         using var malformed = new StringContent("{machine:m2}");
-        Assert.Contains("JSON", (await Assert.ThrowsAsync<CliException>(() => admin.PostAsync(
-            "cluster/down", malformed, AdminJson.Default.MachineRequest, default))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "JSON",
+            (await Assert.ThrowsAsync<CliException>(
+            () => admin.UploadAsync(ClusterRoutes.Down, malformed, default))).Message, StringComparison.Ordinal);
 
         // A shard has gone from a machine and come back to it. The next start reads what it wrote in each place.
         await leader.KillAsync(default);

@@ -58,7 +58,7 @@ sealed class MachineProcesses : IAsyncDisposable
         using var admin = AdminClient.ForSocket(machine.Layout.AdminSocket, TimeSpan.FromSeconds(30));
         try
         {
-            return (await admin.GetAsync("cluster", AdminJson.Default.Machines, Limit.Token)).Items;
+            return (await admin.CallAsync(ClusterRoutes.List, Limit.Token)).Items;
         }
         catch (CliException)
         {

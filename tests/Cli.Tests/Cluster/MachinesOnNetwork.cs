@@ -168,19 +168,18 @@ sealed class MachinesOnNetwork : IAsyncDisposable
         => (await FramesAsync(Machines[machine])).Keys.DefaultIfEmpty().Max();
 
     static async Task<IReadOnlyDictionary<ulong, string>> FramesAsync(ChildNode node)
-        => (await TryAsync(node, "frames?count=256", AdminJson.Default.Frames))
+        => (await TryAsync(node, ChainRoutes.ListFrames.With(ChainRoutes.Count, 256)))
             .ToDictionary(static frame => frame.Number, static frame => frame.Selector.ToString());
 
     static Task<IReadOnlyList<MachineView>> AskAsync(ChildNode machine)
-        => TryAsync(machine, "cluster", AdminJson.Default.Machines);
+        => TryAsync(machine, ClusterRoutes.List);
 
-    static async Task<IReadOnlyList<T>> TryAsync<T>(
-        ChildNode node, string path, System.Text.Json.Serialization.Metadata.JsonTypeInfo<ItemList<T>> type)
+    static async Task<IReadOnlyList<T>> TryAsync<T>(ChildNode node, AdminRoute<ItemList<T>> route)
     {
         using var admin = AdminClient.ForSocket(node.Layout.AdminSocket, TimeSpan.FromSeconds(5));
         try
         {
-            return (await admin.GetAsync(path, type, CancellationToken.None)).Items;
+            return (await admin.CallAsync(route, CancellationToken.None)).Items;
         }
         catch (CliException)
         {

@@ -1,5 +1,6 @@
 using QuilActors.Cli.Fs;
 using QuilActors.Cli.Shell;
+using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Cli.Tests.Fs;
 
@@ -28,7 +29,8 @@ public sealed class RemotePathTests
     [Fact]
     public void A_bucket_has_no_key()
     {
-        Assert.Equal("bucket?name=docs", RemotePath.ParseBucket("fs://docs/").BucketRoute);
+        Assert.Equal(
+            "/api/v1/bucket?name=docs", RemotePath.ParseBucket("fs://docs/").BucketRoute(BucketRoutes.Get).Target());
         Assert.Throws<CliException>(() => RemotePath.ParseBucket("fs://docs/a"));
     }
 
@@ -43,7 +45,8 @@ public sealed class RemotePathTests
     [InlineData("\\..\\ä €\U0001f600")]
     public void A_name_arrives_as_it_was_typed(string key)
     {
-        var url = new Uri(new Uri("http://localhost/api/v1/"), RemotePath.Parse($"fs://a/{key}").ObjectRoute);
+        var url = new Uri(
+            new Uri("http://localhost"), RemotePath.Parse($"fs://a/{key}").ObjectRoute(ObjectRoutes.Get).Target());
         Assert.Equal("/api/v1/object", url.AbsolutePath);
         var items = url.Query[1..].Split('&');
         Assert.Equal(["bucket=a", "key=" + key], items.Select(Uri.UnescapeDataString));

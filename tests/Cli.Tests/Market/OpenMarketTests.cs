@@ -53,7 +53,7 @@ public sealed class OpenMarketTests : IAsyncLifetime
         foreach (var name in (string[])["market", "a1"])
         {
             using var admin = AdminClient.ForSocket(LayoutOf(name).AdminSocket, Hang.Limit);
-            Assert.Empty((await admin.GetAsync("peers", AdminJson.Default.Peers, CancellationToken.None)).Items);
+            Assert.Empty((await admin.CallAsync(NodeRoutes.ListPeers, CancellationToken.None)).Items);
         }
     }
 

@@ -68,7 +68,7 @@ public sealed class UserLookupTests(RunningNetwork network)
         public List<byte[]> Replies { get; } = [];
 
         public List<(string, int, int)> Sizes
-            => [.. Requests.Zip(Replies, static (sent, reply) => (sent.Scope.Route, sent.Bytes.Length, reply.Length))];
+            => [.. Requests.Zip(Replies, static (sent, reply) => (sent.Scope.Key, sent.Bytes.Length, reply.Length))];
 
         public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
         {

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using QuilActors.Actors.Inspection;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Cli.Tests.Reference;
 
@@ -41,15 +42,15 @@ public sealed partial class DocumentedApiTests(RunningNetwork network)
         using var client = Client();
         foreach (var (method, target, status) in Samples)
             Assert.Equal((target, status), (target, await CheckAsync(client, method, "/api/v1/" + target)));
-        var reads = RouteCatalog.All().Where(route => route.Key.StartsWith("GET ", StringComparison.Ordinal)
-            && route.Responses is [{ MediaType: Json }, ..] && !route.Key.Contains('{')
+        var reads = ServedRoutes.Declared().Where(route => route.Method == "GET" && route != HolderRoutes.GetStatus
+            && route.Responses.FirstOrDefault()?.MediaType == Json && !route.Path.Contains('{')
             && !route.Parameters.Any(parameter => parameter.IsRequired)).ToArray();
         Assert.NotEmpty(reads);
         foreach (var route in reads)
         {
             // These nodes have no cluster (409), and may not have a final frame yet (503).
-            var status = await CheckAsync(client, "get", route.Key.Split(' ')[1]);
-            Assert.True(status is 200 or 409 or 503, $"{route.Key} responded with {status}");
+            var status = await CheckAsync(client, "get", route.Path);
+            Assert.True(status is 200 or 409 or 503, $"{route} responded with {status}");
         }
     }
 

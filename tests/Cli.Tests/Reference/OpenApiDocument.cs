@@ -2,11 +2,12 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.WebUtilities;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Cli.Tests.Reference;
 
-/// <summary>Generates docs/openapi.json from the mapped routes and <see cref="RouteCatalog"/>.</summary>
+/// <summary>Generates docs/openapi.json from the declarations of the served routes.</summary>
 static class OpenApiDocument
 {
     const string Introduction = """
@@ -36,14 +37,16 @@ static class OpenApiDocument
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    public static string Generate(MappedRoute[] mapped, RouteDescription[] descriptions)
+    public static string Generate(IReadOnlyList<AdminHandler> atMember, IReadOnlyList<AdminHandler> atHolder)
     {
         var (schemas, paths) = (new JsonSchemas(), new JsonObject());
-        foreach (var description in descriptions)
+        var handlers = atMember.UnionBy(atHolder.Select(one => one with { Palette = "holder" }), one => one.Route);
+        foreach (var handler in handlers.OrderBy(one => one.Route.Path, StringComparer.Ordinal))
         {
-            var route = mapped.Single(one => one.Key == description.Key);
-            var path = paths[route.Path] ??= new JsonObject();
-            path[route.Method.ToLowerInvariant()] = Operation(route, description, schemas);
+            var place = !atMember.Contains(handler) ? " Only a holder serves it."
+                : atHolder.Any(one => one.Route == handler.Route) ? " A holder serves it too." : "";
+            var path = paths[PathOf(handler.Route)] ??= new JsonObject();
+            path[handler.Route.Method.ToLowerInvariant()] = Operation(handler.Route, handler.Palette, place, schemas);
         }
         return new JsonObject
         {
@@ -54,57 +57,73 @@ static class OpenApiDocument
             ["paths"] = paths,
             ["components"] = Fields(
                 ("securitySchemes", SecuritySchemes()),
-                ("responses", Fields(("Error", Response(Errors, [AdminJson.Default.ErrorView], schemas)))),
+                ("responses", Fields(("Error", Fields(("description", Errors), ("content",
+                    Fields(("application/json", Fields(("schema", schemas.Of(AdminJson.Default.ErrorView)))))))))),
                 ("schemas", schemas.Components())),
         }.ToJsonString(Format) + "\n";
     }
 
-    static JsonObject Operation(MappedRoute route, RouteDescription description, JsonSchemas schemas)
+    static string PathOf(AdminRoute route) => route.Path.Replace("**", "");
+
+    static JsonObject Operation(AdminRoute route, string? palette, string place, JsonSchemas schemas)
     {
-        var words = route.Path.Replace("/api/v1", "").Replace("{", "by/").Replace("}", "").Split('/')[1..];
-        var remarks = description.Remark
-            + (route.Command is { Allowed: false } ? " Responds with 403 unless `quil.admin.allow-write` is on." : "")
-            + (route.Command is { Verbs.Length: > 0 } ? $" Used by `{route.Command.Verbs}`." : "");
+        var words = PathOf(route).Replace("/api/v1", "").Replace("{", "by/").Replace("}", "").Split('/')[1..];
+        var remarks = route.Remark + place
+            + (route.Right.GuardedChange is null ? "" : " Responds with 403 unless `quil.admin.allow-write` is on.")
+            + (route.Commands.Length > 0 ? $" Used by `{route.Commands}`." : "");
         var responses = new JsonObject();
-        foreach (var status in description.Statuses)
-            responses[$"{status}"] = Response(ReasonPhrases.GetReasonPhrase(status), description.Responses, schemas);
+        foreach (var status in route.Statuses)
+            responses[$"{status}"] = Response(ReasonPhrases.GetReasonPhrase(status), route, schemas);
         responses["default"] = Fields(("$ref", "#/components/responses/Error"));
         return Fields(
             ("operationId", route.Method.ToLowerInvariant()
                 + string.Concat(words.Select(word => char.ToUpperInvariant(word[0]) + word[1..]))),
-            ("tags", JsonSchemas.Strings([route.Palette ?? "general"])),
-            ("summary", description.Summary),
+            ("tags", JsonSchemas.Strings([palette ?? "general"])),
+            ("summary", route.Summary),
             ("description", remarks.Length == 0 ? null : remarks.Trim()),
-            ("security", route.IsAnonymous ? Security()
-                : route.Palette == "graphs" ? Security("adminToken", "session", "accessKey") : null),
-            ("parameters", description.Parameters.Length == 0 ? null
-                : new JsonArray([.. description.Parameters.Select(parameter => Parameter(route, parameter))])),
-            ("requestBody", description.Requests.Length == 0 ? null
-                : Fields(("required", true), ("content", Content(description.Requests, schemas)))),
+            ("security", route.Right.IsAnonymous ? Security()
+                : route.Right.AcceptsAccessKey ? Security("adminToken", "session", "accessKey") : null),
+            ("parameters", route.Parameters.Length == 0 ? null
+                : new JsonArray([.. route.Parameters.Select(parameter => Parameter(route, parameter))])),
+            ("requestBody", !route.Requests.Any() ? null
+                : Fields(("required", true), ("content", Content(route, route.Requests, schemas)))),
             ("responses", responses));
     }
 
-    static JsonObject Parameter(MappedRoute route, RouteParameter parameter)
+    static JsonObject Parameter(AdminRoute route, RouteParameter parameter)
     {
-        var isInPath = route.Path.Contains($"{{{parameter.Name}}}");
+        var isInPath = PathOf(route).Contains($"{{{parameter.Name}}}");
         return Fields(
             ("name", parameter.Name), ("in", isInPath ? "path" : parameter.IsHeader ? "header" : "query"),
             ("required", isInPath || parameter.IsRequired), ("description", parameter.Description),
-            ("schema", parameter.Schema.DeepClone()));
+            ("schema", SchemaOf(parameter)));
     }
 
-    static JsonObject Response(string description, RouteBody[] bodies, JsonSchemas schemas)
-        => Fields(("description", description), ("content", bodies.Length == 0 ? null : Content(bodies, schemas)));
+    static JsonObject SchemaOf(RouteParameter parameter) => parameter switch
+    {
+        NumberParameter number => Fields(
+            ("type", "integer"), ("format", number.Default is null ? "int64" : null), ("minimum", number.Min),
+            ("maximum", number.Max == long.MaxValue ? null : number.Max), ("default", number.Default)),
+        FlagParameter => Fields(("type", "string"), ("enum", JsonSchemas.Strings(["true", "false"]))),
+        { Values: [_, ..] } => Fields(("type", "string"), ("enum", JsonSchemas.Strings(parameter.Values))),
+        { IsRepeated: true } => Fields(("type", "array"), ("items", JsonSchemas.Typed("string"))),
+        _ => JsonSchemas.Typed(parameter.IsDecimal ? "number" : "string"),
+    };
 
-    static JsonObject Content(RouteBody[] bodies, JsonSchemas schemas)
+    static JsonObject Response(string description, AdminRoute route, JsonSchemas schemas) => Fields(
+        ("description", description),
+        ("content", route.Responses.Any() ? Content(route, route.Responses, schemas) : null));
+
+    static JsonObject Content(AdminRoute route, IEnumerable<RouteBody> bodies, JsonSchemas schemas)
     {
         var content = new JsonObject();
         foreach (var body in bodies)
         {
-            var schema = body.Type is null ? null : schemas.Of(body.Type);
+            var contract = body.Type is null ? null : route.ContractOf(body.Type);
+            var schema = contract is null ? null : schemas.Of(contract);
             if (body.RequiredFields.Length > 0)
             {
-                Assert.Empty(body.RequiredFields.Except(body.Type!.Properties.Select(property => property.Name)));
+                Assert.Empty(body.RequiredFields.Except(contract!.Properties.Select(property => property.Name)));
                 schema!["required"] = JsonSchemas.Strings(body.RequiredFields);
             }
             content.Add(body.MediaType, Fields(("schema", schema)));

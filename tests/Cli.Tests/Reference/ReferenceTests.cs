@@ -13,9 +13,6 @@ public sealed partial class ReferenceTests
     [GeneratedRegex(@"\.Create\w*(?:Counter|Gauge|Histogram)(?:<\w+>)?\(\s*""([\w.]+)""")]
     static partial Regex InstrumentName { get; }
 
-    [GeneratedRegex(@"(?:Request\.Query(?:\[|\.\w+\()|Number\w*\(http, )""([\w-]+)""")]
-    static partial Regex QueryParameterName { get; }
-
     static RootCommand Commands() => CommandTree.Build(new CliContext(TextWriter.Null, TextWriter.Null, _ => null));
 
     [Fact]
@@ -63,12 +60,8 @@ public sealed partial class ReferenceTests
     [Fact]
     public async Task The_OpenAPI_document_lists_every_route()
     {
-        await using var node = new FakeNode();
-        var (mapped, listed) = (await MappedRoute.AllAsync(node), RouteCatalog.All());
-        AssertListed(nameof(RouteCatalog), [.. mapped.Select(one => one.Key)], [.. listed.Select(one => one.Key)]);
-        AssertNone("add these parameters to RouteCatalog", Checkout.Search("src/Gateways/Admin", QueryParameterName)
-            .Except(listed.SelectMany(route => route.Parameters).Select(parameter => parameter.Name)));
-        AssertCurrent("docs/openapi.json", OpenApiDocument.Generate(mapped, listed));
+        await using var served = new ServedRoutes(allowWrite: false);
+        AssertCurrent("docs/openapi.json", OpenApiDocument.Generate(served.AtMember, ServedRoutes.AtHolder));
     }
 
     static void AssertListed(string catalog, string[] actual, string[] listed)

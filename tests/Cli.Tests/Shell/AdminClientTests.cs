@@ -68,7 +68,9 @@ public sealed class AdminClientTests : IAsyncLifetime
     }
 
     Task<SessionView> UploadAsync() => _client.UploadAsync(
-        HttpMethod.Put, "put", new ByteArrayContent(new byte[1 << 20]), AdminJson.Default.SessionView, default);
+        Route("PUT put") with { IsLongRunning = true }, new ByteArrayContent(new byte[1 << 20]), default);
+
+    static AdminRoute<SessionView> Route(string line) => new(line, "", AdminJson.Default);
 
     [Fact]
     public async Task An_upload_goes_on_while_the_node_lives() => Assert.Equal("x", (await UploadAsync()).Csrf);
@@ -77,7 +79,7 @@ public sealed class AdminClientTests : IAsyncLifetime
     public async Task A_download_goes_on_while_the_node_lives()
     {
         var body = new MemoryStream();
-        await _client.DownloadAsync("get", body, default);
+        await _client.DownloadAsync(Route("GET get"), body, default);
         Assert.Equal("first last", Encoding.ASCII.GetString(body.ToArray()));
     }
 
@@ -87,11 +89,11 @@ public sealed class AdminClientTests : IAsyncLifetime
         _isGone = true;
         Assert.Equal(ExitCode.Timeout, (await Assert.ThrowsAsync<CliException>(UploadAsync)).ExitCode);
         Assert.Equal(ExitCode.Timeout, (await Assert.ThrowsAsync<CliException>(
-            () => _client.DownloadAsync("get", Stream.Null, default))).ExitCode);
+            () => _client.DownloadAsync(Route("GET get"), Stream.Null, default))).ExitCode);
     }
 
     [Fact]
     public async Task An_answer_without_a_transfer_has_the_timeout()
         => Assert.Equal(ExitCode.Timeout, (await Assert.ThrowsAsync<CliException>(
-            () => _client.GetAsync("question", AdminJson.Default.SessionView, default))).ExitCode);
+            () => _client.CallAsync(Route("GET question"), default))).ExitCode);
 }

@@ -74,7 +74,7 @@ sealed class ReleasedHome : IDisposable
         foreach (var node in layout.Nodes)
         {
             using var admin = AdminClient.ForSocket(node.AdminSocket, RunningNetwork.Patience);
-            await Eventually.ReadAsync(() => admin.GetAsync("storage", AdminJson.Default.StorageView, default),
+            await Eventually.ReadAsync(() => admin.CallAsync(DiskRoutes.GetUsage, default),
                 disk => disk.StoredBlocks <= disk.OtherBlocks);
         }
 

@@ -5,17 +5,17 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Declares the admin routes for apps, which run with root permissions.</summary>
-static class AppRoutes
+/// <summary>Shared by the handlers of the admin routes for apps, which run with root permissions.</summary>
+static class AppRequests
 {
     /// <summary>A route whose handler gets the app platform and may throw a <see cref="Refusal"/>.</summary>
-    public static PaletteCommand AppRoute(
-        this AdminContext context, string verbs, string method, string route,
-        Func<HttpContext, AppPlatform, Task> handle) => new(verbs, method, route, async http =>
+    public static AdminHandler Handle<T>(
+        this AdminRoute<T> route, AdminContext context, Func<HttpContext, AppPlatform, Task<T>> handle)
+        => route.Handle(async http =>
         {
             try
             {
-                await handle(http, context.Apps ?? throw AdminException.NotFound("this node does not run apps"));
+                return await handle(http, context.Apps ?? throw AdminException.NotFound("this node does not run apps"));
             }
             catch (Refusal refusal)
             {
@@ -24,11 +24,7 @@ static class AppRoutes
         });
 
     /// <summary>The route parameter <c>{app}</c>.</summary>
-    public static string Name(HttpContext http) => $"{http.Request.RouteValues["app"]}".ToLowerInvariant();
-
-    /// <summary>A query parameter; null if it is absent or empty.</summary>
-    public static string? Query(HttpContext http, string name)
-        => http.Request.Query[name].ToString() is { Length: > 0 } value ? value : null;
+    public static string Name(HttpContext http) => http.PathValue(AppRoutes.App).ToLowerInvariant();
 
     static AdminException ErrorOf(Refusal refusal)
     {

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace QuilActors.Gateways.Http;
+
+/// <summary>Reads the declared body and parameters of an admin request.</summary>
+static class AdminRequest
+{
+    /// <summary>Deserializes the body; null if it is not valid JSON of the declared type.</summary>
+    /// <exception cref="AdminException">It is larger than the route allows.</exception>
+    public static async Task<T?> ReadAsync<T, TResponse>(this AdminRoute<T, TResponse> route, HttpContext http)
+        where T : class
+    {
+        var body = new byte[route.RequestBytesMax + 1];
+        var length = await http.Request.Body.ReadAtLeastAsync(
+            body, body.Length, throwOnEndOfStream: false, http.RequestAborted);
+        if (length > route.RequestBytesMax)
+            throw AdminException.BadRequest($"the body has more than {route.RequestBytesMax} bytes");
+        try
+        {
+            return JsonSerializer.Deserialize(body.AsSpan(0, length), route.Request);
+        }
+        catch (BadAddressException bad)
+        {
+            throw AdminException.BadRequest(bad.Message);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public static string PathValue(this HttpContext http, RouteParameter parameter)
+        => $"{http.Request.RouteValues[parameter.Name]}";
+
+    /// <summary>Null if the parameter is absent.</summary>
+    public static string? Query(this HttpContext http, RouteParameter parameter) => http.Request.Query[parameter.Name];
+
+    /// <summary>Empty if the parameter is absent.</summary>
+    public static string Text(this HttpContext http, RouteParameter parameter) => http.Query(parameter) ?? "";
+
+    /// <summary>Null if the parameter is absent or empty.</summary>
+    public static string? OptionalText(this HttpContext http, RouteParameter parameter)
+        => http.Query(parameter) is { Length: > 0 } text ? text : null;
+
+    /// <exception cref="AdminException">It is absent or empty.</exception>
+    public static string RequiredText(this HttpContext http, RouteParameter parameter)
+        => http.OptionalText(parameter) ?? throw Missing(parameter);
+
+    public static bool Flag(this HttpContext http, FlagParameter parameter)
+        => bool.TryParse(http.Query(parameter), out var isOn) && isOn;
+
+    /// <exception cref="AdminException">It is out of range, or is absent and has no default.</exception>
+    public static long Number(this HttpContext http, NumberParameter parameter)
+        => http.OptionalNumber(parameter) ?? parameter.Default ?? throw Missing(parameter);
+
+    /// <exception cref="AdminException">It is out of range.</exception>
+    public static long? OptionalNumber(this HttpContext http, NumberParameter parameter)
+    {
+        if (http.OptionalText(parameter) is not { } text)
+            return null;
+        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
+            && value >= parameter.Min && value <= parameter.Max
+            ? value
+            : throw AdminException.BadRequest($"{parameter.Name} must be {parameter.Min} to {parameter.Max}");
+    }
+
+    static AdminException Missing(RouteParameter parameter)
+        => AdminException.BadRequest($"the query parameter '{parameter.Name}' is required");
+}
