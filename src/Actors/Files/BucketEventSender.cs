@@ -70,8 +70,8 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
             return;
         }
         _isAtWork = true;
-        Background.Pipe(() => _shards.AskAsync(new SyncShards()), Self,
-            success: answer => answer is ShardsSynced ? answer : RoundEnded.Failed);
+        Context.Continue(
+            () => _shards.AskAsync(new SyncShards()), synced => synced.IsOk ? synced.Value : RoundEnded.Failed);
     }
 
     async Task<RoundEnded> SendAsync(IReadOnlyList<(AtomKey Key, BucketEvent Event)> due, Instant? now)

@@ -5,8 +5,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
+/// <summary>The result of a fenced write of a bucket.</summary>
+interface IBucketReply;
+
 /// <summary>Makes a bucket. Answer: <see cref="BucketCreated"/> after a majority has journalled it.</summary>
-public sealed record CreateBucket(string Bucket)
+public sealed record CreateBucket(string Bucket) : IFilesRequest<BucketCreated>
 {
     /// <summary>Enables versioning and object lock.</summary>
     public bool HasLock { get; init; }
@@ -15,15 +18,15 @@ public sealed record CreateBucket(string Bucket)
     internal IReadOnlyList<SetBucket> Settings { get; init; } = [];
 }
 
-public sealed record BucketCreated(string Bucket, Instant Created);
+public sealed record BucketCreated(string Bucket, Instant Created) : IBucketReply;
 
 /// <summary>Removes an empty bucket. Answer: <see cref="BucketDeleted"/>.</summary>
-public sealed record DeleteBucket(string Bucket);
+public sealed record DeleteBucket(string Bucket) : IFilesRequest<BucketDeleted>;
 
-public sealed record BucketDeleted(string Bucket);
+public sealed record BucketDeleted(string Bucket) : IBucketReply;
 
 /// <summary>Asks whether a bucket exists. Answer: <see cref="BucketInfo"/>.</summary>
-public sealed record HeadBucket(string Bucket)
+public sealed record HeadBucket(string Bucket) : IFilesRequest<BucketInfo>
 {
     /// <summary>For a bucket without a policy the answer may be stale by up to <see cref="LagMax"/>, which saves a busy
     /// node the quorum read.</summary>
@@ -89,16 +92,16 @@ public static class BucketSettings
 /// <param name="Bucket">The bucket's name.</param>
 /// <param name="Setting">The setting to change.</param>
 /// <param name="Text">At most <see cref="FilesLimits.SettingBytesMax"/> of UTF-8; null removes the setting.</param>
-public sealed record SetBucket(string Bucket, BucketSetting Setting, string? Text)
+public sealed record SetBucket(string Bucket, BucketSetting Setting, string? Text) : IFilesRequest<BucketSet>
 {
     /// <summary>Replaces the text. It is applied under the bucket's lock, so concurrent changes are all kept.</summary>
     internal TagChange? TagChange { get; init; }
 }
 
-public sealed record BucketSet(string Bucket);
+public sealed record BucketSet(string Bucket) : IBucketReply;
 
 /// <summary>Asks for all buckets. Answer: <see cref="BucketList"/>.</summary>
-public sealed record ListBuckets
+public sealed record ListBuckets : IFilesRequest<BucketList>
 {
     /// <inheritdoc cref="GetStaleness"/>
     public bool IsEventual { get; init; }
@@ -106,7 +109,7 @@ public sealed record ListBuckets
 
 /// <summary>An eventual read is served from local state, without a quorum read. This asks how stale that state
 /// is.</summary>
-public sealed record GetStaleness;
+public sealed record GetStaleness : IFilesRequest<Staleness>;
 
 /// <param name="Frames">Slots since the node last caught up with a majority; null while it reads its journal.</param>
 public sealed record Staleness(long? Frames);

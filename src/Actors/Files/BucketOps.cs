@@ -33,18 +33,16 @@ static class BucketOps
             yield return setting;
     }
 
-    /// <returns>An array of <see cref="OpBody"/>, or <see cref="FilesFailed"/>.</returns>
-    public static object Create(ObjectCatalog catalog, CreateBucket create, long nowMs)
+    public static FilesResult<OpBody[]> Create(ObjectCatalog catalog, CreateBucket create, long nowMs)
     {
         var ops = create.Settings.Select(setting => Set(setting, BucketRules.None)).ToList();
         if (create.HasLock)
             ops.Add(new SetValue(Content(create.Bucket).Key, 0, Vocabulary.Lock, Value.OfText(ObjectLock.Enabled)));
-        return ops.Find(op => op is FilesFailed)
-            ?? Exists(catalog, create.Bucket, nowMs, [.. ops.Cast<SetValue>()]).ToArray();
+        return ops.Select(static op => op.Failure).OfType<FilesFailed>().FirstOrDefault() is { } refusal ? refusal
+            : Exists(catalog, create.Bucket, nowMs, [.. ops.Select(static op => op.Value!)]).ToArray();
     }
 
-    /// <returns>An <see cref="OpBody"/> or <see cref="FilesFailed"/>.</returns>
-    public static object Set(SetBucket change, BucketRules rules)
+    public static FilesResult<SetValue> Set(SetBucket change, BucketRules rules)
     {
         try
         {

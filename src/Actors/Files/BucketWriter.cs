@@ -8,13 +8,12 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Files;
 
 /// <summary>To the files manager: plan a <see cref="CreateBucket"/>, <see cref="DeleteBucket"/> or
-/// <see cref="SetBucket"/> after a quorum read. Answer: <see cref="WriteProposal"/> or <see cref="FilesFailed"/>.
-/// </summary>
-sealed record PlanBucket(string Bucket, object Request, Instant Now);
+/// <see cref="SetBucket"/> after a quorum read.</summary>
+sealed record PlanBucket(string Bucket, IFilesRequest<IBucketReply> Request, Instant Now)
+    : IFilesRequest<WriteProposal<IBucketReply>>;
 
-/// <summary>Sets the prefixes for which apps have triggers, unless the bucket has a later version of them. Answer:
-/// <see cref="BucketSet"/>.</summary>
-sealed record SetBucketTriggers(string Bucket, TriggerPrefixes Triggers);
+/// <summary>Sets the prefixes for which apps have triggers, unless the bucket has a later version of them.</summary>
+sealed record SetBucketTriggers(string Bucket, TriggerPrefixes Triggers) : IFilesRequest<BucketSet>;
 
 /// <summary>Creates, deletes and configures buckets, each as a fenced write.</summary>
 static class BucketWriter
@@ -22,26 +21,27 @@ static class BucketWriter
     /// <summary>Leftover versions that one write removes.</summary>
     const int OrphansMax = 200;
 
-    public static async Task<object> RunAsync(FencedWriter writer, PlanBucket plan)
+    public static async Task<FilesResult<IBucketReply>> RunAsync(FencedWriter writer, PlanBucket plan)
     {
         // Some clients create their bucket before every upload. A refusal needs no lock.
-        var answer = await ProposeAsync();
-        if (answer is FilesFailed or WriteProposal { HasWork: false, Answer: FilesFailed })
-            return (answer as WriteProposal)?.Answer ?? answer;
+        var read = await ProposeAsync();
+        if ((read.Value is { HasWork: false } idle ? idle.Answer.Failure : read.Failure) is { } refusal)
+            return refusal;
         for (var deadline = writer.Monotonic + Deadlines.Shards; writer.Monotonic < deadline;)
         {
-            answer = await writer.RunAsync(IntentSubject.Of(plan.Bucket), ProposeAsync);
-            if (answer is not Again again)
+            var answer = await writer.RunAsync(IntentSubject.Of(plan.Bucket), ProposeAsync);
+            if (answer.Value is not Again again)
                 return answer;
-            if (again.Resolve is { } key && await writer.ResolveAsync(key, closesAll: true) is FilesFailed failed)
+            if (again.Resolve is { } key
+                && await writer.ResolveAsync(key, closesAll: true) is { Failure: { } failed })
                 return failed;
         }
         return new FilesFailed(FilesError.Busy, $"unfinished writes in '{plan.Bucket}' are being cleared; try again");
 
-        Task<object> ProposeAsync() => FileCommit.AskAsync(writer.Manager, plan);
+        Task<FilesResult<WriteProposal<IBucketReply>>> ProposeAsync() => writer.Manager.AskFilesAsync(plan);
     }
 
-    public static WriteProposal Propose(
+    public static WriteProposal<IBucketReply> Propose(
         PlanBucket plan, ObjectCatalog catalog, IntentView intents, ShardPlacement placement)
     {
         var (bucket, nowMs) = (plan.Bucket, plan.Now.UnixMilliseconds);
@@ -52,22 +52,22 @@ static class BucketWriter
             CreateBucket when Orphans(bucket, catalog).Any() => RemoveOrphans(bucket, catalog, intents, placement),
             CreateBucket create => BucketOps.Create(catalog, create, nowMs) switch
             {
-                OpBody[] ops => new(intents, new BucketCreated(bucket, Instant.FromUnixMilliseconds(nowMs)))
+                { Value: { } ops } => new(intents, new BucketCreated(bucket, Instant.FromUnixMilliseconds(nowMs)))
                 {
                     Writes = ops,
                 },
-                var refusal => new WriteProposal(intents, refusal),
+                var refusal => new(intents, refusal.Failure!),
             },
             _ when !exists => Refuse(FilesError.NoSuchBucket, $"there is no bucket '{bucket}'"),
             SetBucket set => BucketOps.Set(set, catalog.RulesOf(bucket)) switch
             {
                 // Once these are acknowledged, no write that was planned under the old rule may destroy a version.
-                OpBody op => new WriteProposal(intents, new BucketSet(bucket))
+                { Value: { } op } => new(intents, new BucketSet(bucket))
                 {
                     Writes = [op],
                     Drains = set.Setting is BucketSetting.Versioning or BucketSetting.Lock,
                 },
-                var refusal => new WriteProposal(intents, refusal),
+                var refusal => new(intents, refusal.Failure!),
             },
             SetBucketTriggers set => new(intents, new BucketSet(bucket))
             {
@@ -84,7 +84,8 @@ static class BucketWriter
             },
         };
 
-        WriteProposal Refuse(FilesError error, string message) => new(intents, new FilesFailed(error, message));
+        WriteProposal<IBucketReply> Refuse(FilesError error, string message)
+            => new(intents, new FilesFailed(error, message));
     }
 
     // A put that lost against DeleteBucket removes its File and leaves its name. Objects that still have their File
@@ -92,11 +93,11 @@ static class BucketWriter
     static IEnumerable<(string Key, Bytes32 File, bool IsNamed)> Orphans(string bucket, ObjectCatalog catalog)
         => catalog.VersionsOf(bucket).Where(one => catalog.File(one.File) is null);
 
-    static WriteProposal RemoveOrphans(
+    static WriteProposal<IBucketReply> RemoveOrphans(
         string bucket, ObjectCatalog catalog, IntentView intents, ShardPlacement placement)
     {
         var orphans = Orphans(bucket, catalog).Take(OrphansMax).ToList();
-        return new WriteProposal(intents, new Again(null))
+        return new(intents, new Again(null))
         {
             Writes = ByShard(orphans.Select(one => one.IsNamed
                 ? new SetValue(Vertex(Vocabulary.ObjectAddress(bucket, one.Key)), 0, Vocabulary.Current, null)
@@ -110,5 +111,5 @@ static class BucketWriter
     }
 
     /// <summary>Plan again, after resolving the intents of this key if there is one.</summary>
-    sealed record Again(IntentSubject? Resolve);
+    sealed record Again(IntentSubject? Resolve) : IBucketReply;
 }

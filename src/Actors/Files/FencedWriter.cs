@@ -7,14 +7,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;
 
-/// <summary>To the files manager: a quorum read of open intents. Answer: <see cref="IntentView"/> or
-/// <see cref="FilesFailed"/>.</summary>
-sealed record FindIntents(IntentSubject Subject);
+/// <summary>To the files manager: a quorum read of open intents.</summary>
+sealed record FindIntents(IntentSubject Subject) : IFilesRequest<IntentView>;
 
 /// <summary>What a request would do, given one quorum read.</summary>
 /// <param name="Intents">As of that read.</param>
 /// <param name="Answer">The result once the writes are decided. It may be a refusal.</param>
-sealed record WriteProposal(IntentView Intents, object Answer)
+sealed record WriteProposal<T>(IntentView Intents, FilesResult<T> Answer)
+    where T : notnull
 {
     public IReadOnlyList<OpBody> Writes { get; init; } = [];
 
@@ -65,99 +65,114 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
     public TimeSpan Monotonic => system.Scheduler.HighResMonotonicClock;
 
     /// <summary>Decides the writes that others left open.</summary>
-    /// <returns><see cref="FilesFailed"/>, or anything else on success.</returns>
-    public Task<object> ResolveAsync(IntentSubject subject, bool closesAll)
+    public Task<FilesResult<IntentSubject>> ResolveAsync(IntentSubject subject, bool closesAll)
         => RunAsync(subject, () => ProposeNothingAsync(subject, closesAll));
 
     /// <param name="subject">What is checked and written.</param>
-    /// <param name="propose">Does a quorum read. Any result but a <see cref="WriteProposal"/> ends the request.</param>
+    /// <param name="propose">Does a quorum read. Its failure ends the request.</param>
     /// <param name="overtaken">The error when another writer took over, which leaves the outcome unknown.</param>
-    public async Task<object> RunAsync(
-        IntentSubject subject, Func<Task<object>> propose, FilesError overtaken = FilesError.Busy)
+    public async Task<FilesResult<T>> RunAsync<T>(
+        IntentSubject subject, Func<Task<FilesResult<WriteProposal<T>>>> propose,
+        FilesError overtaken = FilesError.Busy)
+        where T : notnull
     {
         // A writer that is cancelled must still learn of its lock and release it.
         var node = Background.OfNode(system);
         var claim = await node.RunAsync(() => shards.AskAsync(new LockAtom(subject.Address)));
-        if (claim is not AtomLocked held)
-            return ShardClient.FailureOf(claim);
+        if (!claim.IsOk)
+            return claim.Failure;
         try
         {
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
-                if (await AttemptAsync(subject, propose, overtaken) is { } answer)
-                    return answer;
+                if (await AttemptAsync(subject, propose, overtaken) is Ended<T> ended)
+                    return ended.Result;
             }
             return new FilesFailed(FilesError.Busy, "other nodes keep changing the same bucket or object; try again");
         }
         finally
         {
-            await node.RunAsync(() => shards.AskAsync(new UnlockAtom(held)));
+            await node.RunAsync(() => shards.AskAsync(new UnlockAtom(claim.Value)));
         }
     }
 
-    async Task<object> ProposeNothingAsync(IntentSubject subject, bool closesAll)
-    {
-        var read = await FileCommit.AskAsync(manager, new FindIntents(subject));
-        return read is IntentView intents ? new WriteProposal(intents, subject) { ClosesAll = closesAll } : read;
-    }
+    async Task<FilesResult<WriteProposal<IntentSubject>>> ProposeNothingAsync(IntentSubject subject, bool closesAll)
+        => (await manager.AskFilesAsync(new FindIntents(subject)))
+            .Map(intents => new WriteProposal<IntentSubject>(intents, subject) { ClosesAll = closesAll });
 
-    /// <returns>Null to start again.</returns>
-    async Task<object?> AttemptAsync(IntentSubject subject, Func<Task<object>> propose, FilesError overtaken)
+    async Task<Attempt<T>> AttemptAsync<T>(
+        IntentSubject subject, Func<Task<FilesResult<WriteProposal<T>>>> propose, FilesError overtaken)
+        where T : notnull
     {
         var read = await propose();
-        if (read is not WriteProposal { HasWork: true } draft)
-            return (read as WriteProposal)?.Answer ?? read;
+        if (read.Value is not { HasWork: true } draft)
+            return new Ended<T>(read.IsOk ? read.Value.Answer : read.Failure);
         var registers = draft.Intents.RegistersFor(draft.Writes);
         if (registers.Count > RegistersMax && draft.Writes.Count > 0)
-            return await AttemptAsync(subject, () => ProposeNothingAsync(subject, true), overtaken) as FilesFailed;
+        {
+            return await AttemptAsync(subject, () => ProposeNothingAsync(subject, true), overtaken)
+                is Ended<IntentSubject> { Result.Failure: { } unresolved } ? new Ended<T>(unresolved) : new Repeat<T>();
+        }
 
         var intent = new WriteIntent(subject, registers).ToAtom(_seed, shards.Placement);
         _seed = intent.Id.Data;
-        if (await shards.WriteBetweenAsync([new AddAtom(intent)], Math.Max(_floor, draft.Intents.Floor)) is { } failure)
-            return await WithdrawAsync(intent.Key, ShardClient.FailureOf(failure));
+        var declared = await shards.WriteInOrderAsync([new AddAtom(intent)], Math.Max(_floor, draft.Intents.Floor));
+        if (declared.ToFailure() is { } failure)
+            return await WithdrawAsync(intent.Key, new Ended<T>(failure));
         var drains = draft.Drains || draft.Intents.RewritesFor(intent.Key, draft.Writes).Count > 0;
         if (drains)
             await system.Delay(Drain);
 
         read = await propose();
-        if (read is not WriteProposal { HasWork: true } final)
-            return await WithdrawAsync(intent.Key, (read as WriteProposal)?.Answer ?? read);
+        if (read.Value is not { HasWork: true } final)
+            return await WithdrawAsync(intent.Key, new Ended<T>(read.IsOk ? read.Value.Answer : read.Failure));
         if (final.Intents.Admit(intent.Key, final.Writes) is not { } own || (final.Drains && !drains))
-            return await WithdrawAsync(intent.Key, null);
+            return await WithdrawAsync(intent.Key, new Repeat<T>());
         if (final.Prepare is { } prepare && await prepare() is { } unprepared)
-            return await WithdrawAsync(intent.Key, unprepared);
+            return await WithdrawAsync(intent.Key, new Ended<T>(unprepared));
         return await CommitAsync(subject, own, final, overtaken);
     }
 
     // From here on a failure leaves the intent open, because the write may arrive at any time.
-    async Task<object?> CommitAsync(IntentSubject subject, OpenIntent own, WriteProposal proposal, FilesError overtaken)
+    async Task<Attempt<T>> CommitAsync<T>(
+        IntentSubject subject, OpenIntent own, WriteProposal<T> proposal, FilesError overtaken)
+        where T : notnull
     {
-        var failure = await shards.WriteBetweenAsync(
+        var written = await shards.WriteInOrderAsync(
             [.. proposal.Intents.RewritesFor(own.Atom, proposal.Writes), .. proposal.Writes], own.Hlc, own.Limit);
-        if (failure is RangePassed passed)
+        if (written is WriteStatus.OutOfRange passed)
         {
             _floor = passed.Hlc;
-            return null;
+            return new Repeat<T>();
         }
-        if (failure is not null)
-            return ShardClient.FailureOf(failure);
-        var read = await FileCommit.AskAsync(manager, new FindIntents(subject));
-        if (read is not IntentView intents)
-            return read;
-        if (!intents.Confirms(own))
-            return new FilesFailed(overtaken, "another node took over, so the change may have been made; read again");
+        if (written.ToFailure() is { } failure)
+            return new Ended<T>(failure);
+        var intents = await manager.AskFilesAsync(new FindIntents(subject));
+        if (!intents.IsOk || !intents.Value.Confirms(own))
+        {
+            return new Ended<T>(intents.Failure
+                ?? new FilesFailed(overtaken, "another node took over, so the change may have been made; read again"));
+        }
         // The write is decided. If this fails, the next reader closes the intent and garbage collection does the rest.
         var closed = proposal.Intents.Open.OrderBy(static intent => intent.Hlc).Select(static intent => intent.Atom);
         await shards.WriteInOrderAsync([.. FileCommit.Removals(closed), .. proposal.Removals]);
-        return proposal.Answer;
+        return new Ended<T>(proposal.Answer);
     }
 
-    async Task<object?> WithdrawAsync(AtomKey intent, object? answer)
+    async Task<Attempt<T>> WithdrawAsync<T>(AtomKey intent, Attempt<T> attempt)
+        where T : notnull
     {
         var removed = Background.RunAsync(() => shards.WriteAsync(FileCommit.Removals([intent])));
         // Without a quorum the removal waits in this node's log; the client need not wait with it.
-        if (answer is not FilesFailed { Error: FilesError.NoQuorum })
+        if (attempt is not Ended<T> { Result.Failure.Error: FilesError.NoQuorum })
             await removed;
-        return answer;
+        return attempt;
     }
+
+    abstract record Attempt<T>;
+
+    sealed record Ended<T>(FilesResult<T> Result) : Attempt<T>
+        where T : notnull;
+
+    sealed record Repeat<T> : Attempt<T>;
 }

@@ -11,11 +11,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;
 
-/// <summary>To the files manager: a quorum read of the key that a change targets. Answer: <see cref="NameFound"/> or
-/// <see cref="FilesFailed"/>.</summary>
+/// <summary>To the files manager: a quorum read of the key that a change targets.</summary>
 /// <param name="Change">The requested change.</param>
 /// <param name="IsSynced">The shards have caught up with a majority since the client's request began.</param>
-sealed record FindName(NameChange Change, bool IsSynced = false)
+/// <remarks>Handled by <see cref="FilesManager.Find"/>.</remarks>
+sealed record FindName(NameChange Change, bool IsSynced = false) : IFilesRequest<NameFound>
 {
     /// <summary>The id of the shared upload that the change completes.</summary>
     public Bytes32? Upload { get; init; }
@@ -39,11 +39,11 @@ sealed record NameFound(NameState State, (Bytes32 Author, Instant Now, long Numb
     public bool HasUploadEnded { get; init; }
 }
 
-/// <summary>To the files manager: change a key. Changes of a key happen one after the other. Answer:
-/// <see cref="NameChanged"/> or <see cref="FilesFailed"/>.</summary>
+/// <summary>To the files manager: change a key. Changes of a key happen one after the other.</summary>
 /// <param name="Change">The requested change.</param>
 /// <param name="SyncedAt">The monotonic time at which a successful quorum read for this request began.</param>
-sealed record ChangeName(NameChange Change, TimeSpan? SyncedAt = null)
+/// <remarks>Handled by <see cref="NameWriter.RunAsync"/>.</remarks>
+sealed record ChangeName(NameChange Change, TimeSpan? SyncedAt = null) : IFilesRequest<NameChanged>
 {
     public FileStaging? Staging { get; init; }
 }
@@ -89,8 +89,7 @@ static class FileCommit
     /// <param name="condition">What must be true of the object that is replaced.</param>
     /// <param name="seen">The version that met the condition earlier.</param>
     /// <param name="syncedAt">See <see cref="ChangeName"/>.</param>
-    /// <returns><see cref="ObjectStored"/> or <see cref="FilesFailed"/>.</returns>
-    public static async Task<object> RunAsync(
+    public static async Task<FilesResult<ObjectStored>> RunAsync(
         ShardClient shards, IActorRef manager, FileTarget target, FileBody body, IReadOnlyList<Bytes32> blocks,
         ObjectCondition condition, Bytes32? seen = null, TimeSpan? syncedAt = null)
     {
@@ -114,15 +113,14 @@ static class FileCommit
     }
 
     /// <summary>Applies a change, then removes its leftover atoms.</summary>
-    /// <returns>The result of <paramref name="answerOf"/>, or <see cref="FilesFailed"/>.</returns>
-    public static async Task<object> MakeAsync(
-        ShardClient shards, IActorRef manager, ChangeName change, Func<NameChanged, object> answerOf)
+    public static async Task<FilesResult<T>> MakeAsync<T>(
+        ShardClient shards, IActorRef manager, ChangeName change, Func<NameChanged, T> answerOf)
+        where T : notnull
     {
-        var answer = await AskAsync(manager, change);
-        if (answer is not NameChanged changed)
-            return answer;
-        await shards.WriteAsync(Removals(changed.Plan.Leftovers));
-        return answerOf(changed);
+        var changed = await manager.AskFilesAsync(change);
+        if (changed.IsOk)
+            await shards.WriteAsync(Removals(changed.Value.Plan.Leftovers));
+        return changed.Map(answerOf);
     }
 
     /// <summary>Adds a File and its hyperedges.</summary>
@@ -160,24 +158,13 @@ static class FileCommit
     public static IEnumerable<OpBody> Removals(IEnumerable<AtomKey> atoms)
         => atoms.Select(key => new RemoveAtom(key, 0));
 
-    public static async Task<object> AskAsync(IActorRef manager, object question)
-    {
-        try
-        {
-            return await manager.Ask<object>(question, Deadlines.Shards);
-        }
-        catch (AskTimeoutException)
-        {
-            return new FilesFailed(FilesError.NoQuorum, "no majority of the replicas answered in time");
-        }
-    }
-
     static async Task<FilesFailed?> CheckAsync(IActorRef manager, NameChange.Put put)
-        => await AskAsync(manager, new FindName(put)) switch
-        {
-            NameFound { Intents.IsUndecided: true } => null,
-            NameFound(var state, _) => state.Named == put.File || state.Own?.Mark is { IsNull: false } ? null
-                : FailureOf(NamePlanner.Check(put.Condition, state)),
-            var failed => (FilesFailed)failed,
-        };
+    {
+        var found = await manager.AskFilesAsync(new FindName(put));
+        if (!found.IsOk)
+            return found.Failure;
+        var state = found.Value.State;
+        return found.Value.Intents.IsUndecided || state.Named == put.File || state.Own?.Mark is { IsNull: false }
+            ? null : FailureOf(NamePlanner.Check(put.Condition, state));
+    }
 }

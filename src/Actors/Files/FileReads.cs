@@ -25,13 +25,12 @@ static class FileReads
         return hashes;
     }
 
-    /// <returns><see cref="BlockRead"/> or <see cref="FilesFailed"/>.</returns>
-    public static async Task<object> ReadAsync(
+    public static async Task<FilesResult<BlockRead>> ReadAsync(
         ShardClient shards, ReadOnlyMemory<byte> clusterKey, FileRow file, uint number, BlockRow block,
         DataKey? dataKey, IReadOnlyList<Bytes32> following)
     {
-        if (following.Count > 0 && await shards.AskAsync(new ProbeStriped(following)) is ShardFailed unreadable)
-            return ShardClient.FailureOf(unreadable);
+        if (following.Count > 0 && await shards.AskAsync(new ProbeStriped(following)) is { Failure: { } unreadable })
+            return unreadable;
         if (!ObjectKey.TryUnwrap(clusterKey.Span, file.Address, file.Body.WrappedKey.Span, out var key))
             return new FilesFailed(FilesError.Integrity, "cannot decrypt the object's key with this cluster key");
         if (!file.Body.TryLocate(number, out var attempt, out var inAttempt))
@@ -44,14 +43,18 @@ static class FileReads
             Into = lent?.Memory[..((int)block.Body.Size + BlockCipher.TagBytes)],
         };
         // Decryption authenticates the block. Its hash is needed only after a failure, to find and repair a bad copy.
-        return await TryReadAsync(read with { SkipsHash = true }) ?? await TryReadAsync(read)
-            ?? new FilesFailed(FilesError.Integrity, $"cannot decrypt block {number} with the object's key");
-
-        async Task<object?> TryReadAsync(ReadBlob request)
+        foreach (var skipsHash in (bool[])[true, false])
         {
-            var answer = await shards.AskAsync(request);
-            if (answer is not BlobBytes { Data: var blob })
-                return ShardClient.FailureOf(answer);
+            var stored = await shards.AskAsync(read with { SkipsHash = skipsHash });
+            if (!stored.IsOk)
+                return stored.Failure;
+            if (Decrypt(stored.Value.Data) is { } plain)
+                return plain;
+        }
+        return new FilesFailed(FilesError.Integrity, $"cannot decrypt block {number} with the object's key");
+
+        BlockRead? Decrypt(ReadOnlyMemory<byte> blob)
+        {
             if (lent is null)
                 return cipher.TryOpen(inAttempt, blob.Span, out var text) ? new BlockRead(number, text) : null;
             return cipher.TryOpen(inAttempt, blob.Span, lent.Memory.Span)
@@ -60,8 +63,7 @@ static class FileReads
         }
     }
 
-    /// <returns><see cref="ObjectStat"/> or <see cref="FilesFailed"/>.</returns>
-    public static async Task<object> StatAsync(
+    public static async Task<FilesResult<ObjectStat>> StatAsync(
         ShardClient shards, FileRow file, ObjectInfo info, IReadOnlyList<BlockRow> blocks)
     {
         var holders = new SortedDictionary<Bytes32, IReadOnlyList<Bytes32>>();
@@ -69,15 +71,16 @@ static class FileReads
         {
             BlockRow[] rows = [.. shard];
             AtomKey[] keys = [.. rows.Select(block => AtomKey.Vertex(Vocabulary.App, block.Address))];
-            if (await shards.AskAsync(new FindHolders(shard.Key, keys)) is not AtomHolders found)
+            if (await shards.AskAsync(new FindHolders(shard.Key, keys)) is not { Value: { } found })
                 continue;
             for (var i = 0; i < rows.Length; i++)
                 holders[rows[i].Address] = found.Holders[i];
         }
         // A member can have a block's atom without an intact copy of its bytes.
         var answer = await shards.AskAsync(new LocateBlobs([.. blocks.Select(block => block.Body.Hash)]));
-        if (answer is not BlobsLocated copies)
-            return ShardClient.FailureOf(answer);
+        if (!answer.IsOk)
+            return answer.Failure;
+        var copies = answer.Value;
         return new ObjectStat(info, file.Address, file.Shard,
             [.. blocks.Select((block, i) => new BlockStat((uint)i, block.Address, block.Body.Size, block.Shard,
                 [.. (holders.GetValueOrDefault(block.Address) ?? []).Intersect(copies.Holders[block.Body.Hash])])

@@ -73,8 +73,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<CollectGarbage>(_garbage.Forward);
         Receive<ExpireObjects>(message => Lifecycle().Forward(message));
         Receive<Protocols.Admin.CheckRequest>(message => InBucket(message.Bucket, sender
-            => Background.Pipe(() => ObjectCheck.RunAsync(_settings.Shards, _catalog, message), sender,
-                failure: e => new FilesFailed(FilesError.Busy, e.Message))));
+            => Context.Reply(sender, () => ObjectCheck.RunAsync(_shards, _catalog, message))));
         Receive<GetStorageUse>(_garbage.Forward);
         Receive<GetFilesStatus>(_ => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)
         { IsStarting = !_atoms.Known.AreHeard }));
@@ -300,7 +299,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         _intents.When(IntentSubject.Of(target.Bucket), IntentWait.Decided, sender, _ => _intents.When(
             message.Writing ?? IntentSubject.Of(target.Bucket, target.Name),
             message.Writing is null ? IntentWait.Decided : IntentWait.Readable, sender,
-            intents => sender.Tell(message.Read(_catalog, intents))));
+            intents => sender.Tell(message.ReplyFrom(_catalog, intents))));
     }
 
     void Objects()
@@ -367,9 +366,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         });
     }
 
-    void Make(NameChange change, Func<NameChanged, object> answerOf)
-        => Background.Pipe(() => FileCommit.MakeAsync(_shards, Self, new ChangeName(change), answerOf), Sender,
-            failure: e => new FilesFailed(FilesError.Busy, e.Message));
+    void Make<T>(NameChange change, Func<NameChanged, T> answerOf)
+        where T : notnull
+        => Context.Reply(Sender, () => FileCommit.MakeAsync(_shards, Self, new ChangeName(change), answerOf));
 
     FencedWriter NewWriter() => new(Context.System, _shards, Self, NewId());
 
@@ -377,24 +376,20 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     FencedWriter NewResolver() => FenceStatus.Of(Context.System).Fence is null ? NewWriter() : new(
         Context.System, new ShardClient(_settings.Shards, _settings.Placement) { IgnoresFence = true }, Self, NewId());
 
-    void ChangeBucket(string bucket, object request) => RunSerially(bucket, "",
+    void ChangeBucket(string bucket, IFilesRequest<IBucketReply> request) => RunSerially(bucket, "",
         () => BucketWriter.RunAsync(NewWriter(), new PlanBucket(bucket, request, Clock.Now(Context.System))));
 
-    void RunSerially(string bucket, string turn, Func<Task<object>> change)
+    void RunSerially<T>(string bucket, string turn, Func<Task<FilesResult<T>>> change)
+        where T : notnull
     {
-        var (sender, self, due) = (Sender, Self, Clock.Steady(Context.System) + QueueWaitMax);
+        var (sender, due) = (Sender, Clock.Steady(Context.System) + QueueWaitMax);
         if (!_changeQueue.Enter(bucket, turn, Run))
             Fail(FilesError.Busy, $"{PerKeyQueue.WaitingMax} changes are already queued; try again");
 
-        void Run()
-        {
-            var isLate = Clock.Steady(Context.System) > due;
-            Background.Pipe(
-                () => isLate
-                    ? Task.FromResult<object>(new FilesFailed(FilesError.Busy, "the object is busy; try again"))
-                    : change(), self, success: answer => new KeyChangeEnded(bucket, turn, answer, sender),
-                failure: e => new KeyChangeEnded(bucket, turn, new FilesFailed(FilesError.Busy, e.Message), sender));
-        }
+        void Run() => Context.Continue<T>(
+            async () => Clock.Steady(Context.System) > due
+                ? new FilesFailed(FilesError.Busy, "the object is busy; try again") : await change(),
+            result => new KeyChangeEnded(bucket, turn, result.Message, sender));
     }
 
     void Begin(BeginUpload message, IActorRef sender)
@@ -469,10 +464,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             || !_catalog.TryGetBlock(file, message.Number, out var block))
             return false;
         var later = _settings.HasUnreadableStripes() ? FileReads.FollowingBlocks(_catalog, file, message) : [];
-        Background.Pipe(
-            () => FileReads.ReadAsync(
-                _shards, _settings.ClusterKey, file, message.Number, block, message.Info.DataKey, later),
-            sender, failure: e => new FilesFailed(FilesError.Integrity, e.Message));
+        Context.Reply(sender, error: FilesError.Integrity, start: () => FileReads.ReadAsync(
+            _shards, _settings.ClusterKey, file, message.Number, block, message.Info.DataKey, later));
         return true;
     }
 
@@ -491,8 +484,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             Fail(FilesError.Integrity, "blocks of the object are missing in the shards", sender);
             return;
         }
-        Background.Pipe(() => FileReads.StatAsync(_shards, file, info, blocks), sender,
-            failure: e => new FilesFailed(FilesError.Busy, e.Message));
+        Context.Reply(sender, () => FileReads.StatAsync(_shards, file, info, blocks));
     }
 
     void Find(FindName asked, IActorRef sender) => IfBucket(asked.Change.Bucket, IntentWait.Closed, sender, _ =>
@@ -573,16 +565,15 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         }
         var ticket = ++_tickets;
         _waiting.Add(ticket, (sender, then, Clock.Now(Context.System)));
-        Background.Pipe(() => _shards.AskAsync(new SyncShards()), Self,
-            success: answer => new SyncEnded(ticket, answer));
+        Context.Continue(() => _shards.AskAsync(new SyncShards()), synced => new SyncEnded(ticket, synced.Failure));
     }
 
     void OnSynced(SyncEnded message)
     {
         _waiting.Remove(message.Ticket, out var waiting);
-        if (message.Answer is not ShardsSynced)
+        if (message.Failure is { } failure)
         {
-            waiting.Sender.Tell(ShardClient.FailureOf(message.Answer));
+            waiting.Sender.Tell(failure);
             return;
         }
         _syncedAt = waiting.Asked;
@@ -621,7 +612,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     void Fail(FilesError error, string message, IActorRef? to = null)
         => (to ?? Sender).Tell(new FilesFailed(error, message));
 
-    sealed record SyncEnded(long Ticket, object Answer);
+    sealed record SyncEnded(long Ticket, FilesFailed? Failure);
 
     sealed record KeyChangeEnded(string Bucket, string Turn, object Answer, IActorRef Sender);
 

@@ -67,9 +67,8 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
         {
             var blocks = Garbage.Totals();
             Background.Pipe(() => _shards.AskAsync(new GetDiskSpace()), Sender,
-                success: answer => answer is DiskSpace disk
-                ? new StorageUse(blocks, disk.Blobs, disk.BlobBytes, disk.Free, disk.Total)
-                : ShardClient.FailureOf(answer));
+                success: space => space.Map(
+                    disk => new StorageUse(blocks, disk.Blobs, disk.BlobBytes, disk.Free, disk.Total)).Message);
         });
         Receive<Looked>(message => Collect(message.Open));
         Receive<RoundEnded>(End);
@@ -121,7 +120,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     // List open uploads after the shards have caught up: one that finished earlier then has its File in them.
     static async Task<Looked> LookAsync(ShardClient shards, IActorRef files, IActorRef multipart)
     {
-        if (await shards.AskAsync(new SyncShards()) is not ShardsSynced)
+        if (await shards.AskAsync(new SyncShards()) is { IsOk: false })
             return new Looked(null);
         var whole = await files.Ask<OpenFiles>(GetOpenFiles.Instance, Patience);
         var inParts = await multipart.Ask<OpenFiles>(GetOpenFiles.Instance, Patience);

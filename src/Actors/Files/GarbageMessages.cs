@@ -6,7 +6,7 @@ namespace QuilActors.Actors.Os;
 /// <summary>To /user/os/files: remove what belongs to deleted and overwritten objects at once, without waiting for
 /// those who still read it. Answer: <see cref="GarbageCollected"/> or <see cref="FilesFailed"/>.</summary>
 /// <param name="IsDryRun">Only count it.</param>
-public sealed record CollectGarbage(bool IsDryRun);
+public sealed record CollectGarbage(bool IsDryRun) : IFilesRequest<GarbageCollected>;
 
 /// <param name="Atoms">Files, hyperedges and blocks that were removed, or would be.</param>
 /// <param name="Blocks">Those of them that are blocks.</param>
@@ -17,7 +17,7 @@ public sealed record GarbageCollected(int Atoms, int Blocks, long Bytes, BlockTo
 
 /// <summary>Asks /user/os/files how much space blocks use on this node. Answer: <see cref="StorageUse"/> or
 /// <see cref="FilesFailed"/>.</summary>
-public sealed record GetStorageUse;
+public sealed record GetStorageUse : IFilesRequest<StorageUse>;
 
 /// <param name="Blocks">Plaintext sizes.</param>
 /// <param name="StoredBlocks">Blocks on this node's disk, including those awaiting deletion.</param>

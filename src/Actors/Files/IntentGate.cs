@@ -68,7 +68,7 @@ sealed class IntentGate(IActorContext context, Func<IntentSubject, IntentView?> 
     {
         if (!_waiting.TryGetValue(tick.Subject, out var waiters))
             return;
-        var failed = tick.Result as FilesFailed;
+        var failed = tick.Result?.Failure;
         foreach (var waiter in Take(waiters, one => failed is { Error: not FilesError.Busy } || one.Deadline <= Now))
             waiter.Sender.Tell(failed ?? new FilesFailed(FilesError.Busy, "another write is in progress; try again"));
         if (waiters.Count == 0)
@@ -76,11 +76,11 @@ sealed class IntentGate(IActorContext context, Func<IntentSubject, IntentView?> 
         else if (tick.Result is not null || viewOf(tick.Subject) is null)
             StartTimer(tick.Subject);
         else
-            Background.Pipe(
-                () => newWriter().ResolveAsync(
-                    tick.Subject, waiters.Exists(static one => one.Wait == IntentWait.Closed)),
-                context.Self, success: result => tick with { Result = result },
-                failure: e => tick with { Result = new FilesFailed(FilesError.Busy, e.Message) });
+        {
+            var closesAll = waiters.Exists(static one => one.Wait == IntentWait.Closed);
+            context.Continue(
+                () => newWriter().ResolveAsync(tick.Subject, closesAll), result => tick with { Result = result });
+        }
     }
 
     static bool IsOver(IntentWait wait, IntentView view) => wait switch
@@ -104,7 +104,7 @@ sealed class IntentGate(IActorContext context, Func<IntentSubject, IntentView?> 
     }
 
     /// <summary>A timer fired, or a resolution ended with a result.</summary>
-    public sealed record Tick(IntentSubject Subject, object? Result);
+    public sealed record Tick(IntentSubject Subject, FilesResult<IntentSubject>? Result);
 
     sealed record Waiter(IntentWait Wait, IActorRef Sender, Action<IntentView> Then, TimeSpan Deadline);
 }

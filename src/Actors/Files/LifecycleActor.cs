@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Os;
 
 /// <summary>To /user/os/files: apply the buckets' lifecycle rules now. Answer: <see cref="ObjectsExpired"/> or
 /// <see cref="FilesFailed"/>.</summary>
-public sealed record ExpireObjects
+public sealed record ExpireObjects : IFilesRequest<ObjectsExpired>
 {
     /// <summary>Overrides the current time.</summary>
     internal Instant? At { get; init; }
@@ -21,9 +21,9 @@ public sealed record ExpireObjects
 /// <param name="Uploads">Unfinished multipart uploads.</param>
 public sealed record ObjectsExpired(long Versions, long Uploads);
 
-/// <summary>To the files manager: a page of versions as the catalogue has them. Answer: <see cref="VersionPage"/> or
-/// <see cref="FilesFailed"/>.</summary>
-sealed record ScanVersions(string Bucket, string Prefix, (string Key, string Version) After);
+/// <summary>To the files manager: a page of versions as the catalogue has them.</summary>
+sealed record ScanVersions(string Bucket, string Prefix, (string Key, string Version) After)
+    : IFilesRequest<VersionPage>;
 
 /// <summary>/user/os/files/lifecycle: applies each bucket's <see cref="Lifecycle"/> hourly and soon after one is set.
 /// It starts with the first such bucket and persists nothing. All nodes run it, staggered; each version is checked
@@ -59,9 +59,9 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
         Receive<RoundEnded>(round =>
         {
             if (_askers.Dequeue().Sender is var asker && !asker.IsNobody())
-                asker.Tell(round.Answer);
-            _last = round.Answer;
-            Timers.StartSingleTimer(nameof(Every), new Look(), round.Answer is FilesFailed ? Turn + _wait : Every);
+                asker.Tell(round.Result.Message);
+            _last = round.Result.Message;
+            Timers.StartSingleTimer(nameof(Every), new Look(), round.Result.IsOk ? Every : Turn + _wait);
             if (_askers.Count > 0)
                 Begin();
         });
@@ -96,15 +96,14 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
             Self.Tell(new RoundEnded(TimeGate.Refusal));
             return;
         }
-        Background.Pipe(() => RoundAsync(at), Self, success: answer => new RoundEnded(answer),
-            failure: e => new RoundEnded(new FilesFailed(FilesError.Busy, e.Message)));
+        Context.Continue(() => RoundAsync(at), result => new RoundEnded(result));
     }
 
     // What fails does not hold up the rest; the round is tried again soon.
-    async Task<object> RoundAsync(Instant at)
+    async Task<FilesResult<ObjectsExpired>> RoundAsync(Instant at)
     {
         var answers = new Tally();
-        var buckets = answers.Take<BucketList>(await FileCommit.AskAsync(_files, new ListBuckets()));
+        var buckets = answers.Take(await _files.AskFilesAsync(new ListBuckets()));
         foreach (var bucket in buckets?.Items ?? [])
         {
             if (bucket.Rules.Lifecycle is not { } lifecycle)
@@ -116,19 +115,19 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
             if (answers.Versions > before && bucket.Rules.Versioning != Versioning.Never)
                 await ExpireAsync(bucket.Name, lifecycle, at, answers);
         }
-        return (object?)answers.Failed ?? new ObjectsExpired(answers.Versions, answers.Uploads);
+        return answers.Failed is { } failed ? failed : new ObjectsExpired(answers.Versions, answers.Uploads);
     }
 
     async Task AbortAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers)
     {
         var asked = new ListUploads(bucket, "", FilesLimits.UploadItemsMax);
-        while (answers.Take<UploadList>(await FileCommit.AskAsync(_files, asked)) is { } page)
+        while (answers.Take(await _files.AskFilesAsync(asked)) is { } page)
         {
             foreach (var upload in page.Items.Where(one => lifecycle.OfUpload(one.Key, one.Begun)?.At <= at))
             {
-                var answer = await FileCommit.AskAsync(_files, new AbortUpload(upload.UploadId));
-                answers.Uploads += answers.Take<UploadAborted>(answer) is null ? 0 : 1;
-                if (answer is FilesFailed { Error: FilesError.NoQuorum })
+                var answer = await _files.AskFilesAsync(new AbortUpload(upload.UploadId));
+                answers.Uploads += answers.Take(answer) is null ? 0 : 1;
+                if (answer.Failure is { Error: FilesError.NoQuorum })
                     return;
             }
             if (!page.IsTruncated)
@@ -142,7 +141,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
         for (var after = ("", ""); lifecycle.Prefix is { } prefix;)
         {
             var asked = new ScanVersions(bucket, prefix, after);
-            if (answers.Take<VersionPage>(await FileCommit.AskAsync(_files, asked)) is not { } page)
+            if (answers.Take(await _files.AskFilesAsync(asked)) is not { } page)
                 return;
             foreach (var some in page.Versions.Where(row => lifecycle.IsDue(row, at)).Chunk(KeysMax))
             {
@@ -151,8 +150,8 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
                     {
                         Version = row.File.VersionId,
                     }), static changed => changed)));
-                answers.Versions += changes.Count(one => answers.Take<NameChanged>(one)?.Plan.Ops.Count > 0);
-                if (changes.Any(one => one is FilesFailed { Error: FilesError.NoQuorum }))
+                answers.Versions += changes.Count(one => answers.Take(one)?.Plan.Ops.Count > 0);
+                if (changes.Any(one => one.Failure is { Error: FilesError.NoQuorum }))
                     return;
             }
             if (!page.IsTruncated)
@@ -166,7 +165,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
 
     sealed record Look;
 
-    sealed record RoundEnded(object Answer);
+    sealed record RoundEnded(FilesResult<ObjectsExpired> Result);
 
     sealed class Tally
     {
@@ -176,13 +175,13 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
 
         public FilesFailed? Failed { get; private set; }
 
-        public T? Take<T>(object answer)
+        public T? Take<T>(FilesResult<T> answer)
             where T : class
         {
-            if (answer is FilesFailed failed
+            if (answer.Failure is { } failed
                 && failed.Error is not (FilesError.NoSuchBucket or FilesError.NoSuchUpload or FilesError.Locked))
                 Failed = failed;
-            return answer as T;
+            return answer.Value;
         }
     }
 }

@@ -10,7 +10,8 @@ namespace QuilActors.Actors.Os;
 /// <see cref="PartBegun"/>.</summary>
 /// <param name="UploadId">Of a <see cref="BeginUpload"/> with Multipart.</param>
 /// <param name="Part">1 to <see cref="FilesLimits.PartsMax"/>; need not be dense.</param>
-public sealed record BeginPart(Bytes32 UploadId, uint Part)
+/// <remarks>Handled by <see cref="Files.SharedUploadsActor.BeginAsync"/>.</remarks>
+public sealed record BeginPart(Bytes32 UploadId, uint Part) : IFilesRequest<PartBegun>
 {
     /// <summary>Set only for an SSE-KMS upload.</summary>
     public DataKey? DataKey { get; init; }
@@ -24,7 +25,8 @@ public sealed record PartBegun(Bytes32 PartUploadId);
 /// <param name="PartUploadId">From <see cref="PartBegun"/>.</param>
 /// <param name="Md5">16 bytes: MD5 of the part's plaintext.</param>
 /// <param name="Size">Bytes of plaintext; must match the stored blocks.</param>
-public sealed record CompletePart(Bytes32 PartUploadId, byte[] Md5, ulong Size)
+/// <remarks>Handled by <see cref="Files.UploadActor.Complete"/>.</remarks>
+public sealed record CompletePart(Bytes32 PartUploadId, byte[] Md5, ulong Size) : IFilesRequest<PartStored>
 {
     /// <summary>Opaque data that the gateway needs to complete the upload; at most <see cref="ChecksumBytesMax"/> of
     /// UTF-8.</summary>
@@ -40,7 +42,9 @@ public sealed record PartStored(uint Part);
 /// <see cref="ObjectStored"/>; the same again when the upload was completed before with the same parts.</summary>
 /// <param name="UploadId">Of a <see cref="BeginUpload"/> with Multipart.</param>
 /// <param name="Parts">Ascending part numbers, each with the MD5 that the client got.</param>
+/// <remarks>Handled by <see cref="Files.SharedCompletion.RunAsync"/>.</remarks>
 public sealed record CompleteMultipart(Bytes32 UploadId, IReadOnlyList<PartReference> Parts)
+    : IFilesRequest<ObjectStored>
 {
     /// <summary>What must be true of the object that is replaced. If it fails, the upload stays open.</summary>
     public ObjectCondition Condition { get; init; } = ObjectCondition.None;
@@ -64,7 +68,7 @@ public sealed record PartReference(uint Part, byte[] Md5);
 /// <param name="UploadId">Of a <see cref="BeginUpload"/> with Multipart.</param>
 /// <param name="After">Only parts above this number.</param>
 /// <param name="Max">0 to <see cref="FilesLimits.UploadItemsMax"/>.</param>
-public sealed record ListParts(Bytes32 UploadId, uint After, int Max);
+public sealed record ListParts(Bytes32 UploadId, uint After, int Max) : IFilesRequest<PartList>;
 
 /// <summary>Parts by number, with the bucket and key of their upload.</summary>
 public sealed record PartList(string Bucket, string Key, IReadOnlyList<PartInfo> Items, bool IsTruncated)
@@ -82,7 +86,7 @@ public sealed record PartInfo(uint Part, ulong Size, byte[] Md5, Instant Modifie
 
 /// <summary>Asks for the open multipart uploads of a bucket, by key, then id. Answer: <see cref="UploadList"/>.
 /// </summary>
-public sealed record ListUploads(string Bucket, string Prefix, int Max)
+public sealed record ListUploads(string Bucket, string Prefix, int Max) : IFilesRequest<UploadList>
 {
     /// <summary>The list starts after this key.</summary>
     internal string KeyMarker { get; init; } = "";

@@ -23,9 +23,9 @@ sealed record OpenMultipart(
 /// <summary>To the multipart store: uploads that began in an earlier bucket of this name are over.</summary>
 sealed record CurrentBucket(string Bucket, long CreatedMs);
 
-/// <summary>From the multipart store to its manager: start an upload actor for this part. Answer:
-/// <see cref="PartBegun"/>.</summary>
-sealed record StartPart(Bytes32 UploadId, uint Part, Bytes32 File, ReadOnlyMemory<byte> WrappedKey, DataKey? DataKey);
+/// <summary>From the multipart store to its manager: start an upload actor for this part.</summary>
+sealed record StartPart(Bytes32 UploadId, uint Part, Bytes32 File, ReadOnlyMemory<byte> WrappedKey, DataKey? DataKey)
+    : IFilesRequest<PartBegun>;
 
 /// <summary>To the multipart store: list its uploads together with these shared ones. Answer: <see cref="UploadList"/>.
 /// </summary>
@@ -208,8 +208,8 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         if (Find(message.UploadId) is not { } upload)
             return;
         var answer = upload.Begin(message);
-        if (answer is StartPart) Context.Parent.Forward(answer);
-        else Sender.Tell(answer);
+        if (answer.IsOk) Context.Parent.Forward(answer.Value);
+        else Sender.Tell(answer.Failure);
     }
 
     void Keep(KeepPart message)
@@ -269,11 +269,10 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         var completion = upload.Completion = new object();
         var put = new NameChange.Put(file, body, null) { Condition = message.Condition, Cause = message.Cause };
         var change = new ChangeName(put) { Staging = new(upload.Opened.BucketCreatedMs, isStaged, StageAsync) };
-        Background.Pipe(
+        Context.Continue(
             () => FileCommit.MakeAsync(
                 _shards, Context.Parent, change, static changed => new ObjectStored(changed.Info!)),
-            Self, success: answer => new CommitEnded(message.UploadId, body, answer, sender),
-            failure: e => new CommitEnded(message.UploadId, body, new FilesFailed(FilesError.Busy, e.Message), sender));
+            answer => new CommitEnded(message.UploadId, body, answer, sender));
 
         async Task<FilesFailed?> StageAsync() => isStaged ? null
             : await RecordAsync(new UploadEvent.Fixed(message.UploadId, body.ToArray()))
@@ -281,7 +280,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
                 ?? await RecordAsync(new UploadEvent.Staged(message.UploadId));
 
         async Task<FilesFailed?> RecordAsync(UploadEvent step)
-            => await FileCommit.AskAsync(self, new RecordStep(completion, step)) as FilesFailed;
+            => (await self.AskFilesAsync(new RecordStep(completion, step))).Failure;
     }
 
     // A completion can outlive its deadline. By then the upload may have other parts, or be aborted.
@@ -304,16 +303,16 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
     {
         if (_uploads.TryGetValue(message.UploadId, out var upload))
             upload.Completion = null;
-        var isGone = message.Answer is FilesFailed { Error: FilesError.NoSuchUpload or FilesError.NoSuchBucket };
-        if ((message.Answer is not ObjectStored && !isGone) || upload is null)
+        var isGone = message.Answer.Failure is { Error: FilesError.NoSuchUpload or FilesError.NoSuchBucket };
+        if ((!message.Answer.IsOk && !isGone) || upload is null)
         {
-            message.Sender.Tell(message.Answer);
+            message.Sender.Tell(message.Answer.Message);
             return;
         }
         Persist(new UploadEvent.Ended(message.UploadId, isGone ? default : message.Body.ToArray()), ended =>
         {
             OnStored(ended);
-            message.Sender.Tell(message.Answer);
+            message.Sender.Tell(message.Answer.Message);
         });
     }
 
@@ -345,7 +344,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
 
     void Refuse(FilesError error, string message) => Sender.Tell(new FilesFailed(error, message));
 
-    sealed record RecordStep(object Completion, UploadEvent Step);
+    sealed record RecordStep(object Completion, UploadEvent Step) : IFilesRequest<UploadEvent>;
 
-    sealed record CommitEnded(Bytes32 UploadId, FileBody Body, object Answer, IActorRef Sender);
+    sealed record CommitEnded(Bytes32 UploadId, FileBody Body, FilesResult<ObjectStored> Answer, IActorRef Sender);
 }

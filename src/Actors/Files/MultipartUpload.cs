@@ -72,8 +72,7 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
         return new PartList(opened.Bucket, opened.Key, items, more) { Metadata = Target.Metadata };
     }
 
-    /// <returns><see cref="StartPart"/> or <see cref="FilesFailed"/>.</returns>
-    public object Begin(BeginPart message)
+    public FilesResult<StartPart> Begin(BeginPart message)
     {
         if (message.Part is 0 or > FilesLimits.PartsMax)
             return new FilesFailed(FilesError.InvalidPart, $"parts are numbered 1 to {FilesLimits.PartsMax}");

@@ -8,9 +8,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;
 
-/// <summary>To the files manager: a quorum read of a bucket, once no change of it is in progress. Answer:
-/// <see cref="BucketInfo"/> or <see cref="FilesFailed"/>.</summary>
-sealed record ConfirmBucket(string Bucket);
+/// <summary>To the files manager: a quorum read of a bucket, once no change of it is in progress.</summary>
+sealed record ConfirmBucket(string Bucket) : IFilesRequest<BucketInfo>;
 
 /// <summary>Makes one change of a key: as a single write if it depends on nothing, otherwise as a fenced write.
 /// </summary>
@@ -24,56 +23,58 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
 
     bool IsAlwaysFenced => NamePlanner.MustHold(_change) || asked.Staging?.Shared is not null;
 
-    /// <returns><see cref="NameChanged"/> or <see cref="FilesFailed"/>.</returns>
-    public async Task<object> RunAsync() => (IsAlwaysFenced ? null : await WriteUnfencedAsync())
-        ?? await writer.RunAsync(
+    public async Task<FilesResult<NameChanged>> RunAsync()
+        => !IsAlwaysFenced && await WriteUnfencedAsync() is Decided decided ? decided.Result : await writer.RunAsync(
             _subject, ProposeAsync, _change.Condition.IsNone ? FilesError.Busy : FilesError.ConditionRace);
 
-    /// <returns>Null when the change must be fenced.</returns>
-    async Task<object?> WriteUnfencedAsync()
+    async Task<Outcome> WriteUnfencedAsync()
     {
         var isSynced = writer.Monotonic - asked.SyncedAt < FencedWriter.Lease;
         var readAt = isSynced ? asked.SyncedAt!.Value : writer.Monotonic;
-        var answer = await FileCommit.AskAsync(writer.Manager, new FindName(_change, isSynced));
-        if (answer is not NameFound found)
-            return answer;
-        if (FencedOps.MustFence(_change, found.State, found.Intents))
-            return null;
-        var planned = Plan(found, isHeld: false);
-        if (planned is not NameChanged { Plan: var plan })
+        var found = await writer.Manager.AskFilesAsync(new FindName(_change, isSynced));
+        if (!found.IsOk)
+            return new Decided(found.Failure);
+        if (FencedOps.MustFence(_change, found.Value.State, found.Value.Intents))
+            return new MustFence();
+        var planned = Plan(found.Value, isHeld: false);
+        if (planned is not Decided { Result.Value.Plan: { } plan })
             return planned;
         if (asked.Staging is { } staging && await staging.WriteAsync() is { } unstaged)
-            return unstaged;
+            return new Decided(unstaged);
         // There may be nothing to delete only because of an earlier attempt that no majority has yet.
         var ops = plan.Ops.Count > 0 ? plan.Ops : [FencedOps.Barrier(_subject)];
         // After the lease, versioning or object lock may protect what the plan replaces. Neither protects tags.
         TimeSpan? expires = _change is NameChange.Tag ? null : readAt + FencedWriter.Lease;
-        if (await writer.Shards.WriteBeforeAsync(ops, expires) is { } failure)
-            return failure is WriteExpired ? null : ShardClient.FailureOf(failure);
-        return writer.Monotonic - readAt < FencedWriter.Lease || !FencedOps.AddsVersion(_change, plan) ? planned
-            : await ConfirmBucketAsync(found, plan.File!) ?? planned;
+        var written = await writer.Shards.WriteInOrderAsync(ops, expires: expires);
+        if (written is WriteStatus.Expired)
+            return new MustFence();
+        var failure = written.ToFailure();
+        if (failure is null && writer.Monotonic - readAt >= FencedWriter.Lease && FencedOps.AddsVersion(_change, plan))
+            failure = await ConfirmBucketAsync(found.Value, plan.File!);
+        return failure is null ? planned : new Decided(failure);
     }
 
     // The write was slow enough for a DeleteBucket to miss it. One that starts from now on will see it.
     async Task<FilesFailed?> ConfirmBucketAsync(NameFound found, FileRow file)
     {
-        var answer = await FileCommit.AskAsync(writer.Manager, new ConfirmBucket(_change.Bucket));
-        if (answer is FilesFailed { Error: FilesError.NoSuchBucket })
+        var bucket = await writer.Manager.AskFilesAsync(new ConfirmBucket(_change.Bucket));
+        if (bucket.Failure is { Error: FilesError.NoSuchBucket })
             await writer.Shards.WriteAsync(FileCommit.Removals([AtomKey.Vertex(Vocabulary.App, file.Address)]));
-        return answer is BucketInfo bucket && bucket.Created.UnixMilliseconds != found.BucketCreatedMs
+        return bucket.IsOk && bucket.Value.Created.UnixMilliseconds != found.BucketCreatedMs
             ? new FilesFailed(FilesError.Busy, "the bucket was deleted and created again during the write; try again")
-            : answer as FilesFailed;
+            : bucket.Failure;
     }
 
-    async Task<object> ProposeAsync()
+    async Task<FilesResult<WriteProposal<NameChanged>>> ProposeAsync()
     {
         var upload = asked.Staging?.Shared;
-        var answer = await FileCommit.AskAsync(writer.Manager, new FindName(_change) { Upload = upload?.Body.Id });
-        if (answer is not NameFound found)
-            return answer;
-        var proposal = new WriteProposal(found.Intents, Plan(found, isHeld: true)!);
+        var read = await writer.Manager.AskFilesAsync(new FindName(_change) { Upload = upload?.Body.Id });
+        if (!read.IsOk)
+            return read.Failure;
+        var found = read.Value;
+        var proposal = new WriteProposal<NameChanged>(found.Intents, ((Decided)Plan(found, isHeld: true)).Result);
         OpBody[] end = upload is null ? [] : [upload.End()], removal = upload is null ? [] : [upload.Remove()];
-        return proposal.Answer is not NameChanged { Plan: var plan } ? proposal : proposal with
+        return proposal.Answer.Value is not { Plan: var plan } ? proposal : proposal with
         {
             Writes = [.. FencedOps.WritesOf(_change, found.State, plan), .. end],
             Removals = [.. plan.Ops.OfType<RemoveAtom>(), .. removal],
@@ -81,27 +82,26 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
         };
     }
 
-    /// <returns><see cref="NameChanged"/>, <see cref="FilesFailed"/>, or null when the change must be fenced.</returns>
-    object? Plan(NameFound found, bool isHeld)
+    Outcome Plan(NameFound found, bool isHeld)
     {
         var state = found.State;
         if (_change is NameChange.Put put)
         {
             if (RefuseUpload(put, found) is { } refused)
-                return refused;
+                return new Decided(refused);
             // A repeated put. Setting the name again could undo a concurrent overwrite, which removes this File.
             if (state.Named == put.File && found.Own is { } own)
-                return new NameChanged(new NamePlan([FencedOps.Barrier(_subject)], own), state.Rules);
+                return new Decided(new NameChanged(new NamePlan([FencedOps.Barrier(_subject)], own), state.Rules));
         }
         _occasion ??= found.Occasion;
         var plan = new NamePlanner(_change, state, isHeld, writer.Shards.Placement, _occasion.Value).Plan();
         return plan.Refusal switch
         {
-            NameRefusal.MustHold => null,
-            NameRefusal.None => new NameChanged(plan, state.Rules),
+            NameRefusal.MustHold => new MustFence(),
+            NameRefusal.None => new Decided(new NameChanged(plan, state.Rules)),
             NameRefusal.NoObject when state.Object is null && _change is not NameChange.Delete
-                => ObjectInfos.Absent(_change.Bucket, _change.Key, _change.Version, state),
-            var refusal => FileCommit.FailureOf(refusal),
+                => new Decided(ObjectInfos.Absent(_change.Bucket, _change.Key, _change.Version, state)),
+            var refusal => new Decided(FileCommit.FailureOf(refusal)!),
         };
     }
 
@@ -119,4 +119,11 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
             ? MultipartUpload.PartsAreFixed
             : null;
     }
+
+    abstract record Outcome;
+
+    sealed record Decided(FilesResult<NameChanged> Result) : Outcome;
+
+    /// <summary>The change needs a fenced write.</summary>
+    sealed record MustFence : Outcome;
 }

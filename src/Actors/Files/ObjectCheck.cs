@@ -1,5 +1,3 @@
-using Akka.Actor;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Os;
@@ -15,15 +13,16 @@ static class ObjectCheck
     const long BytesMax = 32 << 20;
 
     /// <summary>Reads the catalogue before it first waits.</summary>
-    /// <returns><see cref="CheckPage"/> or <see cref="FilesFailed"/>.</returns>
-    public static async Task<object> RunAsync(IActorRef shards, ObjectCatalog catalog, CheckRequest request)
+    public static async Task<FilesResult<CheckPage>> RunAsync(
+        ShardClient shards, ObjectCatalog catalog, CheckRequest request)
     {
         var blocks = new List<Block>();
         var page = Plan(catalog, request, blocks);
-        var answer = await shards.Ask<object>(
+        var answer = await shards.AskAsync(
             new CheckBlobs([.. blocks.Select(static block => block.Hash).OfType<Bytes32>()]), Deadlines.Files);
-        if (answer is not BlobsChecked found)
-            return ShardClient.FailureOf(answer);
+        if (!answer.IsOk)
+            return answer.Failure;
+        var found = answer.Value;
         found = found with { Missing = [.. found.Missing, .. await UnreadableAsync(shards, found.Striped)] };
         return page with
         {
@@ -35,14 +34,14 @@ static class ObjectCheck
     }
 
     // A striped block is never reported as lost, because its holders may return.
-    static async Task<List<Bytes32>> UnreadableAsync(IActorRef shards, IReadOnlyList<Bytes32> striped)
+    static async Task<List<Bytes32>> UnreadableAsync(ShardClient shards, IReadOnlyList<Bytes32> striped)
     {
         var unreadable = new List<Bytes32>();
         foreach (var hashes in striped.Chunk(ReadsMax))
         {
             var answers = await Task.WhenAll(
-                hashes.Select(hash => shards.Ask<object>(new ReadBlob(hash), Deadlines.Files)));
-            unreadable.AddRange(hashes.Where((_, i) => answers[i] is not BlobBytes));
+                hashes.Select(hash => shards.AskAsync(new ReadBlob(hash), Deadlines.Files)));
+            unreadable.AddRange(hashes.Where((_, i) => !answers[i].IsOk));
         }
         return unreadable;
     }

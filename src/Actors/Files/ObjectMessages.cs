@@ -47,7 +47,7 @@ public sealed record ObjectInfo(
 }
 
 /// <summary>Asks for an object's description. Answer: <see cref="ObjectInfo"/>.</summary>
-public sealed record HeadObject(string Bucket, string Key)
+public sealed record HeadObject(string Bucket, string Key) : IFilesRequest<ObjectInfo>
 {
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }
@@ -60,7 +60,7 @@ public sealed record HeadObject(string Bucket, string Key)
 /// <param name="Bucket">The bucket's name.</param>
 /// <param name="Key">The object's key.</param>
 /// <param name="Tags">A <see cref="Protocols.Os.TagList"/>; may be empty.</param>
-public sealed record SetTags(string Bucket, string Key, string Tags)
+public sealed record SetTags(string Bucket, string Key, string Tags) : IFilesRequest<TagsSet>
 {
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }
@@ -81,15 +81,16 @@ public sealed record TagsSet(string Bucket, string Key)
 /// <param name="Version">Null for the current object.</param>
 /// <param name="Retention">Null removes the retention.</param>
 /// <param name="Bypasses">The caller bypasses governance-mode retention.</param>
-public sealed record SetRetention(string Bucket, string Key, string? Version, Retention? Retention, bool Bypasses);
+public sealed record SetRetention(string Bucket, string Key, string? Version, Retention? Retention, bool Bypasses)
+    : IFilesRequest<ObjectInfo>;
 
 /// <summary>Sets or lifts a legal hold, which prevents deletion. Answer: <see cref="ObjectInfo"/>.</summary>
-public sealed record SetLegalHold(string Bucket, string Key, string? Version, bool IsOn);
+public sealed record SetLegalHold(string Bucket, string Key, string? Version, bool IsOn) : IFilesRequest<ObjectInfo>;
 
 /// <summary>Reads one block of an object. Answer: <see cref="BlockRead"/>.</summary>
 /// <param name="Info">From <see cref="HeadObject"/>: the version to read, also when the key has a newer one.</param>
 /// <param name="Number">0 to BlockCount - 1.</param>
-public sealed record ReadBlock(ObjectInfo Info, uint Number)
+public sealed record ReadBlock(ObjectInfo Info, uint Number) : IFilesRequest<BlockRead>
 {
     /// <summary>For the first read of a download: how many blocks follow. It fails if one of them is known to be
     /// unreadable, because a later failure can only abort the response.</summary>
@@ -104,7 +105,7 @@ public sealed record BlockRead(uint Number, ReadOnlyMemory<byte> Plaintext)
 
 /// <summary>Deletes an object (with a delete marker in a versioned bucket), or one version permanently. Answer:
 /// <see cref="ObjectDeleted"/>, even if it did not exist.</summary>
-public sealed record DeleteObject(string Bucket, string Key)
+public sealed record DeleteObject(string Bucket, string Key) : IFilesRequest<ObjectDeleted>
 {
     /// <summary>What must be true of the object.</summary>
     public ObjectCondition Condition { get; init; } = ObjectCondition.None;
@@ -132,6 +133,7 @@ public sealed record ObjectDeleted(string Bucket, string Key)
 /// <param name="StartAfter">Only keys (and rolled-up prefixes) after it; may be empty.</param>
 /// <param name="Max">Items and prefixes together, 0 to 1,000.</param>
 public sealed record ListObjects(string Bucket, string Prefix, string Delimiter, string StartAfter, int Max)
+    : IFilesRequest<ObjectPage>
 {
     /// <inheritdoc cref="GetStaleness"/>
     public bool IsEventual { get; init; }
@@ -145,13 +147,13 @@ public sealed record ObjectPage(
 /// Answer: <see cref="VersionList"/>.</summary>
 /// <param name="Keys">The keys to list.</param>
 /// <param name="AfterVersion">If set, the page starts after this version of the key StartAfter.</param>
-public sealed record ListVersions(ListObjects Keys, string AfterVersion);
+public sealed record ListVersions(ListObjects Keys, string AfterVersion) : IFilesRequest<VersionList>;
 
 /// <summary>To go on, ask again with AfterVersion = <paramref name="NextVersion"/> too.</summary>
 public sealed record VersionList(ObjectPage Page, string NextVersion);
 
 /// <summary>Asks where an object is stored. Answer: <see cref="ObjectStat"/>.</summary>
-public sealed record StatObject(string Bucket, string Key)
+public sealed record StatObject(string Bucket, string Key) : IFilesRequest<ObjectStat>
 {
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }

@@ -1,5 +1,6 @@
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Files.Uploads;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
@@ -16,22 +17,23 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
     readonly Bytes32 _file = Vocabulary.FileAddress(request.UploadId);
     bool _isStaged;
 
-    /// <returns><see cref="ObjectStored"/> or <see cref="FilesFailed"/>.</returns>
-    public async Task<object> RunAsync()
+    public async Task<FilesResult<ObjectStored>> RunAsync()
     {
         var answer = await AttemptAsync();
-        if (OtherPlan.Equals(answer))
+        if (answer.Failure == OtherPlan)
             answer = await AttemptAsync();
-        return answer is FilesFailed { Error: FilesError.NoSuchUpload }
-            ? await FileCommit.AskAsync(writer.Manager, new ReadUpload(request.UploadId, (all, _) => Repeat(all)))
+        return answer.Failure is { Error: FilesError.NoSuchUpload }
+            ? await writer.Manager.AskFilesAsync(
+                new ReadUpload<ObjectStored>(request.UploadId, (all, _) => Repeat(all)))
             : answer;
     }
 
-    async Task<object> AttemptAsync()
+    async Task<FilesResult<ObjectStored>> AttemptAsync()
     {
         var read = await _upload.ReadAsync(Propose);
-        if (read is not Draft draft)
-            return read;
+        if (!read.IsOk)
+            return read.Failure;
+        var draft = read.Value;
         var put = new NameChange.Put(_file, draft.Body, null) { Condition = request.Condition, Cause = request.Cause };
         var staging = new FileStaging(draft.Row.Body.BucketCreatedMs, IsWritten: false, () => StageAsync(draft))
         {
@@ -41,12 +43,12 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
             static changed => new ObjectStored(changed.Info!));
     }
 
-    object Propose(UploadIndex uploads, UploadRow row)
+    FilesResult<Draft> Propose(UploadIndex uploads, UploadRow row)
     {
         if (row.Plan is null)
         {
             var upload = SharedUpload.StateOf(row, uploads.PartsOf(row, 0));
-            return (object?)upload.Select(request, out var parts) ?? new Draft(
+            return upload.Select(request, out var parts) is { } refusal ? refusal : new Draft(
                 row, upload.BodyOf(parts, request.Notes, now), [.. parts.SelectMany(static part => part.Blocks)]);
         }
         if (uploads.PlanOf(row) is not { } plan || uploads.BlocksOf(row, plan) is not { } blocks)
@@ -60,18 +62,18 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
         if (_isStaged)
             return null;
         var plan = UploadAtoms.Plan(new PlanBody(_file, draft.Body), draft.Row.Atom.Id.Data, writer.Shards.Placement);
-        var chosen = await _upload.WriteAsync(draft.Row.PlanSubject, (_, row, intents)
-            => row.Plan is null ? new WriteProposal(intents, plan) { Writes = row.Choose(plan) }
-            : row.Plan == plan.Key || row.Plan == draft.Row.Plan ? new WriteProposal(intents, plan)
-            : new WriteProposal(intents, OtherPlan));
-        var failed = chosen as FilesFailed
+        var chosen = await _upload.WriteAsync<AtomContent>(draft.Row.PlanSubject, (_, row, intents)
+            => row.Plan is null ? new(intents, plan) { Writes = row.Choose(plan) }
+            : row.Plan == plan.Key || row.Plan == draft.Row.Plan ? new(intents, plan)
+            : new(intents, OtherPlan));
+        var failed = chosen.Failure
             ?? await FileCommit.WriteFileAsync(writer.Shards, FileAtoms.File(_file, draft.Body), draft.Blocks);
         _isStaged = failed is null;
         return failed;
     }
 
     // A File that no key refers to was left by a completion that lost against an abort.
-    object Repeat(ObjectCatalog catalog)
+    FilesResult<ObjectStored> Repeat(ObjectCatalog catalog)
         => catalog.File(_file) is { } file && request.Describes(file.Body)
             && catalog.StateOf(file.Body.Bucket, file.Body.Name, file.VersionId).Object?.Address == _file
             ? new ObjectStored(ObjectInfos.Of(file, catalog.RulesOf(file.Body.Bucket)))

@@ -9,9 +9,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;
 
-/// <summary>To the files manager: the abandoned ones among the next shared uploads, without a quorum read. Answer:
-/// <see cref="AbandonedUploads"/>.</summary>
-sealed record FindAbandonedUploads(Bytes32 After, long IdleSinceMs)
+/// <summary>To the files manager: the abandoned ones among the next shared uploads, without a quorum read.</summary>
+sealed record FindAbandonedUploads(Bytes32 After, long IdleSinceMs) : IFilesRequest<AbandonedUploads>
 {
     public AbandonedUploads In(UploadIndex uploads)
     {
@@ -59,7 +58,14 @@ sealed class SharedUploadsActor : ReceiveActor, IWithTimers, IInspectable
             _next = Bytes32.Zero;
             ContinueSweep();
         });
-        Receive<SweepStep>(step => OnStep(step.Answer));
+        Receive<Found>(found =>
+        {
+            _next = found.Page.Value?.Last;
+            foreach (var row in found.Page.Value?.Items ?? [])
+                _abandoned.Enqueue(row);
+            ContinueSweep();
+        });
+        Receive<Swept>(OnSwept);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -78,25 +84,20 @@ sealed class SharedUploadsActor : ReceiveActor, IWithTimers, IInspectable
 
     SharedUpload Upload(Bytes32 id) => new(NewWriter(), id);
 
-    void Reply(Func<Task<object>> answer)
-        => Background.Pipe(answer, Sender, failure: e => new FilesFailed(FilesError.Busy, e.Message));
+    void Reply<T>(Func<Task<FilesResult<T>>> answer)
+        where T : notnull
+        => Context.Reply(Sender, answer);
 
-    async Task<object> BeginAsync(SharedUpload upload, BeginPart message)
+    async Task<FilesResult<PartBegun>> BeginAsync(SharedUpload upload, BeginPart message)
     {
         var read = await upload.ReadAsync((_, row) => SharedUpload.StateOf(row, []).Begin(message));
-        return read is StartPart ? await FileCommit.AskAsync(_manager, read) : read;
+        return read.IsOk ? await _manager.AskFilesAsync(read.Value) : read.Failure;
     }
 
-    void OnStep(object answer)
+    void OnSwept(Swept swept)
     {
-        _swept += answer is UploadAborted ? 1 : 0;
-        if (answer is AbandonedUploads found)
-        {
-            _next = found.Last;
-            foreach (var row in found.Items)
-                _abandoned.Enqueue(row);
-        }
-        else if (answer is FilesFailed { Error: not FilesError.NoSuchUpload })
+        _swept += swept.Result.IsOk ? 1 : 0;
+        if (swept.Result.Failure is { Error: not FilesError.NoSuchUpload })
         {
             _next = null;
             _abandoned.Clear();
@@ -108,18 +109,24 @@ sealed class SharedUploadsActor : ReceiveActor, IWithTimers, IInspectable
     void ContinueSweep()
     {
         var sinceMs = _idleSinceMs;
-        Func<Task<object>>? step = _abandoned.TryDequeue(out var upload)
-            ? () => Upload(upload.Body.Id).EndAsync(upload, (uploads, row) => uploads.IsAbandoned(row, sinceMs))
-            : _next is { } after ? () => FileCommit.AskAsync(_manager, new FindAbandonedUploads(after, sinceMs))
-            : null;
-        if (step is null)
-            Timers.StartSingleTimer(nameof(Sweep), new Sweep(), SweepEvery);
+        if (_abandoned.TryDequeue(out var upload))
+        {
+            Context.Continue(
+                () => Upload(upload.Body.Id).EndAsync(upload, (uploads, row) => uploads.IsAbandoned(row, sinceMs)),
+                result => new Swept(result));
+        }
+        else if (_next is { } after)
+        {
+            Context.Continue(
+                () => _manager.AskFilesAsync(new FindAbandonedUploads(after, sinceMs)), page => new Found(page));
+        }
         else
-            Background.Pipe(step, Self, success: answer => new SweepStep(answer),
-                failure: e => new SweepStep(new FilesFailed(FilesError.Busy, e.Message)));
+            Timers.StartSingleTimer(nameof(Sweep), new Sweep(), SweepEvery);
     }
 
     sealed record Sweep;
 
-    sealed record SweepStep(object Answer);
+    sealed record Found(FilesResult<AbandonedUploads> Page);
+
+    sealed record Swept(FilesResult<UploadAborted> Result);
 }

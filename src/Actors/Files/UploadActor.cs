@@ -18,11 +18,11 @@ abstract record UploadGoal
     public sealed record Part(Bytes32 UploadId, uint Number, IActorRef Multipart) : UploadGoal;
 }
 
-/// <summary>To the multipart store: an attempt at a part is complete. Answer: <see cref="PartStored"/> or
-/// <see cref="FilesFailed"/>.</summary>
+/// <summary>To the multipart store: an attempt at a part is complete.</summary>
+/// <remarks>Handled by <see cref="SharedUpload.KeepAsync"/>.</remarks>
 sealed record KeepPart(
     Bytes32 UploadId, uint Part, UInt128 Attempt, ulong Size, byte[] Md5, IReadOnlyList<Bytes32> Blocks,
-    string Checksum);
+    string Checksum) : IFilesRequest<PartStored>;
 
 /// <summary>From an upload to its manager, which then stops it: the upload completed, was aborted or went
 /// idle.</summary>
@@ -45,11 +45,12 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     readonly UInt128 _attempt;
     readonly UploadGoal _goal;
     readonly BlockCipher _cipher;
+    readonly IActorRef _manager = Context.Parent;
     readonly ShardClient _shards;
     readonly DeferredVertices _vertices;
     readonly bool _mayDefer;
     readonly SortedDictionary<uint, Block> _blocks = [];
-    (Instant Since, TimeSpan SyncedAt, Task<object> Synced)? _only;
+    (Instant Since, TimeSpan SyncedAt, Task<FilesResult<ShardsSynced>> Synced)? _only;
     int _inFlight;
     bool _committing;
     object? _result;
@@ -76,7 +77,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         Receive<CommitEnded>(message =>
         {
             _committing = false;
-            if (message.Answer is ObjectStored or PartStored)
+            if (message.IsStored)
                 End(message.Answer, message.Answer);
             message.Sender.Tell(message.Answer);
         });
@@ -103,7 +104,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         // The garbage collector finds the blocks of an abandoned upload by their vertices.
         Flush();
         _result = result;
-        Context.Parent.Tell(new UploadEnded(_id, toRepeat));
+        _manager.Tell(new UploadEnded(_id, toRepeat));
     }
 
     void Abort(AbortUpload message)
@@ -178,7 +179,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     {
         var tree = block.Blob.Length >= TreeFromBytes ? BlobTrees.Hash(block.Blob) : null;
         var kept = await _shards.AskAsync(new StoreBlob(block.Hash, block.Blob) { Lent = lent, Tree = tree });
-        return kept is not BlobKept ? ShardClient.FailureOf(kept)
+        return !kept.IsOk ? kept.Failure
             : content is null ? null
             : await _shards.WriteAsync([new AddAtom(content)]);
     }
@@ -242,10 +243,22 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         }
         _committing = true;
         Flush();
-        var sender = Sender;
-        Background.Pipe(() => CommitAsync(_goal, Context.Parent, md5, size, checksum, notes, now), Self,
-            success: answer => new CommitEnded(answer, sender),
-            failure: e => new CommitEnded(new FilesFailed(FilesError.Busy, e.Message), sender));
+        Bytes32[] blocks = [.. _blocks.Values.Select(block => block.Address).OfType<Bytes32>()];
+        switch (_goal)
+        {
+            case UploadGoal.Part part:
+                var keep = new KeepPart(part.UploadId, part.Number, _attempt, size, md5, blocks, checksum);
+                Commit(() => part.Multipart.AskFilesAsync(keep));
+                break;
+            case UploadGoal.Whole whole:
+                Attempt[] attempts = size == 0 ? [] : [new Attempt(_attempt, size)];
+                var body = ObjectInfos.BodyOf(whole.Target, now, ETags.Number(md5), false, attempts, notes) with
+                {
+                    OnlyBlock = _only is null ? null : _blocks[0].Hash,
+                };
+                Commit(() => CommitObjectAsync(whole, body, blocks));
+                break;
+        }
     }
 
     string? Problem(byte[] md5, ulong size)
@@ -262,31 +275,20 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         return stored == size ? null : $"{stored} bytes are stored, not {size}";
     }
 
-    async Task<object> CommitAsync(
-        UploadGoal goal, IActorRef manager, byte[] md5, ulong size, string checksum,
-        IReadOnlyDictionary<string, string> notes, Instant now)
+    /// <summary>Commits once the vertices of all blocks are written.</summary>
+    void Commit<T>(Func<Task<FilesResult<T>>> commit)
+        where T : notnull
     {
-        Bytes32[] blocks = [.. _blocks.Values.Select(block => block.Address).OfType<Bytes32>()];
-        if (await _vertices.Flushed is { } failed)
-            return failed;
-        switch (goal)
-        {
-            case UploadGoal.Part part:
-                return await part.Multipart.Ask<object>(
-                    new KeepPart(part.UploadId, part.Number, _attempt, size, md5, blocks, checksum),
-                    TimeSpan.FromSeconds(25));
-            case UploadGoal.Whole { Target: var target, Condition: var condition, Seen: var seen }:
-                Attempt[] attempts = size == 0 ? [] : [new Attempt(_attempt, size)];
-                var body = ObjectInfos.BodyOf(target, now, ETags.Number(md5), false, attempts, notes) with
-                {
-                    OnlyBlock = _only is null ? null : _blocks[0].Hash,
-                };
-                var isSynced = _only is { Synced: var synced } && await synced is ShardsSynced;
-                return await FileCommit.RunAsync(
-                    _shards, manager, target, body, blocks, condition, seen, isSynced ? _only?.SyncedAt : null);
-            default:
-                throw new System.Diagnostics.UnreachableException();
-        }
+        var sender = Sender;
+        Context.Continue<T>(async () => await _vertices.Flushed is { } failed ? failed : await commit(),
+            result => new CommitEnded(result.IsOk, result.Message, sender));
+    }
+
+    async Task<FilesResult<ObjectStored>> CommitObjectAsync(UploadGoal.Whole goal, FileBody body, Bytes32[] blocks)
+    {
+        var isSynced = _only is { Synced: var synced } && (await synced).IsOk;
+        return await FileCommit.RunAsync(
+            _shards, _manager, goal.Target, body, blocks, goal.Condition, goal.Seen, isSynced ? _only?.SyncedAt : null);
     }
 
     void Refuse(FilesError error, string message) => Sender.Tell(new FilesFailed(error, message));
@@ -298,5 +300,5 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
 
     sealed record FlushDue : INotInfluenceReceiveTimeout;
 
-    sealed record CommitEnded(object Answer, IActorRef Sender);
+    sealed record CommitEnded(bool IsStored, object Answer, IActorRef Sender);
 }

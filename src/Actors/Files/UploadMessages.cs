@@ -14,9 +14,10 @@ namespace QuilActors.Actors.Os;
 /// <param name="Multipart">The content comes in parts: no <see cref="StoreBlock"/> of this upload, but one
 /// <see cref="BeginPart"/> per part, and <see cref="CompleteMultipart"/> at the end. Such an upload stands until it is
 /// completed or aborted, also over restarts of the node.</param>
+/// <remarks>Handled by <see cref="FilesManager.Begin"/>.</remarks>
 public sealed record BeginUpload(
     string Bucket, string Key, string ContentType, IReadOnlyDictionary<string, string> Metadata,
-    bool Multipart = false)
+    bool Multipart = false) : IFilesRequest<UploadBegun>
 {
     /// <summary>The precondition on the object being replaced, checked now and at completion. A multipart upload passes
     /// it with <see cref="CompleteMultipart"/> instead.</summary>
@@ -37,7 +38,9 @@ public sealed record UploadBegun(Bytes32 UploadId);
 /// <param name="Number">The block's index in the object, from 0.</param>
 /// <param name="Plaintext">1 to 1,048,576 bytes; only the last block of an object may be shorter than 1 MiB. The
 /// buffer must stay unchanged until the answer.</param>
+/// <remarks>Handled by <see cref="Files.UploadActor.Store(StoreBlock)"/>.</remarks>
 public sealed record StoreBlock(Bytes32 UploadId, uint Number, ReadOnlyMemory<byte> Plaintext)
+    : IFilesRequest<BlockStored>
 {
     /// <summary>The pooled buffer that starts with Plaintext, if the block may be encrypted in place. Null leaves the
     /// plaintext unchanged.</summary>
@@ -52,7 +55,7 @@ public sealed record BlockStored(uint Number);
 
 /// <summary>A keep-alive, so that a slow sender's upload is not dropped as idle. Answer:
 /// <see cref="UploadKept"/>.</summary>
-public sealed record KeepUpload(Bytes32 UploadId);
+public sealed record KeepUpload(Bytes32 UploadId) : IFilesRequest<UploadKept>;
 
 public sealed record UploadKept(Bytes32 UploadId);
 
@@ -62,7 +65,8 @@ public sealed record UploadKept(Bytes32 UploadId);
 /// <param name="UploadId">From <see cref="UploadBegun"/>.</param>
 /// <param name="Md5">16 bytes: MD5 of the whole plaintext, the object's ETag.</param>
 /// <param name="Size">Bytes of plaintext; must match the stored blocks.</param>
-public sealed record CompleteUpload(Bytes32 UploadId, byte[] Md5, ulong Size)
+/// <remarks>Handled by <see cref="Files.UploadActor.Complete"/>.</remarks>
+public sealed record CompleteUpload(Bytes32 UploadId, byte[] Md5, ulong Size) : IFilesRequest<ObjectStored>
 {
     /// <summary>System metadata known only at completion. It replaces earlier entries of the same names.</summary>
     public IReadOnlyDictionary<string, string> Notes { get; init; } = FilesLimits.NoNotes;
@@ -71,7 +75,7 @@ public sealed record CompleteUpload(Bytes32 UploadId, byte[] Md5, ulong Size)
 public sealed record ObjectStored(ObjectInfo Info);
 
 /// <summary>Aborts an upload. Answer: <see cref="UploadAborted"/>.</summary>
-public sealed record AbortUpload(Bytes32 UploadId);
+public sealed record AbortUpload(Bytes32 UploadId) : IFilesRequest<UploadAborted>;
 
 public sealed record UploadAborted(Bytes32 UploadId);
 

@@ -103,7 +103,7 @@ sealed class GraphCommit(GraphLogClient log, RegionAtoms shards, string owner) :
     {
         for (var fences = 0; head is not null; fences++)
         {
-            if (await shards.WriteBetweenAsync(ops, head.After, head.Limit) is not { } passed)
+            if (await shards.WriteBetweenAsync(ops, head.After, head.Limit) is not WriteStatus.OutOfRange passed)
                 return true;
             if (fences == FencesMax)
                 throw GraphLogClient.Unavailable("the shards are too slow to apply an earlier update");

@@ -228,7 +228,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         var genesis = _settings.Ports.Genesis;
         var shards = new ShardClient(_settings.Shards, genesis.Placement);
         // A write wins over those of an earlier leader only if this node has them.
-        if (await shards.AskAsync(new SyncShards()) is not ShardsSynced)
+        if (await shards.AskAsync(new SyncShards()) is { IsOk: false })
             return;
         var pending = (await self.Ask<CallAnswered>(new MakeCall(Resources.Pending), Deadlines.Files)).Answer;
         if (!pending.IsRefusal && await shards.WriteAsync(Resources.OpsOf(pending)) is null)

@@ -10,12 +10,13 @@ namespace QuilActors.Actors.Shards;
 
 /// <summary>To /user/shards: take the advisory lock on an atom. Answer: <see cref="AtomLocked"/>, or
 /// <see cref="ShardFailed"/>: Busy when others had it all the time.</summary>
-sealed record LockAtom(Bytes32 Atom);
+/// <remarks>Handled by <see cref="AtomLockActor.Try"/>.</remarks>
+sealed record LockAtom(Bytes32 Atom) : IShardRequest<AtomLocked>;
 
 sealed record AtomLocked(Bytes32 Atom, ulong Ticket);
 
-/// <summary>To /user/shards: release the lock. Answer: <see cref="AtomUnlocked"/>.</summary>
-sealed record UnlockAtom(AtomLocked Held);
+/// <summary>To /user/shards: release the lock.</summary>
+sealed record UnlockAtom(AtomLocked Held) : IShardRequest<AtomUnlocked>;
 
 sealed record AtomUnlocked;
 

@@ -15,7 +15,7 @@ sealed record ReplicationProgress(object Ticket, IReadOnlyList<Bytes32> Holders)
 
 /// <summary>To /user/shards: wait until a majority has every batch that this node has now, including unacknowledged
 /// ones. Every later quorum read then sees what this node has read. Answer: whether that happened in time.</summary>
-sealed record AwaitReplicated;
+sealed record AwaitReplicated : IShardRequest<bool>;
 
 /// <summary>Answers <see cref="CheckReplication"/>. The target is fixed by one quorum read, so that it is reached
 /// although writes go on. Part of the region's actor.</summary>

@@ -1,5 +1,6 @@
 using Akka.Streams.Dsl;
 using Akka.Util;
+using QuilActors.Actors;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Files;
@@ -40,8 +41,8 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
     public async Task<ObjectStored> PutAsync(
         BeginUpload begin, ReadBody read, Func<BodyEnd> end, CancellationToken cancellation)
     {
-        var id = await BeginAsync<UploadBegun>(begin, begun => begun.UploadId, cancellation);
-        return await RunAsync<ObjectStored>(id, read, size =>
+        var id = await BeginAsync(begin, begun => begun.UploadId, cancellation);
+        return await RunAsync(id, read, size =>
         {
             var it = end();
             return new CompleteUpload(id, it.Md5, size) { Notes = it.Notes };
@@ -52,8 +53,8 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
     public async Task<PartStored> PutPartAsync(
         BeginPart begin, ReadBody read, Func<BodyEnd> end, CancellationToken cancellation)
     {
-        var id = await BeginAsync<PartBegun>(begin, begun => begun.PartUploadId, cancellation);
-        return await RunAsync<PartStored>(id, read, size =>
+        var id = await BeginAsync(begin, begun => begun.PartUploadId, cancellation);
+        return await RunAsync(id, read, size =>
         {
             var it = end();
             return new CompletePart(id, it.Md5, size) { Checksum = it.Checksum };
@@ -62,10 +63,10 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
 
     /// <summary>The request itself is not cancelled, since an upload whose id never arrives could not be
     /// aborted.</summary>
-    async Task<Bytes32> BeginAsync<T>(object begin, Func<T, Bytes32> idOf, CancellationToken cancellation)
+    async Task<Bytes32> BeginAsync<T>(IFilesRequest<T> begin, Func<T, Bytes32> idOf, CancellationToken cancellation)
         where T : class
     {
-        var begun = files.AskAsync<T>(begin, CancellationToken.None);
+        var begun = files.AskAsync(begin, CancellationToken.None);
         try
         {
             return idOf(await begun.WaitAsync(cancellation));
@@ -85,13 +86,13 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
     }
 
     async Task<T> RunAsync<T>(
-        Bytes32 uploadId, ReadBody read, Func<ulong, object> complete, CancellationToken cancellation)
+        Bytes32 uploadId, ReadBody read, Func<ulong, IFilesRequest<T>> complete, CancellationToken cancellation)
         where T : class
     {
         try
         {
             var size = await WriteAsync(uploadId, read, cancellation);
-            return await files.AskAsync<T>(complete(size), cancellation);
+            return await files.AskAsync(complete(size), cancellation);
         }
         catch
         {
@@ -154,7 +155,7 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
         using var limit = new CancellationTokenSource(AbandonMax, time);
         try
         {
-            await files.AskAsync<UploadAborted>(new AbortUpload(uploadId), limit.Token);
+            await files.AskAsync(new AbortUpload(uploadId), limit.Token);
         }
         catch (Exception exception) when (
             exception is FilesException or TimeoutException or OperationCanceledException)
@@ -176,7 +177,7 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
             block.Add(count);
             if (time.GetElapsedTime(kept) < KeepEvery)
                 continue;
-            await files.AskAsync<UploadKept>(new KeepUpload(uploadId), cancellation);
+            await files.AskAsync(new KeepUpload(uploadId), cancellation);
             kept = time.GetTimestamp();
         }
     }
@@ -185,7 +186,7 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
     {
         try
         {
-            await files.AskAsync<BlockStored>(
+            await files.AskAsync(
                 new StoreBlock(uploadId, number, block.Bytes) { Lent = block.Lent, MayDeferVertex = true },
                 cancellation);
             // Without an answer the actor may still read the buffer.

@@ -35,15 +35,17 @@ public sealed class FilesClient(AskFiles ask)
     /// <exception cref="TimeoutException">No answer in time.</exception>
     public async Task<T> AskAsync<T>(object message, CancellationToken cancellation)
         where T : class
-        => await ask(message, cancellation) switch
+    {
+        var result = FilesResult<T>.Of(message, await ask(message, cancellation));
+        return result.IsOk ? result.Value : throw new FilesException(result.Failure.Error, result.Failure.Message)
         {
-            T answer => answer,
-            FilesFailed failed => throw new FilesException(failed.Error, failed.Message)
-            {
-                Code = failed.Code,
-                Marker = failed.Marker,
-            },
-            var other => throw new InvalidOperationException(
-                $"{message.GetType().Name} was answered with {other.GetType().Name}"),
+            Code = result.Failure.Code,
+            Marker = result.Failure.Marker,
         };
+    }
+
+    /// <summary>The same, with the reply type that the request names.</summary>
+    internal Task<T> AskAsync<T>(IFilesRequest<T> request, CancellationToken cancellation)
+        where T : class
+        => AskAsync<T>((object)request, cancellation);
 }

@@ -81,8 +81,8 @@ public sealed class GarbageTests
         var condition = new ObjectCondition { NoneMatch = [ObjectCondition.Any] };
         for (var i = 0; i < 2; i++)
         {
-            Assert.IsType<ObjectStored>(await FileCommit.RunAsync(shards, cluster[0].Files, target, body,
-                isSmall ? [] : [stat.Blocks[0].Address], condition));
+            Assert.IsType<ObjectStored>((await FileCommit.RunAsync(shards, cluster[0].Files, target, body,
+                isSmall ? [] : [stat.Blocks[0].Address], condition)).Message);
             await cluster[0].AskAsync<ObjectStat>(new StatObject("docs", "other"));
         }
     }

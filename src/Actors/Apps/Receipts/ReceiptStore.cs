@@ -38,7 +38,7 @@ sealed class ReceiptStore(IActorRef os, IAppObjects objects, NodeIdentity identi
     async Task SetExpiryAsync()
     {
         var setting = new SetBucket(AppNames.Bucket, BucketSetting.Lifecycle, ExpiryRule);
-        if (await FileCommit.AskAsync(os, setting) is FilesFailed failed)
+        if (await os.AskFilesAsync(setting) is { Failure: { } failed })
             throw new Refusal(Refusal.Unavailable, failed.Message);
         _hasExpiry = true;
     }

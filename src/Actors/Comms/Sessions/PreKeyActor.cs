@@ -136,7 +136,7 @@ sealed class PreKeyActor : SealedActor
     async Task<bool> TryPublishAsync(Card card)
         => await _node.Consensus.Ask<MemberStanding>(GetMembers.Instance, Deadlines.Replica)
                 is { State: MemberState.Active or MemberState.Paused }
-            && await _shards.AskAsync(new SyncShards()) is ShardsSynced
+            && await _shards.AskAsync(new SyncShards()) is { IsOk: true }
             && await _shards.WriteAsync(CardAtoms.Publishing(card)) is null;
 
     void OnPublishEnded(PublishEnded ended)

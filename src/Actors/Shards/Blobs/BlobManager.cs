@@ -75,7 +75,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         Receive<GetDiskSpace>(_ => Start(async () => await _settings.Blobs.SpaceAsync()));
         Receive<FindMissing>(message
             => Start(async () => new BlobsMissing(await _local.FindMissingAsync(NotListed(message.Hashes)))));
-        Receive<FetchBlobs>(message => Start(async () => await FetchAllAsync(message, _sources)));
+        Receive<FetchBlobs>(message => Start(() => FetchAllAsync(message, _sources)));
         Receive<PushBlobs>(message => Start(() => PushAllAsync(message)));
         Receive<LocateBlobs>(message => Start(() => LocateAsync(message.Hashes, _members)));
         Receive<RemoteRequest>(message => Start(() => AnswerAsync(message), Unavailable));
@@ -127,7 +127,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
 
     void Repairing()
     {
-        Receive<CheckBlobs>(message => Start(async () => await CheckAsync(message.Hashes, _sources)));
+        Receive<CheckBlobs>(message => Start(() => CheckAsync(message.Hashes, _sources)));
         Receive<RepairReport>(report =>
         {
             Take(report);
@@ -240,7 +240,8 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         }
     }
 
-    void Start(Func<Task<object>> work, object? whenBusy = null)
+    void Start<T>(Func<Task<T>> work, object? whenBusy = null)
+        where T : notnull
     {
         if (_open >= RequestsMax)
         {
@@ -251,7 +252,8 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         Background.Pipe(() => Run(work, Sender), Self, success: () => new Finished());
     }
 
-    async Task Run(Func<Task<object>> work, IActorRef sender)
+    async Task Run<T>(Func<Task<T>> work, IActorRef sender)
+        where T : notnull
     {
         var isStriping = Now < _stripingUntil;
         try
@@ -269,7 +271,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         }
     }
 
-    async Task<object> StoreAsync(StoreBlob message, IReadOnlyList<Bytes32> members)
+    async Task<IStoreReply> StoreAsync(StoreBlob message, IReadOnlyList<Bytes32> members)
     {
         var request = new PutBlob(message.Hash, message.Data) { ChunkRoot = message.Tree?.Root };
         var demand = new BlobDemand();
@@ -362,7 +364,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         return new BlobsFetched(!hasMore && !notFound.Contains(false), hasMore);
     }
 
-    async Task<object> PushAllAsync(PushBlobs message)
+    async Task<BlobsPushed> PushAllAsync(PushBlobs message)
     {
         var lacked = new List<Bytes32>();
         foreach (var (hash, arrived) in message.Hashes
@@ -404,7 +406,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             striped as StripesLocated);
     }
 
-    async Task<object> AnswerAsync(RemoteRequest message)
+    async Task<SendResponse> AnswerAsync(RemoteRequest message)
     {
         var request = message.Request;
         HgReply reply;

@@ -6,7 +6,8 @@ namespace QuilActors.Actors.Shards;
 
 /// <summary>To /user/shards/blobs (also by way of /user/shards): store a blob here and at the other replicas. Answer:
 /// <see cref="BlobKept"/> once a majority holds it durably, or <see cref="ShardFailed"/>.</summary>
-sealed record StoreBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data)
+/// <remarks>Handled by <see cref="BlobManager.StoreAsync"/>.</remarks>
+sealed record StoreBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data) : IShardRequest<BlobKept>
 {
     /// <summary>The pooled buffer of Data, shared with transfers that continue after the answer.</summary>
     public LentBytes? Lent { get; init; }
@@ -15,11 +16,10 @@ sealed record StoreBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data)
     public PrunedTree? Tree { get; init; }
 }
 
-sealed record BlobKept(Bytes32 Hash);
+sealed record BlobKept(Bytes32 Hash) : IStoreReply;
 
-/// <summary>Reads a blob, with read repair from another replica if it is missing or damaged. Answer:
-/// <see cref="BlobBytes"/> or <see cref="ShardFailed"/>.</summary>
-sealed record ReadBlob(Bytes32 Hash)
+/// <summary>Reads a blob, with read repair from another replica if it is missing or damaged.</summary>
+sealed record ReadBlob(Bytes32 Hash) : IShardRequest<BlobBytes>
 {
     /// <summary>A destination of exactly the blob's length; null to allocate one.</summary>
     public Memory<byte>? Into { get; init; }
@@ -66,9 +66,8 @@ sealed class SweepSoon
     public static readonly SweepSoon Instance = new();
 }
 
-/// <summary>To /user/shards/blobs, or through /user/shards: asks for the disk space. Answer:
-/// <see cref="Storage.Ports.DiskSpace"/> or <see cref="ShardFailed"/>.</summary>
-sealed record GetDiskSpace;
+/// <summary>To /user/shards/blobs, or through /user/shards: asks for the disk space.</summary>
+sealed record GetDiskSpace : IShardRequest<Storage.Ports.DiskSpace>;
 
 /// <summary>A question to /user/shards/blobs that /user/shards forwards.</summary>
 abstract record BlobQuery;
@@ -84,9 +83,8 @@ sealed record MissingBlockCount(int Missing, int Lost);
 /// <summary>Answer: <see cref="BlockHealth"/>.</summary>
 sealed record GetBlockHealth : BlobQuery;
 
-/// <summary>Verifies the local copies and repairs the bad ones. Answer: <see cref="BlobsChecked"/> or
-/// <see cref="ShardFailed"/>.</summary>
-sealed record CheckBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery;
+/// <summary>Verifies the local copies and repairs the bad ones.</summary>
+sealed record CheckBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery, IShardRequest<BlobsChecked>;
 
 /// <param name="Missing">Not repaired yet; another node may have them.</param>
 sealed record BlobsChecked(
@@ -96,9 +94,8 @@ sealed record BlobsChecked(
     public IReadOnlyList<Bytes32> Striped { get; init; } = [];
 }
 
-/// <summary>Asks each member which of these it has. Answer: <see cref="BlobsLocated"/> or <see cref="ShardFailed"/>.
-/// </summary>
-sealed record LocateBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery;
+/// <summary>Asks each member which of these it has.</summary>
+sealed record LocateBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery, IShardRequest<BlobsLocated>;
 
 /// <param name="Holders">Consensus addresses, by the blob's hash.</param>
 sealed record BlobsLocated(ILookup<Bytes32, Bytes32> Holders, StripesLocated? Striped = null);

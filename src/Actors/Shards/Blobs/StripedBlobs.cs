@@ -15,9 +15,8 @@ sealed record ReadStriped(ReadBlob Read, bool IsLastResort);
 
 sealed record NotStriped;
 
-/// <summary>Reads the first of these blocks that depends on holders known to be down. Answer:
-/// <see cref="ShardFailed"/> if that fails, otherwise anything else.</summary>
-sealed record ProbeStriped(IReadOnlyList<Bytes32> Hashes) : BlobQuery;
+/// <summary>Reads the first of these blocks that depends on holders known to be down.</summary>
+sealed record ProbeStriped(IReadOnlyList<Bytes32> Hashes) : BlobQuery, IShardRequest<Akka.Done>;
 
 /// <summary>Answer: <see cref="StripesLocated"/> or <see cref="ShardFailed"/>.</summary>
 sealed record LocateStriped(IReadOnlyList<Bytes32> Hashes);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Os;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
@@ -9,58 +10,45 @@ namespace QuilActors.Actors.Shards;
 
 /// <summary>To /user/shards: asks for a shard's current atoms. Answer: its immutable <see cref="AtomMap"/>, without a
 /// copy.</summary>
-sealed record GetAtomMap(uint Shard);
+sealed record GetAtomMap(uint Shard) : IShardRequest<AtomMap>;
 
 /// <summary>Gives graph queries and updates access to /user/shards.</summary>
 public sealed class RegionAtoms(IActorRef region, ShardPlacement placement) : IShardAtoms
 {
-    readonly ShardRoutes _routes = new(placement);
+    readonly ShardClient _shards = new(region, placement);
 
-    internal Bytes32 App => _routes.Placement.App;
+    internal Bytes32 App => _shards.Placement.App;
 
-    public async Task SyncAsync() => Require<ShardsSynced>(await AskAsync(new SyncShards()));
+    public async Task SyncAsync() => ThrowIf((await _shards.AskAsync(new SyncShards())).Failure);
 
     public async Task<GraphView> ViewAsync()
     {
         while (true)
         {
-            var shards = _routes.Placement;
-            var answers = await Task.WhenAll(shards.Numbers.Select(shard => AskAsync(new GetAtomMap(shard))));
-            if (!Array.Exists(answers, _routes.Learn))
-                return new GraphView(shards, [.. answers.Select(Require<AtomMap>)]);
+            var shards = _shards.Placement;
+            if (await _shards.TryReadAtomsAsync(shards) is { } maps)
+                return maps.IsOk ? new GraphView(shards, [.. maps.Value]) : throw ErrorOf(maps.Failure);
         }
     }
 
-    public async Task WriteAsync(IReadOnlyList<OpBody> ops)
+    public async Task WriteAsync(IReadOnlyList<OpBody> ops) => ThrowIf(await _shards.WriteAsync(ops));
+
+    /// <summary>Writes with timestamps in a range; see <see cref="WriteOps"/>. A failure is thrown.</summary>
+    internal async Task<WriteStatus> WriteBetweenAsync(IReadOnlyList<OpBody> ops, ulong after, ulong limit)
     {
-        if (await _routes.WriteAsync(ops, AskAsync) is { } failure)
-            Require<Written>(failure);
+        var outcome = await _shards.WriteBetweenAsync(ops, after, limit);
+        if (outcome is not WriteStatus.OutOfRange)
+            ThrowIf(outcome.ToFailure());
+        return outcome;
     }
 
-    /// <summary>Writes with timestamps in a range; see <see cref="WriteOps"/>.</summary>
-    /// <returns>Null on success.</returns>
-    internal async Task<RangePassed?> WriteBetweenAsync(IReadOnlyList<OpBody> ops, ulong after, ulong limit)
-        => await _routes.WriteAsync(ops, AskAsync, after, limit) is { } failure ? Require<RangePassed>(failure) : null;
+    static GraphException ErrorOf(FilesFailed failure) => failure.Error == FilesError.DiskFull
+        ? new(GraphFault.DiskFull, failure.Message, "free space on the node's disk")
+        : new(GraphFault.Unavailable, failure.Message, "try again; see `quil status`");
 
-    static GraphException Away(string why) => new(GraphFault.Unavailable, why, "try again; see `quil status`");
-
-    static T Require<T>(object answer) => answer switch
+    static void ThrowIf(FilesFailed? failure)
     {
-        T wanted => wanted,
-        ShardFailed { Fault: ShardFault.DiskFull } full
-            => throw new GraphException(GraphFault.DiskFull, full.Reason, "free space on the node's disk"),
-        _ => throw Away((answer as ShardFailed)?.Reason ?? "the shards are restarting"),
-    };
-
-    async Task<object> AskAsync(object question)
-    {
-        try
-        {
-            return await region.Ask<object>(question, Deadlines.Shards);
-        }
-        catch (AskTimeoutException)
-        {
-            throw Away("the shards did not answer in time");
-        }
+        if (failure is not null)
+            throw ErrorOf(failure);
     }
 }

@@ -22,6 +22,17 @@ public sealed record SetMembers(
         && Guests.SequenceEqual(other.Guests) && Former.SequenceEqual(other.Former);
 }
 
+/// <summary>A request to /user/shards, which answers with a <typeparamref name="TReply"/>, a <see cref="ShardFailed"/>
+/// or a <see cref="ShardRedirect"/>. See <see cref="ShardClient"/>.</summary>
+interface IShardRequest<TReply>
+    where TReply : notnull;
+
+/// <summary>A shard's decision on a <see cref="WriteOps"/>.</summary>
+interface IWriteReply;
+
+/// <summary>The result of a <see cref="StoreBlob"/>.</summary>
+interface IStoreReply;
+
 /// <summary>Why a shard could not do what it was asked.</summary>
 enum ShardFault
 {
@@ -33,7 +44,7 @@ enum ShardFault
     ReadOnly,
 }
 
-sealed record ShardFailed(ShardFault Fault, string Reason);
+sealed record ShardFailed(ShardFault Fault, string Reason) : IStoreReply;
 
 /// <summary>To /user/shards: timestamp, sign, journal and replicate these ops. Their blobs must be stored. Answer:
 /// <see cref="Written"/> after a majority has journalled them, <see cref="ShardFailed"/> or
@@ -41,19 +52,20 @@ sealed record ShardFailed(ShardFault Fault, string Reason);
 /// <see cref="RangePassed"/>.</summary>
 /// <param name="Expires">From this monotonic time on the ops must not overwrite anything; see
 /// <see cref="WriteExpired"/>. Between machines it is the time that is left.</param>
+/// <remarks>Handled by <see cref="QuorumReadCoordinator.Write"/> and then <see cref="ShardActor.Write"/>.</remarks>
 sealed record WriteOps(uint Shard, IReadOnlyList<OpBody> Ops, IReadOnlyList<BlobRef> Blobs, ulong After = 0,
-    ulong Limit = ulong.MaxValue, TimeSpan? Expires = null);
+    ulong Limit = ulong.MaxValue, TimeSpan? Expires = null) : IShardRequest<IWriteReply>;
 
 /// <summary>To /user/shards: a write that a read-only member makes too.</summary>
-sealed record WriteDespiteFence(WriteOps Write);
+sealed record WriteDespiteFence(WriteOps Write) : IShardRequest<IWriteReply>;
 
 /// <summary>Nothing was written, because the ops came too late to remove an atom or replace a value.</summary>
-sealed record WriteExpired;
+sealed record WriteExpired : IWriteReply;
 
 /// <summary>Nothing was written, because the shard's hybrid clock has reached this value.</summary>
-sealed record RangePassed(ulong Hlc);
+sealed record RangePassed(ulong Hlc) : IWriteReply;
 
-sealed record Written(uint Shard, ulong Sequence);
+sealed record Written(uint Shard, ulong Sequence) : IWriteReply;
 
 /// <summary>A redirect after resharding: nothing was done, so retry with this placement.</summary>
 sealed record ShardRedirect(ShardPlacement Placement);
@@ -61,7 +73,8 @@ sealed record ShardRedirect(ShardPlacement Placement);
 /// <summary>To /user/shards: do a quorum read and catch up. Answer: <see cref="ShardsSynced"/> or
 /// <see cref="ShardFailed"/>. On success this node holds everything that a majority had journalled before the
 /// request.</summary>
-sealed record SyncShards;
+/// <remarks>Handled by <see cref="QuorumReadCoordinator.Ask"/>.</remarks>
+sealed record SyncShards : IShardRequest<ShardsSynced>;
 
 sealed record ShardsSynced;
 
@@ -84,7 +97,7 @@ sealed record AtomsChanged(uint Shard, IEnumerable<AtomFact> Facts, AtomMap? Ato
 
 /// <summary>To /user/shards: which members hold these atoms of a shard. Answer: <see cref="AtomHolders"/>, same order.
 /// </summary>
-sealed record FindHolders(uint Shard, IReadOnlyList<AtomKey> Keys);
+sealed record FindHolders(uint Shard, IReadOnlyList<AtomKey> Keys) : IShardRequest<AtomHolders>;
 
 sealed record AtomHolders(uint Shard, IReadOnlyList<IReadOnlyList<Bytes32>> Holders);
 

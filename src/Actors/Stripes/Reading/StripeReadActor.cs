@@ -82,8 +82,10 @@ sealed class StripeReadActor : ReceiveActor
         {
             var doubtful = await CatalogQuery.AskAsync(_catalog, (catalog, _) => Array.FindIndex(page, hash
                 => catalog.IsStriped(hash) && !catalog.StripesOf(hash).Any(one => one.CanSupply(hash, up.Contains))));
-            if (doubtful >= 0)
-                return await _shards.Ask<object>(new ReadBlob(page[doubtful]), Deadlines.Shards);
+            if (doubtful < 0)
+                continue;
+            var read = await _shards.Ask<object>(new ReadBlob(page[doubtful]), Deadlines.Shards);
+            return read is ShardFailed ? read : Akka.Done.Instance;
         }
         return Akka.Done.Instance;
     }

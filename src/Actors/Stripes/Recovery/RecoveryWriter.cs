@@ -31,7 +31,6 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     static readonly TimeSpan StewardTimeout = TimeSpan.FromMinutes(10);
 
     readonly ShardClient _shards = new(scope.Shards, scope.Ports.Genesis.Placement);
-    readonly ShardRoutes _routes = new(scope.Ports.Genesis.Placement);
     readonly RecoveryCipher _cipher = RecoveryState.CipherOf(scope.Ports);
     readonly AccountFingerprint _fingerprint = new();
 
@@ -182,7 +181,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         if (scope.Services is not { } services)
             return await ViewAsync();
         var transactions = new GraphTransactions(
-            system, new RegionAtoms(scope.Shards, _routes.Placement), services, scope.Ports.RandomBytes);
+            system, new RegionAtoms(scope.Shards, _shards.Placement), services, scope.Ports.RandomBytes);
         try
         {
             var view = await transactions.SnapshotAsync(async () =>
@@ -203,12 +202,11 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         while (true)
         {
             await scope.SyncAsync();
-            var placement = _routes.Placement;
-            var maps = await Task.WhenAll(placement.Numbers.Select(shard => _shards.AskAsync(new GetAtomMap(shard))));
-            if (!Array.Exists(maps, _routes.Learn))
+            var placement = _shards.Placement;
+            if (await _shards.TryReadAtomsAsync(placement) is { } maps)
             {
-                return new AccountAtoms(placement, [.. maps.Select(static map => map as AtomMap
-                    ?? throw new StorageUnavailableException("a shard did not answer"))]);
+                return maps.IsOk ? new AccountAtoms(placement, [.. maps.Value])
+                    : throw new StorageUnavailableException(maps.Failure.Message);
             }
         }
     }

@@ -45,7 +45,7 @@ sealed class NodeStewardPorts(ActorSystem system, StorageScope scope) : ISteward
 
     public async Task ReplicateAsync()
     {
-        if (await _shards.AskAsync(new AwaitReplicated()) is not true)
+        if (await _shards.AskAsync(new AwaitReplicated()) is not { Value: true })
             throw new StorageUnavailableException("no majority of the members has caught up with this one");
     }
 
@@ -58,5 +58,5 @@ sealed class NodeStewardPorts(ActorSystem system, StorageScope scope) : ISteward
     }
 
     public async Task<ReadOnlyMemory<byte>> ReadBlockAsync(BlobRef block)
-        => await _shards.AskAsync(new ReadBlob(block.Hash)) is BlobBytes read ? read.Data : default;
+        => await _shards.AskAsync(new ReadBlob(block.Hash)) is { Value: { } read } ? read.Data : default;
 }
