@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Akka.Actor;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Keys;
 using QuilActors.Protocols.Os.Services;
@@ -26,29 +26,16 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
     internal Account Account => account;
 
     /// <param name="os">/user/os.</param>
-    public static ServicesClient Of(IActorRef os, Account account) => new(async (call, cancel) =>
+    public static ServicesClient Of(IActorRef os, Account account)
     {
-        var made = new MakeCall(call);
-        await using var leaving = cancel.Register(() => os.Tell(new WithdrawCall(made), ActorRefs.NoSender));
-        try
-        {
-            cancel.ThrowIfCancellationRequested();
-            var within = Desk.AnswerWaitMax + Desk.LeaderWaitMax;
-            return (await os.Ask<CallAnswered>(made, within, CancellationToken.None)).Answer;
-        }
-        catch (AskTimeoutException)
-        {
-            // Cancel it, or a table that is still replaying its journal could run it much later.
-            os.Tell(new WithdrawCall(made), ActorRefs.NoSender);
-            return Answer.Unavailable("the node is busy; the request may or may not have been carried out");
-        }
-    }, account, TimeProvider.System);
+        var table = new TableClient(os);
+        return new((call, cancel) => cancel.IsCancellationRequested ? Task.FromCanceled<Answer>(cancel)
+            : table.AskAsync(call, cancel), account, TimeProvider.System);
+    }
 
     /// <summary>Sends a call that the node has built itself. Clients' requests go through <see cref="RunAsync"/>.
     /// </summary>
-    internal Task<Answer> AskAsync(Call call, CancellationToken cancel) => call.Input.Length <= Call.InputBytesMax
-        ? ask(call, cancel)
-        : Task.FromResult(Input.Wrong("the request", $"at most {Call.InputBytesMax} bytes").Answer);
+    internal Task<Answer> AskAsync(Call call, CancellationToken cancel) => ask(call, cancel);
 
     internal static Call CallOf(Signer signer, string service, string action, byte[] input)
         => new(service, action, signer.User, "", input)

@@ -109,6 +109,15 @@ public sealed partial class DependencyTests
             select $"{file.Path} uses Storage.{match.Groups[1].Value}");
 
     [Fact]
+    public void Only_the_table_client_calls_the_service_table()
+        => Assert.Equal(["src/Actors/Services/TableClient.cs"],
+            from file in Repository.CSharp
+            where file.Path.Split('/') is ["src", not "TestKit", ..]
+                && (file.Text.Contains("new MakeCall(", StringComparison.Ordinal)
+                    || file.Text.Contains("Ask<TableSeen>", StringComparison.Ordinal))
+            select file.Path);
+
+    [Fact]
     public void Native_calls_stand_only_in_Crypto()
         => Assert.Empty(
             from file in Repository.Files

@@ -3,7 +3,9 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Rdf;
@@ -21,6 +23,27 @@ public sealed class ServicesTests
     static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     public static TheoryData<ulong> Seeds => Tier.IsFast ? [1ul] : [1ul, 2ul];
+
+    [Fact]
+    public void A_call_that_times_out_before_it_is_submitted_never_takes_effect()
+    {
+        const string Table = "/user/os/services/table";
+        using var world = World.Create(1);
+        HouseNetwork.Build(world, 1, new HouseSettings { HasServices = true });
+        world.Run(Minute / 4);
+        Create(world);
+        var (node, queue) = (world.Nodes[0], new JsonObject { ["QueueName"] = "late" });
+        Assert.True(Inspector.Of(node.System!).Suspend(Table));
+        Assert.Equal(TableOutcome.Refused, Run("CreateQueue"));
+        Assert.True(Inspector.Of(node.System!).Resume(Table));
+        world.Run(Minute / 4);
+        Assert.Equal(TableOutcome.Refused, Run("GetQueueUrl"));
+        Assert.Equal(TableOutcome.Succeeded, Run("CreateQueue"));
+        Assert.Equal(TableOutcome.Succeeded, Run("GetQueueUrl"));
+
+        TableOutcome Run(string action) => world.Await(
+            () => new TableClient(ActorsOf(node).Files).CallAsync(Call.Of("sqs", action, queue)), Minute).Outcome;
+    }
 
     [Theory]
     [MemberData(nameof(Seeds))]

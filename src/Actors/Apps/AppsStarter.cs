@@ -82,7 +82,7 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node)
             return _runtime is null;
         if (!RollbackStatus.Of(_system).Verdict.IsTrusted(StateParts.Table))
             return false;
-        var seen = await services.Ask<TableSeen>(new ReadTable(), Desk.AnswerWaitMax);
+        var seen = await new TableClient(services).ReadAsync();
         if (seen is not { View: null, Fault: null })
             return _hasCaughtUp = seen.View is { HasApps: false };
         // The other members may have started the table while this node was away.

@@ -17,8 +17,6 @@ sealed class AppsSupervisor : Keeper, IInspectable
     readonly AppRuntime _runtime;
     readonly AppDirectory _directory;
 
-    /// <summary>Identifies the polls of this incarnation of the actor.</summary>
-    readonly object _incarnation = new();
 
     /// <summary>The revisions that replace those in the directory once their code is compiled, by app name.</summary>
     readonly Dictionary<string, DeployedApp> _loading = [];
@@ -65,13 +63,11 @@ sealed class AppsSupervisor : Keeper, IInspectable
 
     void Poll() => Background.Pipe(
         () => _runtime.Scope.AskTableAsync(AppCalls.Watch(_revision, waits: _directory.IsComplete)), Self,
-        success: answer => new Polled(_incarnation, answer),
-        failure: fault => new Polled(_incarnation, Answer.Unavailable(fault.Message)));
+        success: answer => new Polled(answer),
+        failure: fault => new Polled(Answer.Unavailable(fault.Message)));
 
     void OnPolled(Polled polled)
     {
-        if (polled.Incarnation != _incarnation)
-            return;
         _failure = polled.Answer.IsRefusal ? polled.Answer.Message : null;
         if (_failure is not null)
         {
@@ -141,5 +137,5 @@ sealed class AppsSupervisor : Keeper, IInspectable
     sealed record LoadEnded(DeployedApp App) : IDeadLetterSuppression;
 
     [Secret]
-    sealed record Polled(object Incarnation, Answer Answer) : IDeadLetterSuppression;
+    sealed record Polled(Answer Answer) : IDeadLetterSuppression;
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
@@ -35,7 +36,7 @@ sealed class MembershipBarrier(ChainSettings settings, MembershipStep step)
             // Asking a selection would count real time, also in a simulation.
             var services = ((ExtendedActorSystem)context.System).Provider.RootGuardian.GetChild(
                 settings.ServicesPath!.Split('/', StringSplitOptions.RemoveEmptyEntries));
-            Background.Pipe(() => services.Ask<TableSeen>(new ReadTable(), Deadlines.Files), context.Self,
+            Background.Pipe(() => new TableClient(services).ReadAsync(), context.Self,
                 failure: _ => new TableChecked(_ticket, false),
                 success: seen
                     => new TableChecked(_ticket, seen.View is { } view

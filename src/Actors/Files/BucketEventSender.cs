@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
@@ -23,7 +23,7 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
 
     readonly EventOutbox _outbox;
     readonly ShardClient _shards;
-    readonly IActorRef _services;
+    readonly TableClient _table;
     readonly ILoggingAdapter _log = Context.GetLogger();
     Instant _notBefore;
     bool _isAtWork;
@@ -32,7 +32,7 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
     BucketEventSender(FilesSettings settings, IActorRef services)
     {
         _outbox = new EventOutbox(settings.Author, settings.Members);
-        (_shards, _services) = (new ShardClient(settings.Shards, settings.Placement), services);
+        (_shards, _table) = (new ShardClient(settings.Shards, settings.Placement), new TableClient(services));
         Receive<AtomFact>(fact =>
         {
             _outbox.Apply(fact, Now);
@@ -76,15 +76,14 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
 
     async Task<RoundEnded> SendAsync(IReadOnlyList<(AtomKey Key, BucketEvent Event)> due, Instant? now)
     {
-        var answers = await Task.WhenAll(due.Select(
-            one => _services.Ask<CallAnswered>(new MakeCall(one.Event.ToCall()), Deadlines.Shards)));
+        var answers = await Task.WhenAll(due.Select(one => _table.AskAsync(one.Event.ToCall())));
         // While the time is unknown, no event is dropped for its age.
-        var over = due.Zip(answers).Where(pair => EventOutbox.IsOver(pair.First.Event, pair.Second.Answer,
+        var over = due.Zip(answers).Where(pair => EventOutbox.IsOver(pair.First.Event, pair.Second,
             now ?? Instant.FromUnixMilliseconds(pair.First.Event.CreatedMs))).ToList();
         AtomKey[] keys = [.. over.Select(pair => pair.First.Key)];
         return await _shards.WriteAsync(FileCommit.Removals(keys)) is not null ? RoundEnded.Failed
             : new RoundEnded(keys, keys.Length == due.Count,
-                [.. over.Where(pair => pair.Second.Answer.IsRefusal).Select(pair => pair.Second.Answer.Message)]);
+                [.. over.Where(pair => pair.Second.IsRefusal).Select(pair => pair.Second.Message)]);
     }
 
     void End(RoundEnded round)

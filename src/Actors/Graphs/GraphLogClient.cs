@@ -1,12 +1,10 @@
 using Akka.Actor;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Graphs;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
 
 namespace QuilActors.Actors.Graphs;
 
@@ -15,6 +13,7 @@ namespace QuilActors.Actors.Graphs;
 /// <param name="services">/user/os, or its child for the services.</param>
 sealed class GraphLogClient(ActorSystem system, IActorRef services)
 {
+    readonly TableClient _table = new(services);
     long _applied;
 
     /// <summary>A version that the log has reported as applied, so every later quorum read includes it.</summary>
@@ -28,18 +27,13 @@ sealed class GraphLogClient(ActorSystem system, IActorRef services)
     /// <returns>Null after a conflict, which changes nothing.</returns>
     public async Task<GraphHead?> CallAsync(string action, GraphLogRequest request)
     {
-        var answer = await AskAsync(action, request);
-        // A change of the leader fails the calls in flight. Those that store no part are safe to repeat.
-        if (answer.Code == Refusal.Unavailable && request.Part is null)
-        {
-            await system.Delay(TableLimits.Tick);
-            answer = await AskAsync(action, request);
-        }
+        var (outcome, answer) = await AskAsync(action, request);
         if (answer.Code == GraphLogService.Conflict)
             return null;
         if (answer.IsRefusal)
         {
-            throw action != GraphLogService.Commit ? Unavailable($"the transaction log failed: {answer.Message}")
+            throw action != GraphLogService.Commit || outcome == TableOutcome.Refused
+                ? Unavailable($"the transaction log failed: {answer.Message}")
                 : new GraphException(GraphFault.Unavailable, $"the update was interrupted: {answer.Message}",
                     "either all or none of it is stored; check before you send it again");
         }
@@ -55,29 +49,13 @@ sealed class GraphLogClient(ActorSystem system, IActorRef services)
     /// <summary>A linearizable read of the local replica, which an earlier call must have started.</summary>
     public async Task<Rows> RowsAsync()
     {
-        try
-        {
-            var seen = await services.Ask<object>(new ReadTable(), Desk.AnswerWaitMax) as TableSeen;
-            return seen?.View?.Rows ?? throw Unavailable(seen?.Fault ?? "the service table is restarting");
-        }
-        catch (AskTimeoutException)
-        {
-            throw Unavailable("the service table did not answer in time");
-        }
+        var seen = await _table.ReadAsync();
+        return seen.View?.Rows ?? throw Unavailable(seen.Fault ?? "the service table is restarting");
     }
 
-    async Task<Answer> AskAsync(string action, GraphLogRequest request)
+    Task<TableResult> AskAsync(string action, GraphLogRequest request)
     {
         var now = new HybridClock().Peek(Clock.Now(system));
-        var call = new MakeCall(GraphLogService.CallOf(action, request with { Hlc = Math.Max(request.Hlc, now) }));
-        try
-        {
-            return (await services.Ask<object>(call, Desk.AnswerWaitMax) as CallAnswered)?.Answer
-                ?? Answer.Unavailable("the service table is restarting");
-        }
-        catch (AskTimeoutException)
-        {
-            return Answer.Unavailable("the service table did not answer in time");
-        }
+        return _table.CallAsync(GraphLogService.CallOf(action, request with { Hlc = Math.Max(request.Hlc, now) }));
     }
 }

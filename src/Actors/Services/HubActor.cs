@@ -44,7 +44,8 @@ sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
     readonly Hub _hub;
     readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly Counter<long> _dropped;
-    readonly Dictionary<long, MakeCall> _calls = [];
+    readonly TableClient _table = new(Context.Parent);
+    readonly Dictionary<long, CancellationTokenSource> _calls = [];
     bool _isFlushAsked, _isTicking;
 
     HubActor(ServicesSettings settings, FindHub found)
@@ -65,7 +66,8 @@ sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
         Input<Tick>(_ => _hub.OnTick());
         Input<Answered>(answered =>
         {
-            _calls.Remove(answered.Ticket);
+            if (_calls.Remove(answered.Ticket, out var withdrawal))
+                withdrawal.Dispose();
             _hub.OnAnswer(answered.Ticket, answered.Answer);
         });
         Receive<FlushDue>(_ => Flush());
@@ -82,16 +84,14 @@ sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
         ["orders"] = _hub.Orders,
     };
 
-    void IHubOutput.Ask(long ticket, Call call) => Background.Pipe(() => Context.Parent
-        .Ask<CallAnswered>(_calls[ticket] = new MakeCall(call), Desk.AnswerWaitMax + Desk.LeaderWaitMax), Self,
-        success: answered => new Answered(ticket, answered.Answer),
-        failure: _ => new Answered(ticket, TableActor.Stopped.Answer));
-
-    void IHubOutput.Withdraw(long ticket)
+    void IHubOutput.Ask(long ticket, Call call)
     {
-        if (_calls.Remove(ticket, out var made))
-            Context.Parent.Tell(new WithdrawCall(made));
+        var withdrawal = _calls[ticket] = new CancellationTokenSource();
+        Background.Pipe(
+            () => _table.AskAsync(call, withdrawal.Token), Self, success: answer => new Answered(ticket, answer));
     }
+
+    void IHubOutput.Withdraw(long ticket) => _calls.GetValueOrDefault(ticket)?.Cancel();
 
     void IHubOutput.Dropped(string reason, int count)
     {

@@ -27,7 +27,18 @@ public sealed record ServicesSettings(NodePorts Ports, IActorRef Net, IActorRef 
 [Secret]
 public sealed class MakeCall(Call call)
 {
+    const int Waiting = 0, Submitted = 1, Withdrawn = 2;
+
+    // Shared by the client and the table, because a message that withdraws the call would queue behind it.
+    int _state;
+
     public Call Call => call;
+
+    internal bool IsSubmitted => Volatile.Read(ref _state) == Submitted;
+
+    internal bool TrySubmit() => Interlocked.CompareExchange(ref _state, Submitted, Waiting) != Withdrawn;
+
+    internal bool TryWithdraw() => Interlocked.CompareExchange(ref _state, Withdrawn, Waiting) != Submitted;
 }
 
 /// <summary>To /user/os: cancel this call, since its client has disconnected.</summary>

@@ -73,6 +73,11 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         });
         Input<MakeCall>(made =>
         {
+            if (!made.TrySubmit())
+            {
+                Sender.Tell(Withdrawn);
+                return;
+            }
             _callers[++_ticket] = (made, Sender);
             _router.Submit(_ticket, made.Call);
         });
@@ -93,6 +98,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     public static CallAnswered Stopped { get; } = new(Answer.Unavailable(
         "this node cannot use its journal now; try again or ask another node, and see `quil log`"));
+
+    public static CallAnswered Withdrawn { get; } = new(Answer.Unavailable("the request was cancelled"));
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -205,7 +212,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         if (_isMirroring || !Leads || _fence.Fence is not null || !Resources.ArePending(_log.Rows))
             return;
         _isMirroring = true;
-        Background.Pipe(() => MirrorResourcesAsync(Self), Self, success: () => new ResourcesMirrored(),
+        Background.Pipe(() => MirrorResourcesAsync(new TableClient(Self)), Self, success: () => new ResourcesMirrored(),
             failure: _ => new ResourcesMirrored());
     }
 
@@ -223,16 +230,16 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     }
 
     /// <summary>Writes changed resources to the shards. What fails is still pending at the next tick.</summary>
-    async Task MirrorResourcesAsync(IActorRef self)
+    async Task MirrorResourcesAsync(TableClient table)
     {
         var genesis = _settings.Ports.Genesis;
         var shards = new ShardClient(_settings.Shards, genesis.Placement);
         // A write wins over those of an earlier leader only if this node has them.
         if (await shards.AskAsync(new SyncShards()) is { IsOk: false })
             return;
-        var pending = (await self.Ask<CallAnswered>(new MakeCall(Resources.Pending), Deadlines.Files)).Answer;
+        var pending = await table.AskAsync(Resources.Pending);
         if (!pending.IsRefusal && await shards.WriteAsync(Resources.OpsOf(pending)) is null)
-            await self.Ask<CallAnswered>(new MakeCall(Resources.Done(pending)), Deadlines.Files);
+            await table.AskAsync(Resources.Done(pending));
     }
 
     sealed record Tick;

@@ -47,11 +47,8 @@ sealed class TableReads(TableLog log, Account account, IActorRef table)
             var open = _waiting[at];
             if (now >= open.From && open.Read.TryHold())
             {
-                Background.Pipe(
-                    () => table.Ask<CallAnswered>(
-                        new MakeCall(TableRead.Where), Desk.AnswerWaitMax + Desk.LeaderWaitMax),
-                    table, success: answered => new ReadIndexResponse(open, answered.Answer),
-                    failure: _ => new ReadIndexResponse(open, TableActor.Stopped.Answer));
+                Background.Pipe(() => new TableClient(table).AskAsync(TableRead.Where), table,
+                    success: answer => new ReadIndexResponse(open, answer));
             }
             else if (now >= open.From && now > open.Until)
                 open.Sender.Tell(new TableSeen(null, "this node has not caught up with the others yet"));

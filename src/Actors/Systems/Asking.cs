@@ -60,7 +60,7 @@ public static class Asking
 
     static OperationCanceledException Stopped() => new("a part of the node is stopping or restarting; try again");
 
-    static ExtendedActorSystem? SystemOf(IActorRef target)
+    internal static ExtendedActorSystem? SystemOf(IActorRef target)
         => (target as ActorRefWithCell)?.Underlying.System as ExtendedActorSystem
             ?? InternalCurrentActorCellKeeper.Current?.System as ExtendedActorSystem;
 

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors;
 using QuilActors.Actors.Graphs;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Hypergraph.Rdf;
@@ -27,22 +27,14 @@ static class GraphSetup
             }, new NetworkTimeProvider(system), line => system.Log.Warning("{0}", line))
         {
             IsDiskFull = () => ports.SpareBytes() <= 0,
-            Services = () => ReadTableAsync(system),
+            Services = () => ReadTableAsync(os),
             Transactions = new GraphTransactions(system, shards, os, ports.RandomBytes),
         };
     }
 
-    static async Task<TableView?> ReadTableAsync(ActorSystem system)
+    static async Task<TableView?> ReadTableAsync(IActorRef os)
     {
-        TableSeen seen;
-        try
-        {
-            seen = await system.ActorSelection("/user/os/services").Ask<TableSeen>(new ReadTable(), Desk.AnswerWaitMax);
-        }
-        catch (AskTimeoutException)
-        {
-            seen = new TableSeen(null, "the node is busy");
-        }
+        var seen = await new TableClient(os).ReadAsync();
         return seen.Fault is null ? seen.View : throw new GraphException(GraphFault.Unavailable,
             $"the query could match queues, keys and the like, which cannot be read now: {seen.Fault}",
             "try again, or name the properties or the graph that you want");

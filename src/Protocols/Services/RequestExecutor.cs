@@ -37,6 +37,10 @@ sealed class RequestExecutor(
     /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
     bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
 
+    /// <summary>Between members only the text marks it, and all releases begin it alike.</summary>
+    public static bool IsOutcomeUnknown(Answer answer)
+        => answer.Message.StartsWith("no majority of the members confirmed the request;", StringComparison.Ordinal);
+
     /// <summary>The level is stored, so that it does not fall under a later leader whose chain lags behind.</summary>
     public void RaiseLevel(int level)
     {

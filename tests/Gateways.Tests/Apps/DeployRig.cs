@@ -20,11 +20,15 @@ sealed class DeployRig : IGuestRunner, IAsyncDisposable
     public DeployRig()
     {
         var (time, log) = (TimeProvider.System, NullLogger.Instance);
-        var services = new ServicesClient((call, _) => Task.FromResult(Reply(call, Ask(call))), _account, time);
+        var services = new ServicesClient((call, _) => Task.FromResult(Send(call)), _account, time);
         var client = new FilesClient((message, _) => Task.FromResult(Store.Answer(message)));
         Files = new(client, new(4, time), time);
         Sweeper = new(services, Files, time, log);
         Deployer = new(services, client, Files, this, _ => throw new NotSupportedException(), "", time, log);
+
+        // As the table's client does.
+        Answer Send(Call call) => Reply(call, Ask(call)) is var answer
+            && answer == RequestExecutor.OutcomeUnknown && call.IsIdempotent ? Reply(call, Ask(call)) : answer;
     }
 
     public FakeFiles Store { get; } = new();

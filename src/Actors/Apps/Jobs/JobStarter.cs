@@ -8,8 +8,6 @@ namespace QuilActors.Actors.Apps;
 /// <summary>Starts a job by copying the keys and ETags of its objects into the service table.</summary>
 sealed class JobStarter(IAppObjects objects, Func<Call, Task<Answer>> askTable)
 {
-    const int TriesMax = 3;
-
     /// <exception cref="Refusal">The job is invalid, or a service is unavailable.</exception>
     public async Task<JobRow> StartAsync(JobSpec spec, CancellationToken cancel)
     {
@@ -44,12 +42,5 @@ sealed class JobStarter(IAppObjects objects, Func<Call, Task<Answer>> askTable)
     }
 
     async Task<JobRow> AddAsync(JobListing listing)
-    {
-        for (var tries = 1; ; tries++)
-        {
-            var answer = await askTable(JobCalls.Add(listing));
-            if (answer.Code != Refusal.Unavailable || tries == TriesMax)
-                return JobJson.Default.Decode<JobRow>(answer);
-        }
-    }
+        => JobJson.Default.Decode<JobRow>(await askTable(JobCalls.Add(listing)));
 }

@@ -34,7 +34,7 @@ sealed class JobSupervisor : AppWorker
         var running = RunAsync(app, part, slot);
         Background.Run(() => RenewAsync(part, () => running.IsCompleted));
         var (status, error) = await running;
-        (await AskWithRetriesAsync(JobCalls.Report(part, status, error))).Open();
+        (await Scope.AskTableAsync(JobCalls.Report(part, status, error))).Open();
         return status == PartStatus.Postponed ? WorkOutcome.Postponed : WorkOutcome.Performed;
     }
 

@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
 
 namespace QuilActors.Actors.Apps;
 
@@ -8,8 +7,6 @@ namespace QuilActors.Actors.Apps;
 /// disabled.</summary>
 abstract class AppWorker : SignalWorker
 {
-    const int TriesMax = 5;
-
     protected AppWorker(AppScope scope, DeployedApp app, string signal, int concurrency)
         : base(scope, signal, concurrency)
     {
@@ -29,20 +26,7 @@ abstract class AppWorker : SignalWorker
     protected async Task<DeployedApp> GetVersionAsync(DeployedApp live, int version)
     {
         var app = version == live.Version ? live
-            : AppCalls.ReadApp(await AskWithRetriesAsync(AppCalls.Get(live.Name, version)));
+            : AppCalls.ReadApp(await Scope.AskTableAsync(AppCalls.Get(live.Name, version)));
         return app.Serial == live.Serial ? app : throw new Refusal(MessageReceiver.Outdated, "the app was removed");
-    }
-
-    /// <summary>Repeats an idempotent call, so that a change of leader does not cause finished work to run again.
-    /// </summary>
-    protected async Task<Answer> AskWithRetriesAsync(Call call)
-    {
-        for (var tries = 1; ; tries++)
-        {
-            var answer = await Scope.AskTableAsync(call);
-            if (answer.Code != Refusal.Unavailable || tries == TriesMax)
-                return answer;
-            await Scope.System.Delay(TimeSpan.FromMilliseconds(250 * tries));
-        }
     }
 }

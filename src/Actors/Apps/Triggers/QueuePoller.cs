@@ -77,7 +77,7 @@ sealed class QueuePoller : AppWorker
 
     async Task<WorkOutcome> SettleAsync(DeployedApp app, IReadOnlyList<Settlement> settlements)
     {
-        var settled = (await AskWithRetriesAsync(TriggerCalls.Settle(app, settlements))).Open();
+        var settled = (await Scope.AskTableAsync(TriggerCalls.Settle(app, settlements))).Open();
         foreach (var note in settled[nameof(MessageSettler.Notes)]!.AsArray())
             Scope.Calls.Log(app, (string)note!);
         return settlements.All(one => one.Kind == SettlementKind.Postponed)

@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Graphs;
 using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
@@ -216,7 +217,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     {
         if (scope.Services is null)
             return null;
-        var seen = await scope.Services.Ask<TableSeen>(new ReadTable(), Deadlines.Files);
+        var seen = await new TableClient(scope.Services).ReadAsync();
         return seen.Fault is { } fault ? throw new StorageUnavailableException(fault) : seen.View;
     }
 

@@ -19,8 +19,6 @@ sealed class AppDeployer(
     /// <summary>Each deploy holds its code in memory, so further ones wait.</summary>
     const int DeploysMax = 4;
 
-    const int AttemptsMax = 3;
-
     /// <summary>By then, the versions that a deploy has displaced are gone.</summary>
     static readonly TimeSpan SweepAfter = TimeSpan.FromMinutes(30);
 
@@ -43,7 +41,7 @@ sealed class AppDeployer(
         => GuardAsync(async () =>
         {
             ManifestRules.Check(manifest);
-            AppCalls.ReadCheck(await RetryAsync(AppCalls.Check(manifest, user, options), cancel));
+            AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));
             await _deploys.WaitAsync(cancel);
             try
             {
@@ -59,10 +57,10 @@ sealed class AppDeployer(
     public Task<AppUpdate> RollbackAsync(Signer user, string name, int? version, CancellationToken cancel)
         => GuardAsync(async () =>
         {
-            var now = AppCalls.ReadDescription(await RetryAsync(AppCalls.Describe(name), cancel));
+            var now = AppCalls.ReadDescription(await services.AskAsync(AppCalls.Describe(name), cancel));
             Authorize(user, "lambda:UpdateFunctionCode", now.Manifest);
             var number = version ?? VersionRetention.RollbackTarget(now.App, now.Versions);
-            var target = AppCalls.ReadApp(await RetryAsync(AppCalls.Get(name, number), cancel));
+            var target = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(name, number), cancel));
             var missing = await _buckets.CheckAsync(user, target.Manifest, cancel);
             // The secrets may have changed since this version ran.
             await CheckCodeAsync(target.Program, null, cancel);
@@ -83,7 +81,7 @@ sealed class AppDeployer(
     public async Task<AppUpdate> SetSecretAsync(
         Signer user, string name, string secret, string? value, CancellationToken cancel)
     {
-        var app = AppCalls.ReadApp(await RetryAsync(AppCalls.Get(name), cancel));
+        var app = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(name), cancel));
         Authorize(user, "lambda:UpdateFunctionConfiguration", app.Manifest);
         var secrets = AppSecrets.With(app.Secrets, app.Manifest, secret, value);
         try
@@ -132,7 +130,7 @@ sealed class AppDeployer(
         Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
     {
         var missing = await _buckets.CheckAsync(user, manifest, cancel);
-        var found = await RetryAsync(AppCalls.Get(manifest.Name), cancel);
+        var found = await services.AskAsync(AppCalls.Get(manifest.Name), cancel);
         var live = found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found);
         // The code is about to run with the secrets, which may be newer than the first check.
         if (live?.Secrets.Count > 0)
@@ -156,12 +154,13 @@ sealed class AppDeployer(
     async Task<AppUpdate> CommitAsync(Signer user, Plan plan, CancellationToken cancel)
     {
         await ReservedBucket.EnsureAsync(files, services.Account, cancel);
-        var lease = AppCalls.Read<UploadLease>(await RetryAsync(FileCleanup.BeginUpload(), CancellationToken.None));
+        var lease = AppCalls.Read<UploadLease>(
+            await services.AskAsync(FileCleanup.BeginUpload(), CancellationToken.None));
         try
         {
             await appFiles.StoreAsync(lease, plan.Contents, cancel);
             var notes = await _buckets.CreateAsync(plan.MissingBuckets, cancel);
-            var answer = await RetryAsync(AppCalls.Deploy(plan.Manifest, user, plan.Options, lease.Id), cancel);
+            var answer = await services.AskAsync(AppCalls.Deploy(plan.Manifest, user, plan.Options, lease.Id), cancel);
             return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
         }
         catch
@@ -181,18 +180,6 @@ sealed class AppDeployer(
         if (update.AffectsBuckets && !await BucketTriggers.SyncAsync(services, files, cancel))
             notes.Add("the changes to bucket triggers are not in effect yet; the nodes keep trying");
         return update with { Notes = notes };
-    }
-
-    /// <summary>Repeats a call that is safe to repeat, so that a change of the table's leader fails no deploy.
-    /// </summary>
-    async Task<Answer> RetryAsync(Call call, CancellationToken cancel)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            var answer = await services.AskAsync(call, cancel);
-            if (answer.Message != RequestExecutor.OutcomeUnknown.Message || attempt == AttemptsMax)
-                return attempt > 1 && answer.Code == Refusal.Unavailable ? RequestExecutor.OutcomeUnknown : answer;
-        }
     }
 
     sealed record Plan(

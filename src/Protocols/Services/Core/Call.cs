@@ -29,8 +29,14 @@ public sealed record Call(string Service, string Action, string User, string Ori
     /// <summary>Null if no client made the call, or if it was forwarded below chain level 3.</summary>
     internal RequestContext? Context { get; init; }
 
+    /// <summary>Running it twice does no harm, so the node's client repeats it after a transient failure. This is not
+    /// sent to the leader.</summary>
+    internal bool IsIdempotent { get; init; }
+
     public static Call Of(string service, string action, JsonObject input)
         => new(service, action, Root, "", Answer.Utf8(input));
+
+    internal Call Idempotent(bool isIdempotent = true) => this with { IsIdempotent = isIdempotent };
 
     internal void Write(CanonicalWriter writer)
     {

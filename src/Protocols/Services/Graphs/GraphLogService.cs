@@ -60,7 +60,10 @@ sealed class GraphLogService(TableTransaction tx, Input input)
     string NextEntry => GraphLog.EntryOf(_head.Version + 1);
 
     public static Call CallOf(string action, GraphLogRequest request)
-        => new(Service, action, Call.Root, "", GraphLogJson.Default.Encode(request));
+        => new(Service, action, Call.Root, "", GraphLogJson.Default.Encode(request))
+        {
+            IsIdempotent = action is not (Stage or Commit),
+        };
 
     public JsonObject Run(string action) => GraphLogJson.Default.ToOutput(action switch
     {

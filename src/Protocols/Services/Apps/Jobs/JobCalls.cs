@@ -49,21 +49,22 @@ static class JobCalls
     public static string SignalOf(long serial) => "jobs/" + TableTransaction.Sorted(serial);
 
     /// <summary>Response: <see cref="JobRow"/>, as for <see cref="Get"/> and <see cref="Cancel"/>.</summary>
-    public static Call Add(JobListing listing) => Of(nameof(Add), listing);
+    public static Call Add(JobListing listing) => Of(nameof(Add), listing).Idempotent();
 
     public static Call Get(string app, string id)
-        => Call.Of(Service, nameof(Get), new() { ["App"] = app, ["Id"] = id });
+        => Call.Of(Service, nameof(Get), new() { ["App"] = app, ["Id"] = id }).Idempotent();
 
     public static Call Cancel(string app, string id) => Get(app, id) with { Action = nameof(Cancel) };
 
     /// <summary>Response: <see cref="JobList"/>.</summary>
-    public static Call List(string app) => Call.Of(Service, nameof(List), new() { ["App"] = app });
+    public static Call List(string app) => Call.Of(Service, nameof(List), new() { ["App"] = app }).Idempotent();
 
     /// <summary>Response: <see cref="ClaimResponse"/>.</summary>
     public static Call Claim(long serial) => Call.Of(Service, nameof(Claim), new() { ["Serial"] = serial });
 
     public static Call Report(JobPart part, PartStatus status, string? error = null) => Of(nameof(Report),
-        new PartReport(part.Job.Serial, part.Job.Spec.Id, part.Job.Round, part.Number, part.Token, status, error));
+        new PartReport(part.Job.Serial, part.Job.Spec.Id, part.Job.Round, part.Number, part.Token, status, error))
+        .Idempotent();
 
     static Call Of<T>(string action, T input) => new(Service, action, Call.Root, "", JobJson.Default.Encode(input));
 }

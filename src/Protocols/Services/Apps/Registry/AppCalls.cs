@@ -23,18 +23,18 @@ static class AppCalls
 
     /// <summary>The live version, another one, or that of a Lambda qualifier. See <see cref="ReadApp"/>.</summary>
     public static Call Get(string name, int? version = null, string? qualifier = null)
-        => Of(nameof(Get), new() { ["Name"] = name, ["Version"] = version, ["Qualifier"] = qualifier });
+        => Of(nameof(Get), new() { ["Name"] = name, ["Version"] = version, ["Qualifier"] = qualifier }).Idempotent();
 
     /// <summary>See <see cref="ReadPage"/>.</summary>
     public static Call List(string? token = null, int count = 100)
         => Of(nameof(List), new() { ["Token"] = token, ["Count"] = count });
 
     /// <summary>See <see cref="ReadDescription"/>.</summary>
-    public static Call Describe(string name) => Of(nameof(Describe), new() { ["Name"] = name });
+    public static Call Describe(string name) => Of(nameof(Describe), new() { ["Name"] = name }).Idempotent();
 
     /// <summary>Tries a deploy without changing anything. See <see cref="ReadCheck"/>.</summary>
     public static Call Check(AppManifest manifest, Signer? user = null, DeployOptions? options = null)
-        => Deploy(manifest, user, options) with { Action = nameof(Check) };
+        => Deploy(manifest, user, options).Idempotent() with { Action = nameof(Check) };
 
     /// <summary>Adds a version and makes it live. For this and the following changes see <see cref="ReadUpdate"/>.
     /// </summary>
@@ -46,7 +46,7 @@ static class AppCalls
             ["Manifest"] = RegistryJson.ToNode(manifest),
             ["Options"] = RegistryJson.ToNode(options ?? new()),
             ["Lease"] = lease,
-        }, user);
+        }, user).Idempotent(lease is not null);
 
     /// <param name="version">Null for the one that the live version replaced.</param>
     public static Call Rollback(string name, int? version = null, Signer? user = null, long? expectedRevision = null)

@@ -32,7 +32,7 @@ sealed class FileCleanup(TableTransaction tx, Input input)
     IEnumerable<Row> UnseenManifests => tx.Rows.Under(AppRows.ManifestPrefix, TableTransaction.Sorted(Id + 1));
 
     /// <summary>The response is an <see cref="UploadLease"/>.</summary>
-    public static Call BeginUpload() => Call.Of(Service, nameof(BeginUpload), []);
+    public static Call BeginUpload() => Call.Of(Service, nameof(BeginUpload), []).Idempotent();
 
     public static Call EndUpload(long lease) => Call.Of(Service, nameof(EndUpload), new() { [nameof(Id)] = lease });
 

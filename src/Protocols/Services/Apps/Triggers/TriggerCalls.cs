@@ -52,9 +52,9 @@ static class TriggerCalls
     public static Call Receive(DeployedApp app, string queue, int batchSize, string? qualifier = null)
         => Of(nameof(Receive), new ReceiveRequest(app.Name, app.Serial, app.Version, queue, batchSize, qualifier));
 
-    /// <summary>May be repeated. The response has <c>Notes</c> for the app's log.</summary>
+    /// <summary>The response has <c>Notes</c> for the app's log.</summary>
     public static Call Settle(DeployedApp app, IReadOnlyList<Settlement> settlements)
-        => Of(nameof(Settle), new SettleRequest(app.Name, app.Serial, settlements));
+        => Of(nameof(Settle), new SettleRequest(app.Name, app.Serial, settlements)).Idempotent();
 
     static Call Of<T>(string action, T input) => new(Service, action, Call.Root, "", TriggerJson.Default.Encode(input));
 }
