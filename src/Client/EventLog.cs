@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using QuilActors.Client.Endpoints;
 using QuilActors.Protocols.Hypergraph.Models;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Hypergraph.Schemas;
@@ -20,12 +21,12 @@ public sealed class EventLog
     readonly Graph _graph;
     readonly string _name;
     readonly Term _class;
-    readonly EventLogLock _turns;
+    readonly EventLogHead _head;
 
     internal EventLog(Graph graph, string name, TimeProvider time)
     {
         (_graph, _name, _class) = (graph, name, ModelTerms.ClassOf(name));
-        _turns = new EventLogLock(graph, DataNames.Record(name, "event", "log"), time);
+        _head = new EventLogHead(graph, DataNames.Record(name, "event", "log"), time);
     }
 
     /// <returns>Its position.</returns>
@@ -38,10 +39,12 @@ public sealed class EventLog
     {
         var (all, positions) = (values.Select(FieldValues.Text).ToList(), new List<long>());
         all.ForEach(value => Statements.RequireStorable(new Quad(EventAt(long.MaxValue), ModelTerms.Value, value)));
-        foreach (var part in Graph.Parts(all, static value => $"{value}", EventLogLock.EventsMax))
+        var isAtomic = _graph.OffersTransactions;
+        foreach (var part in Graph.Parts(all, static value => $"{value}", EventLogHead.EventsMax))
         {
-            var (turn, last) = await _turns.AcquireAsync(cancel);
-            await StoreAsync(part, turn, last);
+            var appended = isAtomic ? await TryAppendAtomicallyAsync(part, cancel) : null;
+            isAtomic = appended is not null;
+            var last = appended ?? await AppendUnderLockAsync(part, cancel);
             positions.AddRange(part.Select((_, index) => last + 1 + index));
         }
         return positions;
@@ -51,7 +54,7 @@ public sealed class EventLog
     public async IAsyncEnumerable<LoggedEvent> ReadAsync(
         long from = 1, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var last = await _turns.LastAsync(cancel);
+        var last = await _head.LastAsync(cancel);
         for (from = Math.Max(1, from); from <= last; from += PagePositions)
         {
             var page = Enumerable.Range(0, (int)Math.Min(PagePositions, last - from + 1))
@@ -70,15 +73,33 @@ public sealed class EventLog
 
     Term EventAt(long position) => DataNames.Record(_name, "event", Term.Of(position).Text);
 
-    async Task StoreAsync(List<Term> values, Term turn, long last)
-    {
-        var events = string.Concat(values.Select((value, index) => $"{EventAt(last + 1 + index)} a {_class} ; "
+    string EventsAfter(long last, List<Term> values) => string.Concat(values.Select((value, index)
+        => $"{EventAt(last + 1 + index)} a {_class} ; "
             + $"{DataNames.Position} {last + 1 + index} ; {Time} ?now ; {ModelTerms.Value} {value} .\n"));
+
+    /// <returns>The position before the first event; null on a network without transactions.</returns>
+    async Task<long?> TryAppendAtomicallyAsync(List<Term> values, CancellationToken cancel)
+    {
+        try
+        {
+            return await _head.AppendAsync(values.Count, last => EventsAfter(last, values), cancel);
+        }
+        catch (Exception fault) when (AtomicUpdates.IsUnsupported(fault))
+        {
+            return null;
+        }
+    }
+
+    async Task<long> AppendUnderLockAsync(List<Term> values, CancellationToken cancel)
+    {
+        var (turn, last) = await _head.AcquireAsync(cancel);
+        var events = EventsAfter(last, values);
         var storing = _graph.UpdateAsync(
-            $"{_graph.With}INSERT {{\n{events}}} WHERE {{ {_turns.HeldPattern(turn)} BIND(NOW() AS ?now) }}");
+            $"{_graph.With}INSERT {{\n{events}}} WHERE {{ {_head.HeldPattern(turn)} BIND(NOW() AS ?now) }}",
+            CancellationToken.None);
         await ((Task)storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // The positions are consumed even after a failure, because some of the statements may still arrive.
-        var isInTime = await _turns.ReleaseAsync(turn, last + values.Count);
+        var isInTime = await _head.ReleaseAsync(turn, last + values.Count);
         await storing;
         if (!isInTime)
         {
@@ -86,5 +107,6 @@ public sealed class EventLog
                 $"the append to {TermText.Prefixed(_class)} took so long that another writer took over",
                 $"its events may be stored from position {last + 1}; read the log to check, or append them again");
         }
+        return last;
     }
 }

@@ -26,6 +26,8 @@ public sealed class Graph : IDisposable
     /// <summary>The hyperedges of this graph.</summary>
     public Hyperedges Edges => new(this);
 
+    internal bool OffersTransactions => AtomicUpdates.AreOfferedBy(_endpoint);
+
     /// <summary>The FROM clause, placed between SELECT and WHERE.</summary>
     internal string From => _name is null ? "" : $"FROM {_name} ";
 

@@ -8,6 +8,9 @@ namespace QuilActors.Cli.Hypergraph;
 /// <summary>The chosen node as the endpoint of a <see cref="Graph"/>.</summary>
 sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
 {
+    AtomicUpdates Atomic => field ??= new((atomic, update, cancel)
+        => StoreAsync(GraphRoutes.Update.With(GraphRoutes.Atomic, atomic), update, cancel));
+
     /// <summary>Builds a command that works on the default graph, or the one named by <c>--graph</c>.</summary>
     public static Command VerbOf(
         CliContext context, string name, string description, Func<ParseResult, Graph, CancellationToken, Task> run,
@@ -33,7 +36,7 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
         => StoreAsync(GraphRoutes.Update, update, cancel);
 
     public Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
-        => StoreAsync(GraphRoutes.Update.With(GraphRoutes.Atomic, true), update, cancel);
+        => Atomic.SendAsync(update, cancel);
 
     public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
     {

@@ -137,7 +137,7 @@ public sealed class GraphDatabase : IAsyncDisposable
     }
 
     static GraphException NoTransactions() => new(GraphFault.Unavailable,
-        $"atomic updates and compare-and-set need chain level {ChainLevel.Transactions}",
+        $"{AtomicRefusals.NoTransactions} chain level {ChainLevel.Transactions}",
         "upgrade all members, then run `quil upgrade finish`");
 
     Task<GraphView> SnapshotAsync()

@@ -15,6 +15,10 @@ public sealed class TwoWritersTests : IDisposable
 
     EventLog Log => Graph.EventLog("l", _time);
 
+    EventLog AtomicLog => new Graph(Atomic).EventLog("l", _time);
+
+    Transactional Atomic => field ??= new(_endpoint);
+
     public void Dispose() => _endpoint.Dispose();
 
     [Fact]
@@ -92,9 +96,113 @@ public sealed class TwoWritersTests : IDisposable
         Assert.Equal((2L, 0L), (await Log.AppendAsync("b"), _time.GetTimestamp()));
     }
 
+    [Fact]
+    public async Task A_transaction_with_an_unknown_outcome_is_not_repeated_and_leaves_no_gap_or_lock()
+    {
+        Atomic.Before = () => throw new GraphException(GraphFault.Unavailable, "killed before the commit");
+        await Assert.ThrowsAsync<GraphException>(() => AtomicLog.AppendAsync("lost"));
+        _endpoint.Once("NOW()", () => throw new GraphException(GraphFault.Unavailable, "killed after the commit"));
+        await Assert.ThrowsAsync<GraphException>(() => AtomicLog.AppendAsync(["a", "b"]));
+        await AtomicLog.AppendAsync("c");
+        Assert.Equal(("1a 2b 3c", "QAQAQA", 0L), (await ReadAsync(), Atomic.Requests, _time.GetTimestamp()));
+    }
+
+    [Theory]
+    [InlineData("INSERT DATA { data:l:event:log data:_last 5 }", "1a 6b")]
+    [InlineData("INSERT DATA { data:l:event:log data:_turn 'dead' }", "1a 252b")]
+    [InlineData("CLEAR DEFAULT", "1b")]
+    public async Task A_transaction_starts_again_if_the_log_changed_after_its_read(string change, string expected)
+    {
+        await AtomicLog.AppendAsync("a");
+        Atomic.Before = () => Graph.UpdateAsync(change);
+        await AtomicLog.AppendAsync("b");
+        Assert.Equal(expected, await ReadAsync());
+        Assert.Single(await Graph.SelectAsync("SELECT * { data:l:event:log ?p ?o }"));
+    }
+
+    [Fact]
+    public async Task Writers_with_and_without_the_lock_share_one_dense_order()
+    {
+        var written = await Task.WhenAll(Enumerable.Range(0, 6).Select(async writer =>
+        {
+            var log = (writer < 2 ? Graph : new Graph(new Transactional(_endpoint))).EventLog("l");
+            var own = new List<(long Position, string Value)>();
+            for (var i = 0; i < 5; i++)
+                own.Add((await log.AppendAsync($":{writer}.{i}"), $":{writer}.{i}"));
+            Assert.Equal(own.Order(), own);
+            return own;
+        }));
+        var all = written.SelectMany(own => own).Order().ToList();
+        Assert.Equal(Enumerable.Range(1, 30), all.Select(one => (int)one.Position));
+        Assert.Equal(string.Join(' ', all.Select(one => $"{one.Position}{one.Value}")), await ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_writer_takes_the_lock_until_the_network_has_transactions()
+    {
+        var log = AtomicLog;
+        Atomic.Before = () => throw new GraphException(
+            GraphFault.Unavailable, "atomic updates and compare-and-set need chain level 3");
+        await log.AppendAsync("a");
+        await log.AppendAsync("b");
+        Assert.Equal(("1a 2b", "QA" + "QUQQUU" + "QA"), (await ReadAsync(), Atomic.Requests));
+    }
+
+    [Theory]
+    [InlineData(true, "probe true true")]
+    [InlineData(false, "probe probe")]
+    public async Task A_node_that_ignores_the_parameter_gets_no_atomic_update(bool understands, string expected)
+    {
+        var sent = new List<string>();
+        var updates = new AtomicUpdates((atomic, update, cancel) =>
+        {
+            sent.Add(atomic);
+            return understands && atomic != "true"
+                ? throw new GraphException(GraphFault.Syntax, "atomic must be true or false")
+                : _endpoint.UpdateAsync(update, cancel);
+        });
+        for (var i = 0; i < 2; i++)
+        {
+            var fault = await Record.ExceptionAsync(() => updates.SendAsync("CLEAR DEFAULT", default));
+            Assert.True(understands ? fault is null : AtomicUpdates.IsUnsupported(fault!));
+        }
+        Assert.Equal(expected, string.Join(' ', sent));
+    }
+
     async Task<string> ReadAsync()
         => string.Join(' ', await Log.ReadAsync().Select(one => $"{one.Position}{one.Value}").ToListAsync());
 
+    sealed class Transactional(Hooked inner) : ISparqlEndpoint
+    {
+        /// <summary>Runs once, before the next atomic update.</summary>
+        public Func<Task>? Before { get; set; }
+
+        /// <summary>Q for a query, U for an update, A for an atomic update.</summary>
+        public string Requests { get; private set; } = "";
+
+        public Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
+        {
+            Requests += "Q";
+            return inner.SelectAsync(query, cancel);
+        }
+
+        public Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
+        {
+            Requests += "U";
+            return inner.UpdateAsync(update, cancel);
+        }
+
+        public async Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
+        {
+            (var before, Before, Requests) = (Before, null, Requests + "A");
+            await (before?.Invoke() ?? Task.CompletedTask);
+            return await inner.UpdateAsync(update, cancel);
+        }
+
+        public void Dispose() => inner.Dispose();
+    }
+
+    /// <summary>It has no atomic updates, so its writers take the lock.</summary>
     sealed class Hooked : ISparqlEndpoint
     {
         readonly MemoryEndpoint _memory = new(new QueryLimits());
