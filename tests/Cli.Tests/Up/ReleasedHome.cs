@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Cluster;
+using QuilActors.Cli.Tests.Reference;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
@@ -12,15 +13,11 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;
 
-/// <summary>A temporary copy of a home in tests/Samples/SecondRelease, with the answers that were recorded for it.
-/// </summary>
+/// <summary>A temporary copy of a home in tests/Samples, with the answers that were recorded for it.</summary>
 sealed class ReleasedHome : IDisposable
 {
-    public ReleasedHome(string name)
+    ReleasedHome(Stream archive)
     {
-        var parts = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "SecondRelease"), name + ".tar.br.*");
-        using var packed = new MemoryStream([.. parts.Order(StringComparer.Ordinal).SelectMany(File.ReadAllBytes)]);
-        using var archive = new BrotliStream(packed, CompressionMode.Decompress);
         TarFile.ExtractToDirectory(archive, Folder, overwriteFiles: false);
         Expected = JsonNode.Parse(File.ReadAllText(PathOf("expected.json")))!;
     }
@@ -28,6 +25,21 @@ sealed class ReleasedHome : IDisposable
     public string Folder { get; } = Directory.CreateTempSubdirectory("quil-test-").FullName;
 
     public JsonNode Expected { get; }
+
+    public static ReleasedHome Second(string name)
+    {
+        var parts = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "SecondRelease"), name + ".tar.br.*");
+        using var packed = new MemoryStream([.. parts.Order(StringComparer.Ordinal).SelectMany(File.ReadAllBytes)]);
+        using var archive = new BrotliStream(packed, CompressionMode.Decompress);
+        return new ReleasedHome(archive);
+    }
+
+    public static ReleasedHome Third()
+    {
+        using var packed = File.OpenRead(Checkout.PathOf("tests/Samples/ThirdRelease/account.tar.gz"));
+        using var archive = new GZipStream(packed, CompressionMode.Decompress);
+        return new ReleasedHome(archive);
+    }
 
     public string PathOf(string relative) => Path.Combine(Folder, relative);
 
@@ -44,21 +56,27 @@ sealed class ReleasedHome : IDisposable
         {
             devnet.Start();
             await RealNodes.WaitForFrames(sampler, (ulong)Expected["head"]!, RunningNetwork.Patience);
-            foreach (var one in Expected["admin"]!.AsArray())
-            {
-                var answer = await AskAsync($"n{one!["node"]}", $"{one["path"]}", one["body"]);
-                JsonAssert.Contains(one["answer"], JsonNode.Parse(answer), $"{one["path"]}");
-            }
-            foreach (var node in layout.Nodes)
-            {
-                await CheckStatementsAsync(node);
-                await CheckObjectsAsync(node, AccessKey.Read(layout.AccessKeyFile));
-            }
+            await CheckAsync(layout);
             await more(layout);
         }
         finally
         {
             await Task.WhenAll(devnet.Nodes.Select(node => node.KillAsync(CancellationToken.None)));
+        }
+    }
+
+    /// <summary>Checks all recorded answers of the running nodes.</summary>
+    public async Task CheckAsync(DevnetLayout layout)
+    {
+        foreach (var one in Expected["admin"]!.AsArray())
+        {
+            var answer = await AskAsync($"n{one!["node"]}", $"{one["path"]}", one["body"]);
+            JsonAssert.Contains(one["answer"], JsonNode.Parse(answer), $"{one["path"]}");
+        }
+        foreach (var node in layout.Nodes)
+        {
+            await CheckStatementsAsync(node);
+            await CheckObjectsAsync(node, AccessKey.Read(layout.AccessKeyFile));
         }
     }
 

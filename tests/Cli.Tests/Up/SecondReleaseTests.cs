@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Npgsql;
 using QuilActors.Actors.Files;
@@ -6,10 +5,6 @@ using QuilActors.Cli.Tests.Cluster;
 using QuilActors.Host;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
-using QuilActors.Protocols.Services;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Lsm;
 using QuilActors.Tests.Shared;
@@ -25,11 +20,11 @@ public sealed class SecondReleaseTests
     [Fact]
     public async Task Its_network_continues_from_snapshots_and_from_a_full_replay_and_is_upgraded_and_striped()
     {
-        using var home = new ReleasedHome("sqlite");
+        using var home = ReleasedHome.Second("sqlite");
         // n1 starts as it was stored. n2 must compute the same roots from its events alone.
         Directory.Delete(home.PathOf("n2/data/index"), recursive: true);
         var path = home.PathOf("n2/data/journal.db");
-        var records = await ReadAsync(path);
+        var records = await ReleasedJournal.ReadAsync(path);
         Assert.NotEqual(0, records.RemoveAll(IsChainSnapshot));
         File.Delete(path);
         await using (var journal = StoppedJournal.Open(path))
@@ -54,7 +49,7 @@ public sealed class SecondReleaseTests
     [PostgresFact]
     public async Task Its_node_continues_from_a_postgres_journal()
     {
-        using var home = new ReleasedHome("postgres");
+        using var home = ReleasedHome.Second("postgres");
         using var server = PostgresServer.TryStart(out var why) ?? throw new InvalidOperationException(why);
         await using (var source = NpgsqlDataSource.Create(server.ConnectionString))
         await using (var command = source.CreateCommand(await File.ReadAllTextAsync(home.PathOf("journal.sql"))))
@@ -70,23 +65,23 @@ public sealed class SecondReleaseTests
     [Fact]
     public async Task Its_journal_has_the_snapshots_the_services_and_the_open_upload()
     {
-        using var home = new ReleasedHome("sqlite");
-        var records = await ReadAsync(home.PathOf(Journal));
+        using var home = ReleasedHome.Second("sqlite");
+        var records = await ReleasedJournal.ReadAsync(home.PathOf(Journal));
         Assert.Contains(records, IsChainSnapshot);
         Assert.Contains(records, record => record is { Manifest: "hg.past", IsSnapshot: true });
         Assert.Contains(records, record => record.Manifest == "hg.kept");
-        CheckServices(home, records);
+        ReleasedJournal.CheckServices(home, records);
         CheckUpload(home, records);
     }
 
     [Fact]
     public async Task Its_export_has_the_services_and_the_open_upload()
     {
-        using var home = new ReleasedHome("postgres");
+        using var home = ReleasedHome.Second("postgres");
         await RealNodes.Quil(home.Folder,
             "journal", "import", home.PathOf("export.jsonl"), "--file", home.PathOf(Journal), "--allow-write");
-        var records = await ReadAsync(home.PathOf(Journal));
-        CheckServices(home, records);
+        var records = await ReleasedJournal.ReadAsync(home.PathOf(Journal));
+        ReleasedJournal.CheckServices(home, records);
         CheckUpload(home, records);
     }
 
@@ -94,7 +89,7 @@ public sealed class SecondReleaseTests
     [Fact]
     public void Its_lsm_files_are_readable()
     {
-        using var home = new ReleasedHome("sqlite");
+        using var home = ReleasedHome.Second("sqlite");
         var manifests = new DirectoryInfo(home.PathOf("n1/data/index")).GetFiles("list", SearchOption.AllDirectories);
         Assert.NotEmpty(manifests);
         foreach (var manifest in manifests)
@@ -125,46 +120,6 @@ public sealed class SecondReleaseTests
 
     static bool IsChainSnapshot(JournalRecord record)
         => record.IsSnapshot && record.Id.StartsWith("chain/", StringComparison.Ordinal);
-
-    static async Task<List<JournalRecord>> ReadAsync(string path)
-    {
-        await using var journal = StoppedJournal.Open(path);
-        Assert.All(await journal.CheckAsync(default).ToListAsync(), check => Assert.Empty(check.Faults));
-        return await journal.ExportAsync(null, default).ToListAsync();
-    }
-
-    /// <summary>Uses the recorded time, at which nothing has expired.</summary>
-    static void CheckServices(ReleasedHome home, List<JournalRecord> records)
-    {
-        var account = new Account(GenesisSetup.Read(home.PathOf("genesis.json")).Filter,
-            SecretFile.ReadKey(home.PathOf("keys/cluster.key")));
-        var log = new TableLog(account.JournalKey(), RandomNumberGenerator.GetBytes);
-        foreach (var record in records.Where(record => record.Id == "os/table"))
-        {
-            Assert.True(Canonical.TryRead<TableEvent>(record.Payload, out var stored));
-            log.Replay(record.Number, stored);
-        }
-        foreach (var one in home.Expected["table"]!.AsArray())
-        {
-            var operation = $"{one!["operation"]}";
-            JsonAssert.Contains(one["answer"], Run(After(hours: 0), operation, one["input"]!.AsObject()), operation);
-        }
-
-        // The stored alarms fire, and the schedule still has the rights of its user.
-        var later = After(hours: 25);
-        while (Alarms.TakeDue(later) is var (kind, name))
-            ServiceDispatcher.FireAlarm(later, kind, name);
-        var received = Run(later, "sqs/ReceiveMessage", new() { ["QueueUrl"] = "ticks" });
-        Assert.Equal("tick", (string?)received["Messages"]?[0]?["Body"]);
-
-        TableTransaction After(int hours) => new(
-            log.Rows, account, (long)home.Expected["time"]! + (hours * 3_600_000L), RandomNumberGenerator.GetBytes,
-            RowJson.Of);
-
-        static JsonObject Run(TableTransaction turn, string operation, JsonObject input)
-            => Answer.Of(ServiceDispatcher.Run(turn, Call.Of(operation.Split('/')[0], operation.Split('/')[1], input)))
-                .Open();
-    }
 
     static void CheckUpload(ReleasedHome home, List<JournalRecord> records)
     {
