@@ -47,6 +47,9 @@ sealed class NodeGateways(
         onStop(platform.DisposeAsync);
         var s3 = BuildS3(node, platform);
         var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
+        GatewayTls?[] secured = [tls, cluster?.Tls];
+        ports.Feed.Certificates = ()
+            => secured.SelectMany(one => one?.Periods() ?? []).Union(cluster?.Certificate.Periods ?? []);
         var mqtt = new MqttGateway(actors.Files, node.RootKeys, meter, settings.Mqtt.Origins)
         {
             SubscriptionsMax = settings.Mqtt.SubscriptionsMax,

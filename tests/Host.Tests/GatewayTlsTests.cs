@@ -73,6 +73,30 @@ public sealed class GatewayTlsTests : IDisposable
         Assert.True(tls.Newest().TargetCertificate.MatchesHostname("second.example"));
     }
 
+    [Theory]
+    [InlineData(-900, "is not valid before")]
+    [InlineData(-31, null)]
+    [InlineData(-29, "expires on")]
+    [InlineData(1, "expired on")]
+    public void A_certificate_is_reported_near_its_end_and_outside_its_period(int daysAfterEnd, string? state)
+    {
+        Renew(1, "first.example");
+        var period = Assert.Single(Open($"quil.gateway.tls.certificate-file=\"{OwnFile}\"").Periods());
+        var issue = period.IssueAt(period.NotAfter.AddDays(daysAfterEnd));
+        Assert.Equal(state is null, issue is null);
+        Assert.True(issue is null || (!issue.IsFault && issue.Message.Contains($"{OwnFile} {state}")));
+    }
+
+    [Fact]
+    public void The_periods_include_the_chain_and_follow_a_renewal_without_a_client()
+    {
+        Assert.Equal(2, Open("quil.gateway.tls.names=[]").Periods().Length);
+        Renew(1, "first.example");
+        var tls = Open($"quil.gateway.tls.certificate-file=\"{OwnFile}\"");
+        File.AppendAllText(OwnFile, File.ReadAllText(LocalAuthority.BundleFile(_folder.FullName)));
+        Assert.Contains(tls.Periods(), period => period.Name.Contains("quil local"));
+    }
+
     static NodeSettings Load(params string[] sets) => SettingsLoader.Read(SettingsLoader.LoadTree([], sets, _ => null));
 
     GatewayTls Open(string set) => GatewayTls.Of(Load(set, "quil.gateway.tls.listen=\"127.0.0.1:8603\"",

@@ -95,6 +95,8 @@ sealed class HealthProbes(
             AppsProblem = _appsProblem,
             State = RollbackStatus.Of(system).Verdict,
             IsClockDisputed = clock.IsDisputed,
+            CertificateIssues = [.. (feed.Certificates?.Invoke() ?? [])
+                .Select(one => one.IssueAt(system.Scheduler.Now)).OfType<HealthIssue>()],
             Disk = settings.Disk(),
             MissingBlocks = _blocks.Missing,
             LostBlocks = _blocks.Lost,

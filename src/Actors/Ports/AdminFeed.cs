@@ -12,6 +12,7 @@ public sealed class AdminFeed
     volatile NodeVitals _vitals = NodeVitals.None;
     volatile StorageStatusView _storage = new();
     volatile bool _areShardsRead;
+    volatile Func<IEnumerable<CertificatePeriod>>? _certificates;
     volatile NodeStatus? _status;
     volatile EarningsView? _earnings;
     volatile IReadOnlyList<PeerView> _peers = [];
@@ -20,6 +21,9 @@ public sealed class AdminFeed
     volatile IReadOnlyDictionary<string, long> _connectionEnds = new Dictionary<string, long>();
     volatile IReadOnlyList<DeadLetterView> _deadLetters = [];
     volatile IReadOnlyList<ReorgView> _reorgs = [];
+
+    /// <summary>Lists the certificates in use, after loading renewed ones; null if the node has none.</summary>
+    internal Func<IEnumerable<CertificatePeriod>>? Certificates { get => _certificates; set => _certificates = value; }
 
     /// <summary>Null until the first collection.</summary>
     public NodeStatus? Status

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Host.Cluster;
 
@@ -16,12 +17,16 @@ public sealed class ClusterCertificate : IDisposable
 
     ClusterCertificate(X509Certificate2 own, X509Certificate2 authority)
     {
+        const string Fix = "create a new authority and certificates; see 'Missing keys' in docs/operations/recovery.md";
         (Own, _authority) = (own, authority);
+        Periods = [own.PeriodOf("of this machine", Fix), authority.PeriodOf("of the cluster's authority", Fix)];
         _context = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true);
     }
 
     /// <summary>This machine's certificate, with its private key.</summary>
     public X509Certificate2 Own { get; }
+
+    internal IReadOnlyList<CertificatePeriod> Periods { get; }
 
     /// <summary>Reads a file with a machine's key, its certificate and that of the authority, in this order.</summary>
     /// <exception cref="SetupException">It is missing, open to others, or does not hold them.</exception>

@@ -83,6 +83,9 @@ public sealed class MachineCluster : IAsyncDisposable
     /// <summary>For streams between machines.</summary>
     public ClusterCertificate Certificate { get; }
 
+    /// <summary>This machine's HTTPS listener, if it has one.</summary>
+    internal GatewayTls? Tls { get; private set; }
+
     /// <summary>S3 on this machine.</summary>
     internal MachineGateway Gateway { get; private set; } = null!;
 
@@ -234,9 +237,9 @@ public sealed class MachineCluster : IAsyncDisposable
                 folder.Dispose();
                 return ValueTask.CompletedTask;
             });
+            Tls = GatewayTls.Of(settings);
             Gateway = await MachineGateway.StartAsync(
-                settings.Gateway.Listen, settings.Cluster, View, Certificate, Disk, NullLoggerFactory.Instance,
-                GatewayTls.Of(settings));
+                settings.Gateway.Listen, settings.Cluster, View, Certificate, Disk, NullLoggerFactory.Instance, Tls);
             await Gateway.OpenAppsAsync(settings.Apps.Listen, _log.Info);
             if (settings.Journal.Store == JournalStoreSetting.Postgres
                 && settings.Cluster.Roles.HasFlag(MachineRoles.Worker))

@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Host;
 
@@ -17,7 +18,7 @@ public sealed class GatewayTls
 {
     readonly TlsSettings _settings;
     readonly Lock _renewing = new();
-    SslStreamCertificateContext _certificate;
+    Loaded _certificate;
     (DateTime, DateTime) _written;
 
     GatewayTls(TlsSettings settings, string keys)
@@ -67,7 +68,17 @@ public sealed class GatewayTls
             {
                 // The next connection tries again.
             }
-            return _certificate;
+            return _certificate.Context;
+        }
+    }
+
+    /// <summary>Of the certificate that the next client gets, and of its chain.</summary>
+    internal CertificatePeriod[] Periods()
+    {
+        lock (_renewing)
+        {
+            Newest();
+            return _certificate.Periods;
         }
     }
 
@@ -78,14 +89,19 @@ public sealed class GatewayTls
     static DateTime Written(string file) => File.Exists(file)
         ? File.GetLastWriteTimeUtc(File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file) : default;
 
-    static SslStreamCertificateContext Certify(TlsSettings settings, string keys)
+    static Loaded Certify(TlsSettings settings, string keys)
     {
         var address = settings.Listen.Address;
         string[] own = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) ? [] : [$"{address}"];
-        return ContextOf(LocalAuthority.Certify(keys, [.. settings.Names, .. own]), []);
+        var (authority, now) = (LocalAuthority.Period(keys), DateTimeOffset.UtcNow);
+        if (now > authority.NotAfter && authority.IssueAt(now) is { } expired)
+            throw new SetupException(expired.Message, expired.Fix);
+        var certificate = LocalAuthority.Certify(keys, [.. settings.Names, .. own]);
+        return new(ContextOf(certificate, []),
+            [authority, certificate.PeriodOf("from the local authority", "restart the node, which issues a new one")]);
     }
 
-    static SslStreamCertificateContext Read(TlsSettings settings)
+    static Loaded Read(TlsSettings settings)
     {
         var (file, keyFile) = (settings.CertificateFile!, settings.KeyFile ?? settings.CertificateFile!);
         const string Hint = "quil.gateway.tls.certificate-file must contain the PEM certificate and then its chain, "
@@ -98,7 +114,8 @@ public sealed class GatewayTls
             var certificate = X509Certificate2.CreateFromPem(
                 text, System.Text.Encoding.ASCII.GetString(SecretFile.Read(keyFile)));
             chain.ImportFromPem(text);
-            return ContextOf(certificate, chain);
+            return new(ContextOf(certificate, chain), [.. chain.Select(one => one.PeriodOf(
+                $"in {file}", "renew it; the node loads a matching certificate and key without a restart"))]);
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
@@ -111,4 +128,6 @@ public sealed class GatewayTls
         => SslStreamCertificateContext.Create(OperatingSystem.IsWindows()
             ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null)
             : certificate, chain, offline: true);
+
+    sealed record Loaded(SslStreamCertificateContext Context, CertificatePeriod[] Periods);
 }

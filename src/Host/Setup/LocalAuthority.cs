@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Host.Setup;
 
@@ -20,6 +21,13 @@ public static class LocalAuthority
 
     /// <summary>Creates the authority, unless there is or was one.</summary>
     public static void Prepare(string keys) => ReadOrCreate(keys).Dispose();
+
+    internal static CertificatePeriod Period(string keys)
+    {
+        using var authority = ReadOrCreate(keys);
+        return authority.PeriodOf($"in {BundleFile(keys)}",
+            "delete it and tls-ca.key, restart the nodes, and give all clients the new one");
+    }
 
     /// <summary>A new certificate for this machine, whose key is stored nowhere.</summary>
     /// <param name="keys">The folder of the network's keys.</param>

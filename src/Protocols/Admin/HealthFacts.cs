@@ -40,6 +40,8 @@ sealed record HealthFacts
 
     public bool IsClockDisputed { get; init; }
 
+    public IReadOnlyList<HealthIssue> CertificateIssues { get; init; } = [];
+
     /// <summary>Bytes; the total is 0 if it is not known.</summary>
     public (long Free, long Total) Disk { get; init; }
 

@@ -12,10 +12,12 @@ static class HealthModel
         Disk = "disk", Blocks = "blocks", Repairs = "repairs", Finality = "finality", Proofs = "proofs",
         Release = "release", Apps = "apps", Storage = "storage";
 
+    public const string Certificate = "certificate";
+
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
-        Finality, Proofs, Release, Apps, Storage,
+        Finality, Proofs, Release, Apps, Storage, Certificate,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -31,7 +33,7 @@ static class HealthModel
     public static NodeStatus Apply(NodeStatus status, HealthFacts facts)
     {
         HealthIssue[] issues = [.. OfNode(status, facts).Concat(OfReplication(status, facts))
-            .Concat(OfStorage(facts)).OrderBy(static issue => !issue.IsFault)];
+            .Concat(OfStorage(facts)).Concat(facts.CertificateIssues).OrderBy(static issue => !issue.IsFault)];
         // The status has fields of its own for these, or they are ordinary states.
         var broken = Array.FindAll(
             issues, static issue => issue.Check is not (Startup or Chain or Component or Membership or Finality));
