@@ -58,8 +58,9 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
         var answer = service switch
         {
             "sts" when action == "GetCallerIdentity" => Answer.Of(signer.Identity(account)),
+            "sts" => await ask(call with { Context = signer.ContextWithRootKey() }, cancel),
             "kms" => await UseKeysAsync(call, signer, cancel),
-            "sqs" or "iam" or "sts" or "scheduler" or "lease" or "task" or "ipc" => await ask(call, cancel),
+            "sqs" or "iam" or "scheduler" or "lease" or "task" or "ipc" => await ask(call, cancel),
             _ => throw Refusal.UnknownAction($"{service}:{action}"),
         };
         return answer.IsRefusal ? throw new Refusal(answer.Code, answer.Message) : answer.Output;

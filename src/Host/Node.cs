@@ -19,6 +19,7 @@ using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Transport;
 using QuilActors.Storage.Blobs;
@@ -140,6 +141,8 @@ public sealed class Node : IAsyncDisposable
             RequireLevel = store.Actors.Database!.RequireLevel,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             RootAccessKey = SecretFile.Read(settings.Node.AccessKeyFile),
+            RootKeyFingerprint
+                = TemporaryKeys.FingerprintOf(AccessKey.Read(settings.Node.AccessKeyFile).SecretAccessKey),
             Storage = settings.Steward.Over(StorageTuning.Of(genesis.Profile)),
             // Pieces stay on one disk, so a node that can fail over to another machine holds none.
             Holder = store.Shared is null ? OwnPieces(settings) : null,

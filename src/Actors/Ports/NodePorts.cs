@@ -71,6 +71,9 @@ public sealed record NodePorts
     /// <summary>The content of the root access key's file, which recovery points include.</summary>
     internal ReadOnlyMemory<byte> RootAccessKey { get; init; }
 
+    /// <summary>The fingerprint of the root key, with which temporary credentials end.</summary>
+    internal uint RootKeyFingerprint { get; init; }
+
     internal ScrubSettings Scrub { get; init; } = new();
 
     /// <inheritdoc cref="Shards.ShardSettings.ReplacedKeys"/>

@@ -57,7 +57,10 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         };
         _log = new TableLog(key, ports.RandomBytes.Invoke, pager);
         _router = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
-            new Random(unchecked((int)chance.Next())), this);
+            new Random(unchecked((int)chance.Next())), this)
+        {
+            RootKey = ports.RootKeyFingerprint,
+        };
         _reads = new TableReads(_log, settings.Account, Self);
         // A random start keeps responses to an earlier incarnation of this actor from matching a call.
         _ticket = (long)(chance.Next() >> 2);

@@ -1,4 +1,5 @@
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.S3;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Access;
@@ -6,6 +7,7 @@ using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -49,15 +51,23 @@ sealed class AccessExplainer(ServicesClient services, FilesClient files)
     async Task<Decision> OnBucketAsync(string name, PolicyRequest request, CancellationToken cancel)
     {
         var bucket = name == "*" ? null : await files.FindBucketAsync(name, cancel);
-        return (bucket?.Rules ?? BucketRules.None).Decide(request);
+        return (bucket?.Rules ?? BucketRules.None)
+            .Decide(request with { Implied = S3Conditions.DefaultsFor(request) });
     }
 
     async Task<Decision> OnFunctionAsync(PolicyRequest request, CancellationToken cancel)
     {
         if (request.Requester is { Principal: null, Service: null })
             return new Decision(Ruling.Silent, "policies allow no anonymous calls; a public function URL needs none");
-        return FunctionArn.Parse(request.Resource)?.ResourceIn(services.Account) is { } arn
-            ? await services.DecideInvocationAsync(request with { Resource = arn }, cancel)
-            : PolicyEngine.JudgeOwn(request);
+        if (request.Resource.Split(':') is [.., EventSourceMappings.ArnKind, var id])
+        {
+            var mapping = await services.AskAsync(
+                Call.Of(FunctionService.Service, "GetEventSourceMapping", new() { ["UUID"] = id }), cancel);
+            request = request with { Resource = (string)mapping.Open()["FunctionArn"]!, Alias = request.Resource };
+        }
+        if (FunctionArn.Parse(request.Resource)?.ResourceIn(services.Account) is not { } arn)
+            return PolicyEngine.JudgeOwn(request);
+        return await services.DecideInvocationAsync(
+            request with { Resource = arn, ImpliedResource = request.Resource }, cancel);
     }
 }

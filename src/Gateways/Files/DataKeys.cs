@@ -55,6 +55,26 @@ sealed class DataKeys(Func<ServicesClient?> services)
             ["EncryptionContext"] = ContextOf(target, named.Context),
         }, cancel));
 
+    /// <summary>The ARN of a key, then its id and its aliases. For an unknown key, only the given name.</summary>
+    public async Task<string[]> NamesOfAsync(string keyId, CancellationToken cancel)
+    {
+        try
+        {
+            var key = (await CallAsync(Root, "DescribeKey", new() { ["KeyId"] = keyId }, cancel))["KeyMetadata"]!;
+            var listed = await CallAsync(Root, "ListAliases", new() { ["KeyId"] = $"{key["Arn"]}" }, cancel);
+            return
+            [
+                $"{key["Arn"]}", $"{key["KeyId"]}",
+                .. listed["Aliases"]!.AsArray()
+                    .SelectMany(one => new[] { $"{one!["AliasName"]}", $"{one["AliasArn"]}" }),
+            ];
+        }
+        catch (Refusal unknown) when (unknown.Code == "KMS.NotFoundException")
+        {
+            return [keyId];
+        }
+    }
+
     static DataKey KeyIn(JsonNode answer) => new(Convert.FromBase64String((string)answer["Plaintext"]!));
 
     static JsonObject ContextOf((string Bucket, string Key) target, string given)

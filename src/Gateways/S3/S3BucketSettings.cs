@@ -80,6 +80,7 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
         }
         if (request.Signed.Header("x-amz-object-ownership") is { Length: > 0 } ownership)
         {
+            S3Rights.RequireNotDenied(request, "PutBucketOwnershipControls");
             settings.Add(new(request.Bucket, BucketSetting.Ownership, OwnershipControls.Of(ownership)));
             await RequireOwnershipLevelAsync(request);
         }

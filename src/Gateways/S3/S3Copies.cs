@@ -11,7 +11,18 @@ sealed class S3Copies(
     const string RangeHeader = "x-amz-copy-source-range";
     const string VersionItem = "?versionId=";
 
-    public static bool IsCopy(S3Request request) => request.Signed.Headers.ContainsKey(SourceHeader);
+    public static bool IsCopy(S3Request request) => request.WithHeadersOfUrl().Signed.Headers.ContainsKey(SourceHeader);
+
+    public static (string Bucket, string Key, string? Version) SourceOf(S3Request request)
+    {
+        var (source, version) = (request.Signed.Header(SourceHeader), (string?)null);
+        if (source.IndexOf(VersionItem, StringComparison.Ordinal) is > 0 and var mark)
+            (source, version) = (source[..mark], source[(mark + VersionItem.Length)..]);
+        if (!PercentEncoding.TryDecode(source.TrimStart('/'), out var path)
+            || path.IndexOf('/', StringComparison.Ordinal) is var slash && (slash < 1 || slash == path.Length - 1))
+            throw new S3Exception(S3Error.InvalidArgument($"{SourceHeader} must be /bucket/key"));
+        return (path[..slash], path[(slash + 1)..], version);
+    }
 
     public async Task CopyAsync(S3Request request)
     {
@@ -91,12 +102,7 @@ sealed class S3Copies(
     /// <summary>Finds the source object and checks the permissions and preconditions on it.</summary>
     async Task<ObjectInfo> SourceAsync(S3Request request, bool copiesTags = false)
     {
-        var (source, version) = (request.Signed.Header(SourceHeader), (string?)null);
-        if (source.IndexOf(VersionItem, StringComparison.Ordinal) is > 0 and var mark)
-            (source, version) = (source[..mark], source[(mark + VersionItem.Length)..]);
-        if (!PercentEncoding.TryDecode(source.TrimStart('/'), out var path)
-            || path.IndexOf('/', StringComparison.Ordinal) is var slash && (slash < 1 || slash == path.Length - 1))
-            throw new S3Exception(S3Error.InvalidArgument($"{SourceHeader} must be /bucket/key"));
+        var (bucket, key, version) = SourceOf(request);
         if (request.Signed.Headers.Keys.FirstOrDefault(
             name => name.StartsWith(SourceHeader + "-", StringComparison.Ordinal) && name != RangeHeader
                 && !name.StartsWith(ReadConditions.CopySource, StringComparison.Ordinal)) is { } unknown)
@@ -104,7 +110,7 @@ sealed class S3Copies(
         ObjectInfo info;
         try
         {
-            var read = await rights.AdmitAsync(request.About(path[..slash], path[(slash + 1)..], version), "GetObject");
+            var read = await rights.AdmitAsync(request.About(bucket, key, version), "GetObject");
             info = await rights.FindAsync(read);
             if (copiesTags && S3Tags.Of(info).Count > 0)
             {

@@ -11,7 +11,8 @@ sealed class S3Encryption(DataKeys keys)
 {
     public const string Header = "x-amz-server-side-encryption";
 
-    const string KeyHeader = Header + "-aws-kms-key-id", ContextHeader = Header + "-context";
+    public const string KeyHeader = Header + "-aws-kms-key-id";
+    const string ContextHeader = Header + "-context";
     const string BucketKeyHeader = Header + "-bucket-key-enabled";
     const string BucketKeyNote = ObjectRules.NotePrefix + "bucket-key";
 
@@ -29,11 +30,11 @@ sealed class S3Encryption(DataKeys keys)
             response.Headers[BucketKeyHeader] = isEnabled;
     }
 
-    /// <summary>Adds a data key to the upload if the request or the bucket names a KMS key.</summary>
-    public async ValueTask<BeginUpload> SealAsync(S3Request request, BeginUpload begin)
+    /// <summary>The KMS key that the request or the bucket names for an upload; null if there is none.</summary>
+    public static string? KeyIdOf(S3Request request)
     {
         var (named, usual) = (request.Signed.Header(KeyHeader), request.Rules.Encryption?.Key);
-        var keyId = request.Signed.Header(Header) switch
+        return request.Signed.Header(Header) switch
         {
             DefaultEncryption.Named => named.Length > 0 ? named : usual
                 ?? throw new S3Exception(S3Error.NotImplemented($"{DefaultEncryption.Named} without a KMS key id")),
@@ -43,6 +44,13 @@ sealed class S3Encryption(DataKeys keys)
             DefaultEncryption.Plain => null,
             var other => throw new S3Exception(S3Error.NotImplemented($"server-side encryption {other}")),
         };
+    }
+
+    /// <summary>Adds a data key to the upload if the request or the bucket names a KMS key.</summary>
+    public async ValueTask<BeginUpload> SealAsync(S3Request request, BeginUpload begin)
+    {
+        // An alias may have moved to another key since the policies saw it.
+        var keyId = request.KeyNames is [var resolved, ..] ? resolved : KeyIdOf(request);
         if (keyId is null && request.Signed.Header(ContextHeader).Length > 0)
             throw new S3Exception(S3Error.InvalidArgument($"{ContextHeader} requires a KMS key"));
         return keyId is null ? begin : await keys.SealAsync(

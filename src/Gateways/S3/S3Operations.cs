@@ -10,7 +10,7 @@ sealed class S3Operations(
 {
     readonly S3Encryption _encryption = new(new DataKeys(services));
 
-    public S3Rights Rights { get; } = new(files);
+    public S3Rights Rights { get; } = new(files, new DataKeys(services));
 
     public S3Listings Listings { get; } = new(settings, files);
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.SigV4;
+using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Versions;
@@ -29,6 +30,15 @@ sealed record S3Request(
     /// <summary>When it came.</summary>
     public Instant Now { get; init; }
 
+    /// <summary>The operation's name in the API of S3, set during authorisation.</summary>
+    public string Operation { get; init; } = "";
+
+    /// <summary>The precondition of a change; null if it is in the headers.</summary>
+    public ObjectCondition? Precondition { get; init; }
+
+    /// <summary>All names of the KMS key that an upload uses, if a policy asks for it.</summary>
+    public string[] KeyNames { get; init; } = [];
+
     /// <summary>The policy action, without <c>s3:</c>.</summary>
     public string Action { get; init; } = "";
 
@@ -42,8 +52,8 @@ sealed record S3Request(
 
     /// <summary>The user or the root key, with the context of this request.</summary>
     /// <param name="via">Set for a call that S3 makes to another service.</param>
-    public Signer Caller(string? via = null) => (User ?? Signer.Root(""))
-        .From(Account, ClientContext.Of(Http) with { Via = via }, () => Now.UnixMilliseconds);
+    public Signer Caller(string? via = null) => (User ?? Signer.Root("")).From(Account,
+        via is null ? ClientContext.Of(Http) : ClientContext.Of(Http) with { Via = via }, () => Now.UnixMilliseconds);
 
     public string Item(string name) => Query.GetValueOrDefault(name, "");
 

@@ -8,22 +8,23 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Gateways.S3;
 
 /// <summary>Authorises S3 operations against user and bucket policies.</summary>
-sealed class S3Rights(FilesClient files)
+sealed class S3Rights(FilesClient files, DataKeys dataKeys)
 {
     /// <summary>Authorises the request and attaches its bucket's configuration. The source of a copy and the keys of
     /// DeleteObjects are checked where they are parsed.</summary>
     /// <exception cref="S3Exception">It is not allowed.</exception>
     public async ValueTask<S3Request> AdmitAsync(S3Request request, string operation)
     {
-        if (operation == "Unknown" && !request.IsAnonymous)
-            return request;
-        request = request with { Action = ActionOf(operation) };
+        if (operation == "Unknown")
+            return request.IsAnonymous ? throw Denied(request, "") : request;
+        operation = ApiNameOf(operation, request);
+        request = request with { Operation = operation, Action = Operations.ActionOf("s3", operation) };
         if (operation == "DeleteObjects")
         {
             request = request with { Rules = await RulesAsync(request, mayLag: false) };
             return request is { IsAnonymous: true, Rules.Policy: null } ? throw Denied(request, "") : request;
         }
-        if (request.Bucket.Length > 0 && operation is not ("CreateBucket" or "Unknown"))
+        if (request.Bucket.Length > 0 && operation != "CreateBucket")
         {
             var mayLag = !request.IsAnonymous && request.Bucket != AppNames.Bucket
                 && OwnRuling(request, request.Action) == Ruling.Allow;
@@ -31,10 +32,11 @@ sealed class S3Rights(FilesClient files)
         }
         if (request.Bucket == AppNames.Bucket && !request.IsAnonymous)
             await RequireNotReservedAsync(request);
-        await RequireAsync(request.Action == "PutObject"
+        var seen = request.Action == "PutObject"
             && (request.Rules.Policy is not null || request.User is { Requester.HasConditions: true })
-            ? await AsBegunAsync(request) : request);
-        return request;
+                ? await WithKeyNamesAsync(await AsBegunAsync(request)) : request;
+        await RequireAsync(seen);
+        return request with { KeyNames = seen.KeyNames };
     }
 
     /// <summary>Authorises the request's action on its key and version.</summary>
@@ -104,44 +106,44 @@ sealed class S3Rights(FilesClient files)
     static PolicyRequest AccessOf(S3Request request, string action, ObjectInfo? info)
     {
         var requester = request.Caller().Requester;
-        var keys = new RequestKeys(key => key.StartsWith("s3:", StringComparison.Ordinal)
-            && !ConditionKeys.IsOfPrincipal(key) ? RequestKeys.One(ValueOf(request, action, key, info)) : null);
+        var (conditions, operation) = (new S3Conditions(request, info), "s3:" + request.Operation);
+        action = "s3:" + action;
         return new PolicyRequest(request.IsAnonymous ? requester with { Principal = null } : requester,
-            "s3:" + action, ResourceOf(request), keys);
+            action, ResourceOf(request), new RequestKeys(conditions.Find).For(action, operation))
+        {
+            Implied = new RequestKeys(conditions.FindImplied).For(action, operation),
+        };
     }
 
-    static bool AsksTags(S3Request request)
-        => request.Rules.Policy is { AsksTags: true } || request.User?.Requester.Uses(BucketPolicy.TagKey) == true;
+    static bool AsksTags(S3Request request) => Asks(request, ConditionKeys.ObjectTag);
+
+    static bool Asks(S3Request request, string stem) => request.User?.Requester.Uses(stem) == true
+        || request.Rules.Policy?.Rules.Statements.Any(one => one.Keys.Contains(stem)) == true;
 
     static bool IsAbsent(FilesException failed)
         => failed.Error is FilesError.NoSuchKey or FilesError.NoSuchVersion or FilesError.IsMarker;
 
-    static string ActionOf(string operation) => operation switch
+    /// <summary>The router's names are labels of metrics, and some differ from those of the API.</summary>
+    static string ApiNameOf(string operation, S3Request request) => operation switch
     {
-        "ListBuckets" => "ListAllMyBuckets",
-        "HeadBucket" or "ListObjects" or "ListObjectsV2" or "GetBucketSetting" => "ListBucket",
-        "ListObjectVersions" => "ListBucketVersions",
-        "ListMultipartUploads" => "ListBucketMultipartUploads",
-        "ListParts" => "ListMultipartUploadParts",
-        "DeleteObjects" => "DeleteObject",
-        "DeleteBucketOwnershipControls" => "PutBucketOwnershipControls",
-        "DeleteBucketCors" => "PutBucketCors",
-        "DeleteBucketTagging" => "PutBucketTagging",
-        "DeleteLifecycleConfiguration" => "PutLifecycleConfiguration",
-        "DeleteEncryptionConfiguration" => "PutEncryptionConfiguration",
-        "DeleteBucketPublicAccessBlock" => "PutBucketPublicAccessBlock",
-        "HeadObject" or "GetObjectAttributes" => "GetObject",
-        "CopyObject" or "CreateMultipartUpload" or "UploadPart" or "UploadPartCopy" or "CompleteMultipartUpload"
-            or "PostObject" => "PutObject",
+        "GetBucketSetting" or "DeleteBucketSetting" => operation[..^"Setting".Length] + S3Unset.NameIn(request),
+        "GetBucketNotification" or "PutBucketNotification" => operation + "Configuration",
+        "GetLifecycleConfiguration" or "PutLifecycleConfiguration" => operation.Insert(3, "Bucket"),
+        "DeleteLifecycleConfiguration" => "DeleteBucketLifecycle",
+        "GetEncryptionConfiguration" or "PutEncryptionConfiguration" or "DeleteEncryptionConfiguration"
+            => operation.Replace("EncryptionConfiguration", "BucketEncryption", StringComparison.Ordinal),
+        "GetBucketPublicAccessBlock" or "PutBucketPublicAccessBlock" or "DeleteBucketPublicAccessBlock"
+            or "GetBucketObjectLockConfiguration" or "PutBucketObjectLockConfiguration"
+            => operation.Replace("Bucket", "", StringComparison.Ordinal),
         _ => operation,
     };
 
     // Permission on an object does not extend to its older versions.
     static string Versioned(S3Request request, string action)
         => request.Rules.Versioning != Versioning.Never && request.Item("versionId").Length > 0
-            && action is "GetObject" or "DeleteObject" or "GetObjectAcl" or "PutObjectAcl" or "GetObjectTagging"
-                or "PutObjectTagging" or "DeleteObjectTagging" or "GetObjectAttributes"
-            ? action.Replace("Object", "ObjectVersion", StringComparison.Ordinal) : action;
+            && request.Action != "PutObject"
+            && action.Replace("Object", "ObjectVersion", StringComparison.Ordinal) is var versioned
+            && Operations.OfAction("s3:" + versioned).Any() ? versioned : action;
 
     static string ResourceOf(S3Request request)
         => BucketPolicy.ArnOf(request.Bucket.Length == 0 ? "*" : request.Bucket, request.Key);
@@ -156,16 +158,9 @@ sealed class S3Rights(FilesClient files)
                 ? Policy.Denial(user.User, "s3:" + Versioned(request, action), ResourceOf(request))
             : $"the policies do not allow s3:{Versioned(request, action)} on {ResourceOf(request)}"));
 
-    static string? ValueOf(S3Request request, string action, string key, ObjectInfo? info) => key switch
-    {
-        "s3:versionid" => request.Query.GetValueOrDefault("versionId"),
-        // Other operations ignore these parameters, so they must not meet a condition with them.
-        "s3:prefix" or "s3:delimiter" or "s3:max-keys" => action.StartsWith("ListBucket", StringComparison.Ordinal)
-            ? request.Query.GetValueOrDefault(key[3..]) : null,
-        _ when key.StartsWith(BucketPolicy.TagKey, StringComparison.Ordinal) => info is null ? null
-            : S3Tags.Of(info).FirstOrDefault(tag => tag.Key == key[BucketPolicy.TagKey.Length..]).Value,
-        _ => request.Signed.Headers.GetValueOrDefault(key[3..]),
-    };
+    async ValueTask<S3Request> WithKeyNamesAsync(S3Request request)
+        => Asks(request, ConditionKeys.EncryptionKey) && !request.IsAnonymous && S3Encryption.KeyIdOf(request) is { } id
+            ? request with { KeyNames = await dataKeys.NamesOfAsync(id, request.Aborted) } : request;
 
     /// <summary>The policy of the reserved bucket cannot protect its name, or itself from the root key.</summary>
     async Task RequireNotReservedAsync(S3Request request)
@@ -198,6 +193,8 @@ sealed class S3Rights(FilesClient files)
         {
             var upload = await files.AskAsync<PartList>(new ListParts(id, 0, 0), request.Aborted);
             var headers = request.Signed.Headers.ToDictionary();
+            headers.Remove(S3Encryption.KeyHeader);
+            headers.Remove(StorageClass.Header);
             foreach (var (name, value) in S3Encryption.HeadersOf(upload.Metadata))
                 headers[name] = value;
             if (StorageClass.Named(upload.Metadata) is { } storageClass)

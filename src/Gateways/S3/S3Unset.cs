@@ -1,4 +1,5 @@
 using QuilActors.Gateways.Files;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.S3;
 
@@ -23,10 +24,20 @@ static class S3Unset
     public static bool CanRead(string subresource)
         => _codes.ContainsKey(subresource) || _empty.ContainsKey(subresource);
 
+    /// <summary>The setting of a request, as in the names of operations.</summary>
+    public static string NameIn(S3Request request) => request.Query.Keys.First(CanRead) switch
+    {
+        "replication" => "Replication",
+        "website" => "Website",
+        "logging" => "Logging",
+        _ => "AccelerateConfiguration",
+    };
+
     public static bool CanDelete(string subresource) => _codes.ContainsKey(subresource);
 
     public static async Task GetAsync(FilesClient files, S3Request request, string subresource)
     {
+        RequireNotDenied(request);
         await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
         if (_codes.TryGetValue(subresource, out var code))
             throw new S3Exception(new S3Error(code, 404, $"no {subresource} is set for the bucket"));
@@ -35,7 +46,11 @@ static class S3Unset
 
     public static async Task DeleteAsync(FilesClient files, S3Request request)
     {
+        RequireNotDenied(request);
         await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
+
+    static void RequireNotDenied(S3Request request) => S3Rights.RequireNotDenied(
+        request, Operations.Of("s3:" + request.Operation).Single(row => row.IsDenyOnly).Action["s3:".Length..]);
 }

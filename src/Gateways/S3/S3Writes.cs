@@ -79,7 +79,7 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
             try
             {
                 var one = request.About(request.Bucket, keys[i], deletes[i].Text("VersionId"));
-                await rights.RequireAsync(one);
+                await rights.RequireAsync(one with { Precondition = ConditionOf(deletes[i]) });
                 markers[i] = (await DeleteAsync(one, ConditionOf(deletes[i]), cause)).Marker;
             }
             catch (Exception exception) when (S3Error.From(exception) is { } error)

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
@@ -20,8 +19,8 @@ static class BucketPolicies
         if (services is null)
             return document;
         // An earlier program would treat a policy that it cannot parse as absent.
-        if (policy.Rules.NewFeature is { } feature)
-            await services.RequireLevelAsync(ChainLevel.Deployments, feature, cancel);
+        if (policy.Rules.NewFeature is var (level, feature))
+            await services.RequireLevelAsync(level, feature, cancel);
         return policy.Rules.Statements.Any(one => one.Principals is { Favors: true } set && set.Named.Any())
             ? new StoredPolicy(document, await services.AccessVersionAsync(cancel)).Encode() : document;
     }

@@ -13,7 +13,10 @@ static class FunctionRights
     public static async ValueTask<bool> MayInvokeAsync(
         this ServicesClient services, Requester caller, FunctionArn function, string action, CancellationToken cancel)
     {
-        var request = new PolicyRequest(caller, action, function.ResourceIn(services.Account), null);
+        var request = new PolicyRequest(caller, action, function.ResourceIn(services.Account), null)
+        {
+            ImpliedResource = function.In(services.Account),
+        };
         return (await services.DecideInvocationAsync(request, cancel)).IsAllowed;
     }
 
@@ -21,7 +24,11 @@ static class FunctionRights
         this ServicesClient services, PolicyRequest request, CancellationToken cancel)
     {
         var resource = request.Resource;
-        request = request with { Keys = FunctionPermissions.KeysOf(request.Action).Or(request.Keys) };
+        var keys = FunctionPermissions.KeysOf(request.Action).Or(request.Keys);
+        if (request.Action == FunctionPermissions.UrlAction && PolicyEngine.JudgeOwn(
+            request with { Action = FunctionArn.InvokeAction, Keys = keys }) is { Ruling: Ruling.Deny } denied)
+            return denied;
+        request = request with { Keys = keys.For(request.Action) };
         if (PolicyEngine.JudgeOwn(request) is { Ruling: not Ruling.Silent } own)
             return own;
         var answer = await services.AskAsync(Call.Of(

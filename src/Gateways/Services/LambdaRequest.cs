@@ -1,6 +1,7 @@
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Services;
 
@@ -23,10 +24,22 @@ sealed class LambdaRequest(AwsRequest request, LambdaRoute route, Signer user, b
     /// <summary>Not the gateway's response timeout, because compiling and running have longer limits.</summary>
     public CancellationToken Aborted => Http.RequestAborted;
 
-    public void Authorize(string action, string resource)
+    /// <summary>The ARN of the event source mapping that it is about. Policies may name that or its function.</summary>
+    public string? Mapping { get; set; }
+
+    /// <param name="implied">See <see cref="PolicyRequest.ImpliedResource"/>.</param>
+    public void Authorize(string action, string resource, RequestKeys? keys = null, string? implied = null)
     {
-        if (user.Denial($"lambda:{action}", resource) is { } denial)
-            throw new Refusal(Refusal.Denied, denial);
+        var asked = new PolicyRequest(user.Requester, "lambda:" + action, resource, keys?.For("lambda:" + action));
+        if (!PolicyEngine.JudgeOwn(asked with { Alias = Mapping, ImpliedResource = implied }).IsAllowed)
+            throw new Refusal(Refusal.Denied, Policy.Denial(user.User, asked.Action, Mapping ?? resource));
+    }
+
+    /// <summary>For a secondary action, which needs no Allow of its own.</summary>
+    public void RequireNotDenied(string action, string resource)
+    {
+        if (user.Judge("lambda:" + action, resource) == Ruling.Deny)
+            throw new Refusal(Refusal.Denied, Policy.Denial(user.User, "lambda:" + action, resource));
     }
 
     public async Task RespondAsync(int status, ReadOnlyMemory<byte> json = default)

@@ -15,7 +15,7 @@ static class AccessExplanation
     public static JsonObject Run(TableTransaction tx, Input input)
     {
         var question = new AccessQuestion(input, tx.Account);
-        var principal = Principals.Find(tx, tx.User) ?? throw NoSuch(Principal.Describe(tx.User));
+        var principal = tx.RequesterOf(tx.User).Principal ?? throw NoSuch(Principal.Describe(tx.User));
         return question.Service is "s3" or "graph" or "lambda"
             ? new() { ["Signer"] = Signer.Write(principal, ""), ["Now"] = tx.Now }
             : question.Describe(Decide(tx, question));

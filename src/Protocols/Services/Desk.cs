@@ -1,3 +1,4 @@
+using System.Globalization;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Table;
@@ -68,6 +69,9 @@ public sealed class Desk
 
     /// <summary>They apply while this node leads.</summary>
     internal QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
+
+    /// <summary>The fingerprint of this node's root key.</summary>
+    internal uint RootKey { get; set; }
 
     /// <summary>What is nearly full in this node's replica; null if nothing is.</summary>
     internal string? SpaceProblem => QueueSpace.Problem(
@@ -194,6 +198,7 @@ public sealed class Desk
     {
         _executor?.Quotas = Quotas;
         _executor?.ReadOnlyReason = ReadOnlyReason;
+        _executor?.RootKey = RootKey;
         _executor?.RaiseLevel(Level);
     }
 
@@ -224,12 +229,13 @@ public sealed class Desk
             _replica.Send(node, new TableMessage.ForwardResponse(_log.Term, ticket, Fields.Join(answer.Write)));
     }
 
-    /// <summary>Earlier programs drop a call that has a context. The table may learn the level before the chain does.
-    /// </summary>
+    /// <summary>Earlier programs drop a call with fields that they do not know. The table may learn the level before
+    /// the chain does.</summary>
     byte[] Encode(Call call)
     {
-        var hasContexts = Level >= ChainLevel.Deployments || _log.Rows[TableTransaction.LevelKey] is not null;
-        return Fields.Join((hasContexts ? call : call with { Context = null }).Write);
+        var stored = _log.Rows[TableTransaction.LevelKey] is { } text
+            ? int.Parse(text, CultureInfo.InvariantCulture) : Level;
+        return Fields.Join((call with { Context = call.Context?.At(Math.Max(Level, stored)) }).Write);
     }
 
     /// <summary>Raft carries calls and answers as bytes. A malformed one is dropped, like a lost message.</summary>

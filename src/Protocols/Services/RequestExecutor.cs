@@ -5,6 +5,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services;
@@ -33,6 +34,9 @@ sealed class RequestExecutor(
 
     /// <summary>While it is set, no alarm fires, and a call that changes rows is refused with this text.</summary>
     public string? ReadOnlyReason { get; set; }
+
+    /// <inheritdoc cref="TableTransaction.RootKey"/>
+    public uint RootKey { get; set; }
 
     /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
     bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
@@ -188,6 +192,8 @@ sealed class RequestExecutor(
         User = call?.User ?? Call.Root,
         Context = call is null ? RequestContext.Internal : call.Context,
         FindTags = (tx, resource, key) => TagConditions.Find(tx, call, resource, key),
+        FindExecutionRole = FunctionRoles.OfUser,
+        RootKey = RootKey,
         Origin = call?.Origin ?? "",
         LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),
         Position = lead.Position,

@@ -11,6 +11,22 @@ namespace QuilActors.Cli.Tests.Apps;
 public sealed class BindingTests(RunningNetwork network)
 {
     [JavaScriptFact]
+    public async Task A_binding_can_add_to_a_write_once_bucket_but_replace_nothing()
+    {
+        await using var app = await network.DeployScriptedAsync(
+            "write-once", "bindings { B { bucket = write-once, write = true } }");
+        var file = Path.Combine(network.Home, "write-once.json");
+        await File.WriteAllTextAsync(file, """
+            {"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:PutObject","Resource":"*",
+             "Condition":{"Null":{"s3:if-none-match":true}}}}
+            """);
+        await network.MustAsync("fs", "policy", "write-once", "--file", file);
+        await app.GivesAsync("a", "(await env.B.put('a', '1', { onlyIf: { etagDoesNotMatch: '*' } })).key");
+        await app.ThrowsAsync("AccessDenied", "env.B.put('a', '2', { onlyIf: { etagDoesNotMatch: 'other' } })");
+        await app.ThrowsAsync("AccessDenied", "env.B.put('a', '2')");
+    }
+
+    [JavaScriptFact]
     public async Task A_bucket_binding_reads_and_writes_below_its_prefix_under_the_buckets_policy()
     {
         await using var app = await network.DeployScriptedAsync("bind-bucket", """

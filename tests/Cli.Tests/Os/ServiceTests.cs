@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Os;
 using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Reference;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Host.Tests.Ui;
@@ -28,6 +29,14 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     [Trait("speed", "slow")]
     public Task Policies_see_the_context_of_real_requests()
         => RunAsync("python3", [Script("conditions.py"), $"http://127.0.0.1:{Layout.Nodes[0].AdminPort}", .. Gateways]);
+
+    [ClientFact(Boto3)]
+    [Trait("speed", "slow")]
+    public Task A_deny_derived_from_each_row_of_the_operation_table_refuses_the_real_request() => RunAsync("python3",
+    [
+        Script("denies.py"), Checkout.PathOf(ActionsPage.Path), Gateways[0], Layout.Nodes[0].AdminUrl,
+        Path.Combine(Layout.Nodes[0].Folder, "admin.token"), $"{Layout.Nodes[0].MqttPort}",
+    ]);
 
     [ClientFact(Boto3)]
     [Trait("speed", "slow")]
@@ -63,8 +72,21 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
 
     [SoakFact("type npm")]
     [Trait("speed", "slow")]
-    public Task So_does_the_sdk_for_javascript()
-        => RunAsync("bash", [Script("../../Clients/sdk.sh"), "js", Gateways[0]]);
+    public async Task So_does_the_sdk_for_javascript()
+    {
+        // It names a placeholder role, which needs a network that has never had a role.
+        var own = new SingleNode();
+        try
+        {
+            await own.InitializeAsync();
+            await ExternalClient.RunAsync(
+                own.Layout, "bash", [Script("../../Clients/sdk.sh"), "js", own.Layout.Nodes[0].GatewayUrl]);
+        }
+        finally
+        {
+            await own.DisposeAsync();
+        }
+    }
 
     [SoakFact]
     [Trait("speed", "slow")]
@@ -238,4 +260,9 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
 
     Task RunAsync(string program, string[] arguments, Func<Process, Task>? meanwhile = null)
         => ExternalClient.RunAsync(Layout, program, arguments, meanwhile);
+
+    sealed class SingleNode : RunningNetwork
+    {
+        protected override int NodeCount => 1;
+    }
 }

@@ -129,8 +129,11 @@ def schedules():
     group = scheduler.create_schedule_group(Name=name, Tags=tags)["ScheduleGroupArn"]
     scheduler.untag_resource(ResourceArn=group, TagKeys=["b", "a"])
     assert scheduler.list_tags_for_resource(ResourceArn=group)["Tags"] == tags[2:]
+    trust = {"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"Service": "scheduler.amazonaws.com"}}
+    role = client("iam").create_role(RoleName=name, AssumeRolePolicyDocument=json.dumps({"Statement": trust}))["Role"]
+    client("iam").attach_role_policy(RoleName=name, PolicyArn="arn:aws:iam::aws:policy/AmazonSQSFullAccess")
     schedule = dict(Name="now", GroupName=name, ScheduleExpression="rate(1 day)", StartDate=int(time.time()) + 99,
-                    FlexibleTimeWindow={"Mode": "OFF"}, Target={"Arn": arn, "RoleArn": "any", "Input": "tick"})
+                    FlexibleTimeWindow={"Mode": "OFF"}, Target={"Arn": arn, "RoleArn": role["Arn"], "Input": "tick"})
     scheduler.create_schedule(**schedule)
     refused("409 ConflictException", scheduler.create_schedule, **schedule)
     scheduler.update_schedule(**{**schedule, "ScheduleExpression": time.strftime("at(%FT%T)", time.gmtime())})

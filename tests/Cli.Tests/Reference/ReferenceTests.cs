@@ -35,6 +35,9 @@ public sealed partial class ReferenceTests
         => AssertCurrent("docs/reference/commands.md", CliPage.Generate(Commands()));
 
     [Fact]
+    public void The_actions_page_is_current() => AssertCurrent(ActionsPage.Path, ActionsPage.Generate());
+
+    [Fact]
     public void Every_command_argument_and_option_has_a_description()
     {
         AssertNone("add a description", Undescribed("quil", Commands()));

@@ -111,6 +111,55 @@ public sealed class PolicyTests : DocsBucketTests
         Assert.Equal("204", await PostAsync(new() { ["key"] = "a" }, 3));
     }
 
+    [Fact]
+    public async Task A_write_once_bucket_takes_new_objects_and_uploads_in_parts_but_replaces_nothing()
+    {
+        await DenyAsync("PutObject", "'Null':{'s3:if-none-match':true},'Bool':{'s3:ObjectCreationOperation':true}");
+        Assert.Equal("200", await Client.TryAsync("PUT", "/docs/a", [1], ("if-none-match", "*")));
+        Assert.Equal("412 PreconditionFailed", await Client.TryAsync("PUT", "/docs/a", [2], ("if-none-match", "*")));
+        var upload = S3Client.Text((await Client.XmlAsync("POST", "/docs/a?uploads")).Xml!, "UploadId");
+        Assert.Equal("200", await Client.TryAsync("PUT", "/docs/a?partNumber=1&uploadId=" + upload, [2]));
+        var other = ("if-none-match", "\"other\"");
+        Assert.All(
+        [
+            await Client.TryAsync("PUT", "/docs/a", [2], other),
+            await Client.TryAsync("PUT", "/docs/a", [], other, ("x-amz-copy-source", "docs/a")),
+            await Client.TryAsync("POST", "/docs/a?uploadId=" + upload, [], other),
+            await PostAsync(Signed("2999-01-01T00:00:00Z"), 3),
+        ], answer => Assert.Equal("403 AccessDenied", answer));
+    }
+
+    [Theory]
+    [InlineData("docs/a b")]
+    [InlineData("/docs/a%20b")]
+    public async Task A_deny_of_a_copy_source_covers_all_its_spellings(string written)
+    {
+        const string Header = "x-amz-copy-source";
+        await Client.TryAsync("PUT", "/docs/open", [1]);
+        await DenyAsync("PutObject", $"'StringEquals':{{'s3:{Header}':'{written}'}}");
+        foreach (var source in (string[])["docs/a%20b", "//docs%2F%61%20b", "docs/a%20b?versionId=null"])
+        {
+            Assert.Equal("403 AccessDenied", await Client.TryAsync("PUT", "/docs/c", [], (Header, source)));
+            Assert.Equal(403, await Client.SendPresignedAsync("PUT", "/docs/c", [(Header, source)], []));
+        }
+        Assert.Equal("200", await Client.TryAsync("PUT", "/docs/c", [], (Header, "/docs/open")));
+    }
+
+    [Theory]
+    [InlineData("'NumericGreaterThan':{'s3:max-keys':10}", "/docs", "403 AccessDenied")]
+    [InlineData("'NumericGreaterThan':{'s3:max-keys':10}", "/docs?max-keys=5", "200")]
+    [InlineData("'Null':{'s3:max-keys':false}", "/docs", "200")]
+    [InlineData("'Null':{'s3:max-keys':true}", "/docs?max-keys=", "403 AccessDenied")]
+    public async Task A_deny_that_names_a_default_applies_but_the_key_is_absent(string test, string url, string answer)
+    {
+        await DenyAsync("ListBucket", test);
+        Assert.Equal(answer, await Client.TryAsync("GET", url));
+    }
+
+    async Task DenyAsync(string action, string condition) => Assert.Equal(204, (await Client.XmlAsync(
+        "PUT", "/docs?policy", ($"{{'Statement':{{'Effect':'Deny','Principal':'*','Action':'s3:{action}',"
+            + "'Resource':'*','Condition':{" + condition + "}}}").Replace('\'', '"'))).Status);
+
     static Dictionary<string, string> Signed(string expires)
     {
         var policy = Convert.ToBase64String(Encoding.UTF8.GetBytes($$"""

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
@@ -139,6 +140,73 @@ public sealed class ConditionTests
 
         JsonObject Explain(string? context) => _ann.Use(Call.Inner).Do(AccessQuestion.Operation,
             new { Principal = "Ann", Action = "sqs:SendMessage", Resource = QueueUrl, Context = context });
+    }
+
+    [Theory]
+    [InlineData("'s3:GetObject'", "'StringLike':{'s3:prefix':'a*'}", false)]
+    [InlineData("'sqs:SendMessage'", "'Null':{'aws:RequestTag/a':false}", false)]
+    [InlineData("'kms:Sign'", "'StringEquals':{'kms:EncryptionContext:a':'b'}", false)]
+    [InlineData("'s3:DeleteObject'", "'Bool':{'aws:MultiFactorAuthPresent':false}", false)]
+    [InlineData("'s3:DeleteObject'", "'BoolIfExists':{'aws:MultiFactorAuthPresent':false}", true)]
+    [InlineData("'s3:GetObject'", "'StringNotLike':{'s3:prefix':'a*'}", true)]
+    [InlineData("['s3:GetObject','s3:ListBucket']", "'StringLike':{'s3:prefix':'a*'}", true)]
+    public void A_deny_that_needs_a_key_which_its_actions_lack_is_refused(string action, string test, bool isAccepted)
+    {
+        Upgrade();
+        var statement = $"'Effect':'Deny','Action':{action},'Resource':'*','Condition':{{{test}}}";
+        Assert.Equal(isAccepted ? "" : "MalformedPolicyDocument", TryPut(statement).Code);
+        Assert.Single(Policy.Parse(Document(statement)).Statements);
+    }
+
+    [Theory]
+    [InlineData("aws:TokenIssueTime")]
+    [InlineData("s3:ObjectCreationOperation")]
+    public void The_newest_keys_wait_for_level_5(string key)
+    {
+        Upgrade();
+        Assert.Contains("level 5", TryPut(Allow + ",'Condition':{'Null':{'" + key + "':true}}").Message);
+    }
+
+    [Theory]
+    [InlineData("'StringEquals':{'kms:EncryptionContext:Stage':'live'}")]
+    [InlineData("'StringNotEquals':{'kms:EncryptionContext:Stage':'test'}")]
+    public void No_spelling_of_a_context_key_escapes_a_deny(string condition)
+    {
+        Put(Allow, "'Effect':'Deny','Action':'kms:Encrypt','Resource':'*','Condition':{" + condition + "}");
+        var KeyId = CreateKey();
+        var both = new Dictionary<string, string> { ["stage"] = "live", ["Stage"] = "test" };
+        object[] contexts = [new { stage = "test" }, new { stage = "live" }, both];
+        Assert.Equal(["", Refusal.Denied, Refusal.Denied], contexts.Select(context
+            => _ann.Use("kms").Ask("Encrypt", new { KeyId, Plaintext = "eA==", EncryptionContext = context }).Code));
+    }
+
+    [Theory]
+    [InlineData("docs", Refusal.Denied)]
+    [InlineData("other", "")]
+    public void A_queue_policy_stops_the_events_of_a_bucket_that_is_already_configured(string bucket, string code)
+    {
+        SetQueuePolicy("'Effect':'Deny','Action':'*','Principal':{'Service':'s3.amazonaws.com'},"
+            + "'Condition':{'ArnEquals':{'aws:SourceArn':'arn:aws:s3:::docs'}}");
+        var message = "{'Records':[{'s3':{'bucket':{'arn':'arn:aws:s3:::" + bucket + "'}}}]}";
+        Assert.Equal(code, _sqs.Node.Ask(new BucketEvent(QueueUrl, message.Replace('\'', '"'), 0).ToCall()).Code);
+    }
+
+    [Theory]
+    [InlineData("sqs:SendMesage", "q")]
+    [InlineData("sqs:SendMessageBatch", "q")]
+    [InlineData("s3:GetObject", "docs")]
+    public void A_request_that_cannot_occur_is_not_explained(string action, string resource) => _ann.Use(Call.Inner)
+        .Refuses(Refusal.Invalid, AccessQuestion.Operation,
+            new { Principal = "Ann", Action = action, Resource = resource });
+
+    [Fact]
+    public void A_queue_policy_stops_a_schedule_of_the_root_key()
+    {
+        var (scheduler, Target) = (new Caller(_world, "scheduler"), new { Arn = _world.Account.Arn("sqs", QueueUrl) });
+        scheduler.Do("CreateSchedule", new { Name = "s", ScheduleExpression = "rate(1 minute)", Target });
+        SetQueuePolicy("'Effect':'Deny','Principal':'*','Action':'sqs:SendMessage'");
+        scheduler.Skip(65);
+        Assert.Contains("root key may not send", $"{scheduler.Do("GetSchedule", new { Name = "s" })["LastFault"]}");
     }
 
     static bool Sends(Caller caller, RequestContext? context)

@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Tests.Services;
 
@@ -144,6 +147,79 @@ public sealed class RoleTests
         SetTrust(Trust("Service", "scheduler.amazonaws.com"));
         scheduler.Do("CreateSchedule", schedule);
     }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(5)]
+    public void Credentials_that_stem_from_the_root_key_end_with_it(int level)
+    {
+        var world = new TableWorld(1) { Level = level };
+        var (iam, root) = (new Caller(world, "iam"), new Caller(world, "sts"));
+        var trust = Trust("AWS", "*");
+        iam.Do("CreateRole", new { RoleName, AssumeRolePolicyDocument = trust });
+        iam.Do("CreateRole", new { RoleName = "next", AssumeRolePolicyDocument = trust });
+        var (own, ofUser) = (As(root, RoleName), As(new TestUser(world, "ann").Use("sts"), RoleName));
+        var chained = As(root with { User = Lookup(own)!.User }, "next");
+        world.RootKey++;
+        world.Run(1);
+        Assert.Equal((false, false, level == 5), (Works(own), Works(chained), Works(ofUser)));
+        Assert.Equal((true, false), (Works(As(root, RoleName)), Works(own)));
+        var atStaleNode = root with { Context = new(null, IsSecure: true) { RootKey = world.RootKey - 1 } };
+        Assert.Equal(Refusal.Denied, Assert.Throws<Refusal>(() => As(atStaleNode, RoleName)).Code);
+
+        JsonNode As(Caller caller, string role) => caller.Do(
+            "AssumeRole", new { RoleArn = world.Account.Arn("iam", "role/" + role), RoleSessionName })["Credentials"]!;
+
+        Signer? Lookup(JsonNode key)
+            => Signer.Of(iam.Node.Ask(Signer.Question(world.Account, $"{key["AccessKeyId"]}")!));
+
+        bool Works(JsonNode key) => Lookup(key)?.Secret == $"{key["SecretAccessKey"]}";
+    }
+
+    [Fact]
+    public void A_deny_on_the_issue_time_revokes_only_older_credentials_at_every_node()
+    {
+        var old = Assume();
+        _iam.Skip(5);
+        var recent = Assume();
+        var PolicyDocument = PolicyEngineTests.Document("'Effect':'Allow','Action':'*','Resource':'*'",
+            "'Effect':'Deny','Action':'*','Resource':'*','Condition':{'DateLessThan':{'aws:TokenIssueTime':'"
+            + Labels.Time(Find(recent)!.Issued!.Value) + "'}}");
+        _iam.Do("PutRolePolicy", new { RoleName, PolicyName = "p", PolicyDocument });
+        Assert.All(_iam.World.Nodes, node => Assert.Equal((Refusal.Denied, ""), (List(old, node), List(recent, node))));
+
+        string List(JsonObject key, TableWorld.Node node)
+        {
+            var signer = Find(key)!.From("", new(null, IsSecure: true), null);
+            return (_iam with { Node = node, User = signer.User, Context = signer.Requester.Context })
+                .Ask("ListUsers").Code;
+        }
+    }
+
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData(1_799_956_800_001, uint.MaxValue)]
+    public void The_longest_session_name_fits_into_both_versions_of_a_key_id(long? issued, uint? rootKey)
+    {
+        var key = new TemporaryKeyId(7, 1_800_000_000_000, "+=,.@_-09AZ".PadLeft(64, 'z'));
+        key = key with { Issued = issued, RootKey = rootKey };
+        Assert.Equal(key, TemporaryKeyId.Decode(_iam.World.Account, key.Encode(_iam.World.Account)));
+    }
+
+    [Fact]
+    public void Both_layouts_of_a_key_id_are_read()
+    {
+        var (account, key) = (_iam.World.Account, new TemporaryKeyId(7, 256_000, "ab"));
+        Assert.Equal(key, Read("", "00000007" + "00000100" + "6162"));
+        Assert.Equal(key with { Issued = 255_990, RootKey = 9 }, Read(" 2", "00000007000001000000000A00000009E230"));
+
+        TemporaryKeyId? Read(string version, string hex) => TemporaryKeyId.Decode(account, "ASQA" + Base32.Encode(
+            account.WithMac("temporary access key" + version, Convert.FromHexString(hex), 5)).ToUpperInvariant());
+    }
+
+    [Fact]
+    public void A_change_of_the_description_cannot_extend_sessions()
+        => _iam.Refuses(Refusal.Invalid, "UpdateRoleDescription", new { RoleName, MaxSessionDuration = 7_200 });
 
     string Arn(string resource) => _iam.World.Account.Arn("iam", resource);
 

@@ -139,6 +139,23 @@ public sealed class ScheduleTests
     }
 
     [Fact]
+    public void A_placeholder_role_is_accepted_until_the_first_role_and_stays_in_stored_schedules()
+    {
+        var (arn, body) = (World.Account.Arn("sqs", "q"), "<aws.scheduler.scheduled-time>");
+        var schedule = new { Name, ScheduleExpression, Target = new { Arn = arn, RoleArn = "any", Input = body } };
+        _scheduler.Do("CreateSchedule", schedule);
+        new ServiceRole(World, "scheduler", "*").Delete();
+        _scheduler.Refuses(Refusal.Invalid, "CreateSchedule", schedule with { Name = "second" });
+        _scheduler.Refuses(
+            Refusal.Invalid, "UpdateSchedule", schedule with { Target = schedule.Target with { RoleArn = "other" } });
+        _scheduler.Do("UpdateSchedule", schedule);
+        _scheduler.Skip(60);
+        Assert.Equal("1", MinutesIn("q"));
+        Assert.Equal($$"""{"AcceptsPlaceholders":false,"Schedules":["default/{{Name}}"]}""",
+            _scheduler.Do("ListRoleExceptions").ToJsonString());
+    }
+
+    [Fact]
     public void The_session_of_a_role_cannot_leave_its_rights_to_a_schedule()
     {
         _ = new ServiceRole(World, "lambda", "*");

@@ -44,6 +44,8 @@ sealed class TableWorld
 
     public int Level { get; set; } = ChainLevel.Highest;
 
+    public uint RootKey { get; set; } = 1;
+
     public QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
 
     public double Loss { get; set; }
@@ -160,7 +162,7 @@ sealed class TableWorld
             desk.At(new Instant(world.Start.AddMilliseconds(world.Now).UtcTicks), TimeSpan.FromMilliseconds(world.Now));
             if (desk.Recovered == Verdict.Episode)
                 Verdict = Verdict with { Learners = StateParts.None };
-            (desk.Level, desk.Quotas) = (world.Level, world.Quotas);
+            (desk.Level, desk.Quotas, desk.RootKey) = (world.Level, world.Quotas, world.RootKey);
             desk.OnVerdict(Verdict);
             input(desk);
             desk.Flush();

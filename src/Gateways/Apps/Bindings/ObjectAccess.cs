@@ -13,11 +13,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Apps;
 
-/// <summary>Accesses objects as a user, under the S3 gateway's own checks of policies and keys. To a policy, such a
+/// <summary>Accesses objects as a user, under the S3 gateway's own checks of policies and keys. To a policy, an app's
 /// request has a secure transport and no source address. Failures are those that <see cref="S3Error"/> knows.</summary>
 sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffers buffers, TimeProvider time)
 {
-    readonly S3Rights _rights = new(files);
+    readonly S3Rights _rights = new(files, new DataKeys(() => services));
     readonly S3Encryption _encryption = new(new DataKeys(() => services));
     readonly BlockWriter _writer = new(files, buffers, time);
 
@@ -67,7 +67,8 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
     public async Task<ObjectInfo?> PutAsync(
         Signer user, BeginUpload begin, ReadOnlyMemory<byte> content, CancellationToken cancel)
     {
-        var request = await AdmitAsync(RequestOf(user, begin.Bucket, begin.Key, cancel), "PutObject");
+        var request = await AdmitAsync(
+            RequestOf(user, begin.Bucket, begin.Key, cancel) with { Precondition = begin.Condition }, "PutObject");
         var rest = content;
         try
         {
@@ -116,7 +117,10 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
         if (key is not null && !ObjectRules.IsKey(key))
             throw Input.Wrong("a key", $"1 to {ObjectRules.KeyBytesMax} bytes, including any prefix");
         var (http, none) = (new DefaultHttpContext(), FilesLimits.NoNotes);
-        http.Features.Set(RequestContext.Internal);
+        // Only Lambda reads for a client: the code of a function.
+        var context = user.Requester.Context ?? RequestContext.Internal;
+        http.Features.Set(context.IsInternal ? context : context with { Via = "lambda" });
+        (http.Request.Headers.UserAgent, http.Request.Headers.Referer) = (context.UserAgent, context.Referer);
         return new S3Request(http, new SignedRequest("", "", "", none), none, bucket, key ?? "")
         {
             User = user.User == Call.Root ? null : user,

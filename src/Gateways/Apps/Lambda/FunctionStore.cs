@@ -74,8 +74,8 @@ sealed class FunctionStore(AppPlatform platform, ServicesClient services, Lambda
     /// <summary>Waits for the reachable members, so that the next invocation gets the new version.</summary>
     async Task<AppUpdate> DeployAsync(AppManifest manifest, AppArchive? code, DeployOptions options)
     {
-        var update = await platform.Deployer.DeployAsync(
-            request.User, manifest, code, options with { Action = request.Route.Action }, request.Aborted);
+        options = options with { Action = request.Route.Action, Mapping = request.Mapping };
+        var update = await platform.Deployer.DeployAsync(request.User, manifest, code, options, request.Aborted);
         await platform.Client.WaitForAsync(update.App.Name, update.App.Revision, request.Aborted);
         return update;
     }

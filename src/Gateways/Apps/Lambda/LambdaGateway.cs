@@ -3,6 +3,7 @@ using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -15,7 +16,7 @@ sealed class LambdaGateway(AppPlatform platform, ServicesClient services)
     {
         var (store, action) = (new FunctionStore(platform, services, request), request.Route.Action);
         var function = await FunctionOfAsync(request, store);
-        await AuthorizeAsync(request, function);
+        await AuthorizeAsync(request, store, function);
         LambdaInput.RequireSupported(action, request.Input);
         if (action == LambdaRoute.Invoke)
         {
@@ -26,13 +27,46 @@ sealed class LambdaGateway(AppPlatform platform, ServicesClient services)
         await request.RespondAsync(request.Route.Status, Answer.Utf8(output));
     }
 
-    async ValueTask AuthorizeAsync(LambdaRequest request, FunctionArn? function)
+    async ValueTask AuthorizeAsync(LambdaRequest request, FunctionStore store, FunctionArn? function)
     {
         var (user, resource) = (request.User, function?.ResourceIn(services.Account) ?? "*");
+        // Unlike the function, this keeps the qualifier $LATEST.
+        var named = function is null || request.Mapping is not null
+            ? function : FunctionNames.Read(request.Input, services.Account);
         if (request.Route.Action != LambdaRoute.Invoke)
-            request.Authorize(request.Route.Action, resource);
-        else if (!await services.MayInvokeAsync(user.Requester, function!, FunctionArn.InvokeAction, request.Aborted))
+        {
+            var authType = user.Requester.HasConditions ? await AuthTypeAsync(request, store, function) : null;
+            request.Authorize(Operations.ActionOf(FunctionService.Service, request.Route.Action), resource,
+                FunctionPermissions.KeysOfUrl(authType), named?.In(services.Account));
+        }
+        else if (!await services.MayInvokeAsync(user.Requester, named!, FunctionArn.InvokeAction, request.Aborted))
             throw new Refusal(Refusal.Denied, Policy.Denial(user.User, FunctionArn.InvokeAction, resource));
+        if (request.Input.Flag("Publish"))
+            request.RequireNotDenied("PublishVersion", resource);
+    }
+
+    /// <summary>The type that the request sets, or else that of the URL or permission which it acts on.</summary>
+    static async Task<string?> AuthTypeAsync(LambdaRequest request, FunctionStore store, FunctionArn? function)
+    {
+        try
+        {
+            return request.Route.Action switch
+            {
+                "CreateFunctionUrlConfig" or "UpdateFunctionUrlConfig" when request.Input.Text("AuthType") is { } type
+                    => type,
+                "UpdateFunctionUrlConfig" or "DeleteFunctionUrlConfig" or "GetFunctionUrlConfig"
+                    or "ListFunctionUrlConfigs" => FunctionUrls.AuthTypeOf((await store.GetAsync(function!)).Manifest),
+                "AddPermission" => request.Input.Text("FunctionUrlAuthType"),
+                "RemovePermission" => FunctionPermissions.AuthTypeOf(
+                    await store.RunAsync(FunctionService.ExportPermissions), request.Input.Required("StatementId")),
+                _ => null,
+            };
+        }
+        catch (Refusal missing) when (missing.Code == FunctionNames.NotFound)
+        {
+            // The operation reports this to callers who are authorized.
+            return null;
+        }
     }
 
     /// <summary>The resource that policies must allow; null for a listing of the whole account.</summary>
@@ -44,6 +78,7 @@ sealed class LambdaGateway(AppPlatform platform, ServicesClient services)
         if (MappingOf(request, store.Account) is { } id)
         {
             var mapping = await store.RunAsync("GetEventSourceMapping", new() { ["UUID"] = id });
+            request.Mapping = EventSourceMappings.ArnOf(store.Account, id);
             return FunctionArn.Parse((string)mapping["FunctionArn"]!);
         }
         var function = FunctionNames.Read(request.Input, store.Account);

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -95,7 +96,8 @@ public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
     }
 
     public Call ToCall() => Queue.Length == 0 ? TriggerCalls.DeliverBucketEvent(Encoding.UTF8.GetBytes(Message))
-        : Call.Of("sqs", "SendMessage", new() { ["QueueUrl"] = Queue, ["MessageBody"] = Message });
+        : Call.Of("sqs", "SendMessage",
+            new() { ["QueueUrl"] = Queue, ["MessageBody"] = Message, [QueuePolicies.EventFlag] = true });
 
     public byte[] ToArray() => Canonical.Write(this, static (ref CanonicalWriter writer, BucketEvent body) =>
     {

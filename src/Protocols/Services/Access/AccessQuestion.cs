@@ -21,12 +21,14 @@ sealed class AccessQuestion
         ServicePrincipal = principal.EndsWith(".amazonaws.com", StringComparison.Ordinal) ? principal : null;
         User = ServicePrincipal is null ? NameOf(principal) : null;
         var action = input.Required("Action");
+        action = Operations.OfAction(action).FirstOrDefault()?.Action ?? action;
         if (!Input.IsName(action, 128, ":-") || action.Split(':') is not [[_, ..] service, [_, ..] name])
             throw Input.Wrong($"the action {action}", "one action, like s3:GetObject");
         (Service, Name) = (service.ToLowerInvariant(), name);
-        if (DenyCheck.ActionOf(Action) is { } actual)
-            throw new Refusal(Refusal.Invalid, $"{action} is authorized as {actual}; ask about that action");
+        if (Operations.FaultOf(action) is { } fault)
+            throw new Refusal(Refusal.Invalid, fault);
         Resource = ArnOf(input.Required("Resource"), account);
+        RequireForm(account.Number);
         _given = input.Texts("Context").Select(ReadPair).ToLookup(pair => pair.Key, pair => pair.Value);
     }
 
@@ -50,7 +52,7 @@ sealed class AccessQuestion
     /// <summary>The ARN's last field.</summary>
     public string Path => Resource.Split(':', 6)[^1];
 
-    public RequestKeys Keys => new(Find);
+    public RequestKeys Keys => new RequestKeys(Find).For(Action);
 
     public Dictionary<string, string> EncryptionContext => _given
         .Where(values => ConditionKeys.StemOf(values.Key) == ConditionKeys.EncryptionContext)
@@ -109,10 +111,22 @@ sealed class AccessQuestion
             : throw Input.Wrong($"the resource {resource}", $"a name, or an ARN that starts with {prefix}");
     }
 
+    /// <summary>A key may be named by an alias, and a role to assume by its bare name.</summary>
+    void RequireForm(string account)
+    {
+        var forms = Operations.OfAction(Action).SelectMany(row => row.Resources).Distinct().ToList();
+        if (Service is not ("kms" or "sts") && forms.Count > 0 && !forms.Exists(one => one.CanMatch(Resource, account)))
+            throw Input.Wrong($"the resource of {Action}", string.Join(" or ", forms.Select(one => one.In(account))));
+    }
+
     string[]? Find(string key)
     {
-        if (_given.Contains(key))
-            return [.. _given[key]];
+        if (key == ConditionKeys.CopySource && _given[key].FirstOrDefault()?.Split("?versionId=") is { } source)
+            return ConditionKeys.SpellCopySource(source[0].TrimStart('/'), source.ElementAtOrDefault(1));
+        var comparer = ConditionKeys.StemOf(key) == ConditionKeys.ObjectTag
+            ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase;
+        if (_given.Where(one => comparer.Equals(one.Key, key)).SelectMany(one => one).ToArray() is [_, ..] values)
+            return values;
         if (!ConditionKeys.IsOfPrincipal(key) && ConditionKeys.StemOf(key) is not (ConditionKeys.ResourceTag
             or "aws:currenttime" or "aws:epochtime" or "kms:keyspec" or "kms:keyusage" or "kms:resourcealiases"))
             _missing.Add(key);

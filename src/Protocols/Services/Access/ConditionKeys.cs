@@ -11,6 +11,23 @@ static class ConditionKeys
     public const string PrincipalTag = "aws:principaltag/", ResourceTag = "aws:resourcetag/";
     public const string RequestTag = "aws:requesttag/", TagKeys = "aws:tagkeys", ClientId = "iot:clientid";
 
+    public const string CopySource = "s3:x-amz-copy-source", IfMatch = "s3:if-match";
+    public const string EncryptionKey = "s3:x-amz-server-side-encryption-aws-kms-key-id";
+    public const string TokenIssueTime = "aws:tokenissuetime", ObjectCreation = "s3:objectcreationoperation";
+
+    /// <summary>Those that the <see cref="Requester"/> supplies to every operation, in their usual spelling.</summary>
+    public static readonly string[] General =
+    [
+        "aws:username", "aws:userid", "aws:PrincipalArn", "aws:PrincipalAccount", "aws:PrincipalType",
+        "aws:PrincipalTag/", "aws:TokenIssueTime", "aws:PrincipalIsAWSService", "aws:PrincipalServiceName",
+        "aws:SourceArn", "aws:SourceAccount", "aws:SourceOwner", "aws:SourceIp", "aws:SecureTransport", "aws:UserAgent",
+        "aws:Referer", "aws:ViaAWSService", "aws:CurrentTime", "aws:EpochTime", "aws:ResourceAccount",
+        "s3:ResourceAccount", "kms:CallerAccount", "kms:ViaService",
+    ];
+
+    /// <summary>Policies may test these, but no request has them.</summary>
+    public static readonly string[] AlwaysAbsent = ["aws:MultiFactorAuthPresent", "aws:MultiFactorAuthAge"];
+
     static readonly string[] Initial
         = ["aws:username", "aws:principalarn", "aws:principalaccount", "aws:currenttime", "aws:epochtime"];
 
@@ -34,14 +51,8 @@ static class ConditionKeys
         "aws:multifactorauthpresent", "aws:multifactorauthage",
     ];
 
-    static readonly FrozenSet<string> All =
-    [
-        .. InitialOfS3, .. InitialOfKms, .. OfPrincipal, "aws:viaawsservice", ResourceTag, RequestTag, TagKeys,
-        "kms:viaservice", "kms:encryptioncontextkeys", "kms:keyspec", "kms:keyusage", "kms:resourcealiases",
-        "kms:grantisforawsresource", "kms:grantoperations", "kms:granteeprincipal", ClientId,
-        "iam:passedtoservice", "iam:policyarn", "sts:externalid", "sts:rolesessionname",
-        "lambda:functionurlauthtype", "lambda:invokedviafunctionurl",
-    ];
+    static readonly FrozenSet<string> All
+        = [.. General.Concat(AlwaysAbsent).Select(key => key.ToLowerInvariant()), .. Operations.Keys];
 
     static readonly string[] Prefixes = [.. All.Where(key => key[^1] is '/' or ':')];
 
@@ -51,7 +62,7 @@ static class ConditionKeys
     {
         var stem = StemOf(key.ToLowerInvariant());
         return All.Contains(stem) ? stem + key[stem.Length..] : throw new Refusal(Refusal.Invalid,
-            $"the condition key {key} is not supported; docs/guides/access/policies.md lists the keys");
+            $"the condition key {key} is not supported; docs/reference/actions.md lists the keys");
     }
 
     /// <summary>The prefix of a key, or the whole key if it has none.</summary>
@@ -60,6 +71,20 @@ static class ConditionKeys
 
     /// <summary>Whether the value is the same in all requests of a principal.</summary>
     public static bool IsOfPrincipal(string key) => OfPrincipal.Contains(StemOf(key));
+
+    /// <summary>Whether a request gives the key one value in several spellings, of which a policy may use any.
+    /// </summary>
+    public static bool HasSpellings(string key) => key is CopySource or EncryptionKey or IfMatch;
+
+    /// <summary>The spellings of <see cref="CopySource"/>.</summary>
+    /// <param name="path">The bucket and the decoded key.</param>
+    public static string[] SpellCopySource(string path, string? version) =>
+    [
+        .. from text in new[] { path, string.Join('/', path.Split('/').Select(Uri.EscapeDataString)) }
+           from rooted in new[] { text, "/" + text }
+           from suffix in new[] { "", version is null ? "" : "?versionId=" + version }
+           select rooted + suffix,
+    ];
 
     public static bool IsTag(string key) => StemOf(key) is ResourceTag or RequestTag or TagKeys;
 }

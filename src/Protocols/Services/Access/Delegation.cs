@@ -6,8 +6,10 @@ namespace QuilActors.Protocols.Services.Access;
 /// right on. In case of doubt, an Allow does not apply and a Deny does.</summary>
 static class Delegation
 {
-    /// <summary>Nothing is known about the later requests, except that they never travel unencrypted.</summary>
-    public static RequestKeys Keys { get; } = RequestKeys.Any.With("aws:SecureTransport", "true");
+    /// <summary>Nothing is known about the later requests, except that they never travel unencrypted and use no
+    /// temporary credentials.</summary>
+    public static RequestKeys Keys { get; }
+        = RequestKeys.Any.With("aws:SecureTransport", "true").With(ConditionKeys.TokenIssueTime, null);
 
     /// <param name="policy">The policy of the resource. Only its Deny statements count.</param>
     public static bool AllowsAll(Requester user, string action, string resources, ResourcePolicy? policy = null)

@@ -7,52 +7,51 @@ namespace QuilActors.Protocols.Services.Access;
 /// stored policies stay valid.</summary>
 static class DenyCheck
 {
-    /// <summary>Operations that are authorized under the name of another action.</summary>
-    static readonly (string Action, string[] Operations)[] Aliases =
-    [
-        ("s3:ListAllMyBuckets", ["s3:ListBuckets"]),
-        ("s3:ListBucket", ["s3:ListObjects", "s3:ListObjectsV2", "s3:HeadBucket"]),
-        ("s3:ListBucketVersions", ["s3:ListObjectVersions"]),
-        ("s3:ListBucketMultipartUploads", ["s3:ListMultipartUploads"]),
-        ("s3:ListMultipartUploadParts", ["s3:ListParts"]),
-        ("s3:GetObject", ["s3:HeadObject"]),
-        ("s3:PutObject", ["s3:CopyObject", "s3:PostObject", "s3:UploadPart", "s3:UploadPartCopy"]),
-        ("s3:PutObject", ["s3:CreateMultipartUpload", "s3:CompleteMultipartUpload"]),
-        ("s3:DeleteObject", ["s3:DeleteObjects"]),
-        ("s3:PutBucketCORS", ["s3:DeleteBucketCors"]),
-        ("s3:PutBucketTagging", ["s3:DeleteBucketTagging"]),
-        ("s3:PutLifecycleConfiguration", ["s3:PutBucketLifecycleConfiguration", "s3:DeleteBucketLifecycle"]),
-        ("s3:PutEncryptionConfiguration", ["s3:PutBucketEncryption", "s3:DeleteBucketEncryption"]),
-        ("s3:PutBucketPublicAccessBlock", ["s3:PutPublicAccessBlock", "s3:DeletePublicAccessBlock"]),
-        ("sqs:SendMessage", ["sqs:SendMessageBatch"]),
-        ("sqs:DeleteMessage", ["sqs:DeleteMessageBatch"]),
-        ("sqs:ChangeMessageVisibility", ["sqs:ChangeMessageVisibilityBatch"]),
-        ("sqs:ReceiveMessage", ["sqs:PeekMessages"]),
-        ("kms:ReEncryptFrom", ["kms:ReEncrypt"]),
-        ("kms:CreateGrant", ["kms:ShareKey"]),
-        ("lambda:InvokeFunction", ["lambda:Invoke"]),
-    ];
+    /// <summary>Everything is unknown, except the keys that no request has.</summary>
+    static readonly RequestKeys Possible = new(static key
+        => ConditionKeys.AlwaysAbsent.Contains(key, StringComparer.OrdinalIgnoreCase) ? [] : RequestKeys.Unknown);
 
     /// <exception cref="Refusal">With <paramref name="code"/>.</exception>
     public static void Require(IEnumerable<Statement> statements, string account, string code)
     {
         foreach (var deny in statements.Where(one => one is { Allows: false, IsNotAction: false }))
         {
-            if (ActionFaults(deny).Concat(deny.IsNotResource ? [] : ResourceFaults(deny, account)).FirstOrDefault()
-                is { } fault)
+            if (ActionFaults(deny).Concat(deny.IsNotResource ? [] : ResourceFaults(deny, account))
+                .Concat(KeyFaults(deny)).Concat(PrincipalFaults(deny)).FirstOrDefault() is { } fault)
                 throw new Refusal(code, $"a Deny would have no effect: {fault}");
         }
     }
 
-    /// <summary>The action under which an operation is authorized; null if it is its own.</summary>
-    public static string? ActionOf(string operation)
-        => Array.Find(Aliases, alias => alias.Operations.Contains(operation, StringComparer.OrdinalIgnoreCase)).Action;
+    /// <summary>The name of an operation does no harm next to its action.</summary>
+    static IEnumerable<string> ActionFaults(Statement deny) => deny.Element.Texts("Action")
+        .Where(name => !name.AsSpan().ContainsAny('*', '?')
+            && !(Operations.ActionInsteadOf(name) is { } action && deny.CoversAction(action)))
+        .Select(Operations.FaultOf).OfType<string>();
 
-    static IEnumerable<string> ActionFaults(Statement deny)
-        => from alias in Aliases
-           from operation in alias.Operations.Intersect(deny.Actions, StringComparer.OrdinalIgnoreCase)
-           where !deny.Actions.Any(pattern => Statement.Matches(pattern, alias.Action.ToUpperInvariant()))
-           select $"{operation} is not an action; deny {alias.Action}";
+    /// <summary>A statement with several actions may have a condition that is meant for some of them.</summary>
+    static IEnumerable<string> KeyFaults(Statement deny)
+    {
+        var faults = deny.Actions.Select(action => Operations.OfAction(action).Select(row => KeyFault(deny, row)))
+            .SelectMany(ofAction => ofAction.DefaultIfEmpty()).ToList();
+        return faults.Contains(null) ? [] : faults.OfType<string>();
+    }
+
+    static string? KeyFault(Statement deny, OperationRow row)
+    {
+        var keys = Possible.For(row.Action, row.Operation);
+        var request = new PolicyRequest(new Requester(null, "", null), row.Action, "", keys);
+        var unmet = Array.Find(deny.Conditions, one => one.Holds(request) == false)?.ToString()
+            ?? (!deny.IsNotResource && deny.Resources.All(one => one.TryResolve(request, out _) == false)
+                ? deny.Resources[0].Text : null);
+        return unmet is null ? null
+            : $"{row.Action} lacks the condition key for {unmet}; docs/reference/actions.md lists its keys";
+    }
+
+    /// <summary>Schedules and functions use their service's name only to assume their role.</summary>
+    static IEnumerable<string> PrincipalFaults(Statement deny)
+        => deny.Principals?.OnlyServices is [var first, ..] services && !deny.CoversAction(Roles.AssumeAction)
+            && services.All(name => name is "scheduler.amazonaws.com" or "lambda.amazonaws.com")
+                ? [$"{first} acts under a role; name the role as the principal"] : [];
 
     static IEnumerable<string> ResourceFaults(Statement deny, string account)
     {
@@ -65,10 +64,16 @@ static class DenyCheck
             if (local != resource && !resources.Any(pattern => Statement.Matches(pattern, local)))
                 yield return $"{resource} cannot match the ARNs of this network; write {local}";
         }
-        foreach (var action in deny.Actions)
+        // Services that are offered only in part have other resources on AWS.
+        foreach (var action in deny.Actions.Where(one => OperationTable.NotOffered.ContainsKey(one.Split(':')[0])))
         {
-            if (ResourceKindOf(action, account) is { } kind && !resources.Any(one => CanMatch(one, kind)))
-                yield return $"{action.ToLowerInvariant()} needs a resource such as {kind}";
+            var rows = Operations.OfAction(action).ToList();
+            var forms = rows.SelectMany(row => row.Resources).Distinct().ToList();
+            if (forms.Count > 0 && !forms.Exists(form => resources.Any(one => form.CanMatch(one, account))))
+            {
+                yield return $"{rows[0].Action} needs a resource such as "
+                    + string.Join(" or ", forms.Select(form => form.In(account)));
+            }
         }
     }
 
@@ -80,6 +85,7 @@ static class DenyCheck
         string[] own = fields switch
         {
             [_, _, "s3" or "graph", ..] => ["arn", "aws", fields[2], "", ""],
+            [_, _, "iam", _, "aws", _] => ["arn", "aws", "iam", ""],
             [_, _, "iam", ..] => ["arn", "aws", "iam", "", account],
             [_, _, var service, ..] when PolicyRegions.IsRegional(service)
                 => ["arn", "aws", fields[2], Account.Region, account],
@@ -94,30 +100,5 @@ static class DenyCheck
             isAligned &= !fields[i].Contains('*', StringComparison.Ordinal);
         }
         return string.Join(':', fields);
-    }
-
-    /// <summary>For the actions that are often written with the wrong kind of resource.</summary>
-    static string? ResourceKindOf(string action, string account) => action switch
-    {
-        "S3:GETOBJECT" or "S3:PUTOBJECT" or "S3:DELETEOBJECT" or "S3:GETOBJECTVERSION" or "S3:DELETEOBJECTVERSION"
-            => "arn:aws:s3:::BUCKET/*",
-        "S3:LISTBUCKET" or "S3:LISTBUCKETVERSIONS" or "S3:DELETEBUCKET" => "arn:aws:s3:::BUCKET",
-        "KMS:ENCRYPT" or "KMS:DECRYPT" or "KMS:SIGN" or "KMS:GENERATEDATAKEY" or "KMS:SCHEDULEKEYDELETION"
-            => $"arn:aws:kms:*:{account}:key/*",
-        "IOT:CONNECT" => $"arn:aws:iot:*:{account}:client/*",
-        "IOT:SUBSCRIBE" => $"arn:aws:iot:*:{account}:topicfilter/*",
-        "IOT:PUBLISH" or "IOT:RETAINPUBLISH" or "IOT:RECEIVE" => $"arn:aws:iot:*:{account}:topic/*",
-        _ => null,
-    };
-
-    /// <summary>True in case of doubt.</summary>
-    static bool CanMatch(string pattern, string kind)
-    {
-        var (given, wanted) = (pattern.Split('/', 2), kind.Split('/'));
-        if (wanted.Length == 1)
-            return given.Length == 1;
-        var (type, wantedType) = (given[0].Split(':')[^1], wanted[0].Split(':')[^1]);
-        return type.AsSpan().ContainsAny('*', '?')
-            || (given.Length == 2 && (wantedType == "BUCKET" || type == wantedType));
     }
 }

@@ -51,7 +51,11 @@ sealed record UserGroupRow(string Name, string Id, long Created, long Serial, Di
 sealed record RoleRow(
     string Name, string Id, long Created, long Serial, Dictionary<string, string> Policies, string Trust, byte[] Secret,
     long PredecessorDeleted, long SessionSecondsMax, string? Description)
-    : IdentityRow(Name, Id, Created, Serial, Policies);
+    : IdentityRow(Name, Id, Created, Serial, Policies)
+{
+    /// <summary>The fingerprint of the root key that has assumed the role below chain level 5, if one has.</summary>
+    public uint? RootKey { get; init; }
+}
 
 /// <param name="LastVersion">Version numbers are never used again.</param>
 sealed record ManagedPolicyRow(

@@ -40,6 +40,10 @@ sealed class IamTable<T>(string noun, string idPrefix, int nameCharsMax, int cou
 
     public string ArnOf(TableTransaction tx, T row) => ArnOf(tx, row.Path, row.Name);
 
+    /// <summary>Whether a row exists or, for a table with tombstones, ever did.</summary>
+    public bool WasEverUsed(TableTransaction tx)
+        => tx.Rows.CountUnder(Prefix) + tx.Rows.CountUnder(TombstoneOf("")) > 0;
+
     /// <summary>Checks the limit, and returns the identifiers for a row that is saved next.</summary>
     public (string Id, long Serial) Allocate(TableTransaction tx)
     {

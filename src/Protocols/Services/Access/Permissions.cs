@@ -8,10 +8,13 @@ static class Permissions
 {
     /// <summary>Only the caller has the client's context. For anybody else, the node itself is acting.</summary>
     public static Requester RequesterOf(this TableTransaction tx, string user)
-        => new(Principals.Find(tx, user), tx.Account.Number, user == tx.User ? tx.Context : RequestContext.Internal)
-        {
-            Clock = () => tx.Now,
-        };
+    {
+        var context = user == tx.User ? tx.Context : RequestContext.Internal;
+        var principal = Principals.Find(tx, user);
+        if (principal is not null && tx.FindExecutionRole?.Invoke(tx, principal.Name, context?.AppVersion) is { } role)
+            principal = ExecutionRoles.Limit(tx, principal, role);
+        return new(principal, tx.Account.Number, context) { Clock = () => tx.Now };
+    }
 
     /// <param name="policy">The policy of the resource. That of a queue is found automatically.</param>
     public static Decision Decide(
@@ -46,6 +49,12 @@ static class Permissions
             throw Denied(tx, action, resource, decision);
     }
 
+    public static void Authorize(this TableTransaction tx, PolicyRequest request)
+    {
+        if (Evaluate(tx, request, null) is { IsAllowed: false } decision)
+            throw Denied(tx, request.Action, request.Resource, decision);
+    }
+
     /// <summary>For a secondary action of a call, which needs no Allow of its own.</summary>
     public static void RequireNotDenied(
         this TableTransaction tx, string action, string resource, RequestKeys? keys = null)
@@ -58,7 +67,7 @@ static class Permissions
     {
         var tags = new RequestKeys(key => ConditionKeys.IsTag(key)
             ? tx.FindTags?.Invoke(tx, request.Resource, key) ?? RequestKeys.Unknown : null);
-        return PolicyEngine.Decide(request with { Keys = request.Keys?.Or(tags) ?? tags },
+        return PolicyEngine.Decide(request with { Keys = (request.Keys?.Or(tags) ?? tags).For(request.Action) },
             policy ?? QueuePolicies.For(tx, request.Requester, request.Action, request.Resource));
     }
 

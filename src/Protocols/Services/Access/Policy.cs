@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
@@ -54,8 +53,8 @@ public sealed class Policy
     {
         var statements = PolicyParser.Parse(text, null);
         DenyCheck.Require(statements, tx.Account.Number, Malformed);
-        if (PolicyParser.NewFeature(statements, null) is { } feature)
-            tx.RequireLevel(ChainLevel.Deployments, feature);
+        if (PolicyParser.NewFeature(statements, null) is var (level, feature))
+            tx.RequireLevel(level, feature);
     }
 
     internal static Input Only(Input element, params string[] names)

@@ -86,10 +86,20 @@ sealed class PolicyCondition
             return _values.Any(value => bool.Parse(value.Text) == (given.Length == 0));
         if (given.Length == 0 && _isOptional)
             return true;
-        var needsAll = _quantifier is null ? _isNegated : _quantifier == ForAll;
-        return given.Select(one => FitsAny(one, request) ^ _isNegated)
-            .Aggregate((bool?)needsAll, (result, fits) => needsAll ? result & fits : result | fits);
+        var results = given.Select(one => FitsAny(one, request) ^ _isNegated).Distinct().ToList();
+        // Tags or context keys that differ only in case have given different results.
+        if (_quantifier is null && results.Count > 1 && ConditionKeys.StemOf(Key) != Key)
+            return null;
+        var needsAll = _quantifier is null || (given.Length > 0 && ConditionKeys.HasSpellings(Key))
+            ? _isNegated : _quantifier == ForAll;
+        return results.Aggregate((bool?)needsAll, (result, fits) => needsAll ? result & fits : result | fits);
     }
+
+    /// <summary>Whether it names an <see cref="PolicyRequest.Implied"/> value. A lone star only asks whether the key
+    /// is present.</summary>
+    public bool NamesImplied(PolicyRequest request) => !_isNegated && _test != "Null" && _values is not [{ Text: "*" }]
+        && request.ImpliedValuesOf(Key) is var values
+        && (values == RequestKeys.Unknown || values.Any(one => FitsAny(one, request) != false));
 
     public override string ToString() => _description;
 

@@ -8,8 +8,19 @@ sealed record PolicyRequest(Requester Requester, string Action, string Resource,
     /// <summary>A second ARN of the same resource.</summary>
     public string? Alias { get; init; }
 
+    /// <summary>A further ARN by which a Deny, but no Allow, can name the resource.</summary>
+    public string? ImpliedResource { get; init; }
+
+    /// <summary>Values that the operation acts on although the request does not state them, such as defaults. A Deny
+    /// that names one applies. Other conditions do not see them, so a policy can still demand a header.</summary>
+    public RequestKeys? Implied { get; init; }
+
     /// <returns>Empty if the request has no such value. It can also be <see cref="RequestKeys.Unknown"/>.</returns>
     public string[] ValuesOf(string key) => Keys?.Find(key) ?? Requester.ValuesOf(key);
+
+    /// <summary>The <see cref="Implied"/> values, and those of an execution role.</summary>
+    public string[] ImpliedValuesOf(string key)
+        => (ConditionKeys.IsOfPrincipal(key) ? Requester.AsExecutionRole?.ValuesOf(key) : Implied?.Find(key)) ?? [];
 }
 
 /// <summary>A ruling and its cause.</summary>
@@ -41,7 +52,8 @@ static class PolicyEngine
         var decision = principal.IsRoot ? ForRoot : default;
         for (var i = 0; i < principal.Policies.Count; i++)
             decision = decision.Combine(Judge(principal.Policies[i].Statements, principal.Held[i].Source, request));
-        return decision;
+        return request.Requester.AsExecutionRole is { } role
+            && JudgeOwn(request with { Requester = role }) is { Ruling: Ruling.Deny } denied ? denied : decision;
     }
 
     /// <summary>Adds the policy of the resource to the decision of the principal's own policies.</summary>

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
@@ -34,11 +35,17 @@ static class PolicyParser
         }
     }
 
-    /// <summary>Describes the first thing that the programs of chain levels 1 and 2 cannot evaluate.</summary>
-    /// <returns>Null if there is none.</returns>
-    public static string? NewFeature(IEnumerable<Statement> statements, PolicyScope? scope)
-        => scope is { InitialKeys: null } ? scope.Name
+    /// <summary>The chain level from which all programs can evaluate the statements, and what needs it.</summary>
+    /// <returns>Null if every level will do.</returns>
+    public static (int Level, string Feature)? NewFeature(IReadOnlyList<Statement> statements, PolicyScope? scope)
+    {
+        if (statements.SelectMany(one => one.Keys)
+            .FirstOrDefault(key => key is ConditionKeys.TokenIssueTime or ConditionKeys.ObjectCreation) is { } recent)
+            return (ChainLevel.Safety, $"the condition key {recent}");
+        var feature = scope is { InitialKeys: null } ? scope.Name
             : statements.SelectMany(one => NewFeatures(one, scope?.InitialKeys)).FirstOrDefault();
+        return feature is null ? null : (ChainLevel.Deployments, feature);
+    }
 
     static IEnumerable<string> NewFeatures(Statement statement, string[]? keys)
     {

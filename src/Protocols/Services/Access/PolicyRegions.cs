@@ -15,7 +15,7 @@ static class PolicyRegions
 
     public static string InValue(string conditionKey, string value) => conditionKey switch
     {
-        "aws:sourcearn" => InArn(value),
+        "aws:sourcearn" or ConditionKeys.EncryptionKey => InArn(value),
         "kms:viaservice" => InHost(value),
         _ => value,
     };

@@ -33,10 +33,17 @@ sealed record Principal(string Name, string Id, long Serial)
     public IReadOnlyDictionary<string, string> Tags { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Its inline and attached policies, and those of its groups.</summary>
-    public IReadOnlyList<HeldPolicy> Held { get; init; } = [];
+    public IReadOnlyList<HeldPolicy> Held
+    {
+        get;
+        init => (field, Policies) = (value, [.. value.Select(held => held.Parsed)]);
+    } = [];
 
     /// <summary>The documents of <see cref="Held"/>, in the same order.</summary>
-    public IReadOnlyList<Policy> Policies => field ??= [.. Held.Select(held => held.Parsed)];
+    public IReadOnlyList<Policy> Policies { get; private init; } = [];
+
+    /// <summary>The session under which a function's user acts. Every Deny for it applies to the user too.</summary>
+    public Principal? ExecutionRole { get; init; }
 
     public bool IsRoot => Name == Call.Root;
 
@@ -57,8 +64,9 @@ sealed record Principal(string Name, string Id, long Serial)
     public static string? RoleOf(string name)
         => name.StartsWith(RolePrefix, StringComparison.Ordinal) ? name[RolePrefix.Length..].Split('/')[0] : null;
 
-    /// <summary>"user NAME" or "role NAME", for messages.</summary>
-    public static string Describe(string name) => RoleOf(name) is { } role ? $"role {role}" : $"user {name}";
+    /// <summary>"root key", "user NAME" or "role NAME", for messages.</summary>
+    public static string Describe(string name)
+        => name == Call.Root ? "root key" : RoleOf(name) is { } role ? $"role {role}" : $"user {name}";
 
     /// <summary>The value of aws:PrincipalArn. For a session it is the ARN of the role.</summary>
     public string Arn(string account) => $"arn:aws:iam::{account}:"

@@ -43,6 +43,9 @@ sealed class PrincipalSet
 
     public bool HasAccount => HasEverybody || _names.Contains(Call.Root);
 
+    /// <summary>The services that it covers; empty if it covers anybody else.</summary>
+    public IReadOnlyList<string> OnlyServices => _isNot || _names.Count > 0 ? [] : _services;
+
     /// <summary>The users, roles and sessions, written as in <see cref="Principal.Name"/>.</summary>
     public IEnumerable<string> Named => _names.Where(name => name is not (Everybody or Call.Root));
 
@@ -63,7 +66,8 @@ sealed class PrincipalSet
             || (principal.RoleName is { } role && _names.Contains(Principal.NameOfRole(role)));
         // A later principal of the same name inherits no advantage. A Deny for the account covers all its principals.
         return Favors ? isNamed && principal.PredecessorDeleted <= version
-            : isNamed || HasAccount || principal.FormerNames.Any(_names.Contains);
+            : isNamed || HasAccount || principal.FormerNames.Any(_names.Contains)
+                || (principal.ExecutionRole is { } limit && Has(limit, version));
     }
 
     string ReadName(string principal)

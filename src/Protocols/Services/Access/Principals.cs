@@ -42,6 +42,13 @@ static class Principals
         Held = [.. PoliciesOf(tx, Roles.Table, role)],
     };
 
+    /// <summary>The user of an app, with the policy of one version.</summary>
+    public static Principal OfApp(UserRow user, string? policy) => new(user.Name, user.Id, user.Serial)
+    {
+        PredecessorDeleted = user.PredecessorDeleted,
+        Held = policy is null ? [] : [new($"policy of user {user.Name}", policy)],
+    };
+
     static Principal Of(TableTransaction tx, UserRow user) => new(user.Name, user.Id, user.Serial)
     {
         PredecessorDeleted = user.PredecessorDeleted,

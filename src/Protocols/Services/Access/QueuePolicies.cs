@@ -10,6 +10,9 @@ static class QueuePolicies
 {
     public const string CheckEvents = "CheckBucketEvents";
 
+    /// <summary>The parameter of SendMessage that marks the delivery of a bucket's event.</summary>
+    public const string EventFlag = "IsBucketEvent";
+
     const string Prefix = "queue-policy/";
     const int CharsMax = 20 << 10;
 
@@ -33,17 +36,28 @@ static class QueuePolicies
         if (requester.IsRoot && (requester.Context is null or { IsInternal: true } || action is "sqs:GetQueueUrl"
             or "sqs:GetQueueAttributes" or "sqs:SetQueueAttributes" or "sqs:RemovePermission"))
             return null;
-        return resource.StartsWith("arn:aws:sqs:", StringComparison.Ordinal) && resource.Split(':', 6)[^1] is var queue
-            ? ResourcePolicy.InRow(tx, Prefix + queue, () => ScopeOf(tx, queue)) : null;
+        return Of(tx, resource);
     }
+
+    /// <summary>The policy of a resource; null if there is none, or the resource is no queue.</summary>
+    public static ResourcePolicy? Of(TableTransaction tx, string resource)
+        => resource.StartsWith("arn:aws:sqs:", StringComparison.Ordinal) && resource.Split(':', 6)[^1] is var queue
+            ? ResourcePolicy.InRow(tx, Prefix + queue, () => ScopeOf(tx, queue)) : null;
 
     /// <summary>A bucket may send events to a queue if the caller may send, and S3 is not denied.</summary>
     public static JsonObject RequireEventsNotDenied(TableTransaction tx, Input input)
     {
         var (queue, bucket) = (input.Required("Queue"), input.Required("Bucket"));
         tx.Authorize("sqs:SendMessage", queue);
-        return tx.DecideForService("s3.amazonaws.com", bucket, "sqs:SendMessage", queue).Ruling != Ruling.Deny ? []
-            : throw new Refusal(Refusal.Denied, $"the policy of {queue} denies the events of {bucket}");
+        RequireBucketNotDenied(tx, queue, bucket);
+        return [];
+    }
+
+    /// <summary>Checks an event on delivery, since the policy may be newer than the bucket's configuration.</summary>
+    public static void RequireDeliverable(TableTransaction tx, string queue, string message)
+    {
+        if (tx.Rows[Prefix + queue] is not null && Input.Parse(message).Objects("Records") is [var one])
+            RequireBucketNotDenied(tx, tx.Account.Arn("sqs", queue), one.Object("s3").Object("bucket").Required("arn"));
     }
 
     public static JsonObject AddPermission(TableTransaction tx, string queue, Input input)
@@ -62,7 +76,7 @@ static class QueuePolicies
             ["Action"] = input.Texts("Actions").ToJson(action => "SQS:" + action),
             ["Resource"] = tx.Account.Arn("sqs", queue),
         });
-        Prepare(tx, queue, DocumentOf(tx, queue, statements));
+        Prepare(tx, queue, DocumentOf(tx, queue, statements), kept: statements.Count - 1);
         return Replace(tx, queue, statements);
     }
 
@@ -73,18 +87,24 @@ static class QueuePolicies
             : throw new Refusal(Refusal.Invalid, $"the policy of the queue has no label {label}");
     }
 
+    static void RequireBucketNotDenied(TableTransaction tx, string queueArn, string bucketArn)
+    {
+        if (tx.DecideForService("s3.amazonaws.com", bucketArn, "sqs:SendMessage", queueArn).Ruling == Ruling.Deny)
+            throw new Refusal(Refusal.Denied, $"the policy of {queueArn} denies the events of {bucketArn}");
+    }
+
     static PolicyScope ScopeOf(TableTransaction tx, string queue) => PolicyScope.Queue(tx.Account.Arn("sqs", queue));
 
     static StoredPolicy? Stored(TableTransaction tx, string queue)
         => tx.Get<string>(Prefix + queue) is { } stored ? StoredPolicy.Decode(stored) : null;
 
-    static string Prepare(TableTransaction tx, string queue, string document)
+    static string Prepare(TableTransaction tx, string queue, string document, int kept = 0)
     {
         var scope = ScopeOf(tx, queue);
         if (document.Length > CharsMax)
             throw new Refusal(scope.ErrorCode, $"a queue policy must have at most {CharsMax} characters");
         tx.RequireAdminSpace();
-        return ResourcePolicy.Prepare(tx, document, scope);
+        return ResourcePolicy.Prepare(tx, document, scope, kept);
     }
 
     static List<JsonNode> StatementsOf(TableTransaction tx, string queue)

@@ -20,7 +20,7 @@ sealed class RequestKeys(Func<string, string[]?> find)
     /// <summary>The values of the tag that a key like <c>aws:resourcetag/NAME</c> names, ignoring case.</summary>
     public static string[] OfTag(IEnumerable<KeyValuePair<string, string>> tags, string key)
     {
-        var name = key.Split('/', 2)[1];
+        var name = key[ConditionKeys.StemOf(key).Length..];
         return [.. tags.Where(tag => tag.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Select(t => t.Value)];
     }
 

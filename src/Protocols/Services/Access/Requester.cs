@@ -23,7 +23,11 @@ sealed record Requester(Principal? Principal, string AccountNumber, RequestConte
 
     public bool IsRoot => Principal is { IsRoot: true };
 
-    public bool HasConditions => Policies.Any(policy => policy.Statements.Any(one => one.Keys.Length > 0));
+    /// <summary>Null unless the principal has a <see cref="Principal.ExecutionRole"/>.</summary>
+    public Requester? AsExecutionRole => Principal?.ExecutionRole is { } role ? this with { Principal = role } : null;
+
+    public bool HasConditions => Policies.Any(policy => policy.Statements.Any(one => one.Keys.Length > 0))
+        || AsExecutionRole?.HasConditions == true;
 
     /// <summary>Whether decisions can change merely because time passes.</summary>
     public bool UsesTime => Uses("aws:currenttime") || Uses("aws:epochtime");
@@ -36,7 +40,8 @@ sealed record Requester(Principal? Principal, string AccountNumber, RequestConte
     public bool MayEver(string action) => IsRoot || Policies.Any(policy => policy.MayEver(action));
 
     /// <summary>Whether the principal's own policies use a condition key or prefix.</summary>
-    public bool Uses(string stem) => Policies.Any(policy => policy.Statements.Any(one => one.Keys.Contains(stem)));
+    public bool Uses(string stem) => Policies.Any(policy => policy.Statements.Any(one => one.Keys.Contains(stem)))
+        || AsExecutionRole?.Uses(stem) == true;
 
     public string[] ValuesOf(string key) => ConditionKeys.StemOf(key) switch
     {
@@ -47,6 +52,9 @@ sealed record Requester(Principal? Principal, string AccountNumber, RequestConte
             => Principal is null && Service is null ? ["anonymous"] : InAccount(AccountNumber),
         "aws:principaltype" => [Principal?.Type ?? (Service is null ? "Anonymous" : "Service")],
         ConditionKeys.PrincipalTag => Principal is null ? [] : RequestKeys.OfTag(Principal.Tags, key),
+        // A service assumes its role anew for each request, so there are no credentials to revoke.
+        ConditionKeys.TokenIssueTime => Principal?.RoleName is null || Context is { IsInternal: true } ? []
+            : Context?.TokenIssued is { } issued ? [Labels.Time(issued)] : RequestKeys.Unknown,
         "aws:principalisawsservice" => RequestKeys.One(Service is not null),
         "aws:principalservicename" => RequestKeys.One(Service),
         "aws:sourcearn" => RequestKeys.One(SourceArn),

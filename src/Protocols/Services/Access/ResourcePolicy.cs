@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
@@ -18,7 +17,7 @@ sealed record ResourcePolicy(PolicyScope Scope, IReadOnlyList<Statement> Stateme
     public string? Fault { get; private init; }
 
     /// <inheritdoc cref="PolicyParser.NewFeature"/>
-    public string? NewFeature => PolicyParser.NewFeature(Statements, Scope);
+    public (int Level, string Feature)? NewFeature => PolicyParser.NewFeature(Statements, Scope);
 
     /// <exception cref="Refusal">It is invalid.</exception>
     public static ResourcePolicy Parse(string document, PolicyScope scope)
@@ -47,13 +46,14 @@ sealed record ResourcePolicy(PolicyScope Scope, IReadOnlyList<Statement> Stateme
         => tx.Rows[key] is { } value ? Parsed.GetValue(value, _ => Load(tx.Get<string>(key)!, scope())) : null;
 
     /// <summary>Validates a client's document and returns the encoded <see cref="StoredPolicy"/>.</summary>
+    /// <param name="kept">How many statements at its start are stored already.</param>
     /// <exception cref="Refusal">It is invalid, or needs a higher chain level.</exception>
-    public static string Prepare(TableTransaction tx, string document, PolicyScope scope)
+    public static string Prepare(TableTransaction tx, string document, PolicyScope scope, int kept = 0)
     {
         var policy = Parse(document, scope);
         policy.RequireAccount(tx.Account.Number);
-        if (policy.NewFeature is { } feature)
-            tx.RequireLevel(ChainLevel.Deployments, feature);
+        if (policy.NewFeature is var (level, feature))
+            tx.RequireLevel(level, feature);
         var named = policy.Statements.SelectMany(statement => statement.Principals!.Named);
         if (named.FirstOrDefault(name => Principals.Find(tx, name) is null) is { } unknown)
         {
@@ -61,7 +61,7 @@ sealed record ResourcePolicy(PolicyScope Scope, IReadOnlyList<Statement> Stateme
             throw new Refusal(scope.ErrorCode,
                 $"Invalid principal in policy: there is no {Principal.Describe(unknown)}; create it or remove it here");
         }
-        DenyCheck.Require(policy.Statements, tx.Account.Number, scope.ErrorCode);
+        DenyCheck.Require(policy.Statements.Skip(kept), tx.Account.Number, scope.ErrorCode);
         return new StoredPolicy(document.TrimStart('\uFEFF'), Users.Version(tx)).Encode();
     }
 

@@ -2,9 +2,6 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
 
-/// <summary>The role under which a schedule or function runs. Property names are a stored format.</summary>
-sealed record PassedRole(string Name, long Serial);
-
 /// <summary>Stores roles, and lets services act under them.</summary>
 static class Roles
 {
@@ -21,15 +18,19 @@ static class Roles
     /// <summary>Checks that the caller may give the role to a service, and that the role trusts that service.</summary>
     /// <param name="service">Like scheduler.amazonaws.com.</param>
     /// <param name="sourceArn">The resource that will use the role.</param>
-    /// <returns>Null if there is no such role. Earlier releases accept any ARN.</returns>
+    /// <returns>Null if there is no such role.</returns>
     public static PassedRole? Pass(TableTransaction tx, string arn, string service, string sourceArn)
     {
         if (Table.FindByArn(tx, arn) is not { } role)
             return null;
-        tx.Authorize("iam:PassRole", Table.ArnOf(tx, role), RequestKeys.None.With("iam:PassedToService", service));
+        AuthorizePassing(tx, Table.ArnOf(tx, role), service);
         RequireTrust(tx, role, service, sourceArn, Refusal.Invalid);
         return new PassedRole(role.Name, role.Serial);
     }
+
+    /// <summary>Removing a role lifts a limit, so it needs the same permission as setting it.</summary>
+    public static void AuthorizeRemoval(TableTransaction tx, PassedRole passed, string service)
+        => AuthorizePassing(tx, Table.ArnOf(tx, Table.Find(tx, passed.Name)?.Path, passed.Name), service);
 
     /// <exception cref="Refusal">The role was deleted, or no longer trusts the service.</exception>
     public static Principal Assume(
@@ -40,6 +41,9 @@ static class Roles
         RequireTrust(tx, role, service, sourceArn, Refusal.Denied);
         return Principals.Of(tx, role, session);
     }
+
+    static void AuthorizePassing(TableTransaction tx, string arn, string service)
+        => tx.Authorize("iam:PassRole", arn, RequestKeys.None.With("iam:PassedToService", service));
 
     static void RequireTrust(TableTransaction tx, RoleRow role, string service, string sourceArn, string code)
     {

@@ -38,6 +38,12 @@ public sealed class Signer
     /// <summary>How long temporary credentials remained valid when they were looked up.</summary>
     internal TimeSpan? Lifetime { get; private init; }
 
+    /// <inheritdoc cref="RequestContext.TokenIssued"/>
+    internal long? Issued { get; private init; }
+
+    /// <summary>See <see cref="RequestContext.RootKey"/>; null if only the leader can tell.</summary>
+    internal uint? RootKey { get; private init; }
+
     internal long Serial => Principal.Serial;
 
     internal IReadOnlyList<Policy> Policies => Principal.Policies;
@@ -54,14 +60,9 @@ public sealed class Signer
     /// <exception cref="Refusal">The lookup failed.</exception>
     public static Signer? Of(Answer answer) => answer.Open() is { Count: > 0 } found ? Read(found) : null;
 
-    /// <summary>For the user of an app, with the policies of one version.</summary>
-    internal static JsonObject Write(UserRow user, string secret, IEnumerable<string> policies) => Write(
-        new Principal(user.Name, user.Id, user.Serial)
-        {
-            PredecessorDeleted = user.PredecessorDeleted,
-            Held = [.. policies.Select(text => new HeldPolicy($"policy of user {user.Name}", text))],
-        },
-        secret);
+    /// <summary>The context of a call to STS.</summary>
+    internal RequestContext? ContextWithRootKey() => Requester.Context is not { } context ? null
+        : context with { RootKey = Principal.IsRoot ? TemporaryKeys.FingerprintOf(Secret) : RootKey };
 
     internal static JsonObject Write(Principal principal, string secret, string? token = null, long? lifetimeMs = null)
         => new JsonObject
@@ -77,6 +78,7 @@ public sealed class Signer
             ["AnyRegion"] = principal.Held.ToJson(held => held.AllowsAnyRegion),
             ["Path"] = principal.Path,
             ["Tags"] = principal.Tags.ToJson().UnlessEmpty(),
+            ["ExecutionRole"] = principal.ExecutionRole is { } role ? Write(role, "") : null,
             [nameof(Token)] = token,
             [nameof(Lifetime)] = lifetimeMs,
         }.Tidy();
@@ -84,6 +86,8 @@ public sealed class Signer
     internal static Signer Read(JsonObject found) => new(ReadPrincipal(found), (string)found[nameof(Secret)]!)
     {
         Token = (string?)found[nameof(Token)] ?? "",
+        Issued = (long?)found[nameof(Issued)],
+        RootKey = (uint?)found[nameof(RootKey)],
         Lifetime = (long?)found[nameof(Lifetime)] is { } left ? TimeSpan.FromMilliseconds(left) : null,
     };
 
@@ -92,7 +96,9 @@ public sealed class Signer
     {
         Token = Token,
         Lifetime = Lifetime,
-        Requester = new Requester(Principal, account, context) { Clock = clock },
+        Issued = Issued,
+        RootKey = RootKey,
+        Requester = new Requester(Principal, account, context?.IssuedAt(Issued)) { Clock = clock },
     };
 
     /// <summary>Null when it is allowed, else why not.</summary>
@@ -128,6 +134,7 @@ public sealed class Signer
         {
             PredecessorDeleted = (long?)found["PredecessorDeleted"] ?? 0,
             FormerNames = found["FormerNames"]?.AsArray().Select(name => (string)name!).ToArray() ?? [],
+            ExecutionRole = found["ExecutionRole"] is JsonObject role ? ReadPrincipal(role) : null,
             Path = (string?)found["Path"] ?? "/",
             Tags = found["Tags"]?.AsObject().ToDictionary(tag => tag.Key, tag => (string)tag.Value!) ?? [],
             Held = [.. found[nameof(Policies)]!.AsArray().Select((text, at)

@@ -60,13 +60,15 @@ sealed record Statement(
         {
             var isResolved = resource.TryResolve(request, out var pattern);
             isListed |= isResolved != true ? isResolved : pattern.Matches(request.Resource, ignoresCase)
-                || (request.Alias is { } alias && pattern.Matches(alias, ignoresCase));
+                || (request.Alias is { } alias && pattern.Matches(alias, ignoresCase))
+                || (!Allows && !IsNotResource && request.ImpliedResource is { } implied
+                    && pattern.Matches(implied, ignoresCase));
         }
         return isListed ^ IsNotResource;
     }
 
-    public bool MeetsConditions(PolicyRequest request)
-        => Array.TrueForAll(Conditions, condition => condition.Holds(request) ?? !Allows);
+    public bool MeetsConditions(PolicyRequest request) => Array.TrueForAll(Conditions,
+        one => Allows ? one.Holds(request) == true : one.Holds(request) != false || one.NamesImplied(request));
 
     /// <summary>Glob matching with * and ?; it backtracks only to the last star.</summary>
     /// <param name="literal">Marks the characters of the pattern that stand for themselves.</param>

@@ -2,57 +2,78 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Services.Access;
 
-/// <summary>The credentials of role sessions. Nothing is stored for a session: its access key id holds the role's
-/// serial, the expiry and the session name. The secret and the token are MACs of that id under the role's secret.
-/// </summary>
+/// <summary>The credentials of role sessions. Nothing is stored for a session: the secret and the token are MACs of
+/// its <see cref="TemporaryKeyId"/> under the role's secret. Those that stem from the root key end with it.</summary>
 static class TemporaryKeys
 {
-    const string IdPrefix = "ASQA", IdPurpose = "temporary access key";
-    const int IdCharsMax = 128, ExpiryAt = 4, SessionAt = 8, MacBytes = 5;
+    public static bool IsId(string id) => id.StartsWith(TemporaryKeyId.Prefix, StringComparison.Ordinal);
 
-    public static bool IsId(string id) => id.StartsWith(IdPrefix, StringComparison.Ordinal);
+    public static bool WasIssued(Account account, string id) => TemporaryKeyId.Decode(account, id) is not null;
 
-    public static bool WasIssued(Account account, string id) => Decode(account, id) is not null;
+    /// <summary>Distinguishes a root key from its replacement. It is never 0.</summary>
+    public static uint FingerprintOf(string rootSecret) => Math.Max(1, BinaryPrimitives.ReadUInt32BigEndian(
+        Kdf.Mac(Encoding.UTF8.GetBytes(rootSecret), "qa/os/root-key/v1"u8, sizeof(uint))));
 
     /// <summary>The Credentials of AssumeRole.</summary>
     public static JsonObject Issue(TableTransaction tx, RoleRow role, string session, long seconds)
     {
-        var expires = (tx.Now / 1_000) + seconds;
-        byte[] content = [.. new byte[SessionAt], .. Encoding.ASCII.GetBytes(session)];
-        BinaryPrimitives.WriteUInt32BigEndian(content, checked((uint)role.Serial));
-        BinaryPrimitives.WriteUInt32BigEndian(content.AsSpan(ExpiryAt), checked((uint)expires));
-        var id = IdPrefix + Base32.Encode(tx.Account.WithMac(IdPurpose, content, MacBytes)).ToUpperInvariant();
+        var key = new TemporaryKeyId(role.Serial, ((tx.Now / 1_000) + seconds) * 1_000, session);
+        if (tx.Level >= ChainLevel.Safety)
+            key = key with { Issued = tx.Now, RootKey = RootKeyOfCaller(tx) };
+        else
+            role = Bound(tx, role, RootKeyOfCaller(tx));
+        var id = key.Encode(tx.Account);
         return new()
         {
             ["AccessKeyId"] = id,
             ["SecretAccessKey"] = Derive(role, "secret", id),
             ["SessionToken"] = Derive(role, "token", id),
-            ["Expiration"] = Labels.Time(expires * 1_000),
+            ["Expiration"] = Labels.Time(key.Expires),
         };
     }
 
-    /// <summary>Empty once the key has expired or its role is deleted.</summary>
+    /// <summary>Empty once the key has expired, its role is deleted or its root key is replaced.</summary>
     public static JsonObject FindSigner(TableTransaction tx, string id)
     {
-        if (Decode(tx.Account, id) is not { } content
-            || Roles.Table.Find(tx, BinaryPrimitives.ReadUInt32BigEndian(content)) is not { } role)
+        if (TemporaryKeyId.Decode(tx.Account, id) is not { } key || Roles.Table.Find(tx, key.Role) is not { } role
+            || key.Expires <= tx.Now || IsReplaced(tx, key.RootKey ?? role.RootKey ?? 0))
             return [];
-        var left = (BinaryPrimitives.ReadUInt32BigEndian(content.AsSpan(ExpiryAt)) * 1_000L) - tx.Now;
-        return left <= 0 ? [] : Signer.Write(
-            Principals.Of(tx, role, Encoding.ASCII.GetString(content.AsSpan(SessionAt))), Derive(role, "secret", id),
-            Derive(role, "token", id), left);
+        var signer = Signer.Write(Principals.Of(tx, role, key.Session), Derive(role, "secret", id),
+            Derive(role, "token", id), key.Expires - tx.Now);
+        (signer[nameof(Signer.Issued)], signer[nameof(Signer.RootKey)]) = (key.Issued, key.RootKey);
+        return signer.Tidy();
     }
 
-    static byte[]? Decode(Account account, string id) => IsId(id) && id.Length <= IdCharsMax && !id.Any(char.IsLower)
-        && Base32.TryDecode(id[IdPrefix.Length..].ToLowerInvariant(), out var bytes)
-        && bytes.Length > SessionAt + MacBytes && account.HasValidMac(IdPurpose, bytes, MacBytes)
-            ? bytes[..^MacBytes] : null;
+    static bool IsReplaced(TableTransaction tx, uint rootKey)
+        => rootKey != 0 && tx.RootKey != 0 && rootKey != tx.RootKey;
+
+    /// <summary>A session of unknown origin counts as one of the root key.</summary>
+    static uint RootKeyOfCaller(TableTransaction tx)
+    {
+        var rootKey = tx.Context?.RootKey
+            ?? (tx.User == Call.Root || Principal.RoleOf(tx.User) is not null ? tx.RootKey : 0);
+        return !IsReplaced(tx, rootKey) ? rootKey : throw new Refusal(Refusal.Denied,
+            "the leader has another root key; give all nodes the same keys/access.json, and restart them");
+    }
+
+    /// <summary>An id of version 1 has no room for the root key, so the role records it for all its sessions.</summary>
+    static RoleRow Bound(TableTransaction tx, RoleRow role, uint rootKey)
+    {
+        var bound = IsReplaced(tx, role.RootKey ?? 0)
+            ? role with { Secret = tx.RandomBytes(role.Secret.Length), RootKey = null } : role;
+        if (rootKey != 0)
+            bound = bound with { RootKey = rootKey };
+        if (bound != role)
+            Roles.Table.Save(tx, bound);
+        return bound;
+    }
 
     static string Derive(RoleRow role, string purpose, string id)
         => Base32.Encode(Kdf.Mac(role.Secret, Encoding.ASCII.GetBytes($"{purpose} {id}"), 25));

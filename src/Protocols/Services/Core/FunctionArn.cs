@@ -7,6 +7,7 @@ namespace QuilActors.Protocols.Services;
 sealed record FunctionArn(string Name, string? Qualifier = null)
 {
     public const string InvokeAction = "lambda:InvokeFunction", Latest = "$LATEST";
+    public const string ViaUrlKey = "lambda:InvokedViaFunctionUrl";
 
     public string App => AppOf(Name);
 

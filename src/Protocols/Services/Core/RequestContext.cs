@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services;
@@ -19,13 +20,33 @@ sealed record RequestContext(string? SourceIp, bool IsSecure)
     /// <summary>The service that makes this call while it serves the client, like <c>s3</c>.</summary>
     public string? Via { get; init; }
 
+    /// <summary>When the client's temporary credentials were issued, in milliseconds since 1970.</summary>
+    public long? TokenIssued { get; init; }
+
+    /// <summary>In a call to STS, the fingerprint of the root key from which the client's credentials stem; 0 if they
+    /// stem from a user's key.</summary>
+    public uint? RootKey { get; init; }
+
+    /// <summary>The version of the app that makes the call.</summary>
+    public int? AppVersion { get; init; }
+
+    /// <summary>A context is the last field of a call.</summary>
     public static RequestContext Read(ref CanonicalReader reader) => new(ReadText(ref reader), reader.Flag())
     {
         IsInternal = reader.Flag(),
         UserAgent = ReadText(ref reader),
         Referer = ReadText(ref reader),
         Via = ReadText(ref reader),
+        TokenIssued = ReadOptional(ref reader),
+        RootKey = unchecked((uint?)ReadOptional(ref reader)),
+        AppVersion = unchecked((int?)ReadOptional(ref reader)),
     };
+
+    public RequestContext IssuedAt(long? time) => time == TokenIssued ? this : this with { TokenIssued = time };
+
+    /// <summary>The part that all programs of a chain level can read.</summary>
+    public RequestContext? At(int level) => level >= ChainLevel.Safety ? this
+        : level >= ChainLevel.Deployments ? this with { TokenIssued = null, RootKey = null, AppVersion = null } : null;
 
     public void Write(CanonicalWriter writer)
     {
@@ -35,7 +56,15 @@ sealed record RequestContext(string? SourceIp, bool IsSecure)
         writer.Text(UserAgent ?? "");
         writer.Text(Referer ?? "");
         writer.Text(Via ?? "");
+        if (this is { TokenIssued: null, RootKey: null, AppVersion: null })
+            return;
+        writer.I64(TokenIssued ?? -1);
+        writer.I64(RootKey ?? -1L);
+        writer.I64(AppVersion ?? -1);
     }
+
+    static long? ReadOptional(ref CanonicalReader reader)
+        => reader.Remaining > 0 && reader.I64() is >= 0 and var number ? number : null;
 
     static string? ReadText(ref CanonicalReader reader)
         => reader.Text(reader.Remaining) is { Length: > 0 } text ? text : null;

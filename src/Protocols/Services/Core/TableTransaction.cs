@@ -55,6 +55,12 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     /// <summary>Given the ARN of a resource, looks up a condition key on its tags or on those of the call.</summary>
     public Func<TableTransaction, string, string, string[]>? FindTags { get; init; }
 
+    /// <summary>Given a user and a version of its app (null for the live one), finds the role that limits it.</summary>
+    public Func<TableTransaction, string, int?, VersionRole?>? FindExecutionRole { get; init; }
+
+    /// <summary>The fingerprint of the leader's root key; 0 if it is unknown.</summary>
+    public uint RootKey { get; init; }
+
     public string Origin { get; init; } = "";
 
     /// <summary>The leader's term, and the monotonic milliseconds since it was elected.</summary>

@@ -37,7 +37,7 @@ abstract class EntityCalls<T>(IamCall call, IamTable<T> table)
     protected T Named(string name)
     {
         var row = table.Find(Tx, name);
-        Authorize(call.Action, row is null ? table.ArnOf(Tx, null, name) : ArnOf(row));
+        Authorize(call.Right, row is null ? table.ArnOf(Tx, null, name) : ArnOf(row));
         return row ?? throw IamCall.NoSuch($"{table.Kind} {name}");
     }
 
@@ -47,7 +47,7 @@ abstract class EntityCalls<T>(IamCall call, IamTable<T> table)
     protected T Create(Func<string, T> create)
     {
         var (name, path) = (ReadName(table.Noun + "Name"), call.ReadPath("Path"));
-        Authorize(call.Action, table.ArnOf(Tx, path, name));
+        Authorize(call.Right, table.ArnOf(Tx, path, name));
         RequireUnused(name);
         Tx.RequireAdminSpace();
         var row = create(name) with { Path = path };
@@ -69,7 +69,7 @@ abstract class EntityCalls<T>(IamCall call, IamTable<T> table)
             Name = Input.Has(parameter) ? ReadName(parameter) : row.Name,
             Path = Input.Has("NewPath") ? call.ReadPath("NewPath") : row.Path,
         };
-        Authorize(call.Action, ArnOf(renamed));
+        Authorize(call.Right, ArnOf(renamed));
         if (table.KeyOf(renamed.Name) != table.KeyOf(row.Name))
             RequireUnused(renamed.Name);
         return renamed;

@@ -14,7 +14,7 @@ sealed class GroupCalls(IamCall call) : IdentityCalls<UserGroupRow>(call, Users.
     {
         "CreateGroup" => Describe(Create(New)),
         "GetGroup" => Get(Target()),
-        "ListGroups" => List(Request.Action, View),
+        "ListGroups" => List(Request.Right, View),
         "UpdateGroup" => Update(Target()),
         "DeleteGroup" => Delete(Target()),
         "AddUserToGroup" => AddMember(Target(), Member()),

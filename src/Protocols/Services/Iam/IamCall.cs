@@ -12,6 +12,9 @@ sealed record IamCall(TableTransaction Tx, Input Input, string Action)
     /// <summary>The punctuation that names may have.</summary>
     public const string Marks = "+=,.@_-";
 
+    /// <summary>The policy action, without <c>iam:</c>.</summary>
+    public string Right { get; } = Operations.ActionOf("iam", Action);
+
     public bool IsRead
         => Action.StartsWith("Get", StringComparison.Ordinal) || Action.StartsWith("List", StringComparison.Ordinal);
 

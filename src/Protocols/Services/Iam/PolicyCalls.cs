@@ -40,7 +40,7 @@ sealed class PolicyCalls(IamCall call) : EntityCalls<ManagedPolicyRow>(call, Man
     {
         var arn = Input.Required("PolicyArn");
         var policy = ManagedPolicies.Find(Tx, arn);
-        Authorize(Request.Action, arn);
+        Authorize(Request.Right, arn);
         return policy is null ? throw NoSuch(arn) : Request.IsRead || !ManagedPolicies.IsBuiltIn(policy) ? policy
             : throw new Refusal(Refusal.Denied, $"the built-in policy {policy.Name} cannot be changed; create a copy");
     }
@@ -91,7 +91,7 @@ sealed class PolicyCalls(IamCall call) : EntityCalls<ManagedPolicyRow>(call, Man
 
     JsonObject ListPolicies()
     {
-        Authorize(Request.Action, Table.ArnOf(Tx, null, ""));
+        Authorize(Request.Right, Table.ArnOf(Tx, null, ""));
         var scope = Input.OneOf("Scope", "All", "AWS", "Local");
         var own = Tx.Rows.Under(Table.Prefix, Request.PageStart).Select(Tx.Read<ManagedPolicyRow>);
         var builtIn = BuiltInPolicies.All.Select(one => one.Row).OrderBy(SortKey, StringComparer.Ordinal);

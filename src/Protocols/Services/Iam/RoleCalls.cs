@@ -16,7 +16,7 @@ sealed class RoleCalls(IamCall call) : IdentityCalls<RoleRow>(call, Roles.Table)
     {
         "CreateRole" => Describe(Create(New)),
         "GetRole" => Describe(Target()),
-        "ListRoles" => List(Request.Action, View),
+        "ListRoles" => List(Request.Right, View),
         "UpdateRole" or "UpdateRoleDescription" => Update(Target()),
         "UpdateAssumeRolePolicy" => Save(Target() with { Trust = ReadTrust("PolicyDocument") }),
         "DeleteRole" => Remove(Target()),
@@ -48,6 +48,8 @@ sealed class RoleCalls(IamCall call) : IdentityCalls<RoleRow>(call, Roles.Table)
 
     JsonObject Update(RoleRow role)
     {
+        if (Request.Action == "UpdateRoleDescription")
+            Input.Reject("use UpdateRole", "MaxSessionDuration");
         role = role with
         {
             Description = Description ?? role.Description,

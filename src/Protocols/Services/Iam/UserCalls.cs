@@ -18,8 +18,8 @@ sealed class UserCalls(IamCall call) : IdentityCalls<UserRow>(call, Users.Table)
             ["User"] = new JsonObject { ["UserId"] = Tx.Account.Number, ["Arn"] = Tx.Account.Arn("iam", "root") },
         },
         "GetUser" => Describe(Target()),
-        "ListUsers" => List(Request.Action, View),
-        "DescribeUsers" => List("GetAccountAuthorizationDetails", Summarize),
+        "ListUsers" => List(Request.Right, View),
+        "DescribeUsers" => List(Request.Right, Summarize),
         "UpdateUser" => Update(Target()),
         "DeleteUser" => Delete(Target()),
         "TagUser" => Tag(Target()),
@@ -29,7 +29,7 @@ sealed class UserCalls(IamCall call) : IdentityCalls<UserRow>(call, Users.Table)
             "Groups", Users.GroupsOf(Tx, Target()), group => group.Name, new GroupCalls(Request).View),
         "ListSSHPublicKeys" or "ListMFADevices" or "ListServiceSpecificCredentials" => ListNone(Request.Action[4..]),
         "ListSigningCertificates" => ListNone("Certificates"),
-        "ListVirtualMFADevices" => IamCall.EmptyList("VirtualMFADevices"),
+        "ListVirtualMFADevices" => ListVirtualDevices(),
         "GetLoginProfile" or "DeleteLoginProfile" => throw IamCall.NoSuch($"login profile of {Target().Name}"),
         _ => RunOnPolicies(),
     };
@@ -48,6 +48,12 @@ sealed class UserCalls(IamCall call) : IdentityCalls<UserRow>(call, Users.Table)
     }
 
     protected override void OnChanged(UserRow row) => Dependents.OnUserChanged(Tx, row.Name);
+
+    JsonObject ListVirtualDevices()
+    {
+        Tx.RequireNotDenied("iam:" + Request.Right, "*");
+        return IamCall.EmptyList("VirtualMFADevices");
+    }
 
     JsonObject Summarize(UserRow user) => new JsonObject
     {

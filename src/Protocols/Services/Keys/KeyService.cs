@@ -45,17 +45,17 @@ sealed class KeyService(TableTransaction tx, Input input)
     public JsonObject Run(string action)
     {
         // An unknown operation is reported before its parameters. A refusal rolls the changes back.
-        var output = Dispatch(action);
+        var output = Dispatch(action, Operations.ActionOf("kms", action));
         input.Accept(action, KeyWork.Parameters);
         return output;
     }
 
-    JsonObject Dispatch(string action) => action switch
+    JsonObject Dispatch(string action, string right) => action switch
     {
         "DescribeKey" => new() { ["KeyMetadata"] = View(Key(action)) },
         "ListKeys" => List(action, "Keys", Prefix,
             (KeyRow key) => new() { ["KeyId"] = key.Id, ["KeyArn"] = ArnOf(key) }),
-        "DescribeKeys" => List<KeyRow>("DescribeKey", "Keys", Prefix, Summary, key => Allows(key, "DescribeKey", [])),
+        "DescribeKeys" => List<KeyRow>(right, "Keys", Prefix, Summary, key => Allows(key, right, [])),
         "EnableKey" => Save(Kept(Key(action)) with { State = KeyRow.Enabled }),
         "DisableKey" => Save(Kept(Key(action)) with { State = KeyRow.Disabled }),
         "UpdateKeyDescription"
@@ -111,14 +111,15 @@ sealed class KeyService(TableTransaction tx, Input input)
     public JsonObject KeepKey()
     {
         var (spec, usage) = KeySpec.Asked(input);
-        tx.Authorize("kms:CreateKey", "*", RequestKeys.None.With("kms:KeySpec", spec.Name).With("kms:KeyUsage", usage));
+        var keys = RequestKeys.None.With("kms:KeySpec", spec.Name).With("kms:KeyUsage", usage);
+        tx.Authorize("kms:CreateKey", "*", keys);
         tx.RequireFewer(Prefix, KeysMax, "keys");
         if (input.Text("Origin") is not (null or "AWS_KMS") || input.Flag("MultiRegion"))
             throw new Refusal("UnsupportedOperationException", "external and multi-region keys are not supported");
         var key = new KeyRow(tx.NewId(), spec.Name, usage, input.Text("Description", DescriptionCharsMax) ?? "",
             KeyRow.Enabled, tx.Now, 1, Labels.Tagged([], TagsIn(input)));
         if (key.Tags.Count > 0)
-            tx.RequireNotDenied("kms:TagResource", ArnOf(key));
+            tx.RequireNotDenied("kms:TagResource", ArnOf(key), keys);
         tx.Put(MaterialOf(key) + key.Version, input.Bytes("Material", int.MaxValue));
         Save(key);
         // An extension: create the key and its alias atomically.

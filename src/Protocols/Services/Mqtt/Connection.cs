@@ -65,7 +65,7 @@ sealed class Connection
     /// <summary>The <see cref="Receipt.Access"/> that the hub knew when it last asked for the key.</summary>
     public long CheckedAt { get; set; }
 
-    RequestContext? Origin => (_line as IHasOrigin)?.Origin;
+    RequestContext? OriginOf(Signer? signer) => (_line as IHasOrigin)?.Origin?.IssuedAt(signer?.Issued);
 
     bool WaitsForTable => _stage is Stage.Authenticating or Stage.AwaitingSession || _orders >= OrdersMax
         || _orderBytes >= OrderBytesMax || _hub.IsCrowded;
@@ -149,7 +149,10 @@ sealed class Connection
     }
 
     ClientRights RightsOf(Signer? signer) => new(_hub.Account,
-        new Requester(signer?.Principal, _hub.Account.Number, Origin) { Clock = () => _hub.Now?.UnixMilliseconds },
+        new Requester(signer?.Principal, _hub.Account.Number, OriginOf(signer))
+        {
+            Clock = () => _hub.Now?.UnixMilliseconds,
+        },
         _clientId);
 
     void OnFault()
@@ -266,7 +269,7 @@ sealed class Connection
         (_stage, _silentTicks) = (Stage.AwaitingSession, 0);
         _silentTicksMax = connect.KeepAlivePeriod * MqttLimits.TicksPerSecond * 3 / 2;
         var greeting = new ConnectParameters(_clientId, signer.User, connect.CleanSession, _expirySeconds,
-            connect.WillDelayInterval, _outlet.ReceiveMax, signer.Serial, Origin);
+            connect.WillDelayInterval, _outlet.ReceiveMax, signer.Serial, OriginOf(signer));
         Order(new(HubCommandKind.Connect, Link) { Greeting = greeting, Message = will?.Encode() }, reason =>
         {
             if (reason >= Reason.Failed)

@@ -20,6 +20,7 @@ sealed class QueueService(TableTransaction tx, Input input)
 
     public JsonObject Run(string action)
     {
+        var right = Operations.ActionOf("sqs", action);
         return action switch
         {
             "CreateQueue" => Create(),
@@ -27,8 +28,8 @@ sealed class QueueService(TableTransaction tx, Input input)
             {
                 ["QueueUrl"] = UrlOf(Find(action, input.Required("QueueName"), input.Text("QueueOwnerAWSAccountId"))),
             },
-            "ListQueues" => ListAll("QueueUrls", "ListQueues", queue => UrlOf(queue)),
-            "DescribeQueues" => ListAll("Queues", "GetQueueAttributes", Summary,
+            "ListQueues" => ListAll("QueueUrls", right, queue => UrlOf(queue)),
+            "DescribeQueues" => ListAll("Queues", right, Summary,
                 queue => tx.Allows(tx.User, "sqs:GetQueueAttributes", ArnOf(queue.Name))),
             "ListDeadLetterSourceQueues" => ListSources(ArnOf(Queue().Name)),
             "DeleteQueue" => Delete(Queue()),
@@ -38,12 +39,12 @@ sealed class QueueService(TableTransaction tx, Input input)
             "TagQueue" => Retag(Queue(), tags => tags.Tagged(input.Map("Tags", Labels.ValueCharsMax))),
             "UntagQueue" => Retag(Queue(), tags => tags.Without(input.Texts("TagKeys"))),
             "ListQueueTags" => new() { ["Tags"] = Queue().Tags.ToJson().UnlessEmpty() },
-            "SendMessage" or "SendMessageBatch" => Each("SendMessage", calls => calls.Send),
-            "DeleteMessage" or "DeleteMessageBatch" => Each("DeleteMessage", calls => calls.Delete),
+            "SendMessage" or "SendMessageBatch" => Each(calls => calls.Send),
+            "DeleteMessage" or "DeleteMessageBatch" => Each(calls => calls.Delete),
             "ChangeMessageVisibility" or "ChangeMessageVisibilityBatch"
-                => Each("ChangeMessageVisibility", calls => calls.ChangeVisibility),
+                => Each(calls => calls.ChangeVisibility),
             "ReceiveMessage" => new MessageCalls(tx, Queue()).Receive(input),
-            "PeekMessages" => new MessageCalls(tx, Queue("ReceiveMessage")).Peek(input),
+            "PeekMessages" => new MessageCalls(tx, Queue()).Peek(input),
             "StartMessageMoveTask" => Redrive.Start(tx, input),
             "ListMessageMoveTasks" => Redrive.List(tx, input),
             "CancelMessageMoveTask" => Redrive.Cancel(tx, input),
@@ -52,12 +53,15 @@ sealed class QueueService(TableTransaction tx, Input input)
             _ => throw Refusal.UnknownAction(action),
         };
 
-        QueueRow Queue(string? right = null) => AtUrl(right ?? action, input.Required("QueueUrl"));
+        QueueRow Queue() => AtUrl(right, input.Required("QueueUrl"));
 
-        JsonObject Each(string single, Func<MessageCalls, Func<Input, JsonObject>> operation)
+        JsonObject Each(Func<MessageCalls, Func<Input, JsonObject>> operation)
         {
-            var calls = new MessageCalls(tx, Queue(single), Content.HopsIn(input));
-            return action == single ? operation(calls)(input) : calls.Batch(input, operation(calls));
+            var queue = Queue();
+            if (input.Flag(QueuePolicies.EventFlag))
+                QueuePolicies.RequireDeliverable(tx, queue.Name, input.Required("MessageBody", int.MaxValue));
+            var calls = new MessageCalls(tx, queue, Content.HopsIn(input));
+            return action == right ? operation(calls)(input) : calls.Batch(input, operation(calls));
         }
     }
 

@@ -49,7 +49,7 @@ sealed class ScheduleGroups(TableTransaction tx, Input input)
 
     string Permitted(string action, string name)
     {
-        tx.Authorize("scheduler:" + action, ArnOf(tx, name));
+        tx.Authorize("scheduler:" + Operations.ActionOf("scheduler", action), ArnOf(tx, name));
         return name;
     }
 

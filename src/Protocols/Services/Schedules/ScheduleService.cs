@@ -43,6 +43,7 @@ sealed class ScheduleService(TableTransaction tx, Input input)
             "GetSchedule" => Whole(Schedule(action)),
             "DeleteSchedule" => Delete([Schedule(action)]),
             "ListSchedules" => List(),
+            ScheduleRoles.ListExceptions => ScheduleRoles.Exceptions(tx, input),
             "DeleteScheduleGroup" => Delete(tx.All<ScheduleRow>($"{ScheduleRow.Prefix}{Groups.Delete()}/")),
             _ => Groups.Run(action),
         };
@@ -50,7 +51,7 @@ sealed class ScheduleService(TableTransaction tx, Input input)
 
     ScheduleRow? Find(string action)
     {
-        tx.Authorize("scheduler:" + action, Firing.ArnOf(tx, $"{GroupName}/{Name}"));
+        tx.Authorize("scheduler:" + Operations.ActionOf("scheduler", action), Firing.ArnOf(tx, $"{GroupName}/{Name}"));
         return tx.Get<ScheduleRow>($"{ScheduleRow.Prefix}{Groups.Require(GroupName).Name}/{Name}");
     }
 
@@ -61,26 +62,13 @@ sealed class ScheduleService(TableTransaction tx, Input input)
         : double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 0 and < SecondsMax
             ? (long)(seconds * 1_000) : throw Input.Wrong(name, "seconds since 1970, before the year 2200");
 
-    /// <summary>The role with which the schedule sends; null if it sends as the caller.</summary>
-    PassedRole? RoleOf(ScheduleRow? old)
-    {
-        var (arn, source) = (input.Object("Target").Text("RoleArn"), ScheduleGroups.ArnOf(tx, GroupName));
-        if (arn is not null && Roles.Pass(tx, arn, Firing.ServicePrincipal, source) is { } role)
-            return role;
-        // Neither a deleted nor a mistyped role may give a schedule the rights of whoever saves it next.
-        if (old is { Role: { } held } && Input.Parse(old.Target).Text("RoleArn") == arn)
-            return held;
-        // A schedule would outlive the session of a role.
-        return (old?.Role is null || arn is null) && Principal.RoleOf(tx.User) is null ? null
-            : throw Input.Wrong($"RoleArn '{arn}'", "the ARN of an existing role");
-    }
-
     JsonObject Save(ScheduleRow? old)
     {
         var target = Target.Validate(input.Object("Target"), tx.Account);
-        var (role, window) = (RoleOf(old), input.Object("FlexibleTimeWindow"));
-        foreach (var (action, resource) in role is null ? target.RightsIn(tx.Account) : [])
-            tx.Authorize(action, resource);
+        var role = ScheduleRoles.Resolve(tx, input.Object("Target").Text("RoleArn"), GroupName, old);
+        var window = input.Object("FlexibleTimeWindow");
+        foreach (var arn in role is null ? new[] { target.Arn, target.DeadLetters }.OfType<string>() : [])
+            Target.Authorize(tx, arn);
         if (window.Text("Mode") != "FLEXIBLE")
             window.Reject("it needs the Mode FLEXIBLE", "MaximumWindowInMinutes");
         if (Time("StartDate") > Time("EndDate"))

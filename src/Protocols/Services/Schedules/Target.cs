@@ -32,20 +32,40 @@ sealed record Target(string Arn, string Body, string? Group, string? DeadLetters
     /// <summary>The MQTT topic that an SNS ARN maps to; null for other targets.</summary>
     public static string? TopicOf(string arn) => arn.Split(':') is [_, _, "sns", _, _, var name] ? "sns/" + name : null;
 
-    /// <summary>The permission needed to send to a target.</summary>
-    public static (string Action, string Resource) RightFor(Account account, string arn)
-        => TopicOf(arn) is { } topic ? ("iot:Publish", account.Arn("iot", "topic/" + topic))
-            : FunctionArn.Parse(arn) is { } function ? (FunctionArn.InvokeAction, function.ResourceIn(account))
-            : ("sqs:SendMessage", arn);
-
-    public static bool MaySend(TableTransaction tx, string sender, string arn)
+    /// <summary>Checks that the caller may send to a target or dead-letter queue.</summary>
+    public static void Authorize(TableTransaction tx, string arn)
     {
-        var (action, resource) = RightFor(tx.Account, arn);
-        return tx.Allows(sender, action, resource);
+        if (TopicOf(arn) is { } topic)
+        {
+            tx.Authorize("iot:Publish", tx.Account.Arn("iot", "topic/" + topic));
+            tx.RequireNotDenied("sns:Publish", arn);
+        }
+        else if (FunctionArn.Parse(arn) is { } function)
+        {
+            var keys = RequestKeys.None.With(FunctionArn.ViaUrlKey, "false");
+            tx.Authorize(new(tx.RequesterOf(tx.User), FunctionArn.InvokeAction, function.ResourceIn(tx.Account), keys)
+            {
+                ImpliedResource = arn,
+            });
+        }
+        else
+            tx.Authorize("sqs:SendMessage", arn);
     }
 
-    public IEnumerable<(string Action, string Resource)> RightsIn(Account account)
-        => new[] { Arn, DeadLetters }.OfType<string>().Select(arn => RightFor(account, arn));
+    public static bool MaySend(TableTransaction tx, string sender, string arn) => tx.RunAs(sender, () =>
+    {
+        try
+        {
+            Authorize(tx, arn);
+            // Unlike the node's own calls, a schedule of the root key is subject to the queue's policy.
+            return sender != Call.Root
+                || tx.Decide(sender, "sqs:SendMessage", arn, policy: QueuePolicies.Of(tx, arn)).IsAllowed;
+        }
+        catch (Refusal refusal) when (refusal.Code == Refusal.Denied)
+        {
+            return false;
+        }
+    });
 
     static void RequireLocal(string arn, string service, Account account)
     {

@@ -90,6 +90,58 @@ public sealed class FunctionRightsTests
         Assert.Equal(Refusal.Invalid, Deploy(role.Arn + "-mistyped", "new").Code);
     }
 
+    [Fact]
+    public void A_new_role_limits_a_function_at_once_and_removing_it_needs_the_right_to_pass_it()
+    {
+        Deploy("none").Open();
+        Deploy(new ServiceRole(World, "lambda", "s3:*").Arn).Open();
+        Assert.False(MaySend(FunctionName));
+        Assert.All([1, 2], version => Assert.Equal(version == 1 ? "" : Refusal.Denied, Send(version)));
+        Assert.Equal(Refusal.Denied, Deploy("none", user: new TestUser(World, "ann", "lambda:* sqs:*")).Code);
+        Deploy("none").Open();
+        Assert.True(MaySend(FunctionName));
+    }
+
+    [Theory]
+    [InlineData("'Principal':{'AWS':'ROLE'}", true)]
+    [InlineData("'Principal':'*','Condition':{'ArnEquals':{'aws:PrincipalArn':'ROLE'}}", true)]
+    [InlineData("'Principal':'*','Condition':{'ArnEquals':{'aws:PrincipalArn':'ROLE-2'}}", false)]
+    [InlineData("'Principal':'*','Condition':{'StringNotEquals':{'aws:username':'app-f'}}", false)]
+    public void A_resource_policy_that_denies_a_role_denies_its_functions(string whom, bool isDenied)
+    {
+        var role = new ServiceRole(World, "lambda", "*");
+        Deploy(role.Arn).Open();
+        var policy = SetQueuePolicy("'Effect':'Deny'," + whom.Replace("ROLE", role.Arn));
+        Assert.Equal((isDenied, isDenied), (Send(null) == Refusal.Denied, OnBucket(policy) == Ruling.Deny));
+    }
+
+    [Fact]
+    public void A_deny_of_the_role_wins_over_a_resource_policy_that_allows_everybody()
+    {
+        Deploy(new ServiceRole(World, "lambda", "*").Arn).Open();
+        var policy = SetQueuePolicy("'Effect':'Allow','Principal':'*'");
+        Assert.Equal(("", Ruling.Allow), (Send(null), OnBucket(policy)));
+        var PolicyDocument = PolicyEngineTests.Document("'Effect':'Deny','Action':'*','Resource':'*'");
+        new Caller(World, "iam").Do("PutRolePolicy", new { RoleName = "worker", PolicyName = "no", PolicyDocument });
+        Assert.Equal((Refusal.Denied, Ruling.Deny), (Send(null), OnBucket(policy)));
+    }
+
+    string SetQueuePolicy(string statement)
+    {
+        var policy = PolicyEngineTests.Document(statement + ",'Action':'*','Resource':'*'");
+        new Caller(World, "sqs")
+            .Do("SetQueueAttributes", new { QueueUrl = "out", Attributes = new { Policy = policy } });
+        return policy;
+    }
+
+    string Send(int? version)
+        => new Caller(World, "sqs") { User = "app-f", Context = RequestContext.Internal with { AppVersion = version } }
+            .Ask("SendMessage", new { QueueUrl = "out", MessageBody = "a" }).Code;
+
+    Ruling OnBucket(string policy) => AppCalls.ReadApp(_lambda.Node.Ask(AppCalls.Get(FunctionName))).User
+        .From(World.Account.Number, RequestContext.Internal, null).Requester
+        .Decide("s3:GetObject", "arn:aws:s3:::docs/a", policy: BucketPolicy.Parse(policy, "docs").Rules).Ruling;
+
     bool MayInvoke(TestUser user, string action = Action)
     {
         var caller = Signer.Of(_lambda.Node.Ask(Signer.Question(World.Account, user.KeyId)!))!.Requester;

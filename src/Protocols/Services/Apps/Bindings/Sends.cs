@@ -28,7 +28,7 @@ static class Sends
             ? new Call(service, action, user.User, "", json)
             {
                 UserSerial = user.Serial,
-                Context = RequestContext.Internal,
+                Context = RequestContext.Internal with { AppVersion = call.App.Version },
             }
             : throw TooLarge("the messages, as JSON,", json.Length, Call.InputBytesMax);
     }

@@ -8,14 +8,18 @@ namespace QuilActors.Protocols.Services.Apps;
 /// finding a mapping needs no index.</summary>
 static class EventSourceMappings
 {
+    public const string ArnKind = "event-source-mapping";
+
     const int SerialDigits = 12, BatchSizeMax = 10;
-    const string ArnKind = "event-source-mapping", ResponseTypes = "FunctionResponseTypes";
+    const string ResponseTypes = "FunctionResponseTypes";
     const string ItemFailures = "ReportBatchItemFailures";
 
     /// <summary>The mapping that a tagging operation names by its ARN; null if it names a function.</summary>
     public static string? TaggedIn(Input input, Account account)
         => input.Text("FunctionName")?.Split(':') is ["arn", _, "lambda", _, var owner, ArnKind, var id]
             && owner == account.Number ? id : null;
+
+    public static string ArnOf(Account account, string id) => account.Arn("lambda", $"{ArnKind}:{id}");
 
     public static string TagsKey(long serial, string id) => $"{AppRows.DataPrefix(serial)}lambda/mapping-tags/{id}";
 
@@ -89,7 +93,7 @@ static class EventSourceMappings
         return new()
         {
             ["UUID"] = id,
-            ["EventSourceMappingArn"] = account.Arn("lambda", $"{ArnKind}:{id}"),
+            ["EventSourceMappingArn"] = ArnOf(account, id),
             ["EventSourceArn"] = account.Arn("sqs", trigger.Source),
             ["FunctionArn"] = new FunctionArn(manifest.FunctionName, trigger.Qualifier).In(account),
             ["BatchSize"] = trigger.BatchSize,

@@ -10,7 +10,7 @@ sealed class FunctionPermissions(TableTransaction tx, AppRow app, FunctionArn fu
 {
     public const string UrlAction = "lambda:InvokeFunctionUrl", BucketService = "s3.amazonaws.com";
 
-    const string AuthTypeKey = "lambda:FunctionUrlAuthType", ViaUrlKey = "lambda:InvokedViaFunctionUrl";
+    const string AuthTypeKey = "lambda:FunctionUrlAuthType", ViaUrlKey = FunctionArn.ViaUrlKey;
     const int CharsMax = 20 << 10;
 
     string Key => KeyOf(app, function.Qualifier ?? FunctionArn.Latest);
@@ -24,6 +24,14 @@ sealed class FunctionPermissions(TableTransaction tx, AppRow app, FunctionArn fu
     public static RequestKeys KeysOf(string action) => action == UrlAction
         ? RequestKeys.None.With(AuthTypeKey, "AWS_IAM").With(ViaUrlKey, "true")
         : RequestKeys.None.With(ViaUrlKey, "false");
+
+    public static RequestKeys KeysOfUrl(string? authType) => RequestKeys.None.With(AuthTypeKey, authType);
+
+    /// <summary>The FunctionUrlAuthType with which a statement of an exported policy was added, if any.</summary>
+    public static string? AuthTypeOf(JsonObject exported, string id) => exported["Policies"]!.AsArray()
+        .Select(stored => Input.Parse(StoredPolicy.Decode((string)stored!).Document).Objects("Statement")[0])
+        .Where(statement => statement.Text("Sid") == id)
+        .Select(statement => statement.Object("Condition").Object("StringEquals").Text(AuthTypeKey)).FirstOrDefault();
 
     /// <param name="exported">The result of <see cref="Export"/>.</param>
     public static Decision Decide(JsonObject exported, PolicyRequest request) => exported["Policies"]!.AsArray()

@@ -8,6 +8,10 @@ static class FunctionUrls
 {
     public static bool Exists(AppManifest manifest) => manifest.Function is not { UrlCreatedAt: null };
 
+    /// <summary>Null if the function has no URL.</summary>
+    public static string? AuthTypeOf(AppManifest manifest)
+        => manifest.Http.IsPublic ? "NONE" : Exists(manifest) ? "AWS_IAM" : null;
+
     public static AppManifest Create(AppManifest manifest, Input input, long now)
     {
         var settings = FunctionManifests.SettingsOf(manifest);
@@ -35,7 +39,7 @@ static class FunctionUrls
     {
         ["FunctionUrl"] = url + "/",
         ["FunctionArn"] = new FunctionArn(Require(manifest).FunctionName).In(account),
-        ["AuthType"] = manifest.Http.IsPublic ? "NONE" : "AWS_IAM",
+        ["AuthType"] = AuthTypeOf(manifest),
         ["InvokeMode"] = "BUFFERED",
         ["CreationTime"] = Labels.Time(manifest.Function?.UrlCreatedAt ?? manifest.CreatedAt),
         ["LastModifiedTime"] = Labels.Time(manifest.CreatedAt),

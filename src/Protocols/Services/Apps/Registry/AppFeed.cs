@@ -63,6 +63,9 @@ static class AppFeed
         var name = AppNames.User(app.Name);
         var user = Users.Find(tx, name) ?? new UserRow(name, name, 0, [], []);
         var manifest = JsonNode.Parse(tx.Rows[AppRows.ManifestKey(version.ManifestId)])!;
+        var principal = Principals.OfApp(user, version.Policy);
+        if (version.Role is { } role)
+            principal = ExecutionRoles.Limit(tx, principal, role);
         return new()
         {
             ["App"] = RegistryJson.ToNode(app with { Version = number }),
@@ -70,7 +73,7 @@ static class AppFeed
             ["EarlierSites"] = manifest[nameof(AppManifest.Site)] is null ? null
                 : EarlierSite.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
             ["Secrets"] = AppSecrets.Of(tx, app).ToJson(),
-            ["User"] = Signer.Write(user, "", FunctionRoles.PolicyOf(tx, version) is { } policy ? [policy] : []),
+            ["User"] = Signer.Write(principal, ""),
         };
     }
 
@@ -86,7 +89,8 @@ static class AppFeed
             Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
             EarlierSites = [.. output["EarlierSites"]?.AsArray().Select(EarlierSite.Read) ?? []],
             Secrets = RegistryJson.From<Dictionary<string, string>>(output["Secrets"]),
-            User = Signer.Read(output["User"]!.AsObject()).From("", RequestContext.Internal, null),
+            User = Signer.Read(output["User"]!.AsObject())
+                .From("", RequestContext.Internal with { AppVersion = app.Version }, null),
         };
     }
 

@@ -45,12 +45,14 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         return AppRows.Require(tx, name);
     }
 
-    void Authorize(string action, AppRow? app, string nameIfAbsent)
+    void Authorize(string action, AppRow? app, string nameIfAbsent, string? authType = null, string? mapping = null)
     {
         if (tx.User == Call.Root)
             return;
-        var function = app is null ? nameIfAbsent : AppRows.Manifest(tx, app).FunctionName;
-        tx.Authorize("lambda:" + action, AppNames.Arn(tx.Account, function));
+        var live = app is null ? null : AppRows.Manifest(tx, app);
+        var arn = AppNames.Arn(tx.Account, live?.FunctionName ?? nameIfAbsent);
+        var keys = FunctionPermissions.KeysOfUrl(authType ?? (live is null ? null : FunctionUrls.AuthTypeOf(live)));
+        tx.Authorize(new(tx.RequesterOf(tx.User), "lambda:" + action, arn, keys) { Alias = mapping });
     }
 
     JsonObject Get(AppRow app) => AppFeed.Write(tx, app, Version
@@ -70,7 +72,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         if (lease is { } id && !FileCleanup.TryEndLease(tx, id))
             return Repeated(old, id);
         var action = options.Action ?? (old is null || options.MustBeNew ? "CreateFunction" : UpdateCode);
-        Authorize(action, options.MustBeNew ? null : old, manifest.FunctionName);
+        Authorize(action, options.MustBeNew ? null : old, manifest.FunctionName, FunctionUrls.AuthTypeOf(manifest),
+            options.Mapping);
         ManifestRules.Check(manifest);
         if (options.MustBeNew && old is not null)
             throw new Refusal(AppCalls.AppExists, $"the app '{old.Name}' exists");

@@ -58,9 +58,9 @@ static class AppRights
     /// <summary>A public app lets anybody run its code, like a function URL without authentication.</summary>
     public static void RequireMayPublish(TableTransaction tx, string function)
     {
-        var arn = AppNames.Arn(tx.Account, function);
-        if (!tx.Allows(tx.User, "lambda:UpdateFunctionUrlConfig", arn))
-            tx.Authorize("lambda:CreateFunctionUrlConfig", arn);
+        var (arn, keys) = (AppNames.Arn(tx.Account, function), FunctionPermissions.KeysOfUrl("NONE"));
+        if (!tx.Allows(tx.User, "lambda:UpdateFunctionUrlConfig", arn, keys))
+            tx.Authorize("lambda:CreateFunctionUrlConfig", arn, keys);
     }
 
     static void RequireHeld(TableTransaction tx, IEnumerable<AppRight> rights)

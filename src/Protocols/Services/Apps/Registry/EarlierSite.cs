@@ -26,7 +26,8 @@ sealed record EarlierSite(AppSite Site, long Until, Signer? User)
         {
             [nameof(Site)] = RegistryJson.ToNode(one.Site),
             [nameof(Until)] = one.Retired + LifetimeMs,
-            [nameof(User)] = one is { Site.Bucket: not null, Policy: { } own } ? Signer.Write(user, "", [own]) : null,
+            [nameof(User)] = one is { Site.Bucket: not null, Policy: { } own }
+                ? Signer.Write(Principals.OfApp(user, own), "") : null,
         });
 
     public static EarlierSite Read(JsonNode? json) => new(

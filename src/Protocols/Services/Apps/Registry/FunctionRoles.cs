@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -11,8 +9,6 @@ static class FunctionRoles
     /// <summary>Applies a changed role to one function after the other.</summary>
     public const string Alarm = "app-role";
 
-    const string Service = "lambda.amazonaws.com";
-
     /// <summary>The role of a version that becomes live; null if its manifest names none that exists.</summary>
     /// <param name="held">The role that the same ARN stood for until now. Keeping it needs no iam:PassRole, and it is
     /// kept after its deletion, since the function would otherwise lose its limit.</param>
@@ -21,7 +17,7 @@ static class FunctionRoles
         if (manifest.Function is not { } function || (held is not null && Exists(tx, held.Role)))
             return held;
         var source = AppNames.Arn(tx.Account, manifest.FunctionName);
-        if (Roles.Pass(tx, function.Role, Service, source) is not { } role)
+        if (Roles.Pass(tx, function.Role, ExecutionRoles.Service, source) is not { } role)
             return held;
         tx.PutIndex(IndexOf(role.Name) + TableTransaction.Sorted(app.Serial));
         return new(role, source);
@@ -50,22 +46,18 @@ static class FunctionRoles
 
     /// <summary>The part of a version's policy that its role allows; null if that is nothing.</summary>
     public static string? PolicyOf(TableTransaction tx, AppVersionRow version)
-    {
-        if (version is not { Policy: { } text, Role: { } held })
-            return version.Policy;
-        if (TryAssume(tx, held) is not { } role)
-            return null;
-        var policy = JsonNode.Parse(text)!;
-        var statements = policy["Statement"]!.AsArray();
-        foreach (var statement in statements)
-        {
-            if ((string)statement!["Resource"]! is var resource && resource != GraphNames.OwnArn)
-                ActionsOf(statement).RemoveAll(action => !Delegation.AllowsAll(role, (string)action!, resource));
-        }
-        statements.RemoveAll(statement => ActionsOf(statement).Count == 0);
-        return statements.Count == 0 ? null : policy.ToJsonString();
+        => version is { Policy: { } text, Role: { } role }
+            ? ExecutionRoles.AllowedPart(tx, text, role) : version.Policy;
 
-        static JsonArray ActionsOf(JsonNode? statement) => statement!["Action"]!.AsArray();
+    /// <inheritdoc cref="TableTransaction.FindExecutionRole"/>
+    public static VersionRole? OfUser(TableTransaction tx, string user, int? version)
+    {
+        var prefix = AppNames.User("");
+        if (!user.StartsWith(prefix, StringComparison.Ordinal)
+            || AppRows.Find(tx, user[prefix.Length..]) is not { } app)
+            return null;
+        return (tx.Get<AppVersionRow>(AppRows.VersionKey(app.Serial, version ?? app.Version))
+            ?? AppRows.Version(tx, app.Serial, app.Version)).Role;
     }
 
     static bool Exists(TableTransaction tx, PassedRole role) => Roles.Table.Find(tx, role.Serial) is not null;
@@ -76,18 +68,5 @@ static class FunctionRoles
     {
         if (tx.Rows.Under(prefix, TableTransaction.Sorted(serial)).FirstOrDefault() is { } next)
             tx.SetAlarm(tx.Now, Alarm, next.Key);
-    }
-
-    static Requester? TryAssume(TableTransaction tx, VersionRole held)
-    {
-        try
-        {
-            var session = Roles.Assume(tx, held.Role, Service, held.Function, "lambda");
-            return new(session, tx.Account.Number, RequestContext.Internal);
-        }
-        catch (Refusal refusal) when (refusal.Code == Refusal.Denied)
-        {
-            return null;
-        }
     }
 }

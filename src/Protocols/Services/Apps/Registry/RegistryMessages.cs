@@ -17,6 +17,9 @@ sealed record DeployOptions
     /// <summary>The Lambda operation that the deployer must be allowed on the app. The default is CreateFunction for
     /// a new app, and otherwise UpdateFunctionCode.</summary>
     public string? Action { get; init; }
+
+    /// <summary>The ARN of the event source mapping that it changes, which policies may name instead.</summary>
+    public string? Mapping { get; init; }
 }
 
 /// <summary>An app with its live manifest.</summary>

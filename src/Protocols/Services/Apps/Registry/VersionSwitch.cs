@@ -63,6 +63,8 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
         var arn = manifest.Function?.Role;
         var isUnchanged = _old?.Function?.Role == arn;
         var role = FunctionRoles.Bind(tx, app, manifest, version.Role ?? (isUnchanged ? live : null));
+        if (role is null && live is not null)
+            Roles.AuthorizeRemoval(tx, live.Role, ExecutionRoles.Service);
         // A typing mistake must not leave the function without a limit.
         return role is null && !isUnchanged && arn is not (null or "none")
             ? throw Input.Wrong($"the role '{arn}'", "the ARN of an existing role, or 'none' for no limit") : role;

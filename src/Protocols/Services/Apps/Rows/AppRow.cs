@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Services.Access;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>An app and the pointer to its live version. Times are milliseconds since 1970.</summary>
@@ -30,6 +28,3 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
     /// <summary>The execution role that limits <see cref="Policy"/>; null if there is none.</summary>
     public VersionRole? Role { get; init; }
 }
-
-/// <param name="Function">The ARN for which the role is assumed.</param>
-sealed record VersionRole(PassedRole Role, string Function);

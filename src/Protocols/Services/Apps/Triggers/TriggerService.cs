@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Services.Schedules;
 
@@ -64,6 +65,7 @@ sealed class TriggerService(TableTransaction tx, Input input)
             {
                 ["QueueUrl"] = routed.Target.Split(':')[^1],
                 ["MessageBody"] = routed.Body,
+                [QueuePolicies.EventFlag] = true,
                 [nameof(Content.Hops)] = routed.Hops,
             }));
         return [];
