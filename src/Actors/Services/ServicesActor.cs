@@ -10,6 +10,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services.Schedules;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using Answer = QuilActors.Protocols.Os.Services.Answer;
@@ -80,7 +81,10 @@ sealed class ServicesActor : Keeper
         Receive<ReadTable>(_ => Read(Sender));
         Receive<MakeCall>(call =>
         {
-            if (Table() is { } table)
+            // A diagnosis must not start the table.
+            if (call.Call.Action == ScheduleRoles.ListExceptions && !_hasTable && _early is null)
+                Sender.Tell(new CallAnswered(Answer.Of(ScheduleRoles.OfEmptyTable())));
+            else if (Table() is { } table)
                 table.Forward(call);
             else
                 Sender.Tell(TableActor.Stopped);

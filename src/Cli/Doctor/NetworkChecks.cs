@@ -51,6 +51,9 @@ static class NetworkChecks
         findings.AddRange(Clock([.. answers.Select(static one => one.Status).OfType<NodeStatus>()]));
         if (await LevelAsync(layout.Nodes.Where((_, index) => answers[index].Status is not null), cancel) is { } level)
             findings.Add(level);
+        if (Array.FindIndex(answers, static one => one.Status?.Health?.Ready == true) is >= 0 and var ready
+            && await RoleCheck.RunAsync(layout.Nodes[ready], AnswerWithin, cancel) is { } roles)
+            findings.Add(roles);
         findings.AddRange(Ports(silent));
         if (layout.NodeCount - former.Count is > 0 and var expected)
             findings.Add(Quorum(expected, expected - silent.Count));
