@@ -94,11 +94,11 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     /// <param name="hashes">The candidates for deletion.</param>
     /// <param name="isOrphan">Whether the blob at an index goes although no atom ever named it, given the time of the
     /// oldest op in the shards.</param>
-    /// <returns>False if not all shards answered, as while one is starting: nothing was deleted.</returns>
+    /// <returns>False if nothing may be deleted yet: the member is read-only, or a shard did not answer.</returns>
     async Task<bool> DeleteAsync(Bytes32[] hashes, Func<int, Instant?, bool> isOrphan)
     {
         if (FenceStatus.Of(Context.System).Fence is not null)
-            return true;
+            return false;
         object answer;
         try
         {
