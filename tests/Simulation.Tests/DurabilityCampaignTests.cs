@@ -6,7 +6,10 @@ namespace QuilActors.Simulation.Tests;
 public sealed class DurabilityCampaignTests
 {
     static readonly string[] Incidents =
-        ["crashes", "partitions", "wiped-disks", "restored-disks", "damaged-blocks", "wrong-clocks", "member-changes"];
+    [
+        "crashes", "partitions", "wiped-disks", "restored-disks", "damaged-blocks", "wrong-clocks", "member-changes",
+        "old-backups",
+    ];
 
     readonly SimCatalog _catalog = new();
 
@@ -31,6 +34,7 @@ public sealed class DurabilityCampaignTests
     [InlineData("damaged-blocks", 1, "block-damaged")]
     [InlineData("wrong-clocks", 3, "clock-ahead")]
     [InlineData("member-changes", 10, "member-left")]
+    [InlineData("old-backups", 1, "all-members-restored")]
     [Trait("speed", "slow")]
     public void Acknowledged_data_survives(string incident, ulong seed, string hit)
     {

@@ -9,6 +9,31 @@ namespace QuilActors.Simulation.Tests;
 public sealed class HistoryChecksTests
 {
     [Theory]
+    [InlineData(Operation.Absent, false)]
+    [InlineData("kept", true)]
+    [InlineData("either", true)]
+    [InlineData("lost", false)]
+    public void A_rollback_excuses_only_the_writes_after_its_backup(string value, bool isAllowed)
+    {
+        List<Operation> history =
+        [
+            At(1, OperationKind.Write, "kept"), At(3, OperationKind.Write, "either"),
+            At(5, OperationKind.Write, "lost"), At(6, OperationKind.Read, "lost"),
+        ];
+
+        history.ForEach(operation => operation.RollBack(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(4)));
+
+        Assert.Equal(isAllowed, HistoryChecks.Register([.. history, At(8, OperationKind.Read, value)]) is null);
+
+        static Operation At(int second, OperationKind kind, string value)
+        {
+            var operation = new Operation(kind, "n1", TimeSpan.FromSeconds(second)) { Value = value };
+            operation.Finish(OperationResult.Ok, operation.Start);
+            return operation;
+        }
+    }
+
+    [Theory]
     [InlineData(true, "0 1 r -; 2 3 w a; 4 5 r a; 6 7 w -; 8 9 r -")]
     [InlineData(true, "0 1 w a; 2 9 w b; 3 4 r b; 5 6 r a")]
     [InlineData(true, "0 1 w? a; 2 3 w b; 4 5 r b; 6 7 r a")]

@@ -104,7 +104,10 @@ public sealed class SimNode
     internal Action<SimNodeContext> Build { get; }
 
     /// <summary>It does not follow the chain under test: a holder, or a node of another network.</summary>
-    internal bool IsHolder { get; init; }
+    internal bool IsHolder { get; set; }
+
+    /// <summary>While set, not even the end of the faults starts it.</summary>
+    internal bool StaysDown { get; set; }
 
     /// <summary>Set for a node of another network. It sees the node's messages in place of the world's checks, which
     /// assume one chain.</summary>
@@ -129,7 +132,7 @@ public sealed class SimNode
 
     internal void Start()
     {
-        if (Process is not null || IsRemoved)
+        if (Process is not null || IsRemoved || StaysDown)
             return;
         var process = new SimProcess(_world, this, _lives++);
         Process = process;

@@ -319,6 +319,8 @@ public sealed class World : IDisposable
         _core = null;
     }
 
+    internal void SetInCore(SimNode node, bool isInCore) => (node.IsHolder, _core) = (!isInCore, null);
+
     internal void Record(int node, TraceKind kind, TraceName name, ulong payload)
     {
         if (Options.TraceHash)

@@ -22,6 +22,9 @@ sealed class BlockLedger(World world, IReadOnlyList<SimHolder> holders)
     /// </summary>
     readonly HashSet<Bytes32> _ended = [];
 
+    /// <summary>Set from a restore of old disks until the operator has dealt with it.</summary>
+    public bool IsSuspended { get; set; }
+
     int Majority => (world.Core.Count / 2) + 1;
 
     /// <summary>The live blocks whose atoms have reached a majority.</summary>
@@ -36,6 +39,14 @@ sealed class BlockLedger(World world, IReadOnlyList<SimHolder> holders)
         });
         if (world.Options.BuiltIn)
             world.Every(TimeSpan.FromSeconds(0.5), Check);
+    }
+
+    /// <summary>Starts again from the atoms that the members report when they next start.</summary>
+    public void Forget()
+    {
+        _blocks.Clear();
+        _living.Clear();
+        _ended.Clear();
     }
 
     /// <summary>Describes a block whose stripes all lack a piece; null if there is none.</summary>
@@ -79,6 +90,8 @@ sealed class BlockLedger(World world, IReadOnlyList<SimHolder> holders)
     /// </summary>
     void Check()
     {
+        if (IsSuspended)
+            return;
         var stripes = Count();
         foreach (var block in Acknowledged.Where(block => world.Core.Any(node
             => node.Blobs.Deleted.Contains(block.Hash) && !node.Blobs.IsIntact(block.Hash))))

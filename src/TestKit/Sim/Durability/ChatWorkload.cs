@@ -77,7 +77,7 @@ sealed class ChatWorkload(Cluster cluster, Incidents incidents)
             if (arrived.Take(index).FirstOrDefault(earlier => earlier == line || line.Precedes(earlier)) is { } other)
                 cluster.Check(InOrder, SubjectOf(sender), $"{recipient} received {line} after {other}");
         }
-        return sent.Except(arrived).FirstOrDefault(line => line.IsOk
+        return sent.Except(arrived).FirstOrDefault(line => line.IsOk && line.Start > cluster.RolledBackAt
             && line.Start > incidents.DiskLostAt(sender) && line.Start > incidents.DiskLostAt(recipient));
     }
 }

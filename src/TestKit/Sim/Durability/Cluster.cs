@@ -50,6 +50,15 @@ sealed class Cluster
     /// <summary>The final reads of the workloads. Each returns what is still missing, or null.</summary>
     public List<Func<Task<string?>>> Audits { get; } = [];
 
+    /// <summary>Reads of all data that may be repeated while clients run. Each returns what it could not read.
+    /// </summary>
+    public List<Func<Task<string?>>> Rereads { get; } = [];
+
+    /// <summary>When all members last returned to an earlier state.</summary>
+    public TimeSpan RolledBackAt { get; private set; }
+
+    public event Action? RolledBack;
+
     /// <summary>The history that a failure report shows.</summary>
     public string? Suspect { get; set; }
 
@@ -95,6 +104,30 @@ sealed class Cluster
             return;
         Suspect = subject;
         World.Break(check, $"{subject}: {violation}");
+    }
+
+    /// <summary>Records that all members have returned to an earlier state.</summary>
+    /// <param name="keptUntil">It must have what was acknowledged before this time.</param>
+    /// <param name="lostFrom">It must not have what was started after this time.</param>
+    public void RollBack(TimeSpan keptUntil, TimeSpan lostFrom)
+    {
+        foreach (var operation in _histories.Values.SelectMany(history => history))
+            operation.RollBack(keptUntil, lostFrom);
+        RolledBackAt = World.Now;
+        RolledBack?.Invoke();
+    }
+
+    /// <summary>Reads everything during an incident, before clients overwrite what it may have lost.</summary>
+    public async Task RereadAsync()
+    {
+        foreach (var reread in Rereads)
+        {
+            while (await reread() is { } missing)
+            {
+                Incident = missing;
+                await SleepAsync(5);
+            }
+        }
     }
 
     public void RecordFault(string description)
@@ -156,12 +189,23 @@ sealed class Cluster
         }
     });
 
-    /// <returns>Null if the node is down, dies or does not answer in time.</returns>
+    /// <returns>Null if the node is down, is a hidden <see cref="StaleCopy"/>, dies or does not answer in time.
+    /// </returns>
     public Task<object?> AskAsync(SimNode node, Func<NodeActors, IActorRef> target, object request)
         => RunAsync(node, async actors => await Asking.Ask<object>(target(actors), request, Deadlines.Files));
 
     /// <inheritdoc cref="AskAsync"/>
-    public Task<object?> RunAsync(SimNode node, Func<NodeActors, Task<object?>> request)
+    public async Task<object?> RunAsync(SimNode node, Func<NodeActors, Task<object?>> request)
+    {
+        var answer = node.ForeignObserver is null ? await ProbeAsync(node, request) : null;
+        return node.ForeignObserver is null ? answer : null;
+    }
+
+    /// <summary>Like <see cref="AskAsync"/>, but it also reaches hidden nodes.</summary>
+    public Task<object?> ProbeAsync(SimNode node, Func<NodeActors, IActorRef> target, object request)
+        => ProbeAsync(node, async actors => await Asking.Ask<object>(target(actors), request, Deadlines.Files));
+
+    public Task<object?> ProbeAsync(SimNode node, Func<NodeActors, Task<object?>> request)
     {
         if (node is not { IsUp: true, View: HouseView view, Process: { } process })
             return Task.FromResult<object?>(null);

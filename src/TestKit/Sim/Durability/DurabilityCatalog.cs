@@ -9,6 +9,8 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// <summary>The scenario names of the checked clients, the incidents and their checks.</summary>
 static class DurabilityCatalog
 {
+    public const int DeleteAfterSeconds = 20;
+
     const string Chat = "chat", AppActors = "actors", Triggers = "triggers", Jobs = "jobs";
     const string NobodyIsKicked = "nobody-is-kicked";
 
@@ -41,10 +43,15 @@ static class DurabilityCatalog
         ("damaged-blocks", Incident(incidents => incidents.DamageAsync())),
         ("wrong-clocks", Incident(incidents => incidents.WrongClockAsync())),
         ("member-changes", Incident(incidents => incidents.ChangeMembersAsync())),
+        (AccountIncidents.OldBackups, AccountIncident(run => Account(run).RestoreAllAsync())),
+        (AccountIncidents.SecondCopies, AccountIncident(run => Account(run).RunSecondCopyAsync())),
+        (MarketFaults.EmptyEscrows, AccountIncident(run => StorageOperator.Of(run).Market!.RunOutAsync())),
         ("shard-splits", (run, settings) => Cluster.Of(run).AddClients(settings, StorageOperator.Of(run).SplitAsync)),
         ("holder-crashes", HolderFault(faults => faults.CrashAsync())),
         ("holder-wipes", HolderFault(faults => faults.WipeAsync())),
         ("holder-rollbacks", HolderFault(faults => faults.RollBackAsync())),
+        ("holder-old-logs", HolderFault(faults => faults.LoseLogsAsync())),
+        ("holder-unmounts", HolderFault(faults => faults.UnmountAsync())),
         ("holder-damage", HolderFault(faults => faults.DamageAsync())),
         ("holder-full-disks", HolderFault(faults => faults.FillAsync())),
         ("holder-drains", HolderFault(faults => faults.DrainAsync())),
@@ -58,6 +65,7 @@ static class DurabilityCatalog
         ObjectWorkloads.OneWinner, ServiceWorkloads.InOrder, ServiceWorkloads.KeysSurvive, ServiceWorkloads.TokensRise,
         ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder, RecordWorkloads.Survive,
         GraphWorkloads.SumKept, GraphWorkloads.BookedOnce, GraphWorkloads.Survive,
+        AccountIncidents.Restorable, StaleCopy.Stops,
     ];
 
     static readonly string[] HitNames =
@@ -78,7 +86,10 @@ static class DurabilityCatalog
         Incidents.Left,
         UpgradeOperator.Upgraded, StorageOperator.Split, BlockLedger.Released, BlockLedger.Retired, BlockLedger.Removed,
         HolderFaults.Crashed, HolderFaults.Wiped, HolderFaults.RolledBack, HolderFaults.Damaged, HolderFaults.Full,
-        HolderFaults.Drained, MarketFaults.Halted, MarketFaults.Departed,
+        HolderFaults.Drained, MarketFaults.Halted, MarketFaults.Departed, MarketFaults.RanOut,
+        HolderFaults.LogLost, HolderFaults.Unmounted, StorageOperator.Pruned, StaleCopy.Wrote,
+        AccountIncidents.AllRestored, AccountIncidents.OldKept, AccountIncidents.NewerFound,
+        AccountIncidents.PhraseUsed, AccountIncidents.TwoCopies,
     ];
 
     public static void Register(
@@ -115,7 +126,11 @@ static class DurabilityCatalog
                 FlushBytes = 8 << 10,
                 Dials = int.MaxValue,
                 ShardBits = 1,
-                Storage = settings.Storage with { StripeAfter = TimeSpan.FromSeconds(4) },
+                Storage = settings.Storage with
+                {
+                    StripeAfter = TimeSpan.FromSeconds(4),
+                    DeleteAfter = TimeSpan.FromSeconds(DeleteAfterSeconds),
+                },
                 Heartbeat = 2 * settings.Heartbeat,
                 Chain = settings.Chain with
                 {
@@ -138,6 +153,12 @@ static class DurabilityCatalog
 
     static Action<ScenarioRun, WorkloadSettings> HolderFault(Func<HolderFaults, Task> fault) => (run, settings)
         => run.Part(_ => new HolderFaults(Cluster.Of(run), StorageOperator.Of(run))).Add(settings, fault);
+
+    static Action<ScenarioRun, WorkloadSettings> AccountIncident(Func<ScenarioRun, Task> incident)
+        => (run, settings) => IncidentsOf(run).Add(settings, _ => incident(run));
+
+    static AccountIncidents Account(ScenarioRun run) => run.Part(_ => new AccountIncidents(
+        Cluster.Of(run), run.Part<HouseNetwork>(), run.Scenario.Holders > 0 ? StorageOperator.Of(run) : null));
 
     static Incidents IncidentsOf(ScenarioRun run) => run.Part(_ => new Incidents(Cluster.Of(run)));
 

@@ -10,12 +10,13 @@ namespace QuilActors.TestKit.Sim.Durability;
 sealed class HolderFaults(Cluster cluster, StorageOperator storage)
 {
     public const string Crashed = "holder-crashed", Wiped = "holder-wiped", RolledBack = "holder-rolled-back",
-        Damaged = "piece-damaged", Full = "holder-full", Drained = "holder-drained";
+        Damaged = "piece-damaged", Full = "holder-full", Drained = "holder-drained", LogLost = "holder-log-lost",
+        Unmounted = "holder-unmounted";
 
     readonly SimRandom _random = cluster.World.Stream("holder-faults");
     readonly IncidentSchedule<HolderFaults> _schedule = new(cluster, cluster.World.Stream("holder-faults"));
 
-    SimHolder[] Shuffled => _random.Shuffle(storage.Network.Holders.Where(holder => !holder.Node.IsRemoved));
+    SimHolder[] Shuffled => _random.Shuffle(storage.Holders);
 
     public MarketFaults Market => storage.Market!;
 
@@ -29,8 +30,7 @@ sealed class HolderFaults(Cluster cluster, StorageOperator storage)
     /// <summary>Any number of holders go down, sometimes for long enough to count as lost.</summary>
     public async Task CrashAsync()
     {
-        var all = Shuffled;
-        var victims = all[..(_random.Chance(0.5) ? 1 : 1 + _random.Below(all.Length))];
+        var victims = _random.Chance(0.5) ? Shuffled[..1] : Several();
         Record(Crashed, $"kill {string.Join<SimHolder>(',', victims)}");
         Array.ForEach(victims, holder => holder.Node.Crash(CrashMode.LoseUnsynced));
         await cluster.SleepAsync(_random.Pick([1, 5, 15, 40]));
@@ -55,6 +55,46 @@ sealed class HolderFaults(Cluster cluster, StorageOperator storage)
         holder.Node.ReplaceDisk(null);
         holder.Disk = backup;
         Start(holder);
+    }
+
+    /// <summary>Any number of holders keep their pieces, but restart with an old deal log or none.</summary>
+    public async Task LoseLogsAsync()
+    {
+        var victims = Several().Select(holder => (holder, _random.Chance(0.5) ? holder.Disk.Log.ToArray() : []))
+            .ToList();
+        await cluster.SleepAsync(5 + _random.Below(15));
+        foreach (var (holder, log) in victims)
+        {
+            Record(LogLost, $"kill {holder} and give it an old deal log of {log.Length} records");
+            holder.Node.Crash(CrashMode.LoseUnsynced);
+            holder.Disk.ReplaceLog(log);
+            Start(holder);
+        }
+        await cluster.SleepAsync(10);
+    }
+
+    /// <summary>Any number of holders start on an empty mount point, and later get their disks back. One may get a new
+    /// disk instead.</summary>
+    public async Task UnmountAsync()
+    {
+        var victims = Several();
+        foreach (var holder in victims)
+        {
+            Record(Unmounted, $"kill {holder} and unmount its disk");
+            holder.Node.Crash(CrashMode.LoseUnsynced);
+            holder.Unmount();
+            Start(holder);
+        }
+        await cluster.SleepAsync(_random.Pick([10, 20, 40]));
+        foreach (var holder in victims)
+        {
+            var isReplaced = holder == victims[0] && storage.Code.Parity > 0 && _random.Chance(0.3);
+            cluster.Note($"kill {holder} and {(isReplaced ? "accept a new disk" : "mount its disk")}");
+            holder.Node.Crash(CrashMode.LoseUnsynced);
+            if (isReplaced) holder.AcceptDisk();
+            else holder.Mount();
+            Start(holder);
+        }
     }
 
     public Task DamageAsync()
@@ -98,15 +138,19 @@ sealed class HolderFaults(Cluster cluster, StorageOperator storage)
 
     async Task RunAsync()
     {
-        while (storage.Activity is not null || storage.Network.Holders.All(holder => holder.Disk.Pieces.Count == 0))
+        while (!storage.IsSetUp || storage.Network.Holders.All(holder => holder.Disk.Pieces.Count == 0))
             await cluster.SleepAsync(1);
-        while ((storage.Activity = await _schedule.NextAsync()) is not null)
+        while (await _schedule.NextAsync() is { } kind)
         {
-            await _schedule.RunDueAsync(this);
-            await storage.AwaitRepairsAsync();
-            storage.Activity = null;
+            await storage.ExclusivelyAsync(kind, async () =>
+            {
+                await _schedule.RunDueAsync(this);
+                await storage.AwaitRepairsAsync();
+            });
         }
     }
+
+    SimHolder[] Several() => Shuffled[..(1 + _random.Below(storage.Holders.Length))];
 
     void Start(SimHolder holder)
     {

@@ -1,4 +1,6 @@
 using QuilActors.Actors;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
@@ -9,8 +11,8 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// <see cref="HolderFaults"/>.</summary>
 sealed class MarketFaults(Cluster cluster, StorageOperator storage)
 {
-    public const string Halts = "market-halts", Departures = "holder-departures";
-    public const string Halted = "market-halted", Departed = "holder-departed";
+    public const string Halts = "market-halts", Departures = "holder-departures", EmptyEscrows = "empty-escrows";
+    public const string Halted = "market-halted", Departed = "holder-departed", RanOut = "money-ran-out";
 
     /// <summary>Less than the account would like, so that the budget decides the limits.</summary>
     const ulong Budget = 60 * SimMarket.RentPerMiB;
@@ -19,7 +21,14 @@ sealed class MarketFaults(Cluster cluster, StorageOperator storage)
     readonly SimRandom _random = cluster.World.Stream("market-faults");
     readonly AccountKey _account = new(storage.Network.ClusterKey.Span);
 
-    public static bool AreIn(Scenario scenario) => scenario.Workload.Any(one => one.Kind is Halts or Departures);
+    public MarketFile File => _market.File;
+
+    IEnumerable<ChainDeal> Deals => _market.State.Deals.Where(deal => deal.Account == _account.PublicKey);
+
+    ulong LeastRent => (ulong)storage.Holders.Length * SimMarket.RentPerMiB;
+
+    public static bool AreIn(Scenario scenario)
+        => scenario.Workload.Any(one => one.Kind is Halts or Departures or EmptyEscrows);
 
     /// <summary>Opens the market, and funds the holders and the account.</summary>
     public async Task<JoinMarket> OpenAsync(int holders)
@@ -57,6 +66,33 @@ sealed class MarketFaults(Cluster cluster, StorageOperator storage)
         cluster.World.Remove(holder.Node);
     }
 
+    /// <summary>The owner spends the money and switches the members off until the rent is overdue. Everything must
+    /// still be readable, the status must ask for money, and paying it must end the holders' notice.</summary>
+    public Task RunOutAsync() => storage.ExclusivelyAsync(EmptyEscrows, async () =>
+    {
+        await storage.MakeRecoveryPointAsync();
+        // The escrow keeps a term's rent for the limits, so they must be low for it to run out soon.
+        await storage.CommandAsync(new JoinMarket(null, LeastRent));
+        await UntilAsync("the limits fall", () => _market.RentOfLimits(_account.PublicKey) <= LeastRent);
+        cluster.RecordFault("switch the members off and spend the account's money");
+        SwitchMembers(isOn: false);
+        await _market.SpendAsync(_account);
+        await UntilAsync("most holders give notice", () => Deals.Count(deal => deal.Arrears > 0) > storage.Code.Parity);
+        cluster.RecordFault("the rent is overdue; start the members");
+        cluster.World.Hit(RanOut);
+        SwitchMembers(isOn: true);
+        await storage.CommandAsync(new GetStorageStatus(), status => StorageOperator.Says(status, "send QUIL to"));
+        await cluster.SleepAsync(_random.Below(40));
+        await cluster.RereadAsync();
+        cluster.RecordFault("pay the rent");
+        await _market.PayAsync(_account.PublicKey, 10 * Budget);
+        await storage.CommandAsync(new JoinMarket(null, Budget));
+        await UntilAsync("the arrears are collected", () => Deals.All(deal => deal.Arrears == 0));
+        // A holder takes its pieces only after withdrawing the notice.
+        await storage.MakeRecoveryPointAsync();
+        await storage.AwaitRepairsAsync();
+    });
+
     /// <returns>Null once rent has been paid, the limits keep the budget, and the holders bill their pieces.</returns>
     public string? Unsettled()
     {
@@ -68,5 +104,22 @@ sealed class MarketFaults(Cluster cluster, StorageOperator storage)
         return storage.Network.Holders.FirstOrDefault(holder => holder.Disk.Pieces.Count > 0
             && state.DealOf(account, holder.Identity.PublicKey) is { LimitBytes: > 0, PaidBytes: 0 }) is { } unpaid
             ? $"{unpaid} has committed none of its pieces" : null;
+    }
+
+    void SwitchMembers(bool isOn)
+    {
+        foreach (var node in cluster.Nodes)
+        {
+            node.StaysDown = !isOn;
+            if (isOn) node.Start();
+            else node.Crash(CrashMode.KeepJournal);
+        }
+    }
+
+    async Task UntilAsync(string what, Func<bool> holds)
+    {
+        cluster.RecordFault($"wait until {what}");
+        while (!holds())
+            await cluster.SleepAsync(1);
     }
 }

@@ -24,12 +24,13 @@ sealed class ObjectClient
     readonly List<ObjectPath> _paths = [];
     readonly Dictionary<string, byte[]> _contents = [];
     readonly Dictionary<string, string> _valuesByETag = [];
-    readonly HashSet<(SimNode, ObjectPath)> _audited = [];
 
     public ObjectClient(Cluster cluster)
     {
         _cluster = cluster;
-        cluster.Audits.Add(AuditAsync);
+        var audited = new HashSet<(SimNode, ObjectPath)>();
+        cluster.Audits.Add(() => AuditAsync(cluster.Nodes, audited));
+        cluster.Rereads.Add(() => AuditAsync([cluster.Nodes[^1]], []));
     }
 
     /// <summary>Makes unique content and returns its name.</summary>
@@ -170,18 +171,18 @@ sealed class ObjectClient
         }
     }
 
-    async Task<string?> AuditAsync()
+    async Task<string?> AuditAsync(IReadOnlyList<SimNode> nodes, HashSet<(SimNode, ObjectPath)> audited)
     {
-        foreach (var node in _cluster.Nodes)
+        foreach (var node in nodes)
         {
-            foreach (var paths in _paths.FindAll(path => !_audited.Contains((node, path))).Chunk(32))
+            foreach (var paths in _paths.FindAll(path => !audited.Contains((node, path))).Chunk(32))
             {
                 var reads = await Task.WhenAll(paths.Select(path => GetAsync(node, path)));
                 foreach (var (path, read) in paths.Zip(reads))
                 {
                     if (read.Remark is not null)
                         return $"{_cluster.Suspect = $"{path}"} is unreadable: {read}";
-                    _audited.Add((node, path));
+                    audited.Add((node, path));
                 }
             }
         }

@@ -12,7 +12,9 @@ sealed class ObjectWorkloads(Cluster cluster)
         BucketGone = "bucket-deleted", LifecycleRan = "lifecycle-ran", OneWinner = "races-have-one-winner",
         Completed = "upload-completed", Aborted = "upload-aborted";
 
-    const string Plain = "plain", Expiring = "expiring";
+    public const string Plain = "plain";
+
+    const string Expiring = "expiring";
     const string ThirtyDays = "<LifecycleConfiguration><Rule><ID>month</ID><Filter><Prefix></Prefix></Filter>"
         + "<Status>Enabled</Status><Expiration><Days>30</Days></Expiration></Rule></LifecycleConfiguration>";
 

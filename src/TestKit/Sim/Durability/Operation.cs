@@ -56,6 +56,15 @@ sealed class Operation(OperationKind kind, string node, TimeSpan start)
 
     public void Finish(OperationResult result, TimeSpan at) => (Result, End) = (result, at);
 
+    /// <inheritdoc cref="Cluster.RollBack"/>
+    public void RollBack(TimeSpan keptUntil, TimeSpan lostFrom)
+    {
+        if (End < keptUntil || Result == OperationResult.Aborted)
+            return;
+        Remark = $"{Result} before a rollback";
+        Result = Kind == OperationKind.Read || Start > lostFrom ? OperationResult.Aborted : OperationResult.Unknown;
+    }
+
     /// <summary>Whether it was acknowledged before the other one started.</summary>
     public bool Precedes(Operation other) => IsOk && End < other.Start;
 

@@ -27,7 +27,13 @@ sealed class UpgradeOperator(Cluster cluster, Scenario scenario)
         await UpgradeAsync();
     });
 
-    public Task UpgradeAsync() => _upgrade ??= RepeatAsync();
+    /// <summary>The upgrade is repeated if an old backup undoes it.</summary>
+    public Task UpgradeAsync()
+    {
+        if (_upgrade is null)
+            cluster.RolledBack += () => cluster.Spawn(RepeatAsync);
+        return _upgrade ??= RepeatAsync();
+    }
 
     /// <returns>Null if no upgrade was started, or all nodes run at the highest level.</returns>
     public string? Unfinished() => _upgrade is null || (_upgrade.IsCompleted

@@ -17,7 +17,8 @@ sealed class ChainInvariants
     {
         _world = world;
         Finality = new FinalityChecks(world, network.Genesis.Profile.CheckpointFrames) { IsOn = world.Options.BuiltIn };
-        Signed = new EquivocationChecks(world, network.Genesis) { IsOn = world.Options.BuiltIn };
+        Signed = new EquivocationChecks(world, network) { IsOn = world.Options.BuiltIn };
+        network.Rewound += Finality.Rewind;
         if (world.Options.BuiltIn)
             WatchTurns(new ReelChecks(world), network);
     }
@@ -28,6 +29,7 @@ sealed class ChainInvariants
 
     void WatchTurns(ReelChecks reels, HouseNetwork network)
     {
+        network.Rewound += reels.Rewind;
         var frames = new FrameChecks(_world, network, reels);
         var ledgers = new LedgerChecks(_world, frames, reels);
         SimNode? at = null;

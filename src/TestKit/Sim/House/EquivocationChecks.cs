@@ -15,10 +15,12 @@ sealed class EquivocationChecks
     readonly World _world;
     readonly Dictionary<(SimNode Node, int Wipes), Signed> _signed = [];
 
-    public EquivocationChecks(World world, Genesis genesis)
+    public EquivocationChecks(World world, HouseNetwork network)
     {
         _world = world;
-        var (frames, votes) = (TopicNames.Frames(genesis), TopicNames.Votes(genesis));
+        (string, string) Topics() => (TopicNames.Frames(network.Genesis), TopicNames.Votes(network.Genesis));
+        var (frames, votes) = Topics();
+        network.Rewound += _ => (frames, votes) = Topics();
         world.On<Publish>((node, publish) =>
         {
             if (!IsOn || (publish.Topic != frames && publish.Topic != votes))

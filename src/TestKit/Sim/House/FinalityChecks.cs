@@ -31,8 +31,18 @@ sealed class FinalityChecks
     /// <summary>Whether a breach fails the run.</summary>
     public bool IsOn { get; set; }
 
+    public ulong Highest => _final.Keys.LastOrDefault();
+
     /// <summary>Whether every core node knows a final frame above this number.</summary>
     public bool GoesOn(ulong above) => _world.Core.All(node => StateOf(node).Final > above);
+
+    /// <summary>Forgets the final frames above this number.</summary>
+    public void Rewind(ulong frame)
+    {
+        _lines.Clear();
+        foreach (var number in _final.Keys.Where(number => number > frame).ToList())
+            _final.Remove(number);
+    }
 
     void OnFinal(SimNode node, FinalityState state)
     {

@@ -22,6 +22,7 @@ sealed class FrameChecks
     {
         (_world, _network, _reels) = (world, network, reels);
         _known.Add(network.Genesis.FirstSelector(), default);
+        network.Rewound += _ => _known.TryAdd(network.Genesis.FirstSelector(), default);
         world.On<AppendFrame>((node, append) => OnFrame(node, append.Node));
         world.On<ReelRecovered>((node, recovered) =>
         {

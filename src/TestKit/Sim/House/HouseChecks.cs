@@ -37,6 +37,12 @@ public sealed class HouseChecks
         world.Describe = node => $"head {HeadOf(node)} {BranchOf(node).HeadSelector.ToShortString()}";
         world.On<HeadChanged>(OnHead);
         world.On<ChainRecovered>(OnRecovered);
+        network.Rewound += frame =>
+        {
+            _healedAt = Math.Min(_healedAt, frame);
+            _branches.ForEach(branch => branch.Forget());
+            _final.Clear();
+        };
     }
 
     internal static IReadOnlyDictionary<string, Action<HouseChecks>> Always { get; }

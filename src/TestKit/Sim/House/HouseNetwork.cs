@@ -31,6 +31,7 @@ public sealed class HouseNetwork
     readonly HouseSettings _settings;
     readonly List<NodeIdentity> _identities = [];
     readonly List<SimHolder> _holders = [];
+    readonly Dictionary<int, Genesis> _genesisByNode = [];
     readonly byte[] _clusterKey;
     readonly byte[] _vdfSecret;
     readonly SimSignatures _signatures = new();
@@ -57,7 +58,10 @@ public sealed class HouseNetwork
     }
 
     /// <summary>The genesis shared by all nodes.</summary>
-    public Genesis Genesis { get; }
+    public Genesis Genesis { get; private set; }
+
+    /// <summary>Tells the checks that all members have lost the frames above this number.</summary>
+    internal event Action<ulong>? Rewound;
 
     internal IReadOnlyList<SimHolder> Holders => _holders;
 
@@ -80,6 +84,15 @@ public sealed class HouseNetwork
         for (var i = 0; i < network._settings.Holders; i++)
             network.StartHolder();
         return network;
+    }
+
+    internal void Rewind(ulong frame) => Rewound?.Invoke(frame);
+
+    /// <summary>Makes the chain of a restored account the one that is checked, and that new nodes follow.</summary>
+    internal void Succeed(Genesis genesis)
+    {
+        Genesis = genesis;
+        Rewind(0);
     }
 
     internal SimHolder StartHolder(SaleTerms? sale = null)
@@ -150,10 +163,11 @@ public sealed class HouseNetwork
         _signatures.Register(identity.PublicKey, seed);
     }
 
-    /// <summary>A node added later starts as a follower and dials the nodes added before it.</summary>
+    /// <summary>A node added later starts as a follower and dials the earlier nodes of its chain.</summary>
     int[] DialsOf(int index)
         => index < _dials.Length ? _dials[index]
-            : [.. Enumerable.Range(1, index).Select(i => index - i).Where(other => !_world.Nodes[other].IsHolder)
+            : [.. Enumerable.Range(1, index).Select(i => index - i)
+                .Where(other => ReferenceEquals(_genesisByNode.GetValueOrDefault(other), _genesisByNode[index]))
                 .Take(_settings.Dials)];
 
     internal NodeIdentity IdentityOf(SimNode node)
@@ -163,12 +177,12 @@ public sealed class HouseNetwork
         return _identities[node.Index];
     }
 
-    void Start(SimNodeContext context) => Start(context, Genesis);
+    void Start(SimNodeContext context) => Start(context, _genesisByNode.GetValueOrDefault(context.Node.Index, Genesis));
 
-    /// <remarks>The member of a restored account has its own, and dials no other member.</remarks>
     internal void Start(SimNodeContext context, Genesis genesis, byte[]? foreignKey = null)
     {
         var (index, identity) = (context.Node.Index, IdentityOf(context.Node));
+        _genesisByNode[index] = genesis;
         var ports = new NodePorts
         {
             Identity = identity,
@@ -215,7 +229,7 @@ public sealed class HouseNetwork
             Net = new NetSettings
             {
                 Listen = [SimNetwork.AddressOf(context.Node)],
-                Bootstrap = genesis.AccountEpoch > 0 || foreignKey is not null ? [] : [.. DialsOf(index).Select(
+                Bootstrap = [.. DialsOf(index).Select(
                     other => SimNetwork.AddressOf(other).WithPeer(_identities[other].PeerId))],
             },
         };

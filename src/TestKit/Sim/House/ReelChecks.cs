@@ -33,6 +33,14 @@ sealed class ReelChecks
     /// <summary>The checkpoint of this number, if some node's votes made it the newest final one.</summary>
     public Bytes32? FinalAt(ulong number) => _final.TryGetValue(number, out var selector) ? selector : null;
 
+    /// <summary>Forgets the final frames above this number.</summary>
+    public void Rewind(ulong frame)
+    {
+        _lines.Clear();
+        foreach (var number in _final.Keys.Where(number => number > frame).ToList())
+            _final.Remove(number);
+    }
+
     /// <summary>Called after each turn of the reel actor.</summary>
     public void Look(SimNode node, TimeReel reel, AnchorHead held)
     {

@@ -59,10 +59,14 @@ sealed class SimHolder
 
     /// <summary>Hides what was written to the mount point. Stop the holder first if it started without its disk.
     /// </summary>
-    public void Mount() => (Accounts, _marks.Found) = _unmounted!.Value;
+    public void Mount() => ((Accounts, _marks.Found), _unmounted) = (_unmounted!.Value, null);
 
     /// <summary>Gives up the unmounted disk. Stop the holder first if it started with that disk.</summary>
-    public void AcceptDisk() => HolderStore.Accept(_marks);
+    public void AcceptDisk()
+    {
+        _unmounted = null;
+        HolderStore.Accept(_marks);
+    }
 
     /// <summary>Gives notice to its market.</summary>
     public void Leave()
@@ -72,8 +76,10 @@ sealed class SimHolder
         Node.Start();
     }
 
+    /// <summary>An unmounted disk counts, and its mount point does not.</summary>
     public bool HasIntact(Bytes32 root)
-        => Disk.Pieces.TryGetValue(root, out var piece) && StripeCodec.RootOf(piece) == root;
+        => (_unmounted?.Accounts ?? Accounts).Disks.TryGetValue(_account, out var disk)
+            && disk.Pieces.TryGetValue(root, out var piece) && StripeCodec.RootOf(piece) == root;
 
     public override string ToString() => Node.Name;
 }

@@ -8,6 +8,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
@@ -60,7 +61,7 @@ sealed class SimMarket
         await RepeatAsync(async ()
             => await Actors.Files.Ask<object>(new CreateBucket("seed"), Patience) is not FilesFailed);
         await SimUpload.StoreAsync(Actors.Files, "seed", "seed", new byte[1_024], Patience);
-        var client = MarketClient.Via(Node.System!, Actors.Net, File.Genesis, () => [member.PeerId], Checker);
+        var client = NewClient();
         await RepeatAsync(async () => await client.AccountAsync(member.PublicKey) is { Value.Head: { } head }
             && await client.SubmitAsync(
                 new MarketVote(BondPerTiB), head, member.PublicKey, request => request.Signed(member.Seed)) is null);
@@ -78,9 +79,30 @@ sealed class SimMarket
     public Task PayAsync(Bytes32 key, UInt128 units)
         => RepeatAsync(() => TryOrderAsync(new PayOrder(ChainHashes.AddressOf(key), units)));
 
+    /// <summary>Withdraws all that an account's deals do not reserve, and gives it to the market's member.</summary>
+    public Task SpendAsync(AccountKey account)
+    {
+        var (client, recipient) = (NewClient(), _network.IdentityOf(Node).Address);
+        return RepeatAsync(async () =>
+        {
+            if (await client.AccountAsync(account.PublicKey) is not { Value: { } position })
+                return false;
+            var payment = new EscrowPayment(position, File.Genesis.Profile, keepUnits: 0);
+            if (payment.CoinUnits == 0 && payment.ClaimableUnits < RentPerMiB)
+                return true;
+            var step = (payment.CoinUnits > 0 ? payment.Next(recipient, payment.CoinUnits) : payment.Claim())!;
+            await client.SubmitAsync(step.Body, position.Head, account.PublicKey, request
+                => account.Sign(step.ToRequest(request.Filter, request.Nonce, request.Expires, request.PublicKey)));
+            return false;
+        }, pauseSeconds: 10);
+    }
+
     /// <summary>A term's rent if all of the account's holders were filled to their limits.</summary>
     public UInt128 RentOfLimits(Bytes32 account) => State.Deals.Where(deal => deal.Account == account)
         .Aggregate(UInt128.Zero, (sum, deal) => sum + File.Terms.RentPerTerm(deal.LimitBytes, deal.Price));
+
+    MarketClient NewClient()
+        => MarketClient.Via(Node.System!, Actors.Net, File.Genesis, () => [_network.IdentityOf(Node).PeerId], Checker);
 
     async Task<bool> TryOrderAsync(WalletOrder order)
     {
@@ -91,13 +113,13 @@ sealed class SimMarket
     }
 
     /// <summary>Ends outside any node's turn, so that the caller may start and crash nodes.</summary>
-    async Task RepeatAsync(Func<Task<bool>> attempt)
+    async Task RepeatAsync(Func<Task<bool>> attempt, int pauseSeconds = 1)
     {
         for (var isDone = false; !isDone;)
         {
             isDone = await attempt();
             var pause = new TaskCompletionSource();
-            _world.After(TimeSpan.FromSeconds(isDone ? 0 : 1), pause.SetResult);
+            _world.After(TimeSpan.FromSeconds(isDone ? 0 : pauseSeconds), pause.SetResult);
             await pause.Task;
         }
     }

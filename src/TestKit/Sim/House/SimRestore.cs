@@ -1,0 +1,83 @@
+using QuilActors.Actors;
+using QuilActors.Actors.Market;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Stripes;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.TestKit.Sim.House;
+
+/// <summary>A new machine that runs <c>quil account restore</c>, and then the restored member.</summary>
+sealed class SimRestore
+{
+    readonly World _world;
+    readonly HouseNetwork _network;
+    Func<RestoreRequest, Task<AccountRestore>>? _prepare;
+
+    public SimRestore(World world, HouseNetwork network)
+    {
+        (_world, _network) = (world, network);
+        Node = world.AddHolder(context =>
+        {
+            if (Genesis is null) Connect(context);
+            else network.Start(context, Genesis);
+        }, $"n{world.Nodes.Count + 1}");
+    }
+
+    public SimNode Node { get; }
+
+    /// <summary>That of the restored network; null until a restore has succeeded.</summary>
+    public Genesis? Genesis { get; private set; }
+
+    /// <summary>Called before each request to a holder, with its account epoch.</summary>
+    public Action<uint>? BeforeRequest { get; init; }
+
+    /// <exception cref="RecoveryException">The account cannot be restored now.</exception>
+    public async Task<RestoreReport> RunAsync(RestoreRequest request)
+    {
+        var (header, report) = await (await _prepare!(request)).RunAsync(() =>
+        {
+            Node.Journal.Crash(CrashMode.WipeDisk);
+            return Task.FromResult<IJournal>(Node.Journal);
+        });
+        var genesis = header.Successor(
+            _network.IdentityOf(Node).PublicKey, report.Epoch, Clock.Now(Node.System!), _world.Stream("restore").Bytes);
+        // A header has only the name of the profile, whose constants a simulation may have changed.
+        Genesis = genesis with { Profile = _network.Genesis.Profile };
+        return report;
+    }
+
+    /// <summary>Call it outside the node's turn.</summary>
+    public void StartMember()
+    {
+        Node.Crash(CrashMode.KeepJournal);
+        _world.SetInCore(Node, true);
+        Node.Start();
+    }
+
+    void Connect(SimNodeContext context)
+    {
+        var (identity, signatures) = (_network.IdentityOf(context.Node), _network.Signatures);
+        var net = context.System.ActorOf(PeerManager.Props(
+            new NetSettings { Listen = [], Signatures = signatures }, context.Transport(identity.PeerId), identity),
+            "net");
+        var link = new NetHolderLink(net);
+        _prepare = async request =>
+        {
+            var account = new AccountKey(request.ClusterKey.Span, signatures);
+            if (request.Market is { } market)
+            {
+                var client = MarketClient.Over(context.System, net, market, MarketChecker.Trusting(signatures));
+                request = await MarketDiscovery.CompleteAsync(request, client, account.PublicKey);
+            }
+            return new AccountRestore(context.System, request, identity, epoch => new HolderClient(
+                (holder, head, body, timeout) =>
+                {
+                    BeforeRequest?.Invoke(epoch);
+                    return link.SendAsync(holder, head, body, timeout);
+                }, identity.PublicKey, account, epoch, context.RandomBytes.Invoke), context.RandomBytes.Invoke);
+        };
+    }
+}
