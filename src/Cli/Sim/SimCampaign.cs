@@ -37,13 +37,13 @@ static class SimCampaign
                 Double = Share(parsed.GetValue(twice)!),
                 Done = run => Tell(context, parsed, options, scenario, run, parsed.GetValue(folder)),
             };
-            using var other = campaign.Double > 0
-                ? SecondProcess.Start(first, options.Arguments(parsed, scenario, first)) : null;
+            using var other = campaign.Double > 0 ? SecondProcess.Start(
+                first, [.. options.Arguments(parsed), .. SimOptions.SeedWords(scenario, first).Split(' ')]) : null;
             var result = campaign.Run(first, last, cancel);
             var foreign = other?.Compare(result);
             if (foreign is { IsEqual: false, Seed: var seed })
             {
-                var words = options.Words(parsed, scenario, seed);
+                var words = options.Words(parsed) + SimOptions.SeedWords(scenario, seed);
                 context.Complain($"seed {seed}: the trace differs in a second process; to see where it diverges:\n"
                     + $"  quil sim run {words} --trace other.jsonl\n"
                     + $"  quil sim replay {words} --against other.jsonl");
@@ -59,9 +59,8 @@ static class SimCampaign
         if (run.ExitCode == 0)
             return;
         var what = run.Differs ?? run.Failure!.Message;
-        context.Complain(
-            $"seed {run.Seed}: {what}\n  again: quil sim replay {options.Words(parsed, scenario, run.Seed)}"
-            + (run.Differs is null ? "" : " --twice"));
+        context.Complain($"seed {run.Seed}: {what}\n  again: quil sim replay {options.Words(parsed)}"
+            + SimOptions.SeedWords(scenario, run.Seed) + (run.Differs is null ? "" : " --twice"));
         if (folder is null)
             return;
         Directory.CreateDirectory(folder);

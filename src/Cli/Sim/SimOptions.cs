@@ -86,8 +86,8 @@ sealed class SimOptions
         }
     }
 
-    /// <summary>The arguments after <c>quil sim VERB</c> that reproduce one seed of the scenario.</summary>
-    public IReadOnlyList<string> Arguments(ParseResult parsed, Scenario scenario, ulong seed)
+    /// <summary>The arguments after <c>quil sim VERB</c> that reproduce this scenario.</summary>
+    public IReadOnlyList<string> Arguments(ParseResult parsed)
     {
         var words = new List<string>();
         if (parsed.GetValue(File) is { } file)
@@ -98,16 +98,18 @@ sealed class SimOptions
             words.AddRange(["--for", span]);
         if (parsed.GetValue(Crypto) is { } crypto)
             words.AddRange(["--crypto", crypto]);
-        var seeded = scenario.ForSeed(seed);
-        words.AddRange(["--level", seeded.Level.ToString(CultureInfo.InvariantCulture)]);
-        if (seeded.Upgrades)
-            words.Add("--upgrade");
-        return [.. words, "--seed", seed.ToString(CultureInfo.InvariantCulture)];
+        return words;
     }
 
-    /// <summary>Those arguments quoted for a shell.</summary>
-    public string Words(ParseResult parsed, Scenario scenario, ulong seed)
-        => string.Join(' ', Arguments(parsed, scenario, seed).Select(Quoted));
+    /// <summary>Those arguments quoted for a shell, each followed by a space.</summary>
+    public string Words(ParseResult parsed) => string.Concat(Arguments(parsed).Select(word => Quoted(word) + " "));
+
+    /// <summary>The further arguments that select one seed, with its level.</summary>
+    public static string SeedWords(Scenario scenario, ulong seed)
+    {
+        var seeded = scenario.ForSeed(seed);
+        return $"--level {seeded.Level}{(seeded.Upgrades ? " --upgrade" : "")} --seed {seed}";
+    }
 
     /// <summary>Quotes an argument for a shell if necessary.</summary>
     public static string Quoted(string word)

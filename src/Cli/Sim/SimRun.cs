@@ -24,7 +24,8 @@ static class SimRun
         using var file = trace is null ? null : new StreamWriter(trace);
         var result = ScenarioRun.Execute(scenario, new SimCatalog(), world =>
         {
-            world.ReplayCommand = $"quil sim replay {options.Words(parsed, scenario, scenario.Seed)}";
+            world.ReplayCommand
+                = $"quil sim replay {options.Words(parsed)}{SimOptions.SeedWords(scenario, scenario.Seed)}";
             if (file is not null)
                 world.OnRecord(record => file.WriteLine(TraceFile.Line(record)));
         });
