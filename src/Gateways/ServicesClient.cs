@@ -90,10 +90,15 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
     /// <param name="what">The subject of the message, in the singular.</param>
     internal async Task RequireLevelAsync(int level, string what, CancellationToken cancel)
     {
-        var answer = await ask(Call.Of(Call.Inner, TableTransaction.GetLevel, []), cancel);
-        // A leader that lacks this operation is below the levels that gateways ask for.
-        if (answer.Code == Refusal.NoAction || (int)answer.Open()["Level"]! < level)
+        if (await LevelAsync(cancel) < level)
             throw TableTransaction.LevelTooLow(level, what);
+    }
+
+    internal async Task<int> LevelAsync(CancellationToken cancel)
+    {
+        var answer = await ask(Call.Of(Call.Inner, TableTransaction.GetLevel, []).Idempotent(), cancel);
+        // A leader that lacks this operation is below the levels that gateways ask for.
+        return answer.Code == Refusal.NoAction ? 0 : (int)answer.Open()["Level"]!;
     }
 
     async Task<Answer> UseKeysAsync(Call call, Signer signer, CancellationToken cancel)

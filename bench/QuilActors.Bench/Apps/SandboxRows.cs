@@ -100,7 +100,8 @@ sealed class SandboxRows(string folder, Action<string> note)
         => new(new(engine, _cache), new(TimeProvider.System), Source("dist/hono.js"));
 
     ProgramSource Source(string main) => ProgramSource.Of(
-        new(new() { Name = "bench", Main = main, WarmUp = "/" }, new Dictionary<string, string>()),
+        new(new() { Name = "bench", Main = main, WarmUp = "/", Runtime = AppRuntimes.Latest },
+            new Dictionary<string, string>()),
         new() { [main] = File.ReadAllBytes(Path.Combine(folder, main)) });
 
     static void Call(IGuestProgram program, bool isFresh = false, int extraMemory = 0)

@@ -37,6 +37,7 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
         Set(root, "outbound", _app with { Outbound = root.TextListOrNull("outbound") ?? _app.Outbound });
         Set(root, "receipts", _app with { HasReceipts = root.BoolOrNull("receipts") ?? _app.HasReceipts });
         Set(root, "warm-up", _app with { WarmUp = root.TextOrNull("warm-up")?.Trim() ?? _app.WarmUp });
+        Set(root, "runtime", _app with { Runtime = root.IntOrNull("runtime", AppRuntimes.First, AppRuntimes.Latest) });
         root.Done();
         return _app;
     }

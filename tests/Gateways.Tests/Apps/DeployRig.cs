@@ -4,6 +4,7 @@ using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
@@ -39,6 +40,8 @@ sealed class DeployRig : IGuestRunner, IAsyncDisposable
 
     public AppDeployer Deployer { get; }
 
+    public int Level { get; set; } = ChainLevel.Highest;
+
     public Rows Rows { get; private set; } = Rows.Empty;
 
     /// <summary>Can replace the response to a call that has been carried out.</summary>
@@ -49,7 +52,10 @@ sealed class DeployRig : IGuestRunner, IAsyncDisposable
         lock (_gate)
         {
             var tx = new TableTransaction(
-                Rows, _account, 1_800_000_000_000, RandomNumberGenerator.GetBytes, RowJson.Of);
+                Rows, _account, 1_800_000_000_000, RandomNumberGenerator.GetBytes, RowJson.Of)
+            {
+                Level = Level,
+            };
             try
             {
                 (var output, Rows) = (ServiceDispatcher.Run(tx, call), tx.Rows);

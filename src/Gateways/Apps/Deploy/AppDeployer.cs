@@ -138,9 +138,18 @@ sealed class AppDeployer(
 
         var package = archive is null ? null : new AppPackage(archive, runner);
         manifest = manifest with { CreatedAt = time.GetUtcNow().ToUnixTimeMilliseconds() };
-        manifest = package is null ? manifest : await package.BuildAsync(manifest, cancel);
+        string? note = null;
+        if (package is not null)
+        {
+            // An older leader of the table would drop the runtime instead of refusing it.
+            if (!manifest.HasFirstRuntime)
+                await services.RequireLevelAsync(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}", cancel);
+            var selected = AppRuntimes.Select(manifest, await services.LevelAsync(cancel));
+            note = manifest.Runtime is null ? AppRuntimes.NoteOn(selected, live?.Manifest) : null;
+            manifest = await package.BuildAsync(selected, cancel);
+        }
         ManifestRules.Check(manifest);
-        var plan = new Plan(manifest, options, package?.Contents ?? [], missing).Inheriting(live);
+        var plan = new Plan(manifest, options, package?.Contents ?? [], missing, note).Inheriting(live);
         await CheckCodeAsync(new(manifest, live?.Secrets ?? new Dictionary<string, string>()), package?.Code, cancel);
         return plan;
     }
@@ -160,6 +169,8 @@ sealed class AppDeployer(
         {
             await appFiles.StoreAsync(lease, plan.Contents, cancel);
             var notes = await _buckets.CreateAsync(plan.MissingBuckets, cancel);
+            if (plan.Note is { } note)
+                notes.Add(note);
             var answer = await services.AskAsync(AppCalls.Deploy(plan.Manifest, user, plan.Options, lease.Id), cancel);
             return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
         }
@@ -183,7 +194,8 @@ sealed class AppDeployer(
     }
 
     sealed record Plan(
-        AppManifest Manifest, DeployOptions Options, List<AppContent> Contents, List<string> MissingBuckets)
+        AppManifest Manifest, DeployOptions Options, List<AppContent> Contents, List<string> MissingBuckets,
+        string? Note)
     {
         /// <summary>A file that is not uploaded must belong to the live version. That version must stay live until
         /// the switch, or the file could be deleted in between.</summary>

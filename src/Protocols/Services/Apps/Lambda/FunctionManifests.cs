@@ -114,6 +114,7 @@ static class FunctionManifests
             Outbound = conf.Outbound,
             HasReceipts = conf.HasReceipts,
             WarmUp = conf.WarmUp,
+            Runtime = conf.Runtime,
             Triggers = [.. conf.Triggers, .. manifest.Triggers.Where(trigger => trigger.Id is not null)],
         };
     }

@@ -38,6 +38,12 @@ sealed record AppManifest
     /// <summary>Null unless the version was created through the Lambda API.</summary>
     public FunctionSettings? Function { get; init; }
 
+    /// <summary>One of <see cref="AppRuntimes"/>. The first is stored as null, which keeps its manifests' hashes.
+    /// </summary>
+    public int? Runtime { get; init; }
+
+    public bool HasFirstRuntime => Runtime is null or AppRuntimes.First;
+
     /// <summary>The name in ARNs, and therefore in policies.</summary>
     public string FunctionName => Function?.Name ?? Name;
 

@@ -75,6 +75,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         Authorize(action, options.MustBeNew ? null : old, manifest.FunctionName, FunctionUrls.AuthTypeOf(manifest),
             options.Mapping);
         ManifestRules.Check(manifest);
+        if (!manifest.HasFirstRuntime)
+            tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)
             throw new Refusal(AppCalls.AppExists, $"the app '{old.Name}' exists");
         if (options.ExpectedRevision is { } expected)

@@ -1,0 +1,40 @@
+using System.Text.Json;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Gateways.Tests.Apps;
+
+public sealed class AppRuntimeChoiceTests
+{
+    static readonly AppManifest Shop = new() { Name = "shop", Main = "index.js" };
+    static readonly byte[] Script = TestZip.Of(("index.js", "code"));
+
+    [Fact]
+    public async Task While_an_older_member_may_run_no_version_has_a_runtime_that_it_lacks()
+    {
+        await using var rig = new DeployRig { Level = ChainLevel.Market };
+        var update = await rig.DeployAsync(Shop, Script);
+        Assert.DoesNotContain("Runtime", JsonSerializer.Serialize(update.Manifest, AppJson.Default.AppManifest));
+        Assert.Contains("quil upgrade finish", Assert.Single(update.Notes));
+        var refusal = await Assert.ThrowsAsync<Refusal>(() => rig.DeployAsync(Shop with { Runtime = 2 }, Script));
+        Assert.Contains("runtime 2 needs chain level 5", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Only_an_upload_of_code_changes_the_runtime()
+    {
+        await using var rig = new DeployRig { Level = ChainLevel.Market };
+        var old = (await rig.DeployAsync(Shop, Script)).Manifest;
+        rig.Level = ChainLevel.Safety;
+        Assert.Null((await rig.Deployer.SetSecretAsync(IAppObjects.Root, "shop", "A", "b", default)).Manifest.Runtime);
+        Assert.Null((await rig.DeployAsync(old with { Limits = AppLimits.Highest }, zip: null)).Manifest.Runtime);
+        Assert.Null((await rig.DeployAsync(Shop with { Runtime = 1 }, Script)).Manifest.Runtime);
+
+        var update = await rig.DeployAsync(Shop, Script);
+        Assert.Contains("moved from runtime 1 to 2", Assert.Single(update.Notes));
+        Assert.Equal(2, (await rig.DeployAsync(update.Manifest, zip: null)).Manifest.Runtime);
+        Assert.Null((await rig.Deployer.RollbackAsync(IAppObjects.Root, "shop", 1, default)).Manifest.Runtime);
+    }
+}
