@@ -53,11 +53,24 @@ sealed class RunnerConnection(FrameChannel channel) : IDisposable
     {
         var left = Stopwatch.GetElapsedTime(Stopwatch.GetTimestamp(), _deadline);
         using var timeout = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero);
+        try
+        {
+            return await ServeGuestAsync(frame, host, timeout.Token);
+        }
+        finally
+        {
+            // Ends what a host call has left running.
+            await timeout.CancelAsync();
+        }
+    }
+
+    async Task<Frame> ServeGuestAsync(Frame frame, IGuestHost host, CancellationToken timeout)
+    {
         for (; NeedsHost(frame); frame = await channel.ReceiveAsync())
         {
             if (frame.Kind == FrameKind.EarlyOutput)
                 host.OnEarlyOutput(new(frame.Payload));
-            else if (await AskAsync(host, new(frame.Payload), timeout.Token) is { } response)
+            else if (await AskAsync(host, new(frame.Payload), timeout) is { } response)
                 await channel.Write(response).SendAsync();
             else
                 await channel.Write(FrameKind.DeadlinePassed).SendAsync();

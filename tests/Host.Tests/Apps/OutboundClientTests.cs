@@ -4,6 +4,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Gateways.Apps;
 using QuilActors.Host.Apps;
@@ -18,6 +19,9 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
 {
     readonly ConcurrentQueue<string> _dialed = new();
     AppsPort _server = null!;
+    int _runtime = AppRuntimes.Latest;
+    string _method = "POST", _body = "body";
+    string _headers = """[["Authorization","token"],["Host","other"],["Content-Length","1"]]""";
 
     public async Task InitializeAsync() => _server = (await AppsPort.TryOpenAsync(
         new(IPAddress.Loopback, 0), RespondAsync, NullLoggerFactory.Instance, Assert.Fail))!;
@@ -36,6 +40,8 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
     [InlineData("/302?to=http://unlisted.example/", Refusal.Denied)]
     [InlineData("/302?to=http://internal.test/", Refusal.Denied)]
     [InlineData("/302?to=ftp://a.test/", Refusal.Invalid)]
+    [InlineData("/302?to=//a.test@b.test/", Refusal.Invalid)]
+    [InlineData("/302?to=/%5Cunlisted.example%5C@a.test/", Refusal.Denied)]
     [InlineData("/loop", OutboundClient.Failed)]
     [InlineData("/large", IAppObjects.TooLarge)]
     [InlineData("/corrupt", OutboundClient.Failed)]
@@ -43,6 +49,31 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
     {
         Assert.Equal(code, (await Assert.ThrowsAsync<Refusal>(() => FetchAsync(path))).Code);
         Assert.Equal(["127.0.0.1:80"], _dialed.Distinct());
+    }
+
+    [Theory]
+    [InlineData("/echo/%7Ea%2Db|?x=%7E|{}%", "/echo/%7Ea%2Db|?x=%7E|{}%")]
+    [InlineData("/echo/é {?é '#fragment", "/echo/%C3%A9%20%7B?%C3%A9%20%27")]
+    [InlineData("/a/%2E./echo\\b//c/..?", "/echo/b//?")]
+    public async Task Every_hop_gets_the_target_of_the_URL_standard(string path, string target)
+    {
+        string[] locations = [path, path[1..], "//b.test" + path, "HTTP://b.test:80" + path];
+        foreach (var first in locations.Select(to => "/302?to=" + Uri.EscapeDataString(to)).Append(path))
+        {
+            var response = await FetchAsync(first);
+            Assert.Equal(target, Encoding.UTF8.GetString(response.Body.Span).Split('\n')[0]);
+            Assert.EndsWith(".test" + target, response.ParseHead().Text("url"));
+        }
+    }
+
+    [Theory]
+    [InlineData(AppRuntimes.First, "/echo/~\n\ngzip, deflate, br\n")]
+    [InlineData(AppRuntimes.Latest, "/echo/%7E\n*/*\nidentity\na/b")]
+    public async Task Only_the_first_runtime_departs_from_the_standard_request(int runtime, string received)
+    {
+        (_runtime, _method, _body) = (runtime, "GET", "");
+        _headers = """[["Range","bytes=0-"],["Content-Type","a/b"]]""";
+        Assert.Equal(received, Encoding.UTF8.GetString((await FetchAsync("/echo/%7E")).Body.Span));
     }
 
     [Fact]
@@ -72,6 +103,8 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
             response.Headers.ContentEncoding = "gzip";
         if (int.TryParse(path, out var status))
             (response.StatusCode, response.Headers.Location) = (status, request.Query["to"]);
+        else if (path.StartsWith("echo", StringComparison.Ordinal))
+            await response.WriteAsync(Describe(request));
         else if (path == "loop")
             response.Redirect("/loop");
         else if (path == "silent")
@@ -81,6 +114,10 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
         else
             await response.WriteAsync($"{request.Method} {request.Host} {request.Headers.Authorization} {body}");
     }
+
+    static string Describe(HttpRequest request)
+        => $"{request.HttpContext.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget}\n"
+            + $"{request.Headers.Accept}\n{request.Headers.AcceptEncoding}\n{request.ContentType}";
 
     static async Task CompressAsync(byte[] content, Stream output)
     {
@@ -92,16 +129,16 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
     {
         using var client = new OutboundClient(
             new([OutboundOrigin.Parse("*")!, OutboundOrigin.Parse("http://127.0.0.1:80")!]), this);
-        var manifest = new AppManifest { Name = "shop", Outbound = ["http://*.test"] };
+        var manifest = new AppManifest { Name = "shop", Outbound = ["http://*.test"], Runtime = _runtime };
         var app = new DeployedApp { Serial = 1, Version = 1, Manifest = manifest, User = IAppObjects.Root };
         return await client.FetchAsync(new HostCall(app, GuestMessage.Of(new()
         {
             ["op"] = "fetch",
-            ["method"] = "POST",
+            ["method"] = _method,
             ["url"] = "http://a.test" + path,
-            ["headers"] = JsonNode.Parse("""[["Authorization","token"],["Host","other"],["Content-Length","1"]]"""),
+            ["headers"] = JsonNode.Parse(_headers),
             ["redirect"] = redirect,
             ["timeoutMs"] = timeoutMs,
-        }, "body"u8)), CancellationToken.None);
+        }, Encoding.UTF8.GetBytes(_body))), CancellationToken.None);
     }
 }

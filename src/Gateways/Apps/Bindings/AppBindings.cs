@@ -11,13 +11,14 @@ sealed class AppBindings(
 {
     readonly GraphBinding _graphs = new(graphs);
     readonly KeyBinding _keys = new(services);
+    readonly PendingFetches _fetches = new((call, cancel) => outbound.Value.FetchAsync(call, cancel));
 
     public async Task<GuestMessage> CallAsync(HostCall call, CancellationToken cancel) => await (call.Op switch
     {
         Sends.Queue or Sends.Topic => SendAsync(call, cancel),
         GraphBinding.QueryOp or GraphBinding.UpdateOp or KeyValueCall.GetOp or KeyValueCall.SetOp
             or KeyValueCall.CompareAndSetOp => _graphs.CallAsync(call, cancel),
-        "fetch" => outbound.Value.FetchAsync(call, cancel),
+        "fetch" => _fetches.RunAsync(call, cancel),
         _ => call.Op.Split('.')[0] switch
         {
             "bucket" => new BucketBinding(objects, call, cancel).RunAsync(),

@@ -21,33 +21,8 @@ sealed class OutboundClient(OutboundRules rules, IOutboundNetwork network) : IDi
 {
     public const string Failed = "FetchFailed";
 
-    readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
-    {
-        ConnectCallback = async (context, cancel) =>
-        {
-            var (host, port) = (context.DnsEndPoint.Host, context.DnsEndPoint.Port);
-            var found = IPAddress.TryParse(host, out var given) ? [given] : await network.ResolveAsync(host, cancel);
-            return await network.ConnectAsync(rules.RequireAddresses(host, port, found), port, cancel);
-        },
-        // Otherwise a server's certificate could make the node download an issuer from an unchecked address.
-        SslOptions =
-        {
-            CertificateChainPolicy = new()
-            {
-                DisableCertificateDownloads = true,
-                RevocationMode = System.Security.Cryptography.X509Certificates.X509RevocationMode.NoCheck,
-            },
-        },
-        ConnectTimeout = TimeSpan.FromSeconds(15),
-        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(15),
-        PooledConnectionLifetime = TimeSpan.FromMinutes(2),
-        AutomaticDecompression = DecompressionMethods.All,
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        UseProxy = false,
-        ActivityHeadersPropagator = null,
-        RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
-    });
+    readonly HttpMessageInvoker _client = NewClient(rules, network, DecompressionMethods.All);
+    readonly HttpMessageInvoker _plainClient = NewClient(rules, network, DecompressionMethods.None);
 
     /// <exception cref="Refusal">The request is invalid, is not allowed, or failed.</exception>
     public async Task<GuestMessage> FetchAsync(HostCall call, CancellationToken cancel)
@@ -75,7 +50,41 @@ sealed class OutboundClient(OutboundRules rules, IOutboundNetwork network) : IDi
         }
     }
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _client.Dispose();
+        _plainClient.Dispose();
+    }
+
+    static HttpMessageInvoker NewClient(OutboundRules rules, IOutboundNetwork network, DecompressionMethods methods)
+        => new(new SocketsHttpHandler
+        {
+            ConnectCallback = async (context, cancel) =>
+            {
+                var (host, port) = (context.DnsEndPoint.Host, context.DnsEndPoint.Port);
+                var found = IPAddress.TryParse(host, out var given)
+                    ? [given] : await network.ResolveAsync(host, cancel);
+                return await network.ConnectAsync(rules.RequireAddresses(host, port, found), port, cancel);
+            },
+            // Otherwise a server's certificate could make the node download an issuer from an unchecked address.
+            SslOptions =
+            {
+                CertificateChainPolicy = new()
+                {
+                    DisableCertificateDownloads = true,
+                    RevocationMode = System.Security.Cryptography.X509Certificates.X509RevocationMode.NoCheck,
+                },
+            },
+            ConnectTimeout = TimeSpan.FromSeconds(15),
+            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(15),
+            PooledConnectionLifetime = TimeSpan.FromMinutes(2),
+            AutomaticDecompression = methods,
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            UseProxy = false,
+            ActivityHeadersPropagator = null,
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
+        });
 
     async Task<GuestMessage> FollowAsync(HostCall call, CancellationToken cancel)
     {
@@ -84,15 +93,14 @@ sealed class OutboundClient(OutboundRules rules, IOutboundNetwork network) : IDi
         {
             var origin = rules.RequireOrigin(request.Url, call.App.Manifest.Outbound);
             using var message = MessageOf(request);
-            using var response = await _client.SendAsync(message, cancel);
+            using var response = await (request.AcceptsCompression ? _client : _plainClient).SendAsync(message, cancel);
             if (mode == "manual" || !FetchRequest.IsRedirect((int)response.StatusCode)
                 || !response.Headers.NonValidated.TryGetValues("location", out var location))
                 return await ReadAsync(response, request, redirects > 0, cancel);
             if (mode == "error")
                 throw new Refusal(Failed, $"{origin} sent a redirect, and the option 'redirect' is 'error'");
-            request = Uri.TryCreate(request.Url, location.ToString(), out var next)
-                ? request.RedirectedTo(next, (int)response.StatusCode)
-                : throw new Refusal(Failed, $"{origin} redirected to an invalid URL");
+            request = request.RedirectedTo(location.ToString(), (int)response.StatusCode)
+                ?? throw new Refusal(Failed, $"{origin} redirected to an invalid URL");
         }
         throw new Refusal(Failed, $"the request was redirected more than {FetchRequest.RedirectsMax} times");
     }
@@ -100,10 +108,11 @@ sealed class OutboundClient(OutboundRules rules, IOutboundNetwork network) : IDi
     static HttpRequestMessage MessageOf(FetchRequest request)
     {
         var message = new HttpRequestMessage(new HttpMethod(request.Method), request.Url);
-        if (!request.Body.IsEmpty || request.Method is not ("GET" or "HEAD"))
+        if (request.HasContent)
             message.Content = new ReadOnlyMemoryContent(request.Body);
-        foreach (var (name, value) in request.Headers)
+        foreach (var (name, text) in request.Headers)
         {
+            var value = request.ToLatin1(text);
             if (!message.Headers.TryAddWithoutValidation(name, value))
                 message.Content?.Headers.TryAddWithoutValidation(name, value);
         }
@@ -126,7 +135,7 @@ sealed class OutboundClient(OutboundRules rules, IOutboundNetwork network) : IDi
             ["status"] = (int)response.StatusCode,
             ["statusText"] = response.ReasonPhrase,
             ["headers"] = new JsonArray([.. headers]),
-            ["url"] = request.Url.GetLeftPart(UriPartial.Query),
+            ["url"] = request.Href,
             ["redirected"] = wasRedirected,
         };
         if (request.Method == "HEAD" || response.StatusCode == HttpStatusCode.NotModified)
