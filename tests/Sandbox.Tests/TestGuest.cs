@@ -19,6 +19,7 @@ sealed class TestGuest : IGuestHost
     {
         Name = "test",
         Main = files[0].Path,
+        Runtime = AppRuntimes.Latest,
         Code = [.. files.Select(file => Store(file.Path, file.Content))],
         Limits = AppLimits.Default with { Time = Hang.Limit },
         // Distinct, so that tests with the same code share no instances.

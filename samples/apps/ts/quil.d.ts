@@ -81,6 +81,13 @@ declare namespace Quil {
     httpMetadata?: HttpMetadata | Headers;
     customMetadata?: Record<string, string>;
     onlyIf?: Condition | Headers;
+    storageClass?: 'Standard';
+    /** A checksum is hexadecimal text or bytes. If it does not match, `put` fails with the code `BadDigest`. */
+    md5?: string | BufferSource;
+    sha1?: string | BufferSource;
+    sha256?: string | BufferSource;
+    sha384?: string | BufferSource;
+    sha512?: string | BufferSource;
   }
 
   interface HttpMetadata {

@@ -79,6 +79,7 @@ static class FrameCodec
         writer.B32(source.Id);
         writer.Text(source.Main);
         writer.Flag(source.IsJavaScript);
+        writer.Flag(source.HasFirstRuntime);
         writer.Flag(source.HasReceipts);
         writer.I64(source.MemoryBytes);
         writer.I64(source.CreatedAt);
@@ -103,6 +104,7 @@ static class FrameCodec
             Id = reader.B32(),
             Main = ReadText(ref reader),
             IsJavaScript = reader.Flag(),
+            HasFirstRuntime = reader.Flag(),
             HasReceipts = reader.Flag(),
             MemoryBytes = reader.I64(),
             CreatedAt = reader.I64(),

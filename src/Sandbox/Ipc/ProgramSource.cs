@@ -20,6 +20,8 @@ sealed class ProgramSource
 
     public bool IsJavaScript { get; init; }
 
+    public bool HasFirstRuntime { get; init; }
+
     public bool HasReceipts { get; init; }
 
     public long MemoryBytes { get; init; }
@@ -40,6 +42,7 @@ sealed class ProgramSource
         Id = program.Id,
         Main = program.Manifest.Main ?? "",
         IsJavaScript = program.Manifest.IsJavaScript,
+        HasFirstRuntime = program.Manifest.HasFirstRuntime,
         HasReceipts = program.Manifest.HasReceipts,
         MemoryBytes = program.Manifest.Limits.MemoryBytes,
         CreatedAt = program.Manifest.CreatedAt,

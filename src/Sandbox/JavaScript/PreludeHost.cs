@@ -12,7 +12,7 @@ sealed class PreludeHost(QuickJs js, ScriptEngine engine, ProgramSource source, 
 
     bool _hasOutput, _isFinished;
 
-    enum HostFunction : byte { Event = 1, Ask, Reply, Early, Done, Log, File, Part, Eval }
+    enum HostFunction : byte { Event = 1, Ask, Reply, Early, Done, Log, File, Part, Eval, Crypto }
 
     public static void Define(Linker linker)
     {
@@ -33,7 +33,10 @@ sealed class PreludeHost(QuickJs js, ScriptEngine engine, ProgramSource source, 
     {
         var global = js.Check(js.Invoke("qjs_get_global"));
         foreach (var function in Enum.GetValues<HostFunction>())
-            js.DefineHostFunction(global, $"__{function}".ToLowerInvariant(), (byte)function);
+        {
+            if (function != HostFunction.Crypto || engine.HasHostCrypto)
+                js.DefineHostFunction(global, $"__{function}".ToLowerInvariant(), (byte)function);
+        }
         js.Release(js.Check(js.Evaluate(engine.Bytecode["prelude"])));
         js.RunPendingJobs();
         js.Invoke("qjs_set_module_loader", 1);
@@ -90,6 +93,8 @@ sealed class PreludeHost(QuickJs js, ScriptEngine engine, ProgramSource source, 
                 return js.Evaluate(part);
             case HostFunction.Eval when arguments is [var script, var path]:
                 return js.Evaluate(script, path);
+            case HostFunction.Crypto when count <= GuestCrypto.ArgumentsMax:
+                return new GuestCrypto(js, call).Run([.. arguments]);
         }
         return js.Undefined();
     }

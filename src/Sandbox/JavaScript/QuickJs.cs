@@ -57,6 +57,9 @@ sealed class QuickJs(Instance instance)
 
     public int NewBytes(ReadOnlySpan<byte> bytes) => WithCopy(bytes, _newBytes);
 
+    public int NewString(ReadOnlySpan<byte> text)
+        => WithCopy(text, (address, length) => Invoke("qjs_new_string", address, length));
+
     public int NewString(int zeroTerminated)
     {
         var length = Memory.At<byte>(zeroTerminated, (int)Memory.GetLength() - zeroTerminated).IndexOf((byte)0);

@@ -10,16 +10,8 @@ sealed class ProgramHost(CodeCache cache) : IDisposable
     readonly ProgramCache _programs = new(TimeProvider.System);
     readonly InstancePool _instances = new(TimeProvider.System);
     readonly Lock _scriptEngineGate = new();
+    ScriptEngine? _firstRuntime, _latestRuntime;
     bool _hasGarbage;
-
-    ScriptEngine ScriptEngine
-    {
-        get
-        {
-            lock (_scriptEngineGate)
-                return field ??= new(_deterministic, cache);
-        }
-    }
 
     public IGuestProgram? Find(Bytes32 id) => _programs.Find(id);
 
@@ -31,7 +23,7 @@ sealed class ProgramHost(CodeCache cache) : IDisposable
         try
         {
             IGuestProgram program = source.IsJavaScript
-                ? new ScriptProgram(ScriptEngine, _instances, source)
+                ? new ScriptProgram(ScriptEngineOf(source), _instances, source)
                 : new WasiProgram(source.HasReceipts ? _deterministic : _fast.Value, cache, source);
             _programs.Add(source.Id, program);
             _programs.Trim();
@@ -66,5 +58,14 @@ sealed class ProgramHost(CodeCache cache) : IDisposable
         _deterministic.Dispose();
         if (_fast.IsValueCreated)
             _fast.Value.Dispose();
+    }
+
+    ScriptEngine ScriptEngineOf(ProgramSource source)
+    {
+        lock (_scriptEngineGate)
+        {
+            ref var engine = ref source.HasFirstRuntime ? ref _firstRuntime : ref _latestRuntime;
+            return engine ??= new(_deterministic, cache, source.HasFirstRuntime);
+        }
     }
 }

@@ -17,6 +17,8 @@ async function compile(entry) {
   const { outputFiles, metafile } = await build({
     entryPoints: [entry], bundle: true, format: 'iife', globalName: 'part', minifySyntax: true,
     metafile: true, write: false, tsconfigRaw: {},
+    // Its build for browsers relies on a complete TextDecoder, which is what this part provides.
+    platform: entry.endsWith('/encodings.ts') ? 'neutral' : 'browser',
   });
   for (const input of Object.keys(metafile.inputs)) {
     const folder = /node_modules\/(@[^/]+\/)?[^/]+/.exec(input);

@@ -41,7 +41,6 @@ public sealed class EventLoopTests
 
     [JavaScriptTheory]
     [InlineData("return 'text';", "BadAnswer", "must return a Response, not string")]
-    [InlineData("await crypto.subtle.importKey('jwk', {});", "Exception", "Use raw, spki or pkcs8")]
     [InlineData("throw { a: 1 };", "Exception", "{ a: 1 }")]
     [InlineData("await new Promise(() => setTimeout(() => null.a));", "Exception", "index.js:1")]
     [InlineData("ctx.waitUntil(new Promise(() => {})); throw 'first';", "Exception", "first")]

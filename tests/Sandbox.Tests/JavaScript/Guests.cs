@@ -32,6 +32,12 @@ static class Guests
         return guest;
     }
 
+    public static TestGuest InFirstRuntime(this TestGuest guest)
+    {
+        guest.Manifest = guest.Manifest with { Runtime = null };
+        return guest;
+    }
+
     public static TestGuest Responding(this TestGuest guest, params string[] responses)
     {
         var remaining = new Queue<string>(responses);

@@ -1,5 +1,9 @@
 import { ask } from '../core/call';
 import { parseJson, toJson } from '../core/message';
+import { refuseOptions } from './options';
+
+/** The tag keeps a stub from passing for an empty object in JSON. */
+const STUB = { [Symbol.toStringTag]: 'ActorStub' };
 
 /** The language looks for these on any object, which must not call the actor. */
 const isReserved = (name: string) => name === 'then' || name === 'toJSON' || name in Object.prototype;
@@ -13,11 +17,14 @@ export function actor(binding: string): Quil.Actors {
   }
 
   return {
-    getByName: id => new Proxy({}, {
-      get: (target, method) => typeof method === 'symbol' || isReserved(method)
-        ? Reflect.get(target, method)
-        : (...args: unknown[]) => deliver('actor.call', id, method, args),
-    }),
+    getByName(id, options?: unknown) {
+      refuseOptions(options, 'getByName');
+      return new Proxy(Object.create(STUB), {
+        get: (target, method) => typeof method === 'symbol' || isReserved(method)
+          ? Reflect.get(target, method)
+          : (...args: unknown[]) => deliver('actor.call', id, method, args),
+      });
+    },
 
     async send(id, method, ...args) {
       await deliver('actor.send', id, method, args);

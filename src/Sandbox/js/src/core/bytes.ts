@@ -1,3 +1,5 @@
+import { isFirstRuntime } from './runtime';
+
 export type Bytes = Uint8Array<ArrayBuffer>;
 
 /** Text is kept as a string for as long as possible, since the host encodes it faster than the guest. */
@@ -8,16 +10,17 @@ const decoder = new TextDecoder();
 
 export const toBytes = (data: Data): Bytes => typeof data === 'string' ? encoder.encode(data) : data;
 
-export const toText = (data: Data): string => typeof data === 'string' ? data : decoder.decode(data);
+export const toText = (data: Data): string =>
+  typeof data !== 'string' ? decoder.decode(data) : data[0] === '\ufeff' && !isFirstRuntime ? data.slice(1) : data;
 
 export const isBinary = (value: unknown): value is BufferSource =>
   ArrayBuffer.isView(value) || value instanceof ArrayBuffer;
 
 /** Copies the bytes, because the app may reuse its buffer. */
 export function copyOf(source: BufferSource): Bytes {
-  return new Uint8Array(ArrayBuffer.isView(source)
-    ? source.buffer.slice(source.byteOffset, source.byteOffset + source.byteLength)
-    : source.slice(0));
+  if (source.byteLength === 0) return new Uint8Array();
+  return (ArrayBuffer.isView(source)
+    ? new Uint8Array(source.buffer, source.byteOffset, source.byteLength) : new Uint8Array(source)).slice();
 }
 
 export function toData(value: unknown, description: string): Data {

@@ -2,7 +2,7 @@ import type { Data } from './bytes';
 import { describeFailure, withLocation } from './errors';
 import { host } from './host';
 import { log } from './log';
-import { type Message, type Output, parseMessage, toHostBody } from './message';
+import { type Message, type Output, parseMessage, toHostBody, toJson } from './message';
 import { type Task, TaskQueue } from './tasks';
 
 interface HostError {
@@ -161,16 +161,15 @@ export function askNow<Head>(head: HostCallHead): Message<Head> {
   return exchange(JSON.stringify(head), undefined, new Error());
 }
 
-/** Makes a host call, unless the signal is aborted before its turn. */
-export function ask<Head>(head: HostCallHead, body?: Data, signal?: AbortSignal): Promise<Message<Head>> {
+/** Makes a host call. When its turn comes, `atTurn` can add fields to its head, or throw to cancel it. */
+export function ask<Head>(head: HostCallHead, body?: Data, atTurn?: () => object): Promise<Message<Head>> {
   requireHandler(head.op);
   // Created here, so that its stack shows the caller.
   const error = head.op === 'fetch' ? new TypeError() : new Error();
-  const json = JSON.stringify(head, (_, value) => value ?? undefined);
+  const json = toJson(head, `An argument of ${head.op}`, true);
   return new Promise((resolve, reject) => currentCall.defer(() => {
     try {
-      signal?.throwIfAborted();
-      resolve(exchange(json, body, error));
+      resolve(exchange(atTurn ? JSON.stringify({ ...head, ...atTurn() }) : json, body, error));
     } catch (failure) {
       reject(failure);
     }

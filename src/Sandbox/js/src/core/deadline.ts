@@ -1,4 +1,4 @@
-/** On a signal that will time out: when it does. No timer can interrupt a host call, so fetch passes this on. */
+/** On a signal that will time out: when it does. fetch passes this on, so that the host ends the request. */
 export const DEADLINE = Symbol.for('quil.deadline');
 
 export const deadlineOf = (signal?: object): number => (signal && Reflect.get(signal, DEADLINE)) ?? Infinity;

@@ -1,6 +1,7 @@
 // The functions that the host provides. README.md specifies them.
 
 interface Parts {
+  encodings: typeof import('../parts/encodings');
   events: typeof import('../parts/events');
   inspect: typeof import('../parts/inspect');
   multipart: typeof import('../parts/multipart');
@@ -26,6 +27,7 @@ export const host = {
   log: take<(text: string) => void>('__log'),
   file: take<(path: string) => Uint8Array<ArrayBuffer> | undefined>('__file'),
   evaluate: take<(source: string, path: string) => unknown>('__eval'),
+  crypto: take<(...args: HostBody[]) => Uint8Array<ArrayBuffer> | string>('__crypto'),
 };
 
 const loadPart = take<<Name extends keyof Parts>(name: Name) => Parts[Name]>('__part');

@@ -1,9 +1,21 @@
 import { Event, EventTarget, getEventAttributeValue, setErrorHandler, setEventAttributeValue } from 'event-target-shim';
 import { DEADLINE, deadlineOf, timeoutError } from '../core/deadline';
+import { define } from '../core/define';
+import { toUnsigned } from '../core/idl';
+import { isFirstRuntime } from '../core/runtime';
 
 export { Event, EventTarget };
 
 setErrorHandler(error => reportError(error));
+
+const { addEventListener } = EventTarget.prototype;
+
+// The library would add a listener whose signal has already been aborted.
+define(EventTarget.prototype, {
+  addEventListener(type: string, listener: unknown, options?: AddEventListenerOptions) {
+    if (isFirstRuntime || !options?.signal?.aborted) Reflect.apply(addEventListener, this, [type, listener, options]);
+  },
+});
 
 export class CustomEvent extends Event {
   readonly detail: unknown;
@@ -35,10 +47,11 @@ export class AbortSignal extends EventTarget {
   }
 
   static timeout(ms: number): AbortSignal {
+    ms = toUnsigned(ms, 'The timeout', Number.MAX_SAFE_INTEGER);
     const signal = new AbortSignal();
     signal[DEADLINE] = Date.now() + ms;
     // The mark keeps a finished handler from waiting for this timer.
-    setTimeout(Object.assign(() => abort(signal, timeoutError()), { [DEADLINE]: true }), ms);
+    setTimeout(Object.assign(() => abort(signal, timeoutError()), { [DEADLINE]: true }), Math.min(ms, 2 ** 31 - 1));
     return signal;
   }
 
@@ -56,7 +69,6 @@ export class AbortSignal extends EventTarget {
   get reason() { return this.#reason; }
   get onabort() { return getEventAttributeValue(this, 'abort'); }
   set onabort(listener) { setEventAttributeValue(this, 'abort', listener); }
-  get [Symbol.toStringTag]() { return 'AbortSignal'; }
 
   throwIfAborted(): void {
     if (this.aborted) throw this.#reason;
@@ -69,4 +81,8 @@ export class AbortController {
   abort(reason?: unknown): void {
     abort(this.signal, reason);
   }
+}
+
+for (const [name, type] of Object.entries({ AbortController, AbortSignal, CustomEvent, Event, EventTarget })) {
+  define(type.prototype, { [Symbol.toStringTag]: name });
 }

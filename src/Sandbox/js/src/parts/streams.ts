@@ -25,6 +25,8 @@ export class TextEncoderStream extends TransformStream<string, Uint8Array> {
 
 export class TextDecoderStream extends TransformStream<BufferSource, string> {
   readonly encoding: string;
+  readonly fatal: boolean;
+  readonly ignoreBOM: boolean;
 
   constructor(label = 'utf-8', options: TextDecoderOptions = {}) {
     const decoder = new TextDecoder(label, options);
@@ -39,5 +41,7 @@ export class TextDecoderStream extends TransformStream<BufferSource, string> {
       },
     });
     this.encoding = decoder.encoding;
+    this.fatal = decoder.fatal;
+    this.ignoreBOM = decoder.ignoreBOM;
   }
 }

@@ -1,4 +1,6 @@
 import { type Bytes, concat, copyOf, isBinary, toBytes, toText } from '../core/bytes';
+import { requireArguments, toDictionary, toEnum, toUsv } from '../core/idl';
+import { isFirstRuntime } from '../core/runtime';
 import { Content } from './content';
 
 /** The bytes themselves, which the caller must not modify. */
@@ -14,9 +16,11 @@ export class Blob {
 
   constructor(parts: Iterable<unknown> = [], options?: BlobPropertyBag) {
     if (typeof parts !== 'object') throw new TypeError(`The parts of a Blob must be an array, not ${typeof parts}.`);
+    const { endings = 'transparent' } = toDictionary(options, 'The options');
+    const isNative = toEnum(endings, 'The option endings', ['transparent', 'native']) === 'native' && !isFirstRuntime;
     this.#bytes = concat([...parts].map(item => {
       if (item instanceof Blob) return item.#bytes;
-      return isBinary(item) ? copyOf(item) : toBytes(String(item));
+      return isBinary(item) ? copyOf(item) : toBytes(isNative ? `${item}`.replace(/\r\n?/g, '\n') : String(item));
     }));
     const type = String(options?.type ?? '');
     this.#type = /^[ -~]*$/.test(type) ? type.toLowerCase() : '';
@@ -38,7 +42,8 @@ export class File extends Blob {
 
   constructor(parts: Iterable<unknown>, name: string, options?: FilePropertyBag) {
     super(parts, options);
-    this.#name = String(name);
+    requireArguments(arguments.length, 2, 'File');
+    this.#name = toUsv(name);
     this.#lastModified = Number(options?.lastModified ?? Date.now());
   }
 

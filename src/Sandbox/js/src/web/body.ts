@@ -1,6 +1,8 @@
 import { type Bytes, copyOf, type Data, isBinary, toBytes, toText } from '../core/bytes';
 import { part } from '../core/host';
+import { toUsv } from '../core/idl';
 import { BODY_BYTES_MAX, type HeaderPairs } from '../core/message';
+import { isFirstRuntime } from '../core/runtime';
 import { Blob, bytesOfBlob } from './blob';
 import { Content } from './content';
 import { encodeForm, FormData } from './form-data';
@@ -9,7 +11,7 @@ const URL_ENCODED = 'application/x-www-form-urlencoded';
 
 /** Converts what an app passes as a body, and gives the Content-Type that it implies. */
 function extract(body: NonNullable<unknown>): { content: Content; type?: string } {
-  if (typeof body !== 'object') return { content: new Content(String(body)), type: 'text/plain;charset=UTF-8' };
+  if (typeof body !== 'object') return { content: new Content(toUsv(body)), type: 'text/plain;charset=UTF-8' };
   // First, because instanceof on a lazy stream would load the streams.
   const content = Content.ofStream(body);
   if (content) {
@@ -88,7 +90,9 @@ export class Body {
       throw new TypeError(`The Content-Type of a form must be multipart/form-data or ${URL_ENCODED}, not "${type}".`);
     }
     const form = new FormData();
-    for (const [name, value] of new URLSearchParams(await this.text())) form.append(name, value);
+    // The added mark keeps a leading question mark or byte order mark in the first name.
+    const query = isFirstRuntime ? await this.text() : await new Blob(['?', await this.#read()]).text();
+    for (const [name, value] of new URLSearchParams(query)) form.append(name, value);
     return form;
   }
 

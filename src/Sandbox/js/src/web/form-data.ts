@@ -1,36 +1,43 @@
+import { requireArguments, toUsv } from '../core/idl';
+import { isFirstRuntime, refuse } from '../core/runtime';
 import { Blob, File } from './blob';
+import { EntryList } from './entry-list';
 
 type Entry = [name: string, value: string | File];
 
 function toEntry(name: string, value: unknown, filename?: string): Entry {
-  if (!(value instanceof Blob)) return [String(name), String(value)];
-  if (value instanceof File && filename === undefined) return [String(name), value];
-  return [String(name), new File([value], filename ?? 'blob', value)];
+  if (!(value instanceof Blob)) {
+    if (filename !== undefined) refuse('A value with a file name must be a Blob.');
+    return [toUsv(name), toUsv(value)];
+  }
+  if (value instanceof File && filename === undefined) return [toUsv(name), value];
+  return [toUsv(name), new File([value], filename ?? 'blob', value)];
 }
 
 export class FormData {
-  #entries: Entry[] = [];
+  readonly #entries = new EntryList<string | File>();
+
+  constructor(form?: unknown) {
+    if (form !== undefined) refuse('FormData takes no argument. Add its entries with append.');
+  }
 
   append(name: string, value: unknown, filename?: string): void {
-    this.#entries.push(toEntry(name, value, filename));
+    requireArguments(arguments.length, 2, 'append');
+    this.#entries.append(...toEntry(name, value, filename));
   }
 
   set(name: string, value: unknown, filename?: string): void {
-    const first = this.#entries.findIndex(([key]) => key === String(name));
-    this.delete(name);
-    this.#entries.splice(first < 0 ? this.#entries.length : first, 0, toEntry(name, value, filename));
+    requireArguments(arguments.length, 2, 'set');
+    this.#entries.set(...toEntry(name, value, filename));
   }
 
-  delete(name: string): void {
-    this.#entries = this.#entries.filter(([key]) => key !== String(name));
-  }
-
-  get(name: string) { return this.#entries.find(([key]) => key === String(name))?.[1] ?? null; }
-  getAll(name: string) { return this.#entries.filter(([key]) => key === String(name)).map(([, value]) => value); }
+  delete(name: string) { this.#entries.delete(toUsv(name)); }
+  get(name: string) { return this.#entries.get(toUsv(name)); }
+  getAll(name: string) { return this.#entries.getAll(toUsv(name)); }
   has(name: string) { return this.get(name) !== null; }
-  entries() { return this.#entries.map((entry): Entry => [...entry]).values(); }
-  keys() { return this.#entries.map(([name]) => name).values(); }
-  values() { return this.#entries.map(([, value]) => value).values(); }
+  entries() { return isFirstRuntime ? [...this.#entries.entries()].values() : this.#entries.entries(); }
+  keys() { return this.entries().map(([name]) => name); }
+  values() { return this.entries().map(([, value]) => value); }
   [Symbol.iterator]() { return this.entries(); }
 
   forEach(callback: (value: string | File, name: string, form: FormData) => void, thisArg?: unknown): void {

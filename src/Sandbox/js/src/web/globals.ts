@@ -1,24 +1,40 @@
 import { define, defineClasses, defineLazily } from '../core/define';
 import { part } from '../core/host';
 import { log } from '../core/log';
+import { isFirstRuntime } from '../core/runtime';
+import { Crypto } from '../crypto/crypto';
+import { CryptoKey } from '../crypto/key';
+import { SubtleCrypto } from '../crypto/subtle';
+import { guardEngineCrypto } from '../first-runtime/crypto';
+import { completeEngineUrl } from '../first-runtime/url';
 import { Blob, File } from './blob';
+import { structuredClone } from './clone';
 import { console } from './console';
-import { explainMissingJwk } from './crypto';
+import { completeEncoding } from './encoding';
 import { fetch } from './fetch';
 import { FormData } from './form-data';
+import { completeHeaders } from './headers';
 import { warnAboutLocales } from './locale';
-import { installRandomness } from './random';
+import { random } from './random';
 import { Request } from './request';
 import { Response } from './response';
 import { timers } from './timers';
-import { completeUrlAndHeaders } from './url';
+import { completeUrl } from './url';
 
 export function installGlobals(): void {
   // The prelude's frames count toward this limit, although they are not shown.
   Reflect.set(Error, 'stackTraceLimit', 20);
-  completeUrlAndHeaders();
-  installRandomness();
-  explainMissingJwk();
+  if (isFirstRuntime) {
+    completeEngineUrl();
+    guardEngineCrypto();
+  } else {
+    completeUrl();
+    completeEncoding();
+    defineClasses({ Crypto, CryptoKey, SubtleCrypto });
+    define(globalThis, { crypto: new Crypto(), structuredClone });
+  }
+  completeHeaders();
+  Math.random = random;
   warnAboutLocales();
   defineClasses({ Blob, File, FormData, Request, Response });
   define(globalThis, {

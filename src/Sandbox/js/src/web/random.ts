@@ -1,9 +1,11 @@
 // All instances start from one memory image, so no random state may come from that image.
-import { currentCall, requireHandler } from '../core/call';
-import { define } from '../core/define';
+import { currentCall } from '../core/call';
+import { isFirstRuntime } from '../core/runtime';
+import { Crypto } from '../crypto/crypto';
 
 const engineRandom = Math.random;
-const getRandomValues = crypto.getRandomValues.bind(crypto);
+const source = isFirstRuntime ? crypto as Pick<Crypto, 'getRandomValues'> : new Crypto();
+const getRandomValues = source.getRandomValues.bind(source);
 let seededFor: unknown;
 let a = 0, b = 0, c = 0, counter = 0;
 
@@ -17,34 +19,11 @@ function next(): number {
   return result;
 }
 
-function random(): number {
+export function random(): number {
   if (seededFor !== currentCall) {
     if (currentCall.isSetup) return engineRandom();
     [a, b, c, counter] = getRandomValues(new Int32Array(4));
     seededFor = currentCall;
   }
   return ((next() >>> 5) * 2 ** 26 + (next() >>> 6)) / 2 ** 53;
-}
-
-function refuseDuringSetup(owner: object, name: string, isRandom: (args: unknown[]) => boolean = () => true): void {
-  const original = Reflect.get(owner, name);
-  define(Object.getPrototypeOf(owner), {
-    [name](...args: unknown[]) {
-      if (currentCall.isSetup && isRandom(args)) requireHandler(`Secure randomness (${name})`);
-      return Reflect.apply(original, owner, args);
-    },
-  });
-}
-
-const isRandomized = (algorithm: unknown) =>
-  /^(ECDSA|RSA-PSS|RSA-OAEP)$/i.test(String((algorithm as Algorithm)?.name ?? algorithm));
-
-export function installRandomness(): void {
-  Math.random = random;
-  refuseDuringSetup(crypto, 'getRandomValues');
-  refuseDuringSetup(crypto, 'randomUUID');
-  refuseDuringSetup(crypto.subtle, 'generateKey');
-  refuseDuringSetup(crypto.subtle, 'sign', args => isRandomized(args[0]));
-  refuseDuringSetup(crypto.subtle, 'encrypt', args => isRandomized(args[0]));
-  refuseDuringSetup(crypto.subtle, 'wrapKey', args => isRandomized(args[3]));
 }

@@ -1,7 +1,10 @@
 import type { Bytes } from '../core/bytes';
+import { toDictionary } from '../core/idl';
 import type { HeaderPairs } from '../core/message';
+import { isFirstRuntime, refuse } from '../core/runtime';
 import { bodies, Body } from './body';
 import { Content } from './content';
+import { DEFAULT_SETTINGS, readSettings } from './request-settings';
 
 export type RequestOptions = Omit<RequestInit, 'body'> & { body?: unknown };
 
@@ -13,6 +16,8 @@ export interface RequestHead {
 
 /** In place of a URL: the host has validated the request, so it is not parsed again. */
 const FROM_HOST = {};
+
+const INCOMING_SETTINGS = { ...DEFAULT_SETTINGS, redirect: 'manual' };
 
 const allowsBody = (method: string) => method !== 'GET' && method !== 'HEAD';
 
@@ -29,7 +34,7 @@ export let signalOf: (request: Request) => AbortSignal | undefined;
 export class Request extends Body {
   #url = '';
   #method = '';
-  #redirect: RequestRedirect = 'manual';
+  #settings = INCOMING_SETTINGS;
   #signal?: AbortSignal;
 
   static {
@@ -50,8 +55,11 @@ export class Request extends Body {
     if (input === FROM_HOST) return;
     this.#url = original?.url ?? new URL(String(input)).href;
     this.#method = normalizeMethod(init?.method ?? original?.method ?? 'GET');
-    this.#redirect = init?.redirect ?? original?.redirect ?? 'follow';
-    this.#signal = (init instanceof Request ? init.#signal : init?.signal) ?? (original && original.#signal);
+    const inherited = original ? original.#settings : DEFAULT_SETTINGS;
+    this.#settings = init ? readSettings(toDictionary(init, 'The options'), inherited) : inherited;
+    const signal = init instanceof Request ? init.#signal : init?.signal;
+    if (signal && !signal.throwIfAborted) refuse('The option signal must be an AbortSignal.');
+    this.#signal = signal === null && !isFirstRuntime ? undefined : signal ?? (original && original.#signal);
     if (bodies.content(this) && !allowsBody(this.#method)) {
       throw new TypeError(`A ${this.#method} request cannot have a body.`);
     }
@@ -59,7 +67,16 @@ export class Request extends Body {
 
   get url() { return this.#url; }
   get method() { return this.#method; }
-  get redirect() { return this.#redirect; }
+  get destination() { return ''; }
+  get cache() { return this.#settings.cache; }
+  get credentials() { return this.#settings.credentials; }
+  get duplex() { return this.#settings.duplex; }
+  get integrity() { return this.#settings.integrity; }
+  get keepalive() { return this.#settings.keepalive; }
+  get mode() { return this.#settings.mode; }
+  get redirect() { return this.#settings.redirect; }
+  get referrer() { return this.#settings.referrer; }
+  get referrerPolicy() { return this.#settings.referrerPolicy; }
   get signal() { return this.#signal ??= new AbortController().signal; }
 
   clone(): Request {

@@ -1,5 +1,7 @@
 import type { Bytes } from '../core/bytes';
+import { toDictionary } from '../core/idl';
 import type { HeaderPairs } from '../core/message';
+import { refuse } from '../core/runtime';
 import { bodies, Body } from './body';
 import { Content } from './content';
 
@@ -13,7 +15,7 @@ export interface ResponseHead {
 
 const allowsBody = (status: number) => status !== 204 && status !== 205 && status !== 304;
 
-export let fetchedResponse: (head: ResponseHead, body: Bytes) => Response;
+export let fetchedResponse: (head: ResponseHead, body?: Bytes) => Response;
 
 export class Response extends Body {
   #status = 200;
@@ -22,7 +24,7 @@ export class Response extends Body {
 
   static {
     fetchedResponse = (head, body) => {
-      const response = new Response(allowsBody(head.status) ? new Content(body) : null);
+      const response = new Response(body && allowsBody(head.status) ? new Content(body) : null);
       response.#status = head.status;
       response.#statusText = head.statusText ?? '';
       response.#fetched = head;
@@ -34,8 +36,11 @@ export class Response extends Body {
   constructor(body?: unknown, init?: ResponseInit) {
     super(body, init?.headers);
     if (!init) return;
+    toDictionary(init, 'The options');
     const status = this.#status = Math.trunc(init.status ?? 200);
     this.#statusText = String(init.statusText ?? '');
+    if (this.#statusText && /[\r\n]/.test(this.#statusText)) refuse('The statusText has a line break.');
+    if (Reflect.get(init, 'webSocket')) refuse('The option webSocket is not supported.');
     if (!(status >= 200 && status <= 599)) throw new RangeError(`The status ${init.status} is not from 200 to 599.`);
     if (body && !allowsBody(status)) throw new TypeError(`A response with the status ${status} cannot have a body.`);
   }

@@ -1,68 +1,52 @@
-// Adds what the engine's URL, URLSearchParams and Headers lack.
-import { define, defineClasses } from '../core/define';
+// The engine parses URLs. This adds the conversion of arguments, and searchParams.
+import { defineClasses } from '../core/define';
+import { toUsv } from '../core/idl';
+import { queries, URLSearchParams } from './search-params';
 
-const NativeHeaders = Headers;
-const NativeParams = URLSearchParams;
-const { append, delete: remove } = NativeParams.prototype;
-const setSearch = Object.getOwnPropertyDescriptor(URL.prototype, 'search')!.set!;
+const NativeUrl = globalThis.URL;
+const FIELDS = [
+  'href', 'protocol', 'username', 'password', 'host', 'hostname', 'port', 'pathname', 'search', 'hash',
+] as const;
 
-/** The native constructor ignores iterables other than arrays. */
-function CompleteHeaders(init?: object): Headers {
-  const isIgnored = init && !(init instanceof NativeHeaders) && !Array.isArray(init) && Symbol.iterator in init;
-  return Reflect.construct(NativeHeaders, [isIgnored ? [...init as Iterable<unknown>] : init], new.target);
-}
+class URL {
+  readonly #parsed: globalThis.URL;
+  #params?: URLSearchParams;
 
-/** The native constructor ignores everything but strings. */
-function CompleteParams(init?: unknown): URLSearchParams {
-  const isObject = typeof init === 'object' && init !== null;
-  const params = Reflect.construct(NativeParams, [isObject ? '' : String(init ?? '')], new.target);
-  if (!isObject) return params;
-  for (const [...pair] of Symbol.iterator in init ? init as Iterable<unknown[]> : Object.entries(init)) {
-    if (pair.length !== 2) throw new TypeError('Each search parameter must be a pair of a name and a value.');
-    append.call(params, String(pair[0]), String(pair[1]));
+  static {
+    for (const name of FIELDS) {
+      Object.defineProperty(this.prototype, name, {
+        get(this: URL) { return this.#current()[name]; },
+        set(this: URL, value: unknown) {
+          this.#current()[name] = toUsv(value);
+          if (this.#params && (name === 'href' || name === 'search')) queries.reset(this.#params, this.#parsed.search);
+        },
+        enumerable: true, configurable: true,
+      });
+    }
   }
-  return params;
+
+  constructor(url: unknown, base?: unknown) {
+    this.#parsed = base === undefined ? new NativeUrl(toUsv(url)) : new NativeUrl(toUsv(url), toUsv(base));
+  }
+
+  static canParse(url: unknown, base?: unknown): boolean {
+    return base === undefined ? NativeUrl.canParse(toUsv(url)) : NativeUrl.canParse(toUsv(url), toUsv(base));
+  }
+
+  static parse(url: unknown, base?: unknown) { return URL.canParse(url, base) ? new URL(url, base) : null; }
+
+  get origin() { return this.#parsed.origin; }
+  get searchParams() { return this.#params ??= new URLSearchParams(this.#parsed.search); }
+
+  toString() { return this.#current().href; }
+  toJSON() { return this.#current().href; }
+
+  /** Changes of searchParams are applied only now, so that a series of them costs linear time. */
+  #current(): globalThis.URL {
+    const query = this.#params && queries.takeChange(this.#params);
+    if (query !== undefined) this.#parsed.search = query;
+    return this.#parsed;
+  }
 }
 
-const LINK = Symbol('link');
-type LinkedUrl = URL & { [LINK]?: URLSearchParams };
-type LinkedParams = URLSearchParams & { [LINK]?: URL };
-
-function searchParams(this: LinkedUrl): URLSearchParams {
-  if (this[LINK]) return this[LINK];
-  const params = new NativeParams(this.search);
-  define(params, { [LINK]: this });
-  define(this, { [LINK]: params });
-  return params;
-}
-
-function updateUrlAfter(name: 'append' | 'delete' | 'set' | 'sort'): void {
-  const change = NativeParams.prototype[name];
-  NativeParams.prototype[name] = function (this: LinkedParams, ...args: unknown[]) {
-    Reflect.apply(change, this, args);
-    if (this[LINK]) setSearch.call(this[LINK], this.toString());
-  };
-}
-
-function updateParamsAfter(name: 'href' | 'search'): void {
-  const change = Object.getOwnPropertyDescriptor(URL.prototype, name)!.set!;
-  Object.defineProperty(URL.prototype, name, {
-    set(this: LinkedUrl, value: string) {
-      change.call(this, value);
-      const params = this[LINK];
-      if (!params) return;
-      for (const key of new Set(params.keys())) remove.call(params, key);
-      for (const [key, item] of new NativeParams(this.search)) append.call(params, key, item);
-    },
-  });
-}
-
-export function completeUrlAndHeaders(): void {
-  CompleteHeaders.prototype = Object.assign(NativeHeaders.prototype, { constructor: CompleteHeaders });
-  CompleteParams.prototype = Object.assign(NativeParams.prototype, { constructor: CompleteParams });
-  defineClasses({ URL, Headers: CompleteHeaders, URLSearchParams: CompleteParams });
-  define(URL, { parse: (url: string, base?: string) => URL.canParse(url, base) ? new URL(url, base) : null });
-  Object.defineProperty(URL.prototype, 'searchParams', { get: searchParams, configurable: true });
-  (['append', 'delete', 'set', 'sort'] as const).forEach(updateUrlAfter);
-  (['href', 'search'] as const).forEach(updateParamsAfter);
-}
+export const completeUrl = () => defineClasses({ URL, URLSearchParams });
