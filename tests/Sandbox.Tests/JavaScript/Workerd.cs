@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Sandbox.Tests.JavaScript;
 
@@ -30,6 +31,8 @@ sealed class Workerd : IDisposable
         var listening = Process.StandardOutput.ReadLine() ?? throw new InvalidOperationException("workerd ended");
         Url = new($"http://127.0.0.1:{JsonNode.Parse(listening)!["port"]}");
     }
+
+    public static Lazy<string> Installation { get; } = new(() => NpmPackages.Install(Sources));
 
     public Process Process { get; }
 

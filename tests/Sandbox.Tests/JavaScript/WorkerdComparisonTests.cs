@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using QuilActors.Protocols.Services.Queues;
-using QuilActors.Tests.Shared;
 
 namespace QuilActors.Sandbox.Tests.JavaScript;
 
@@ -9,8 +8,6 @@ namespace QuilActors.Sandbox.Tests.JavaScript;
 [Trait("speed", "slow")]
 public sealed class WorkerdComparisonTests
 {
-    static readonly Lazy<string> Folder = new(() => NpmPackages.Install(Workerd.Sources));
-
     static readonly string[] TransportHeaders = ["connection", "content-length", "transfer-encoding"];
 
     [JavaScriptFact]
@@ -38,7 +35,7 @@ public sealed class WorkerdComparisonTests
     [JavaScriptFact]
     public async Task Lambda_events_pass_the_schemas_of_the_Powertools_parser()
     {
-        var guest = new TestGuest(File.ReadAllText(Path.Combine(Folder.Value, "dist", "aws-events.js")))
+        var guest = new TestGuest(File.ReadAllText(Path.Combine(Workerd.Installation.Value, "dist", "aws-events.js")))
         {
             Host = _ => Task.FromResult(Guests.Parse("{'id':'call','arn':'arn:aws:lambda:us-east-1:1:function:f'}")),
         };
@@ -58,8 +55,8 @@ public sealed class WorkerdComparisonTests
 
     static async Task CompareAsync(string bundle, params Request[] requests)
     {
-        using var workerd = new Workerd(Folder.Value, bundle);
-        var guest = new TestGuest(File.ReadAllText(Path.Combine(Folder.Value, "dist", $"{bundle}.js")));
+        using var workerd = new Workerd(Workerd.Installation.Value, bundle);
+        var guest = new TestGuest(File.ReadAllText(Path.Combine(Workerd.Installation.Value, "dist", $"{bundle}.js")));
         foreach (var request in requests)
         {
             var url = new Uri(workerd.Url, request.Path);
