@@ -71,7 +71,7 @@ sealed class RecoveryWorld : IDisposable
 
     public void Run(double seconds) => World.Run(TimeSpan.FromSeconds(seconds));
 
-    public void MakeBucket() => Ask(static actors => actors.Files, new CreateBucket(Bucket));
+    public void MakeBucket(string name = Bucket) => Ask(static actors => actors.Files, new CreateBucket(name));
 
     public void SetUpStorage()
     {
@@ -84,15 +84,15 @@ sealed class RecoveryWorld : IDisposable
 
     public T Storage<T>(object request) => Expect<T>(Ask(static actors => actors.Storage, request));
 
-    public void Put(string key, string text) => Assert.NotNull(World.Await(
-        () => SimUpload.StoreAsync(Actors.Files, Bucket, key, Encoding.UTF8.GetBytes(text), Patience), Patience));
+    public void Put(string key, string text, string bucket = Bucket) => Assert.NotNull(World.Await(
+        () => SimUpload.StoreAsync(Actors.Files, bucket, key, Encoding.UTF8.GetBytes(text), Patience), Patience));
 
     public void Delete(string key)
         => Assert.IsNotType<FilesFailed>(Ask(static actors => actors.Files, new DeleteObject(Bucket, key)));
 
-    public string? Get(string key)
+    public string? Get(string key, string bucket = Bucket)
     {
-        var head = Ask(static actors => actors.Files, new HeadObject(Bucket, key));
+        var head = Ask(static actors => actors.Files, new HeadObject(bucket, key));
         return head is FilesFailed { Error: FilesError.NoSuchKey } ? null : Encoding.UTF8.GetString(Expect<BlockRead>(
             Ask(static actors => actors.Files, new ReadBlock(Expect<ObjectInfo>(head), 0))).Plaintext.Span);
     }
@@ -120,10 +120,12 @@ sealed class RecoveryWorld : IDisposable
     public void KillMembers() => World.Core.ToList().ForEach(static node => node.Crash(CrashMode.LoseUnsynced));
 
     /// <summary>Restores the account on a new machine, which becomes <see cref="Member"/>.</summary>
-    public RestoreReport Restore(int from = 0, bool force = false, byte[]? key = null, MarketFile? market = null)
+    public RestoreReport Restore(
+        int from = 0, bool force = false, byte[]? key = null, MarketFile? market = null, ulong? point = null)
     {
         var request = new RestoreRequest(key ?? Network.ClusterKey,
-            market is not null ? [] : [RestoreRequest.HolderAt(Holders[from].Addition.Address)!]);
+            market is not null ? [] : [RestoreRequest.HolderAt(Holders[from].Addition.Address)!])
+        { Point = point };
         var (restore, genesis) = ((Func<Task<AccountRestore>>?)null, (Genesis?)null);
         var node = World.AddNode(context =>
         {

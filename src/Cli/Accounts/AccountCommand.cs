@@ -50,7 +50,7 @@ static class AccountCommand
             if (status.RecoveryPoint is { OmittedObjects: > 0 and var omitted })
             {
                 throw new CliException(ExitCode.Integrity, "Incomplete",
-                    $"the recovery point is usable, but lacks {Units.Count(omitted, "object")}",
+                    $"the recovery point is usable, but lacks the newest version of {Units.Count(omitted, "object")}",
                     "`quil storage status` and `quil fs check` say why their blocks are not on holders");
             }
         }, force);
@@ -81,6 +81,8 @@ static class AccountCommand
         [
             ("account", status.Number), ("epoch", $"{status.Epoch}{(status.IsSuperseded ? " (superseded)" : "")}"),
             .. RestoreVerb.Describe(printer, status.RecoveryPoint),
+            .. status.KeptPoints.Where(point => point.Number != status.RecoveryPoint?.Number)
+                .Select(point => ("also kept", $"{point.Number}, made {printer.Time(point.Time)}")),
             .. status.RestoreFrom.Select(static address => ("restore from", address)),
             .. JoinVerb.Describe(printer, status.Market),
             .. status.Problems.Select(static problem => ("problem", problem)),

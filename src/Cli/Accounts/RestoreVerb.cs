@@ -22,22 +22,33 @@ static class RestoreVerb
         { Description = "only check that the account can be restored; changes nothing" };
         var force = new Option<bool>("--force")
         { Description = "restore although too many holders or pieces are missing" };
+        var point = new Option<ulong?>("--point")
+        { Description = "restore this recovery point instead of the newest", HelpName = "number" };
+        var list = new Option<bool>("--list") { Description = "only list the kept recovery points; changes nothing" };
         var verb = Verb.Plain("restore", "Restore the account into a new --home, superseding its old members",
             async (parsed, cancel) =>
         {
             RequireNoArguments(parsed);
             var joined = parsed.GetValue(market) is { } path ? MarketSetup.Read(path) : null;
             var addresses = AddressesOf(parsed.GetValue(holders) ?? [], areOptional: joined is not null);
-            var home = parsed.GetValue(dryRun) ? null : context.HomeOf(parsed);
+            if (parsed.GetValue(list) && parsed.GetValue(point) is not null)
+                throw new CliException(ExitCode.Usage, "Usage", "--list takes no --point", "test one with --dry-run");
+            var home = parsed.GetValue(dryRun) || parsed.GetValue(list) ? null : context.HomeOf(parsed);
             if (home is not null)
             {
                 RestoredHome.RequireUnused(home);
                 context.Say(parsed, "A restore supersedes the account's old members. To only test it, use --dry-run.");
             }
             var key = await PhraseInput.ReadKeyAsync(context, parsed.GetValue(file), cancel);
-            var request = new RestoreRequest(key, addresses) { Force = parsed.GetValue(force), Market = joined };
-            return Report(context, parsed, home, await RunAsync(request, home, new(context, parsed), cancel));
-        }, holders, market, file, dryRun, force);
+            var request = new RestoreRequest(key, addresses)
+            { Force = parsed.GetValue(force), Market = joined, Point = parsed.GetValue(point) };
+            var line = new ProgressLine(context, parsed);
+            return parsed.GetValue(list)
+                ? List(context.Printer(parsed),
+                    await RunAsync(request, line, one => RestoreHost.ListAsync(one, cancel)))
+                : Report(context, parsed, home,
+                    await RunAsync(request, line, one => RestoreHost.RunAsync(one, home, cancel)));
+        }, holders, market, file, point, list, dryRun, force);
         // The usual error would repeat the words.
         verb.TreatUnmatchedTokensAsErrors = false;
         return verb;
@@ -67,16 +78,27 @@ static class RestoreVerb
         : [.. texts.Select(static text => RestoreRequest.HolderAt(text)
             ?? throw new CliException(ExitCode.Usage, "Usage", $"'{text}' is not a holder's address", AddressHint))];
 
-    static async Task<RestoreReport> RunAsync(
-        RestoreRequest request, string? home, ProgressLine line, CancellationToken cancel)
+    static int List(Printer printer, IReadOnlyList<RecoveryPointView> points)
+    {
+        printer.List(points, RestoreJson.Default.RecoveryPointView,
+            new("POINT", point => $"{point.Number}", Right: true),
+            new("MADE", point => printer.Time(point.Time)),
+            new("OBJECTS", point => $"{point.Objects}", Right: true),
+            new("LEFT OUT", point => $"{point.OmittedObjects}", Right: true),
+            new("STATEMENTS", point => $"{point.Statements}", Right: true),
+            new("SERVICE ROWS", point => $"{point.Rows}", Right: true));
+        return ExitCode.Ok;
+    }
+
+    static async Task<T> RunAsync<T>(RestoreRequest request, ProgressLine line, Func<RestoreRequest, Task<T>> run)
     {
         try
         {
-            return await RestoreHost.RunAsync(request with
+            return await run(request with
             {
                 Progress = (done, total) => line.Show(
                     () => $"{ProgressLine.Bar(done, total)} {Units.Bytes(done)} of {Units.Bytes(total)} of metadata"),
-            }, home, cancel);
+            });
         }
         catch (RecoveryException e)
         {
@@ -99,6 +121,8 @@ static class RestoreVerb
         printer.One(report, RestoreJson.Default.RestoreReport,
         [
             ("account", report.Account), ("epoch", $"{report.Epoch}"), .. Describe(printer, report.RecoveryPoint),
+            .. report.KeptPoints.Where(point => point.Number != report.RecoveryPoint.Number)
+                .Select(point => ("also kept", $"{point.Number}, made {printer.Time(point.Time)}")),
             ("stripes", $"{report.Stripes}, of which {report.DegradedStripes} lack pieces"),
             .. report.MissingHolders.Select(static name => ("no answer from", name)),
             .. report.Omitted.Select(static name => ("left out", name)),
@@ -108,7 +132,7 @@ static class RestoreVerb
         return report is { RecoveryPoint.OmittedObjects: 0, UnreadableStripes: 0 } ? ExitCode.Ok
             : throw new CliException(ExitCode.Integrity, "Incomplete",
                 $"the account is usable, with {Units.Count(report.RecoveryPoint.OmittedObjects, "object")} left out "
-                + $"and {Units.Count(report.UnreadableStripes, "unreadable stripe")}",
+                + $"or at an earlier version, and {Units.Count(report.UnreadableStripes, "unreadable stripe")}",
                 "once it runs, `quil storage check` names the objects that cannot be read");
     }
 }

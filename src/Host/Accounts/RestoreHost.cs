@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
@@ -7,6 +8,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Host.Net;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
@@ -22,12 +24,32 @@ static class RestoreHost
     /// <param name="home">Null to only check the recovery point.</param>
     /// <exception cref="SetupException">The home is in use or cannot be written.</exception>
     /// <exception cref="RecoveryException">The account cannot be restored now.</exception>
-    public static async Task<RestoreReport> RunAsync(RestoreRequest request, string? home, CancellationToken cancel)
+    public static Task<RestoreReport> RunAsync(RestoreRequest request, string? home, CancellationToken cancel)
+        => ExplainAsync(async () =>
+        {
+            await using var target = home is null ? null : new RestoredHome(home);
+            return await ConnectAsync(request, async (restore, member, system) =>
+            {
+                if (target is null)
+                    return await restore.CheckAsync().WaitAsync(cancel);
+                var (header, report) = await restore.RunAsync(target.NewJournalAsync).WaitAsync(cancel);
+                await target.CompleteAsync(
+                    header.Successor(member.PublicKey, report.Epoch, Clock.Now(system), RandomNumberGenerator.GetBytes),
+                    member, request.ClusterKey, header.RootAccessKey);
+                return report;
+            }, cancel);
+        });
+
+    /// <inheritdoc cref="AccountRestore.ListPointsAsync"/>
+    public static Task<IReadOnlyList<RecoveryPointView>> ListAsync(RestoreRequest request, CancellationToken cancel)
+        => ExplainAsync(
+            () => ConnectAsync(request, (restore, _, _) => restore.ListPointsAsync().WaitAsync(cancel), cancel));
+
+    static async Task<T> ExplainAsync<T>(Func<Task<T>> run)
     {
         try
         {
-            await using var target = home is null ? null : new RestoredHome(home);
-            return await RestoreAsync(request, target, cancel);
+            return await run();
         }
         catch (GenesisException e)
         {
@@ -39,7 +61,8 @@ static class RestoreHost
         }
     }
 
-    static async Task<RestoreReport> RestoreAsync(RestoreRequest request, RestoredHome? home, CancellationToken cancel)
+    static async Task<T> ConnectAsync<T>(
+        RestoreRequest request, Func<AccountRestore, NodeIdentity, ActorSystem, Task<T>> run, CancellationToken cancel)
     {
         var seed = RandomNumberGenerator.GetBytes(Ed25519.SeedBytes);
         var member = new NodeIdentity("n1", seed, new Bytes32(Ed25519.PublicKeyFromSeed(seed)));
@@ -59,13 +82,7 @@ static class RestoreHost
             var restore = new AccountRestore(system, request, member,
                 epoch => new HolderClient(net, member.PublicKey, account, epoch, RandomNumberGenerator.GetBytes),
                 RandomNumberGenerator.GetBytes);
-            if (home is null)
-                return await restore.CheckAsync().WaitAsync(cancel);
-            var (header, report) = await restore.RunAsync(home.NewJournalAsync).WaitAsync(cancel);
-            await home.CompleteAsync(
-                header.Successor(member.PublicKey, report.Epoch, Clock.Now(system), RandomNumberGenerator.GetBytes),
-                member, request.ClusterKey, header.RootAccessKey);
-            return report;
+            return await run(restore, member, system);
         }
         finally
         {

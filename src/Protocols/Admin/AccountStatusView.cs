@@ -15,6 +15,9 @@ sealed record AccountStatusView(string Number, Bytes32 Key, uint Epoch)
     /// <summary>The newest recovery point that a holder has; null if there is none.</summary>
     public RecoveryPointView? RecoveryPoint { get; init; }
 
+    /// <summary>The recovery points that a restore can choose from, newest first.</summary>
+    public IReadOnlyList<LastRecoveryPointView> KeptPoints { get; init; } = [];
+
     /// <summary>The number of the account's holders.</summary>
     public int Holders { get; init; }
 
@@ -34,7 +37,8 @@ sealed record AccountStatusView(string Number, Bytes32 Key, uint Epoch)
 /// <param name="Objects">Object versions, including delete markers and the files of apps.</param>
 /// <param name="Statements">RDF statements.</param>
 /// <param name="Rows">Rows of the service table.</param>
-/// <param name="OmittedObjects">Object versions that were left out because a block was not on holders.</param>
+/// <param name="OmittedObjects">Object versions that were left out because a block was not on holders. An
+/// overwritten key has its version from the recovery point before.</param>
 sealed record RecoveryPointView(
     ulong Number, Instant Time, long Bytes, long Objects, long Statements, long Rows, long OmittedObjects);
 

@@ -45,6 +45,7 @@ static class BinaryFormats
             ? new { frame.State.StateRoot, MarketRoot = frame.State.Market.Summary.Root, Check = frame.CheckRoots() }
             : null),
         ["deal.log"] = Of(ReadDealLog),
+        ["deal.state"] = Of(bytes => DealState.Decode(bytes), state => state.Encode()),
         ["recovery.header"] = Of(bytes => Cipher.DecryptHeader(bytes), Cipher.Encrypt),
         ["recovery.segment"] = Of(bytes => Cipher.DecryptSegment(bytes), Cipher.Encrypt, isExact: false),
         ["stripe.pieces"] = Of(

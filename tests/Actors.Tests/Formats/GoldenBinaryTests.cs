@@ -15,6 +15,7 @@ public sealed class GoldenBinaryTests
     [
         ("catalog.amendment", new AmendmentIntent(Bytes32.Zero, Bytes32.Zero, 1, 2, default) { IsProvisional = true }),
         ("catalog.fence", AccountFence.OfMarket),
+        ("deal.state", new DealState(TimeSpan.FromHours(2), Bytes32.Zero, 7, TimeSpan.FromHours(1))),
         ("catalog.holder", new HolderRecord(Bytes32.Zero, "attic", ["/ip4/127.0.0.1/tcp/1"], "home", SizeBytes: 2)),
     ];
 

@@ -114,7 +114,7 @@ public sealed class DealTests
     }
 
     [Fact]
-    public async Task A_snapshot_keeps_the_deal_the_damage_the_epoch_and_the_newest_header()
+    public async Task A_snapshot_keeps_the_deal_the_damage_the_epoch_and_the_newest_headers()
     {
         var (piece, restored) = (await _h.StoreAsync(), _h.ClientOf(_h.NewKey(), epoch: 1));
         _h.Disk.Pieces.Clear();
@@ -123,12 +123,13 @@ public sealed class DealTests
         for (var number = 1ul; number <= 8; number++)
             Assert.Null(await restored.PutHeaderAsync(_h.Address, number, new byte[60_000 + number]));
         _h.Run(1);
-        Assert.InRange(_h.Disk.Log.Sum(record => record.Length), 0, 62_000);
+        Assert.InRange(_h.Disk.Log.Sum(record => record.Length), 180_000, 182_000);
 
         _h.Restart();
         var report = await _h.StatusAsync(Deal.None);
         Assert.Equal((_h.Deal.Manifest, 1u, piece.Root), (report.Deal.Manifest, report.Epoch, report.Damaged.Single()));
         Assert.Equal(HolderFault.Conflict, (await restored.PutHeaderAsync(_h.Address, 7, new byte[1]))?.Fault);
+        Assert.Equal(60_006, (await restored.GetHeaderAsync(_h.Address, age: 2)).Value!.Bytes.Length);
         Assert.Equal(60_008, (await restored.GetHeaderAsync(_h.Address)).Value!.Bytes.Length);
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
@@ -89,8 +90,24 @@ public sealed class HolderNetworkTests(ITestOutputHelper output) : IAsyncLifetim
         await _net.MustAsync("storage", "drain", holder);
         await _net.MustAsync("storage", "rm", holder);
         Assert.Equal(6, (await new HolderRegistration(_net.Devnet).RunAsync(CancellationToken.None)).Holders.Count);
+        await UseTrashAsync(holder);
         await _net.KillAsync(holder);
         await WaitUntilWholeAsync();
+    }
+
+    async Task UseTrashAsync(string holder)
+    {
+        await Eventually.ReadAsync(() => AskAsync("status"), static view => view.TrashPieces > 0);
+        Assert.Equal(ExitCode.Conflict,
+            (await _net.RunAsync("", "holder", "trash", "empty", "--account", "other", "--node", holder)).Exit);
+        Assert.True(await AskAsync("trash", "restore") is { TrashPieces: 0, UnlistedPieces: > 0 });
+        Assert.Equal(0, (await AskAsync("prune")).UnlistedPieces);
+        await Eventually.ReadAsync(() => AskAsync("status"), static view => view.TrashPieces > 0);
+        Assert.Equal(0, (await AskAsync("trash", "empty")).TrashBytes);
+
+        async Task<HolderProcessView> AskAsync(params string[] words) => JsonSerializer.Deserialize(
+            await _net.MustAsync(["holder", .. words, "--node", holder, "-o", "json"]),
+            HolderProcessJson.Default.HolderProcessView)!;
     }
 
     async Task ReadAsync()

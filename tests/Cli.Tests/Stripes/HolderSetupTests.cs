@@ -103,7 +103,7 @@ public sealed class HolderSetupTests : IDisposable
         LocalHolders.Prepare(_layout, 1, null, e => throw e);
         var (settings, config) = (SettingsOf("h1"), Path.Combine(_layout.Home, "h1", "node.conf"));
         var (store, data) = (StoreMarkFiles.Of(settings), settings.Node.Data);
-        await File.WriteAllTextAsync(settings.Admin.TokenFile, "written at the first start");
+        SecretFile.Write(settings.Admin.TokenFile, "written at the first start"u8);
         if (!isRecorded)
             File.Delete(store.MarkerFile);
         Directory.Move(data, data + ".unmounted");
@@ -128,7 +128,7 @@ public sealed class HolderSetupTests : IDisposable
     {
         LocalHolders.Prepare(_layout, 1, null, e => throw e);
         var store = StoreMarkFiles.Of(SettingsOf("h1"));
-        File.WriteAllText(SettingsOf("h1").Admin.TokenFile, "written at the first start");
+        SecretFile.Write(SettingsOf("h1").Admin.TokenFile, "written at the first start"u8);
         File.Delete(store.MarkerFile);
         File.Delete(Path.Combine(store.Folder, "store.id"));
         store.Require();

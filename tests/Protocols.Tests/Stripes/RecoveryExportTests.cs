@@ -33,7 +33,7 @@ public sealed class RecoveryExportTests
     {
         var atoms = View([.. _old.Parts, .. _old.Naming, _old.Marks[0], .. _new.Parts, .. _new.Marks]);
 
-        var segment = Assert.Single(new RecoveryExport(atoms, atoms, atoms, atoms, Rows.Empty).Segments(1 << 20));
+        var segment = Assert.Single(SegmentsOf(new(atoms, atoms, atoms, atoms, Rows.Empty), 1 << 20));
 
         Assert.Empty(segment.Atoms);
         Assert.Equal(["docs/a"], segment.Omitted);
@@ -74,8 +74,8 @@ public sealed class RecoveryExportTests
         var rows = Rows.Empty.With(Enumerable.Range(0, 100).Select(at => new Row($"row/{at}", new byte[1_000])));
         var (none, cipher) = (View([]), CipherOf(1));
 
-        var boxes = new RecoveryExport(none, none, none, none, rows.With(new Row("voters", []), new Row("lease/a", [])))
-            .Segments(10_000).Select(cipher.Encrypt).ToList();
+        var table = rows.With(new Row("voters", []), new Row("lease/a", []));
+        var boxes = SegmentsOf(new(none, none, none, none, table), 10_000).Select(cipher.Encrypt).ToList();
 
         var read = boxes.ConvertAll(box => cipher.DecryptSegment(box).Rows);
         Assert.All(read, part => Assert.InRange(part.Count, 0, 10));
@@ -93,6 +93,30 @@ public sealed class RecoveryExportTests
         Assert.Equal([1UL, 3], RecoveryPins.Obsolete(pins).Select(pin => pin.Number));
     }
 
+    [Fact]
+    public void An_unstriped_overwrite_carries_the_old_object_and_keeps_only_its_stripes()
+    {
+        var before = View([.. _old.Parts, .. _old.Naming, .. _old.Marks]);
+        var now = View([.. _new.Parts, .. _new.Naming]);
+        var earlier = SegmentsOf(new(before, before, before, before, Rows.Empty), 1);
+        var export = new RecoveryExport(now, now, now, now, Rows.Empty);
+        Assert.Empty(export.Begin(1).SelectMany(segment => segment.Atoms).ToList());
+
+        var carried = new CarriedObjects(export.OmittedNames, from: 4, to: 5);
+        earlier.ForEach(carried.FindFiles);
+
+        Assert.Equal(_old.Keys, earlier.SelectMany(carried.AtomsIn).Select(atom => atom[0].Key).Order());
+        Assert.Equal((5UL, 3UL, 4UL), (PinOf(upload: 1, 4), PinOf(upload: 1, 3), PinOf(upload: 3, 4)));
+        Assert.Single(carried.Retirements);
+
+        ulong PinOf(byte upload, ulong pin) => carried.Keep(
+            new Stripe(default, 1, 2, 1, [], [new(Hashes.Sha256([upload, 0]), 1)]) { Retired = new(pin, default) })
+            .Retired!.Value.Pin;
+    }
+
+    static List<RecoverySegment> SegmentsOf(RecoveryExport export, int bytesMax)
+        => [.. export.Begin(bytesMax), .. export.End(bytesMax)];
+
     static RecoveryCipher CipherOf(byte key) => new([key], count => new byte[count]);
 
     static AccountAtoms View(OpBody[] ops) => new(new ShardPlacement(Vocabulary.App, 0),
@@ -100,7 +124,7 @@ public sealed class RecoveryExportTests
 
     static List<AtomKey> KeysOf(RecoveryExport export)
     {
-        var restored = View([.. export.Segments(1).SelectMany(segment => segment.Atoms).SelectMany(ops => ops)]).All();
+        var restored = View([.. SegmentsOf(export, 1).SelectMany(one => one.Atoms).SelectMany(ops => ops)]).All();
         Assert.All(restored, atom => Assert.Equal(atom.Content!.TypeIri == Vocabulary.Block, atom.IsStriped));
         return [.. restored.Where(atom => atom.IsAlive).Select(atom => atom.Key).Order()];
     }

@@ -112,9 +112,13 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
     public async Task<HolderFailure?> PutHeaderAsync(HolderAddress holder, ulong number, ReadOnlyMemory<byte> header)
         => (await SendAsync(holder, new HolderRequest.PutHeader(number, header))).Failure;
 
-    /// <summary>The newest header; empty if the holder has none.</summary>
-    public Task<HolderResult<HolderBytes>> GetHeaderAsync(HolderAddress holder)
-        => SendAsync(holder, new HolderRequest.GetHeader());
+    /// <summary>The newest header, or the one that many before it; empty if the holder has none.</summary>
+    public Task<HolderResult<HolderBytes>> GetHeaderAsync(HolderAddress holder, byte age = 0)
+        => SendAsync(holder, age == 0 ? new HolderRequest.GetHeader() : new HolderRequest.GetEarlierHeader(age));
+
+    /// <summary>Whether the holder serves a piece, listed or not. The content is not checked.</summary>
+    public async Task<bool> HasAsync(HolderAddress holder, PieceEntry piece)
+        => (await GetAsync(holder, piece.Root, piece.Length - 1, 1, Timeout)).IsOk;
 
     /// <summary>Downloads a piece list. The manifest has our signature, so its count is a safe bound.</summary>
     async Task<HolderResult<Deal>> ListAsync(HolderAddress holder, DealManifest manifest)

@@ -1,10 +1,9 @@
 using Akka.Actor;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Stripes;
@@ -21,8 +20,15 @@ sealed class AccountRestore(
     /// <summary>Holders serve reads at any account epoch, and the lowest one supersedes nobody.</summary>
     readonly HolderClient _reading = clientOf(0);
 
-    /// <summary>Reads the newest recovery point without changing anything.</summary>
-    public async Task<RestoreReport> CheckAsync() => await ReadAsync(await DiscoverAsync(), null);
+    /// <summary>Reads the chosen recovery point without changing anything.</summary>
+    public async Task<RestoreReport> CheckAsync() => (await ReadAsync(await DiscoverAsync(), null)).Report;
+
+    /// <summary>The recovery points that the holders keep, newest first.</summary>
+    public async Task<IReadOnlyList<RecoveryPointView>> ListPointsAsync()
+    {
+        var survey = await DiscoverAsync();
+        return KeptOf(await survey.HistoryAsync(_reading, _cipher), await ListAsync(survey));
+    }
 
     /// <param name="newJournal">Gives an empty journal, discarding any earlier one.</param>
     /// <exception cref="RecoveryException">The account cannot be restored now.</exception>
@@ -31,10 +37,10 @@ sealed class AccountRestore(
         var survey = await DiscoverAsync();
         while (true)
         {
-            var report = await ReadAsync(survey, await newJournal());
+            var (header, report) = await ReadAsync(survey, await newJournal());
             var fenced = await FenceAsync(survey);
             if (!fenced.HasNewerThan(survey.Newest!))
-                return (survey.Newest!, report with { Epoch = fenced.Epoch });
+                return (header, report with { Epoch = fenced.Epoch });
             // The old members made another recovery point meanwhile, and may have released this one.
             survey = await DiscoverAsync(fenced);
         }
@@ -62,11 +68,10 @@ sealed class AccountRestore(
         }
         while (survey.HasNewerThan(header));
         var recorded = header.Holders.Select(static holder => holder.Key).ToHashSet();
-        var silent = survey.HoldersWhere(one => one.Header is null && recorded.Contains(one.Holder.Key))
-            .Select(static holder => holder.Name).ToList();
-        return request.Force || silent.Count < RecoveryHeader.QuorumOf(header.Code, recorded.Count)
+        var (silent, voters) = (survey.SilentVoters(header).ConvertAll(static one => one.Name), header.Voters.Count);
+        return request.Force || silent.Count < header.Quorum
             ? new([.. survey.Answers.Where(one => one.Failure is null || recorded.Contains(one.Holder.Key))], header)
-            : throw new RecoveryException(RecoveryFault.Unavailable, $"{silent.Count} of {recorded.Count} holders gave "
+            : throw new RecoveryException(RecoveryFault.Unavailable, $"{silent.Count} of {voters} holders gave "
                 + $"no recovery point, so number {header.Point.Number} may not be the newest",
                 RecoveryReader.HintFor(silent) + "; --force uses it anyway");
     }
@@ -80,23 +85,33 @@ sealed class AccountRestore(
                     .Take(HolderRecord.AddressesMax)],
             });
 
-    async Task<RestoreReport> ReadAsync(HeaderSurvey survey, IJournal? journal)
+    /// <summary>The segments of a released recovery point are dropped at once.</summary>
+    static List<RecoveryPointView> KeptOf(List<RecoveryHeader> history, HolderLists lists) => [.. history
+        .Where((header, age) => age == 0 || header.Last.Stripes.All(lists.CanRead)).Select(static one => one.Point)];
+
+    async Task<(RecoveryHeader Header, RestoreReport Report)> ReadAsync(HeaderSurvey survey, IJournal? journal)
     {
-        var (header, now) = (survey.Newest!, Clock.Now(system));
+        var (history, lists) = (await survey.HistoryAsync(_reading, _cipher), await ListAsync(survey));
+        var (kept, now) = (KeptOf(history, lists), Clock.Now(system));
+        var header = history.Find(one => request.Point is null || one.Point.Number == request.Point)
+            ?? throw new RecoveryException(RecoveryFault.NotFound,
+                $"the holders keep no recovery point {request.Point}",
+                $"choose --point {string.Join(" or ", kept.Select(static point => point.Number))}");
         var account = new Account(header.Genesis.FirstFilter, request.ClusterKey);
         var target = journal is null ? null : new RestoreJournal(
             journal, new RecoveryImport(header, account, new OpSigner(member.Seed), now, random), now);
-        var reader = new RecoveryReader(
-            new StripeReader(system, _reading, request.ClusterKey), _cipher, survey, await ListAsync(survey));
-        var report = await reader.ReadAsync(account.Number, target, request.Progress);
-        return report.UnreadableStripes == 0 || request.Force ? report : throw new RecoveryException(
+        var segments = new SegmentReader(new StripeReader(system, _reading, request.ClusterKey), _cipher,
+            [.. survey.HoldersWhere(static _ => true)]);
+        var reader = new RecoveryReader(segments, _reading, survey, header, lists);
+        var report = await reader.ReadAsync(account.Number, target, request.Progress) with { KeptPoints = kept };
+        return report.UnreadableStripes == 0 || request.Force ? (header, report) : throw new RecoveryException(
             RecoveryFault.Unavailable, $"{report.UnreadableStripes} of {report.Stripes} stripes have too few pieces",
             RecoveryReader.HintFor(report.MissingHolders) + "; --force restores the rest");
     }
 
-    async Task<SortedDictionary<Bytes32, PieceList>> ListAsync(HeaderSurvey survey)
+    async Task<HolderLists> ListAsync(HeaderSurvey survey)
     {
-        var lists = new SortedDictionary<Bytes32, PieceList>();
+        var lists = new HolderLists();
         var answers = await Task.WhenAll(survey.Reached.Select(async holder =>
         {
             // Old members that still run may change a list between its pages.
@@ -106,7 +121,7 @@ sealed class AccountRestore(
         foreach (var (holder, answer) in survey.Reached.Zip(answers))
         {
             if (answer.IsOk)
-                lists[holder.Key] = answer.Value.Deal.Pieces.With(new PieceChanges([], answer.Value.Damaged));
+                lists.Add(holder.Key, answer.Value.Deal.Pieces, answer.Value.Damaged);
         }
         return lists;
     }

@@ -37,6 +37,22 @@ sealed class HeaderSurvey(IReadOnlyList<HeaderAnswer> answers, RecoveryHeader? k
                 holder, null, cipher.DecryptHeader(box.Value.Bytes.Span), await client.NewestCredentialAsync(holder));
         })));
 
+    /// <summary>The headers of all recovery points that the holders remember, newest first. The oldest may have been
+    /// released.</summary>
+    public async Task<List<RecoveryHeader>> HistoryAsync(HolderClient client, RecoveryCipher cipher)
+    {
+        var boxes = await Task.WhenAll(Reached.SelectMany(holder
+            => Enumerable.Range(1, HolderLog.HeadersMax - 1).Select(age => client.GetHeaderAsync(holder, (byte)age))));
+        return [.. boxes.Select(box => box.IsOk ? cipher.DecryptHeader(box.Value.Bytes.Span) : null)
+            .Concat(answers.Select(static one => one.Header)).Append(Newest).OfType<RecoveryHeader>()
+            .Where(header => Newest?.Rank.CompareTo(header.Rank) >= 0)
+            .OrderByDescending(static header => header.Rank).DistinctBy(static header => header.Point.Number)];
+    }
+
+    /// <summary>The voters of a header that gave none. A quorum of them could hide a newer one.</summary>
+    public List<HolderRecord> SilentVoters(RecoveryHeader header) => [.. header.Voters
+        .Where(voter => !answers.Any(one => one.Holder.Key == voter.Key && one.Header is not null))];
+
     public bool HasNewerThan(RecoveryHeader header) => Newest?.Rank.CompareTo(header.Rank) > 0;
 
     public IEnumerable<HolderRecord> HoldersWhere(Func<HeaderAnswer, bool> test)

@@ -8,9 +8,13 @@ namespace QuilActors.Actors.Stripes;
 
 /// <summary>/user/storage/recovery: schedules recovery points, one at a time. The steward makes the periodic ones, and
 /// any member those that an operator requests. It has no journal: its state is in the pins and on the holders.
+/// Meanwhile it renews the header whenever the holders change, and tells the steward whether the phrase works.
 /// </summary>
 sealed class RecoveryActor : ReceiveActor
 {
+    /// <summary>While the holders do not change and the phrase works, it is checked once in this many polls.</summary>
+    const int PollsPerCheck = 6;
+
     readonly StorageScope _scope;
     readonly IActorRef _steward;
     readonly List<(IActorRef Sender, bool Force)> _waiting = [];
@@ -18,6 +22,8 @@ sealed class RecoveryActor : ReceiveActor
     IActorRef[]? _served;
     Instant _due;
     string? _failure;
+    (IReadOnlyList<(HolderRecord, bool)> Holders, Instant Due) _checked = ([], default);
+    bool _isChecking;
 
     RecoveryActor(StorageScope scope, IActorRef steward)
     {
@@ -32,7 +38,10 @@ sealed class RecoveryActor : ReceiveActor
         {
             if (round.IsSteward && _served is null && Clock.Steady(Context.System) >= _due)
                 Start(new Update(round.PinsHoldSpace), []);
+            if (round.IsSteward)
+                CheckIfDue(round.Holders);
         });
+        Receive<Checked>(OnChecked);
         Receive<Finished>(OnFinished);
     }
 
@@ -45,6 +54,29 @@ sealed class RecoveryActor : ReceiveActor
         RecoveryException e => new(StorageRefusal.Unavailable, $"{e.Message}; {e.Hint}"),
         var other => new(StorageRefusal.Unavailable, other.Message),
     };
+
+    void CheckIfDue(IReadOnlyList<(HolderRecord, bool)> holders)
+    {
+        if (_isChecking || (Clock.Steady(Context.System) < _checked.Due && holders.SequenceEqual(_checked.Holders)))
+            return;
+        (_isChecking, _checked.Holders) = (true, holders);
+        Background.Pipe(new HeaderKeeper(_scope).RenewAsync, Self,
+            success: state => new Checked(state.Phrase, state.Obstacle() is null
+                && (state.Renewal is null || state.IsUnreadable)),
+            failure: _ => new Checked(null, NeedsPoint: false));
+    }
+
+    void OnChecked(Checked result)
+    {
+        var now = Clock.Steady(Context.System);
+        var poll = (_scope.Ports.Storage ?? StorageTuning.Of(_scope.Ports.Genesis.Profile)).PollInterval;
+        var isSettled = result is { Phrase.Problem: null, NeedsPoint: false };
+        (_isChecking, _checked.Due) = (false, now + (isSettled ? PollsPerCheck * poll : poll));
+        if (result.NeedsPoint && now + poll < _due)
+            _due = now + poll;
+        if (result.Phrase is { } phrase)
+            _steward.Tell(phrase);
+    }
 
     // A running attempt cannot serve a new request, because its cut is older.
     void StartRequested()
@@ -74,7 +106,8 @@ sealed class RecoveryActor : ReceiveActor
             if (finished.Refusal is { } refusal) sender.Tell(refusal);
             else SendStatus(sender);
         }
-        _served = null;
+        // The new header may name the holders of a moment ago.
+        (_served, _checked.Holders) = (null, []);
         StartRequested();
     }
 
@@ -84,6 +117,9 @@ sealed class RecoveryActor : ReceiveActor
         Background.Pipe(() => RecoveryState.ReadAsync(_scope), sender, success: state => state.ToView(key, failure),
             failure: RefusalOf);
     }
+
+    /// <param name="NeedsPoint">Only a new recovery point can make the phrase work with the present holders.</param>
+    sealed record Checked(PhraseStanding? Phrase, bool NeedsPoint);
 
     sealed record Update(bool IsChanged);
 

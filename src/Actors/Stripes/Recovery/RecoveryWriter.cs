@@ -21,7 +21,7 @@ namespace QuilActors.Actors.Stripes;
 /// can still be restored. Calls must not overlap.</summary>
 sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef steward)
 {
-    const int SegmentBytes = 8 << 20;
+    const int SegmentBytes = 8 << 20, RetirementsMax = 256;
 
     /// <summary>The most stripes that a header links to directly.</summary>
     const int HeaderStripesMax = 2;
@@ -37,18 +37,16 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
 
     public StorageTuning Tuning { get; } = scope.Ports.Storage ?? StorageTuning.Of(scope.Ports.Genesis.Profile);
 
-    /// <summary>Makes a recovery point if the account has changed. Otherwise it gives the current header to the holders
-    /// that lack it.</summary>
+    /// <summary>Makes a recovery point if the account has changed.</summary>
     /// <returns>The pause until the next update.</returns>
     public async Task<TimeSpan> UpdateAsync(bool isChanged)
     {
         if (await scope.QueryAsync(static catalog => catalog.Code is null || catalog.Holders.Count == 0))
             return Tuning.RoundInterval;
         var state = await RecoveryState.ReadAsync(scope);
-        if (isChanged || state.Current is not { } current
+        if (isChanged || state.IsUnreadable || state.Current is not { } current
             || current.Fingerprint != FingerprintOf(await ViewAsync(), await ReadTableAsync()))
             return await MakeAsync(state, force: false);
-        await PutAsync(current, state.Survey.Reached.Except(state.Survey.Current));
         await ReleasePinsAsync();
         return Tuning.RecoveryInterval;
     }
@@ -67,21 +65,21 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         await scope.SyncAsync();
         var pin = new StoragePin(new Bytes32(scope.Ports.RandomBytes(Bytes32.Length)),
             await scope.QueryAsync(catalog => RecoveryPins.NextNumber(catalog.Pins, state.Survey.Newest)));
-        var (header, cost) = await ExportPinnedAsync(pin);
-        var stored = await PutAsync(header, header.Holders);
-        if (RecoveryState.Shortfall(stored, header.Code, header.Holders.Count) is { } shortfall)
+        var (header, cost) = await ExportPinnedAsync(pin, force);
+        var stored = await new HeaderKeeper(scope).PutAsync(header, header.Holders);
+        if (RecoveryState.Shortfall(stored, header.Code, header.Holders) is { } shortfall)
             throw shortfall;
         await WriteAsync([StorageAtoms.CompletePin(pin.Id, header.Point.Time)]);
         await ReleasePinsAsync();
         return TimeSpan.FromTicks(Math.Max(PauseFactor * cost.Ticks, Tuning.RecoveryInterval.Ticks));
     }
 
-    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportPinnedAsync(StoragePin pin)
+    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportPinnedAsync(StoragePin pin, bool force)
     {
         try
         {
             await WriteAsync([StorageAtoms.AddPin(pin)]);
-            return await ExportAsync(pin.Number);
+            return await ExportAsync(pin.Number, force);
         }
         catch (StorageUnavailableException)
         {
@@ -91,15 +89,17 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         }
     }
 
-    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportAsync(ulong number)
+    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportAsync(ulong number, bool force)
     {
         var time = Clock.Now(system);
         // Rows first: the files of an app are stored before its rows name them.
         var (table, cut, parts) = (await ReadTableAsync(), await CutAsync(), await ViewAsync());
-        await StripeBlocksAsync();
+        // The rows name the newest version of each app, which would not run without its files.
+        if (await StripeBlocksAsync() > 0 && parts.UnstripedAppBlocks().ToList() is [_, ..] code)
+            await AskStewardAsync<DataStriped>(new StripeNarrowly(code), StewardTimeout);
         var started = Clock.Steady(system);
         var export = new RecoveryExport(cut, parts, await ViewAsync(), await ViewAsync(), table?.Rows ?? Rows.Empty);
-        var (last, bytes) = await StoreAsync(export.Segments(SegmentBytes));
+        var (last, bytes) = await StoreAsync(export, number, force);
         var header = new RecoveryHeader
         {
             Point = new RecoveryPointView(
@@ -121,14 +121,28 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         return (header, Clock.Steady(system) - started);
     }
 
-    async Task<(SegmentLink Last, long Bytes)> StoreAsync(IEnumerable<RecoverySegment> segments)
+    async Task<(SegmentLink Last, long Bytes)> StoreAsync(RecoveryExport export, ulong number, bool force)
     {
         var (last, bytes) = ((SegmentLink?)null, 0L);
-        foreach (var segment in segments)
-            await AppendAsync(segment);
+        await AppendAllAsync(export.Begin(SegmentBytes));
+        var carried = export.OmittedNames.Count == 0 ? null : await FindCarriedAsync(export, number, force);
+        if (carried is ({ } previous, { Count: > 0 } objects))
+        {
+            await foreach (var old in previous.SegmentsAsync())
+                await AppendAllAsync(export.Carry(objects.AtomsIn(old), SegmentBytes));
+        }
+        await AppendAllAsync(export.End(SegmentBytes, carried?.Objects));
+        foreach (var ops in carried?.Objects.Retirements.Chunk(RetirementsMax) ?? [])
+            await WriteAsync(ops);
         if (last!.Stripes.Count > HeaderStripesMax)
             await AppendAsync(new RecoverySegment());
         return (last, bytes);
+
+        async Task AppendAllAsync(IEnumerable<RecoverySegment> segments)
+        {
+            foreach (var segment in segments)
+                await AppendAsync(segment);
+        }
 
         async Task AppendAsync(RecoverySegment segment)
         {
@@ -141,13 +155,22 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         }
     }
 
-    /// <returns>How many holders have this header or a newer one.</returns>
-    async Task<int> PutAsync(RecoveryHeader header, IEnumerable<HolderRecord> holders)
+    async Task<(PreviousPoint Point, CarriedObjects Objects)?> FindCarriedAsync(
+        RecoveryExport export, ulong number, bool force)
     {
-        var box = _cipher.Encrypt(header);
-        var failures = await Task.WhenAll(
-            holders.Select(holder => scope.Holders.PutHeaderAsync(holder, header.Point.Number, box)));
-        return failures.Count(static failure => failure is null or { Fault: HolderFault.Conflict });
+        try
+        {
+            if (await PreviousPoint.FindAsync(system, scope) is not { } previous)
+                return null;
+            var objects = new CarriedObjects(export.OmittedNames, previous.Number, number);
+            await foreach (var segment in previous.SegmentsAsync())
+                objects.FindFiles(segment);
+            return (previous, objects);
+        }
+        catch (StorageUnavailableException) when (force)
+        {
+            return null;
+        }
     }
 
     async Task ReleasePinsAsync()
@@ -157,14 +180,13 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     }
 
     // The request is repeated because a steward that restarts forgets it.
-    async Task StripeBlocksAsync()
+    async Task<long> StripeBlocksAsync()
     {
         for (var timeout = StewardTimeout; ; timeout *= 2)
         {
             try
             {
-                await AskStewardAsync<BlocksStriped>(new StripeBlocksNow(), timeout);
-                return;
+                return (await AskStewardAsync<BlocksStriped>(new StripeBlocksNow(), timeout)).BytesLeft;
             }
             catch (AskTimeoutException) when (timeout < MakeRecoveryPoint.Timeout)
             {

@@ -67,21 +67,34 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
     /// </summary>
     public async Task<IReadOnlyList<Stripe>> StripeDataAsync(ErasureCode code, IEnumerable<ReadOnlyMemory<byte>> blocks)
     {
-        var left = blocks
+        var data = blocks
             .Select(bytes => (Blob: new BlobRef(new(SHA256.HashData(bytes.Span)), (uint)bytes.Length), bytes))
             .DistinctBy(static block => block.Blob).ToDictionary();
-        var stripes = new List<Stripe>();
+        var written = await WriteNarrowingAsync(
+            code, data.Keys, PiecePurpose.RecoveryPoint, block => Task.FromResult(data[block]));
+        return written.WaitsFor is null
+            ? written.Stripes : throw new StorageUnavailableException($"a recovery point needs {written.WaitsFor}");
+    }
+
+    /// <summary>Stripes live blocks in the same way, as far as there is room. They are rewritten later.</summary>
+    public async Task<IReadOnlyList<Stripe>> StripeNarrowlyAsync(ErasureCode code, IEnumerable<BlobRef> blocks)
+        => (await WriteNarrowingAsync(code, blocks, PiecePurpose.NewData, ports.ReadBlockAsync)).Stripes;
+
+    async Task<(List<Stripe> Stripes, string? WaitsFor)> WriteNarrowingAsync(
+        ErasureCode code, IEnumerable<BlobRef> blocks, PiecePurpose purpose,
+        Func<BlobRef, Task<ReadOnlyMemory<byte>>> read)
+    {
+        var (left, stripes) = (blocks.ToList(), new List<Stripe>());
         while (left.Count > 0)
         {
             var packer = new StripePacker(code, ports.Tuning);
-            var written = await _writer.WriteAsync(code, packer.Pack(packer.TakeBatch(left.Keys), withRemainder: true),
-                PiecePurpose.RecoveryPoint, block => Task.FromResult(left[block]));
+            var written = await _writer.WriteAsync(
+                code, packer.Pack(packer.TakeBatch(left), withRemainder: true), purpose, read);
             stripes.AddRange(written.Stripes);
-            foreach (var block in written.Stripes.SelectMany(static stripe => stripe.Blocks))
-                left.Remove(block);
-            if (written.Stripes.Count == 0 && !(code = new ErasureCode(code.K - 1, code.N - 1)).IsValid)
-                throw new StorageUnavailableException($"a recovery point needs {written.WaitsFor}");
+            var done = written.Stripes.SelectMany(static stripe => stripe.Blocks).Concat(written.Unread).ToHashSet();
+            if (left.RemoveAll(done.Contains) == 0 && !(code = new ErasureCode(code.K - 1, code.N - 1)).IsValid)
+                return (stripes, written.WaitsFor ?? "more holders");
         }
-        return stripes;
+        return (stripes, null);
     }
 }

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -46,6 +47,9 @@ sealed class Steward
 
     public StripeCensus Census => _survey.Backlog.Census;
 
+    public IReadOnlyList<(HolderRecord Record, bool IsReachable)> Holders
+        => [.. _roster.All.Select(static holder => (holder.Record, holder.IsReachable))];
+
     /// <summary>Looks at the catalog and the holders, and changes nothing but the fence.</summary>
     public async Task<StorageStatusView> SurveyAsync(StewardOrders orders = StewardOrders.None)
     {
@@ -87,6 +91,8 @@ sealed class Steward
         return hasWorked ? TimeSpan.Zero : _budget.HasBytes || _budget.Wait > interval ? interval : _budget.Wait;
     }
 
+    public void OnPhraseChecked(PhraseStanding phrase) => _roster.Phrase = phrase;
+
     public void OnFailedRead(SuspectPiece piece) => _roster.Find(piece.Holder)?.OnFailedRead(piece.Root, piece.Lapse);
 
     /// <summary>Stripes one batch of the blocks written up to a time.</summary>
@@ -98,6 +104,10 @@ sealed class Steward
         return await _ports.QueryAsync(catalog
             => catalog.Unstriped().TakeWhile(block => block.Written <= until).Sum(static block => block.Blob.Size));
     }
+
+    /// <inheritdoc cref="BlockStriper.StripeNarrowlyAsync"/>
+    public async Task<IReadOnlyList<Stripe>> StripeNarrowlyAsync(IEnumerable<BlobRef> blocks)
+        => await _striper.StripeNarrowlyAsync(await PrepareAsync(), blocks);
 
     /// <inheritdoc cref="BlockStriper.StripeDataAsync"/>
     public async Task<IReadOnlyList<Stripe>> StripeDataAsync(IEnumerable<ReadOnlyMemory<byte>> blocks)

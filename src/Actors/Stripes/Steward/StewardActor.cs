@@ -24,6 +24,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
     Steward _steward;
     StewardReport _report = StewardReport.Idle;
     (int Count, string Reason, Instant Until) _failures;
+    PhraseStanding _phrase = PhraseStanding.Unchecked;
     bool _isElected, _isBusy;
 
     StewardActor(IStewardPorts ports, Func<DealRound>? newDeals)
@@ -39,6 +40,9 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
             await steward.LiftFenceAsync();
             return Akka.Done.Instance;
         }));
+        Receive<StripeNarrowly>(some
+            => Enqueue(async steward => new DataStriped(await steward.StripeNarrowlyAsync(some.Blocks))));
+        Receive<PhraseStanding>(phrase => _phrase = phrase);
         Receive<RoundDue>(_ => StartRound());
         Receive<Surveyed>(OnSurveyed);
         Receive<Worked>(OnWorked);
@@ -109,6 +113,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
         _isBusy = true;
         IActorRef[] senders = [.. _waiting.Select(static one => one.Sender)];
         var orders = _waiting.Aggregate(StewardOrders.None, static (all, one) => all | one.Orders);
+        _steward.OnPhraseChecked(_phrase);
         _suspects.ForEach(_steward.OnFailedRead);
         _suspects.Clear();
         _waiting.Clear();
@@ -140,7 +145,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
             ? (_failures.Count + 1, reason, _ports.Steady + (FailuresMax * _ports.Tuning.PollInterval))
             : default;
         var isSteward = _isElected && _report.Status.Code is not null && !_steward.IsFenced;
-        Context.Parent.Tell(new StewardRoundEnded(isSteward, _steward.Census.NeedsRecoveryPoint));
+        Context.Parent.Tell(new StewardRoundEnded(isSteward, _steward.Census.NeedsRecoveryPoint, _steward.Holders));
         AdvanceJob(worked.Pause);
     }
 

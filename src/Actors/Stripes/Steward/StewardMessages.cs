@@ -1,4 +1,5 @@
 using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Actors.Stripes;
@@ -15,6 +16,10 @@ sealed record BlocksStriped(long BytesLeft);
 [Secret]
 sealed record StripeData(IReadOnlyList<ReadOnlyMemory<byte>> SealedBlocks);
 
+/// <summary>To /user/storage/steward of any member: stripe these blocks even if that takes a narrower code. Answer:
+/// <see cref="DataStriped"/> with the stripes that found room, or <see cref="StorageRefused"/>.</summary>
+sealed record StripeNarrowly(IReadOnlyList<BlobRef> Blocks);
+
 sealed record DataStriped(IReadOnlyList<Stripe> Stripes);
 
 /// <summary>To /user/storage/steward of any member: continue with the members' data, unless they are superseded.
@@ -24,7 +29,8 @@ sealed record LiftFence;
 /// <summary>From the steward through its parent to the recovery actor.</summary>
 /// <param name="PinsHoldSpace">Newer recovery points would let deleted data be freed, or replace a broken one.
 /// </param>
-sealed record StewardRoundEnded(bool IsSteward, bool PinsHoldSpace);
+sealed record StewardRoundEnded(bool IsSteward, bool PinsHoldSpace,
+    IReadOnlyList<(HolderRecord Record, bool IsReachable)> Holders);
 
 /// <summary>To the steward after each election: whether this member won.</summary>
 sealed record StewardElected(bool IsThisMember);

@@ -52,8 +52,10 @@ static class StorageAtoms
         return [AddRoot, Add(address, Vocabulary.Holder, holder.Key.ToArray()), Set(address, Record, holder.Write)];
     }
 
-    public static OpBody RemoveHolder(Bytes32 key)
-        => new SetValue(KeyOf(HolderAddress.Of(key.ToArray())), 0, Record, null);
+    /// <summary>A holder's vertex, which stays after its removal.</summary>
+    public static AtomKey HolderKey(Bytes32 key) => KeyOf(HolderAddress.Of(key.ToArray()));
+
+    public static OpBody RemoveHolder(Bytes32 key) => new SetValue(HolderKey(key), 0, Record, null);
 
     public static IReadOnlyList<OpBody> SetCode(ErasureCode code)
         => [AddRoot, new SetValue(Root, 0, Code, Value.OfText(code.ToString()))];

@@ -181,6 +181,7 @@ sealed class HolderCore
             HolderRequest.Get get => Get(get),
             HolderRequest.Audit audit => Audit(audit),
             HolderRequest.PutHeader header => PutHeader(header, credential.Epoch),
+            HolderRequest.GetEarlierHeader get => HolderStep.Success(writer => writer.Raw(Log.HeaderAt(get.Age).Span)),
             _ => HolderStep.Success(writer => writer.Raw(Log.Header.Span)),
         };
     }

@@ -8,10 +8,14 @@ namespace QuilActors.Protocols.Stripes;
 /// the log once that has doubled.</summary>
 sealed class HolderLog
 {
+    /// <summary>For the two kept recovery points, and an attempt that failed between them.</summary>
+    public const int HeadersMax = 3;
+
     const int SlackBytes = 256 << 10, BytesPerPiece = Bytes32.Length + 4;
 
     readonly IHolderDisk _disk;
     readonly SortedSet<Bytes32> _damaged = [];
+    readonly List<((uint, ulong) Version, ReadOnlyMemory<byte> Bytes)> _headers = [];
     HashSet<Bytes32> _dropped = [];
     DealState _state;
     long _bytes;
@@ -84,6 +88,9 @@ sealed class HolderLog
     /// <summary>Whether the current list or a retained one has this piece.</summary>
     public bool Keeps(Bytes32 root) => Deal.Pieces.Contains(root) || Retained.Dropped.Contains(root);
 
+    /// <param name="age">How many newer headers there are.</param>
+    public ReadOnlyMemory<byte> HeaderAt(int age) => _headers.ElementAtOrDefault(^(age + 1)).Bytes;
+
     public void Retain(IReadOnlyList<Bytes32> roots) => Append(RetentionRecord(roots));
 
     public void SetStanding(DealStanding standing)
@@ -144,7 +151,8 @@ sealed class HolderLog
             yield return Record(Kind.Standing, Standing.Write);
         foreach (var page in _damaged.Chunk(PieceChanges.CountMax))
             yield return DamageRecord(page, isDamaged: true);
-        yield return HeaderRecord(HeaderVersion, Header);
+        foreach (var (version, header) in _headers.DefaultIfEmpty())
+            yield return HeaderRecord(version, header);
         yield return ScrubRecord(ScrubPosition);
     }
 
@@ -182,6 +190,9 @@ sealed class HolderLog
             case Kind.Header:
                 HeaderVersion = (reader.U32(), reader.U64());
                 Header = reader.Bytes(HolderRequest.HeaderBytesMax).ToArray();
+                _headers.RemoveAll(old => old.Version == HeaderVersion);
+                _headers.Add((HeaderVersion, Header));
+                _headers.RemoveRange(0, Math.Max(0, _headers.Count - HeadersMax));
                 break;
             case Kind.Damage:
                 Action<IEnumerable<Bytes32>> mark = reader.Flag() ? _damaged.UnionWith : _damaged.ExceptWith;

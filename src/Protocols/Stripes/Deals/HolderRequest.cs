@@ -23,6 +23,7 @@ abstract record HolderRequest
         GetHeader,
         Unlisted,
         Reclaim,
+        GetEarlierHeader,
     }
 
     /// <summary>Bytes that follow the encoded fields without being copied.</summary>
@@ -57,6 +58,7 @@ abstract record HolderRequest
             Kind.GetHeader => new GetHeader(),
             Kind.Unlisted => new Unlisted(reader.Flag() ? reader.B32() : null),
             Kind.Reclaim => new Reclaim(new PieceEntry(reader.B32(), (int)reader.U32())),
+            Kind.GetEarlierHeader => new GetEarlierHeader(reader.U8()),
             _ => null,
         };
         return reader.Complete ? request : null;
@@ -164,6 +166,16 @@ abstract record HolderRequest
             writer.U8((byte)Kind.Reclaim);
             writer.B32(Piece.Root);
             writer.U32((uint)Piece.Length);
+        }
+    }
+
+    /// <param name="Age">How many newer headers the holder has.</param>
+    internal sealed record GetEarlierHeader(byte Age) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.GetEarlierHeader);
+            writer.U8(Age);
         }
     }
 }

@@ -21,7 +21,9 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
 
     /// <summary>Whether a File of many parts is kept, which would be costly to decode again for each block.</summary>
     readonly Dictionary<AtomKey, bool> _isLargeKept = [];
+    readonly HashSet<AtomKey> _omittedNames = [];
     RecoverySegment _segment = new();
+    long _segmentBytes;
 
     public long Objects { get; private set; }
 
@@ -31,23 +33,41 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
 
     public long Omitted { get; private set; }
 
-    /// <summary>At least one segment, each closed when it reaches about this size. Enumerate it once.</summary>
-    public IEnumerable<RecoverySegment> Segments(int bytesMax)
+    /// <summary>The name vertices whose objects were left out.</summary>
+    public IReadOnlySet<AtomKey> OmittedNames => _omittedNames;
+
+    /// <summary>Adds the atoms. Each step gives the segments that reach about this size; enumerate it once.</summary>
+    public IEnumerable<RecoverySegment> Begin(int bytesMax)
     {
         _incomplete.UnionWith(parts.All(AtomFilter.NoStatements).Select(static atom => atom.Content)
             .OfType<AtomContent>().Where(LacksBlock).Select(static edge => edge.Members[0].Target));
-        var bytes = 0L;
-        foreach (var added in cut.Overlay.Over(cut.All(), cut.Placement.App).Select(AddFromCut)
-            .Concat(parts.All(AtomFilter.NoStatements).Select(AddPart))
-            .Concat(stripes.All(AtomFilter.NoStatements).Select(AddStripe))
-            .Concat(PortableRows.Of(rows).Select(AddRow)))
+        return Split(cut.Overlay.Over(cut.All(), cut.Placement.App).Select(AddFromCut)
+            .Concat(parts.All(AtomFilter.NoStatements).Select(AddPart)), bytesMax);
+    }
+
+    /// <summary>Adds atoms of an earlier recovery point.</summary>
+    public IEnumerable<RecoverySegment> Carry(IEnumerable<OpBody[]> atoms, int bytesMax)
+        => Split(atoms.Select(AddOps), bytesMax);
+
+    /// <summary>Adds the stripes and rows, and gives at least one segment.</summary>
+    public IEnumerable<RecoverySegment> End(int bytesMax, CarriedObjects? carried = null)
+    {
+        Objects += carried?.Count ?? 0;
+        foreach (var full in Split(stripes.All(AtomFilter.NoStatements).Select(atom => AddStripe(atom, carried))
+            .Concat(PortableRows.Of(rows).Select(AddRow)), bytesMax))
+            yield return full;
+        yield return _segment;
+    }
+
+    IEnumerable<RecoverySegment> Split(IEnumerable<long> additions, int bytesMax)
+    {
+        foreach (var added in additions)
         {
-            if ((bytes += added) < bytesMax)
+            if ((_segmentBytes += added) < bytesMax)
                 continue;
             yield return _segment;
-            (_segment, bytes) = (new RecoverySegment(), 0);
+            (_segment, _segmentBytes) = (new RecoverySegment(), 0);
         }
-        yield return _segment;
     }
 
     static AtomKey? TargetOf(AtomHistory? name)
@@ -63,11 +83,16 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
         _ => Add(atom),
     };
 
-    long AddName(AtomHistory name) => TargetOf(name) is not { } file ? 0
-        : IsKept(file) ? Add(name)
-        : BodyIfUsed(file) is null && ObjectNameBody.TryRead(name.Content!.Body.Span, out var body)
-            ? Omit(body.Bucket, body.Key)
-            : 0;
+    long AddName(AtomHistory name)
+    {
+        if (TargetOf(name) is not { } file)
+            return 0;
+        if (IsKept(file))
+            return Add(name);
+        _omittedNames.Add(name.Key);
+        return BodyIfUsed(file) is null && ObjectNameBody.TryRead(name.Content!.Body.Span, out var body)
+            ? Omit(body.Bucket, body.Key) : 0;
+    }
 
     // A File and its hyperedges count even if they were removed just after the cut.
     long AddPart(AtomHistory atom) => atom.Content switch
@@ -99,16 +124,21 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
                 && op.Incarnation == record.Incarnation && !StripedMark.IsSetBy(op)),
         ];
         var hasBlock = AccountAtoms.Rules.BlobOf(atom.Content!) is not null;
-        _segment.Atoms.Add(hasBlock ? [.. ops, StripedMark.Set(atom.Key)] : ops);
         Statements += atom.IsStatement ? 1 : 0;
+        return AddOps(hasBlock ? [.. ops, StripedMark.Set(atom.Key)] : ops);
+    }
+
+    long AddOps(OpBody[] ops)
+    {
+        _segment.Atoms.Add(ops);
         return ops.Sum(static op => op.Size);
     }
 
-    long AddStripe(AtomHistory atom)
+    long AddStripe(AtomHistory atom, CarriedObjects? carried)
     {
         if (StorageAtoms.ReadStripe(atom) is not { Order: > 0, Holders: not null } stripe)
             return 0;
-        _segment.Stripes.Add(stripe);
+        _segment.Stripes.Add(carried?.Keep(stripe) ?? stripe);
         return Bytes32.Length * ((2 * stripe.Roots.Count) + stripe.Blocks.Count);
     }
 

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Stripes;
 
 /// <summary>The root of a recovery point, which every holder keeps in encrypted form.</summary>
-sealed class RecoveryHeader
+sealed record RecoveryHeader
 {
     /// <summary>The space for all holders' addresses.</summary>
     const int AddressBytesMax = 24 << 10;
@@ -36,8 +36,18 @@ sealed class RecoveryHeader
     /// <exception cref="GenesisException">It needs a newer program.</exception>
     public Genesis Genesis => field ??= GenesisFile.Parse(GenesisJson);
 
-    /// <summary>Orders headers without relying on clocks.</summary>
-    public (uint Epoch, ulong Number) Rank => (Epoch, Point.Number);
+    /// <summary>Orders headers. The time only orders those of one recovery point; see <see cref="For"/>.</summary>
+    public (uint Epoch, ulong Number, Instant Time) Rank => (Epoch, Point.Number, Point.Time);
+
+    /// <summary>The holders that count towards its quorum.</summary>
+    public IReadOnlyList<HolderRecord> Voters => VotersOf(Code, Holders);
+
+    public int Quorum => QuorumOf(Code, Voters.Count);
+
+    /// <summary>Draining holders do not count, since they will be stopped, unless too few others are left.</summary>
+    public static IReadOnlyList<HolderRecord> VotersOf(ErasureCode code, IReadOnlyList<HolderRecord> holders)
+        => holders.Where(static holder => holder.State == HolderState.InUse).ToList() is var staying
+            && staying.Count > code.Parity ? staying : holders;
 
     /// <summary>How many holders must store a header before it counts. A restore that misses fewer has seen it.
     /// </summary>
@@ -57,6 +67,17 @@ sealed class RecoveryHeader
         Holders = reader.List(int.MaxValue, Bytes32.Length, HolderRecord.Read),
         Last = SegmentLink.Read(ref reader),
     };
+
+    /// <summary>The same recovery point for these holders. If they differ, its time is one tick later, which ranks it
+    /// higher in a format that every release can read.</summary>
+    public RecoveryHeader For(IReadOnlyList<HolderRecord> holders) => Names(holders) ? this
+        : this with { Holders = holders, Point = Point with { Time = Point.Time + TimeSpan.FromTicks(1) } };
+
+    public bool Names(IReadOnlyList<HolderRecord> holders) => Fields.Join(writer => Write(writer, holders))
+        .SequenceEqual(Fields.Join(writer => Write(writer, Holders)));
+
+    /// <summary>Leaves out the access key.</summary>
+    public override string ToString() => $"recovery point {Point.Number}";
 
     /// <summary>The genesis of the network that continues the account with one member.</summary>
     public Genesis Successor(Bytes32 member, uint epoch, Instant now, Entropy random) => Genesis with
@@ -82,10 +103,15 @@ sealed class RecoveryHeader
         writer.U128(Fingerprint);
         writer.U8((byte)Code.K);
         writer.U8((byte)Code.N);
-        writer.Count(Holders.Count);
-        foreach (var holder in Holders)
-            Shorten(holder, AddressBytesMax / Holders.Count).Write(writer);
+        Write(writer, Holders);
         Last.Write(writer);
+    }
+
+    static void Write(CanonicalWriter writer, IReadOnlyList<HolderRecord> holders)
+    {
+        writer.Count(holders.Count);
+        foreach (var holder in holders)
+            Shorten(holder, AddressBytesMax / holders.Count).Write(writer);
     }
 
     static HolderRecord Shorten(HolderRecord holder, int bytes) => holder with

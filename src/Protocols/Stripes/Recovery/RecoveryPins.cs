@@ -12,6 +12,11 @@ static class RecoveryPins
     public static bool IsCurrent(RecoveryHeader header, uint epoch, IReadOnlyList<StoragePin> pins)
         => header.Epoch == epoch && header.Point.Number == Kept(pins).FirstOrDefault();
 
+    /// <summary>Whether these members made or restored a recovery point, and still keep it.</summary>
+    public static bool IsPinned(RecoveryHeader header, StripeCatalog catalog)
+        => catalog.Pins.Any(pin => pin.Number == header.Point.Number)
+            && header.Last.Stripes.All(stripe => catalog.Find(stripe.Id) is not null);
+
     /// <summary>Whether the members have lost data that the header has, as after a wipe or a restore of their disks.
     /// </summary>
     /// <param name="pins">Read from a majority after the header was read.</param>
@@ -25,6 +30,8 @@ static class RecoveryPins
         return pins.Where(pin => pin.Number < kept.FirstOrDefault() && !kept.Contains(pin.Number));
     }
 
-    static List<ulong> Kept(IReadOnlyList<StoragePin> pins) => [.. pins.Where(static pin => pin.Completed is not null)
-        .Select(static pin => pin.Number).Distinct().OrderDescending().Take(KeptPoints)];
+    /// <summary>The numbers of the recovery points that can be restored, newest first.</summary>
+    public static List<ulong> Kept(IReadOnlyList<StoragePin> pins)
+        => [.. pins.Where(static pin => pin.Completed is not null)
+            .Select(static pin => pin.Number).Distinct().OrderDescending().Take(KeptPoints)];
 }

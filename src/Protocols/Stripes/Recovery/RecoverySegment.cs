@@ -12,6 +12,12 @@ sealed record SegmentLink(IReadOnlyList<Bytes32> Blocks, IReadOnlyList<Stripe> S
     public static SegmentLink Read(ref CanonicalReader reader)
         => new(Canonical.ReadHashes(ref reader, int.MaxValue), reader.List(int.MaxValue, Bytes32.Length, Stripe.Read));
 
+    /// <summary>The same link with the holders that have its pieces now.</summary>
+    public SegmentLink Locate(StripeCatalog catalog) => this with
+    {
+        Stripes = [.. Stripes.Select(stripe => catalog.Find(stripe.Id) is { Holders: not null } now ? now : stripe)],
+    };
+
     public void Write(CanonicalWriter writer)
     {
         Canonical.WriteHashes(writer, Blocks);

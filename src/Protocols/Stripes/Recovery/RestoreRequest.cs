@@ -10,6 +10,9 @@ sealed record RestoreRequest(ReadOnlyMemory<byte> ClusterKey, IReadOnlyList<Hold
     /// <summary>Accept a recovery point that may not be the newest, or that has unreadable stripes.</summary>
     public bool Force { get; init; }
 
+    /// <summary>The number of a kept recovery point; null for the newest.</summary>
+    public ulong? Point { get; init; }
+
     /// <summary>The market whose deals name further holders.</summary>
     public MarketFile? Market { get; init; }
 
@@ -29,7 +32,11 @@ sealed record RestoreRequest(ReadOnlyMemory<byte> ClusterKey, IReadOnlyList<Hold
 /// <param name="Account">The account number.</param>
 /// <param name="Epoch">The account epoch from now on.</param>
 /// <param name="DegradedStripes">Stripes that lack a piece, including the unreadable ones.</param>
-/// <param name="Omitted">The first of the objects that the recovery point lacks.</param>
+/// <param name="Omitted">The first of the objects whose newest version the recovery point lacks.</param>
 sealed record RestoreReport(
     string Account, uint Epoch, RecoveryPointView RecoveryPoint, long Stripes, long DegradedStripes,
-    long UnreadableStripes, IReadOnlyList<string> MissingHolders, IReadOnlyList<string> Omitted);
+    long UnreadableStripes, IReadOnlyList<string> MissingHolders, IReadOnlyList<string> Omitted)
+{
+    /// <summary>The recovery points that the holders keep, newest first.</summary>
+    public IReadOnlyList<RecoveryPointView> KeptPoints { get; init; } = [];
+}

@@ -31,6 +31,13 @@ sealed class HolderRoster(StorageTuning tuning)
     /// <summary>The catalog may be an old copy, so its records do not justify a deletion.</summary>
     public bool IsInDoubt => MayHideNewerState || All.Any(static holder => holder.MayBeAhead);
 
+    /// <summary>Null if nothing makes recovery points.</summary>
+    public PhraseStanding? Phrase { get; set; }
+
+    /// <summary>Whether a draining holder must wait for a header that does without it.</summary>
+    public bool PhraseNeeds(HolderMonitor holder, CatalogSummary catalog)
+        => holder.IsDraining && catalog.Pins.Count > 0 && Phrase?.Spare.Contains(holder.Key) == false;
+
     public HolderMonitor? Find(Bytes32 key) => _byKey.GetValueOrDefault(key);
 
     public void Update(CatalogSummary catalog, Instant now)

@@ -41,6 +41,7 @@ sealed record StorageDemand(CatalogSummary Catalog, IReadOnlyList<HolderUse> Hol
                 IsLeaving = holder.IsLeaving,
                 RefusesPieces = holder.RefusesPieces,
                 IsDispensable = isCertain && !holder.Pieces.HasUnexplained && (holder.IsDraining || !holder.IsReachable)
+                    && !roster.PhraseNeeds(holder, catalog)
                     && (backlog.Census.DependentsOf(holder.Key) == 0 || (holder.IsDraining && isMoved)),
             };
         }

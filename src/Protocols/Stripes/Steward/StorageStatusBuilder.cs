@@ -43,7 +43,7 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             UnreadableStripes = census.Unreadable.Count,
             Weakest = census.Weakest(catalog),
             UnknownPieces = roster.UnknownPieces,
-            Holders = [.. roster.All.Select(holder => ViewOf(holder, census.DependentsOf(holder.Key)))],
+            Holders = [.. roster.All.Select(holder => ViewOf(holder, census.DependentsOf(holder.Key), catalog))],
             Work = _work,
         });
         return status.Fence is null ? status with { Problems = [.. Problems(status)] } : status with { Work = [] };
@@ -60,11 +60,13 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             view?.DamagedPieces ?? 0);
     }
 
-    static StorageHolderView ViewOf(HolderMonitor holder, long dependents)
+    StorageHolderView ViewOf(HolderMonitor holder, long dependents, CatalogSummary catalog)
     {
         var (record, (state, reason)) = (holder.Record, holder.Describe());
         if (holder.IsDraining)
             (state, reason) = (dependents > 0 ? HolderCondition.Draining : HolderCondition.Drained, holder.Failure);
+        if (dependents == 0 && roster.PhraseNeeds(holder, catalog))
+            (state, reason) = (HolderCondition.Draining, "the phrase still needs it; see `quil account status`");
         return new StorageHolderView(record.Name, record.Key, record.Addresses, record.Zone, state, reason, holder.Size,
             holder.Pieces.Bytes, holder.IsReachable ? holder.Pieces.Deal.Pieces.Count : dependents,
             holder.Pieces.DamagedCount);
@@ -109,6 +111,8 @@ sealed class StorageStatusBuilder(HolderRoster roster)
         }
         if (roster.IsCutOff)
             yield return $"{status.Steward} reaches too few holders; check them, and its own network";
+        if (roster.Phrase?.Problem is { } phrase)
+            yield return phrase;
         var hint = status.RetiredBytes > status.FreeBytes
             ? "; the space of deleted and rewritten data returns after quil.storage.delete-after"
             : "";

@@ -1,0 +1,11 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>Whether the recovery phrase would restore the account now.</summary>
+/// <param name="Spare">The draining holders that it does not depend on.</param>
+/// <param name="Problem">Why it would fail, with the remedy.</param>
+sealed record PhraseStanding(IReadOnlyList<Bytes32> Spare, string? Problem)
+{
+    public static PhraseStanding Unchecked { get; } = new([], null);
+}
