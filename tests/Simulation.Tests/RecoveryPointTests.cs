@@ -34,7 +34,8 @@ public sealed class RecoveryPointTests : IDisposable
         var deleted = Assert.Single(pieces.Keys.Except(before));
         _sim.Backup();
         _sim.Holders[3].Node.Crash(CrashMode.KeepJournal);
-        _sim.Run(20);
+        _sim.Run(40);
+        Assert.Equal(HolderCondition.Lost, Storage.Holders[3].State);
         _sim.Put("a", "two");
         _sim.Delete("b");
         _sim.MakeBucket(AppNames.Bucket);

@@ -93,7 +93,12 @@ sealed class HolderCalls(IStewardPorts ports)
 
     /// <summary>A page of the pieces that the holder keeps outside its list; empty if it does not tell.</summary>
     public async Task<IReadOnlyList<PieceEntry>> ListUnlistedAsync(HolderMonitor holder, Bytes32? after)
-        => (await ports.Holders.UnlistedAsync(holder.Record, after)).Value?.Pieces ?? [];
+    {
+        var answer = await ports.Holders.UnlistedAsync(holder.Record, after);
+        if (!answer.IsOk)
+            Note(holder, answer.Failure);
+        return answer.Value?.Pieces ?? [];
+    }
 
     /// <summary>Lists those of these pieces that the holder still has, after reading each.</summary>
     public async Task<PiecesReclaimed> ReclaimAsync(HolderMonitor holder, IEnumerable<PieceEntry> pieces)
