@@ -66,5 +66,15 @@ public sealed class FirstRuntimeTests
         Assert.Equal("[{'0':1},null]", Show(Assert.Single(guest.HostCalls).Body));
     }
 
+    [JavaScriptTheory]
+    [InlineData("new Response('a', 404).status", "200")]
+    [InlineData("new Request('http://a', 'POST').method", "\"GET\"")]
+    [InlineData("Object.assign(new Request('http://a'), { credentials: 1 }).credentials", "1")]
+    public async Task It_tolerates_what_the_standard_refuses(string expression, string result)
+    {
+        Assert.Equal(result, await Script($"return {expression};").InFirstRuntime().ValueAsync());
+        await Script($"return {expression};").ExpectAsync(CallOutcome.Exception);
+    }
+
     static TestGuest Script(string body) => TestGuest.Handler(Helpers + body);
 }

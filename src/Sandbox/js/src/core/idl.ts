@@ -13,7 +13,7 @@ export function requireArguments(given: number, needed: number, name: string): v
 export function toDictionary<T>(value: T | null | undefined, name: string): Partial<T> {
   if (value === undefined || value === null) return {};
   if (Object(value) !== value) refuse(`${name} must be an object, not ${typeof value}.`);
-  return value;
+  return Object(value);
 }
 
 export function toSequence(value: unknown, name: string): unknown[] {

@@ -83,3 +83,10 @@ export class Request extends Body {
     return new Request(this, { method: this.#method, body: bodies.cloneContent(this) });
   }
 }
+
+// Such apps may assign their own values to these names.
+if (isFirstRuntime) {
+  for (const name of ['destination', ...Object.keys(DEFAULT_SETTINGS)]) {
+    if (name !== 'redirect') Reflect.deleteProperty(Request.prototype, name);
+  }
+}

@@ -36,7 +36,7 @@ export class Response extends Body {
   constructor(body?: unknown, init?: ResponseInit) {
     super(body, init?.headers);
     if (!init) return;
-    toDictionary(init, 'The options');
+    init = toDictionary(init, 'The options');
     const status = this.#status = Math.trunc(init.status ?? 200);
     this.#statusText = String(init.statusText ?? '');
     if (this.#statusText && /[\r\n]/.test(this.#statusText)) refuse('The statusText has a line break.');
