@@ -66,6 +66,10 @@ public enum FilesError
 /// <param name="Message">One line for people: cause and what to do.</param>
 public sealed record FilesFailed(FilesError Error, string Message)
 {
+    /// <summary>The sender of a block is to repeat it, and to read no further ones meanwhile.</summary>
+    internal static FilesFailed AwaitsRoom { get; }
+        = new(FilesError.Busy, "the disk is full until more blocks are striped");
+
     /// <summary>The S3 error code for an invalid setting.</summary>
     public string Code { get; init; } = "";
 

@@ -219,12 +219,13 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         });
         Receive<StoreBlock>(message =>
         {
-            if (_settings.Quota.RefuseBytes(_bytesHeld, message.Plaintext.Length) is { } refused)
+            if (!message.IsRepeated
+                && _settings.Quota.RefuseBytes(_bytesHeld, message.Plaintext.Length) is { } refused)
             {
                 Sender.Tell(refused);
                 return;
             }
-            if (_uploads.ContainsKey(message.UploadId))
+            if (!message.IsRepeated && _uploads.ContainsKey(message.UploadId))
             {
                 var bytes = message.Plaintext.Length;
                 _bytesHeld += bytes;

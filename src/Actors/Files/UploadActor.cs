@@ -50,6 +50,10 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     readonly DeferredVertices _vertices;
     readonly bool _mayDefer;
     readonly SortedDictionary<uint, Block> _blocks = [];
+
+    /// <summary>The blocks that are in flight, or that wait for room and will be repeated.</summary>
+    readonly Dictionary<uint, SealedBlock> _unstored = [];
+
     (Instant Since, TimeSpan SyncedAt, Task<FilesResult<ShardsSynced>> Synced)? _only;
     int _inFlight;
     bool _committing;
@@ -133,7 +137,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         else if (_vertices.Failure is { } failure)
             Sender.Tell(failure);
         else
-            Store(message, Seal(message));
+            Store(message, message.IsRepeated ? _unstored[message.Number] : Seal(message));
     }
 
     SealedBlock Seal(StoreBlock message)
@@ -168,6 +172,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
                 Background.RunAsync(() => _shards.AskAsync(new SyncShards())));
         var content = isOnly ? null : FileAtoms.Block(_file, number, size, block);
         _blocks[number] = new Block(block.Hash, content?.Id.Data, size, IsStored: false, InFlight: true);
+        _unstored[number] = block;
         _inFlight++;
         var isDeferred = _mayDefer && message.MayDeferVertex;
         var ended = new BlockEnded(number, Sender, isDeferred ? content : null, Clock.Steady(Context.System));
@@ -194,6 +199,9 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         };
         if (message is { Failed: null, Deferred: { } vertex })
             Defer(vertex, message.Since);
+        // Only blocks with vertices are striped.
+        if (message.Failed == FilesFailed.AwaitsRoom) Flush();
+        else _unstored.Remove(message.Number);
         message.Sender.Tell((object?)message.Failed ?? new BlockStored(message.Number));
     }
 

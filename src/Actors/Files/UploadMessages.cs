@@ -49,6 +49,9 @@ public sealed record StoreBlock(Bytes32 UploadId, uint Number, ReadOnlyMemory<by
     /// <summary>The answer need not wait for the block's vertex. If writing that fails, so does the whole upload, so
     /// this suits senders that do not retry single blocks.</summary>
     internal bool MayDeferVertex { get; init; }
+
+    /// <summary>Follows <see cref="FilesFailed.AwaitsRoom"/>. The buffer may have been encrypted in place.</summary>
+    internal bool IsRepeated { get; init; }
 }
 
 public sealed record BlockStored(uint Number);

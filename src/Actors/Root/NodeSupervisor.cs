@@ -131,6 +131,9 @@ public static class NodeSupervisor
             Shelves = ports.Shelves,
             Indexes = ports.Indexes,
             Scrub = ports.Scrub,
+            SpareBytes = ports.SpareBytes,
+            Disk = ports.Admin.Disk,
+            StorageStatus = () => ports.Feed.Storage,
             ReplacedKeys = ports.ReplacedKeys,
             LooseBytes = ports.FlushBytes,
         };

@@ -106,10 +106,10 @@ static class FsCommand
     {
         if (Directory.Exists(target))
             target = path.FileIn(target);
-        var temporary = target + ".part";
+        var temporary = $"{target}.{Random.Shared.Next():x}.part";
         try
         {
-            await using (var file = new FileStream(temporary, FileMode.Create, FileAccess.Write))
+            await using (var file = new FileStream(temporary, FileMode.CreateNew, FileAccess.Write))
                 await admin.DownloadAsync(path.ObjectRoute(ObjectRoutes.Get, version), file, cancel);
             File.Move(temporary, target, overwrite: true);
         }

@@ -186,6 +186,11 @@ sealed class AdminClient : IDisposable
             {
                 return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
             }
+            catch (HttpRequestException e) when (request.Content is not null && e.InnerException is IOException cause)
+            {
+                throw new CliException(ExitCode.Unavailable, "Broken",
+                    $"the request to {_where} was interrupted: {cause.Message}", "see `quil status` and `quil log`");
+            }
             catch (HttpRequestException)
             {
                 throw new CliException(ExitCode.Unavailable, "NoNode", $"no node at {_where}",

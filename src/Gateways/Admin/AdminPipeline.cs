@@ -111,7 +111,10 @@ sealed class AdminPipeline(
         if (key is var (id, secret))
             await AdmitKey!(http, id, secret);
         else if (!right.IsAnonymous && http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is null)
+        {
             _guard.CheckCaller(http);
+            (http.Request.Body as ClientBody)?.DrainsAll = true;
+        }
         AdminHandler.Of(http)?.RequireFeature?.Invoke();
         if (!allowWrite && right.GuardedChange is { } change)
             throw AdminException.WriteDisabled(change);

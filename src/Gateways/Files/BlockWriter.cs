@@ -29,6 +29,8 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
     /// <summary>The timeout for an abort; short, since a client may be waiting for the error.</summary>
     static readonly TimeSpan AbandonMax = TimeSpan.FromSeconds(3);
 
+    static readonly TimeSpan RoomPoll = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Blocks in flight per upload. It is below the object store's limit, so that an aborted attempt still in
     /// flight does not make the next one Busy.</summary>
     const int InFlightMax = FilesLimits.BlocksInFlightMax / 2;
@@ -186,15 +188,32 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
     {
         try
         {
-            await files.AskAsync(
-                new StoreBlock(uploadId, number, block.Bytes) { Lent = block.Lent, MayDeferVertex = true },
-                cancellation);
+            var store = new StoreBlock(uploadId, number, block.Bytes) { Lent = block.Lent, MayDeferVertex = true };
+            while (!await TryStoreAsync(store, cancellation))
+            {
+                await Task.Delay(RoomPoll, time, cancellation);
+                store = store with { IsRepeated = true };
+            }
             // Without an answer the actor may still read the buffer.
             block.GiveBack();
         }
         finally
         {
             buffers.Leave();
+        }
+    }
+
+    /// <returns>False while striping frees space. The block keeps its place, so the body is not read on.</returns>
+    async Task<bool> TryStoreAsync(StoreBlock store, CancellationToken cancellation)
+    {
+        try
+        {
+            await files.AskAsync(store, cancellation);
+            return true;
+        }
+        catch (FilesException failed) when (failed.Message == FilesFailed.AwaitsRoom.Message)
+        {
+            return false;
         }
     }
 }

@@ -59,6 +59,10 @@ sealed class ClientBody : Stream
     /// after the last read of the body.</summary>
     public CancellationToken Patience => _patience.Token;
 
+    /// <summary>Drains a body of any length, for a trusted client that reads no response before it has sent all.
+    /// </summary>
+    public bool DrainsAll { get; set; }
+
     /// <summary>Whether reading has started.</summary>
     public bool WasWanted { get; private set; }
 
@@ -77,7 +81,9 @@ sealed class ClientBody : Stream
     }
 
     // A client that never got its 100 may or may not send the body, so the next bytes would be ambiguous.
-    bool MustClose => _isWaiting || _isSilent || _http.Request.ContentLength - _read > RestBytesMax;
+    bool MustClose => _isWaiting || _isSilent || _http.Request.ContentLength - _read > DrainedMax;
+
+    long DrainedMax => DrainsAll ? long.MaxValue : RestBytesMax;
 
     bool IsRead => _isOver || _read == _http.Request.ContentLength
         || (_http.Request.ContentLength is null && _http.Request.Headers.TransferEncoding.Count == 0);
@@ -125,7 +131,7 @@ sealed class ClientBody : Stream
         {
             await _http.Response.CompleteAsync();
             var rest = new byte[ReadBytes];
-            for (var left = RestBytesMax; left > 0 && !IsRead;)
+            for (var left = DrainedMax; left > 0 && !IsRead;)
                 left -= await ReadAsync(rest, _http.RequestAborted);
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)

@@ -4,6 +4,8 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Stripes;
 
@@ -67,6 +69,28 @@ public sealed class StripedBlockTests
         var store = new StoreBlob(Protocols.Hypergraph.Hashes.Sha256([9]), new byte[] { 9 });
         await PastTests.GoOnAsync(cluster, _chain,
             async () => (await cluster[0].AskShardsAsync<ShardFailed>(store)).Fault == ShardFault.Busy);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1, 2)]
+    public async Task A_block_that_was_encrypted_in_place_is_stored_once_there_is_room(params int[] full)
+    {
+        await using var cluster = new TestCluster(3, chain: _chain);
+        await FillAndReleaseAsync(cluster);
+        var (node, lent) = (cluster[0], LentBytes.Take());
+        Array.ForEach(full, index => cluster[index].Blobs.IsFull = true);
+        var id = (await node.AskAsync<UploadBegun>(new BeginUpload("docs", "new", "", FilesLimits.NoNotes))).UploadId;
+        var probe = new StoreBlob(Protocols.Hypergraph.Hashes.Sha256([9]), new byte[] { 9 });
+        await PastTests.GoOnAsync(cluster, _chain,
+            async () => await node.AskShardsAsync<ShardFailed>(probe) == BlobAdmission.AwaitsRoom);
+        "text"u8.CopyTo(lent.Memory.Span);
+        var store = new StoreBlock(id, 0, lent.Memory[..4]) { Lent = lent };
+        Assert.Equal(FilesFailed.AwaitsRoom, await node.AskAsync<FilesFailed>(store));
+        Array.ForEach(full, index => cluster[index].Blobs.IsFull = false);
+        await node.AskAsync<BlockStored>(store with { IsRepeated = true });
+        await node.AskAsync<ObjectStored>(new CompleteUpload(id, new byte[16], 4));
+        Assert.Equal("text"u8.ToArray(), await node.ReadAsync("docs", "new"));
     }
 
     [Fact]

@@ -68,6 +68,14 @@ public class AdminGatewayTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_client_that_sends_a_large_body_first_still_receives_the_refusal()
+    {
+        using var body = new ByteArrayContent(new byte[64 << 20]);
+        using var response = await _client.PutAsync("/api/v1/objects/absent/large", body);
+        Assert.Equal(404, (int)response.StatusCode);
+    }
+
+    [Fact]
     public async Task A_status_collects_what_the_actors_answer()
     {
         using var events = await OpenEventsAsync();

@@ -57,6 +57,19 @@ public sealed class BlockPipelineTests
     }
 
     [Fact]
+    public async Task A_block_that_awaits_room_is_repeated_until_the_node_gives_a_reason()
+    {
+        _files.Answer(new CreateBucket("docs"));
+        using var body = new MemoryStream(new byte[1]);
+        var upload = new BlockWriter(Client, new BlockBuffers(1, TimeProvider.System), TimeProvider.System).PutAsync(
+            new BeginUpload("docs", "a", "", new Dictionary<string, string>()), body.ReadAsync,
+            static () => new BodyEnd(new byte[16]), default);
+        (await NextAsync(1))[0].SetResult(FilesFailed.AwaitsRoom);
+        (await NextAsync(1))[0].SetResult(Lost);
+        Assert.Equal(Lost.Error, (await Assert.ThrowsAsync<FilesException>(() => upload.WaitAsync(Hang.Limit))).Error);
+    }
+
+    [Fact]
     public async Task A_download_writes_the_blocks_before_a_lost_one_in_order_and_none_after_it()
     {
         var info = new ObjectInfo("docs", "a", 3 * Block, "", "", default, FilesLimits.NoNotes, default, 3);

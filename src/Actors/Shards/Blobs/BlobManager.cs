@@ -32,15 +32,13 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     /// <summary>A long copy reports back this often, so that whoever asked for it does not time out.</summary>
     static readonly TimeSpan FetchBudget = TimeSpan.FromSeconds(5);
 
-    /// <summary>For this long after striping has freed space, a full disk counts as a passing overload.</summary>
-    static readonly TimeSpan StripingFor = TimeSpan.FromMinutes(2);
-
     readonly ShardSettings _settings;
     readonly HgClient _client;
     readonly BlobTransfers _transfers;
     readonly LocalBlobs _local;
     readonly BlobFetcher _fetcher;
     readonly StripedBlobs _striped;
+    readonly BlobAdmission _admission;
     readonly Queue<(ReadBlob Read, IActorRef Sender, TimeSpan Expires)> _reads = new();
     readonly BlobRepairs _repairs = new(Context.GetLogger());
     readonly IActorRef _region = Context.Parent;
@@ -51,7 +49,6 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     bool _hasInventory, _isRetrying;
     long _ticks;
     int _open, _openReads;
-    TimeSpan _stripingUntil;
 
     public BlobManager(ShardSettings settings)
     {
@@ -61,6 +58,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         _local = new LocalBlobs(settings, _region, Self);
         _fetcher = new BlobFetcher(_client, _local, Context.System.Scheduler);
         _striped = new StripedBlobs(settings, Context.System);
+        _admission = new BlobAdmission(settings, Context.System);
         OnMembers(settings.CurrentMembers);
         Receive<SetMembers>(OnMembers);
         Receive<StoreBlob>(message => Start(() => StoreAsync(message, _members)));
@@ -71,7 +69,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             _region.Tell(SweepSoon.Instance);
         });
         Receive<ProbeStriped>(probe => Background.Pipe(() => _striped.AskAsync(probe), Sender));
-        Receive<StripedBlobsFreed>(_ => _stripingUntil = Now + StripingFor);
+        Receive<StripedBlobsFreed>(_ => _admission.OnFreed());
         Receive<GetDiskSpace>(_ => Start(async () => await _settings.Blobs.SpaceAsync()));
         Receive<FindMissing>(message
             => Start(async () => new BlobsMissing(await _local.FindMissingAsync(NotListed(message.Hashes)))));
@@ -255,7 +253,6 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     async Task Run<T>(Func<Task<T>> work, IActorRef sender)
         where T : notnull
     {
-        var isStriping = Now < _stripingUntil;
         try
         {
             var result = await work();
@@ -265,15 +262,16 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         catch (BlobStoreException e)
         {
             TellOfDisk(e);
-            sender.Tell(e.Fault == BlobFault.DiskFull && isStriping
-                ? new ShardFailed(ShardFault.Busy, "the disk is full until more blocks are striped")
-                : new ShardFailed(FaultOf(e), e.Message), _self);
+            sender.Tell(e.Fault == BlobFault.DiskFull
+                ? _admission.OnFull(e.Message) : new ShardFailed(ShardFault.Integrity, e.Message), _self);
         }
     }
 
     async Task<IStoreReply> StoreAsync(StoreBlob message, IReadOnlyList<Bytes32> members)
     {
         var request = new PutBlob(message.Hash, message.Data) { ChunkRoot = message.Tree?.Root };
+        if (MustWait(request))
+            return BlobAdmission.AwaitsRoom;
         var demand = new BlobDemand();
         var others = Others(members);
         // The local copy counts only if this node is an active member.
@@ -292,10 +290,17 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             // A replica that still lacks the blob receives it with the batch that references it.
             demand.Meet();
         }
-        return isKept
-            ? new BlobKept(message.Hash)
-            : new ShardFailed(ShardFault.NoQuorum, "no majority of the replicas stored the block");
+        if (!isKept)
+        {
+            return demand.LacksRoom ? _admission.OnReplicasFull()
+                : new ShardFailed(ShardFault.NoQuorum, "no majority of the replicas stored the block");
+        }
+        _admission.OnReplicated();
+        return new BlobKept(message.Hash);
     }
+
+    // Only large new blocks have a chunk root. Those that a batch already names must never wait.
+    bool MustWait(PutBlob put) => put.ChunkRoot is not null && _admission.Holds((long)_open * put.Data.Length);
 
     async Task<object> ReadAsync(ReadBlob message, IReadOnlyList<Bytes32> sources)
     {
@@ -424,6 +429,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
                     is { All: true } or { HasMore: true }
                     ? new BlobStored()
                     : new HgRefused(HgRefusal.Unavailable, "blobs"),
+                PutBlob put when MustWait(put) => new HgRefused(HgRefusal.DiskFull, ""),
                 PutBlob put => await PutAsync(put, message.Lent),
                 _ => new HgRefused(HgRefusal.Malformed, ""),
             };
@@ -458,9 +464,6 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         => [.. members.Where(member => member != _settings.Signer.PublicKey)];
 
     static int Majority(int replicas) => replicas / 2 + 1;
-
-    static ShardFault FaultOf(BlobStoreException e)
-        => e.Fault == BlobFault.DiskFull ? ShardFault.DiskFull : ShardFault.Integrity;
 
     sealed record Tick;
 

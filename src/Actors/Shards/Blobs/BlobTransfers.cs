@@ -11,9 +11,14 @@ sealed record TransferEnded(Bytes32 Member, Bytes32 Hash, bool IsStored);
 /// <summary>Signals that the writer no longer waits for a blob's transfers.</summary>
 sealed class BlobDemand
 {
-    volatile bool _isMet;
+    volatile bool _isMet, _lacksRoom;
 
     public bool IsMet => _isMet;
+
+    /// <summary>A replica has refused the blob for lack of space.</summary>
+    public bool LacksRoom => _lacksRoom;
+
+    public void OnFull() => _lacksRoom = true;
 
     public void Meet() => _isMet = true;
 }
@@ -99,6 +104,9 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
             {
                 case BlobStored:
                     return true;
+                case HgRefused { Code: HgRefusal.DiskFull }:
+                    demand.OnFull();
+                    return false;
                 case HgRefused { Code: not HgRefusal.Unavailable }:
                     return false;
             }

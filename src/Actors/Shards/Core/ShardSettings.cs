@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using QuilActors.Actors.Ports;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
@@ -85,6 +86,14 @@ public sealed record ShardSettings
 
     /// <summary>Holds the derived data that grows with the number of objects.</summary>
     internal IndexStore Indexes { get; init; } = IndexStore.InMemory;
+
+    /// <inheritdoc cref="NodePorts.SpareBytes"/>
+    internal Func<long?> SpareBytes { get; init; } = static () => null;
+
+    internal Func<(long Free, long Total)> Disk { get; init; } = static () => default;
+
+    /// <summary>The steward's newest report.</summary>
+    internal Func<StorageStatusView> StorageStatus { get; init; } = static () => new();
 
     internal ScrubSettings Scrub { get; init; } = new();
 

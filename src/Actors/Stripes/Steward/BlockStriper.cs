@@ -17,6 +17,9 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
     /// <summary>What the holders lacked for the last batch of unstriped blocks.</summary>
     public string? Shortage { get; private set; }
 
+    /// <inheritdoc cref="StewardOrders.Flush"/>
+    public bool IsUrgent { get; set; }
+
     public string? WaitsFor
         => Shortage ?? (_skipped.Count > 0 ? "blocks that the members cannot read; see `quil fs check`" : null);
 
@@ -33,7 +36,7 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
             .Where(block => !skipped.Contains(block))));
         // The wait is measured here, because the writer's clock may have been wrong.
         _oldest = batch is not [var first, ..] ? null : _oldest?.Block == first ? _oldest : (first, ports.Steady);
-        var isDue = until is not null || ports.Steady - _oldest?.Since >= ports.Tuning.StripeAfter;
+        var isDue = IsUrgent || until is not null || ports.Steady - _oldest?.Since >= ports.Tuning.StripeAfter;
         var written = await _writer.WriteAsync(
             code, packer.Pack(batch, withRemainder: isDue), PiecePurpose.NewData, ports.ReadBlockAsync);
         Shortage = written.WaitsFor;

@@ -55,6 +55,7 @@ sealed class Steward
     {
         if (orders.HasFlag(StewardOrders.DropUnknown) && !IsFenced)
             _collector.ConfirmUnknown();
+        _striper.IsUrgent = orders.HasFlag(StewardOrders.Flush);
         await LookAsync(orders.HasFlag(StewardOrders.Audit));
         foreach (var holder in orders.HasFlag(StewardOrders.VerifyAll) ? _roster.All : [])
             holder.Pieces.VerifyAll();

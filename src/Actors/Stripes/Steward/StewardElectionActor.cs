@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Stripes;
 
@@ -14,6 +15,7 @@ sealed class StewardElectionActor : ReceiveActor, IWithTimers
 
     readonly StorageScope _scope;
     readonly List<SuspectPiece> _suspects = [];
+    bool _isFlushing;
 
     StewardElectionActor(StorageScope scope, StewardDirectory directory, StorageTuning tuning)
     {
@@ -25,6 +27,16 @@ sealed class StewardElectionActor : ReceiveActor, IWithTimers
                 && !_suspects.Exists(known => (known.Holder, known.Lapse) == (fact.Holder, fact.Lapse)))
                 _suspects.Add(new SuspectPiece(fact.Holder, fact.Root, fact.Lapse));
         });
+        Receive<RoomNeeded>(_ =>
+        {
+            if (_isFlushing)
+                return;
+            _isFlushing = true;
+            Background.Pipe(() => directory.AskAsync(StewardOrders.Flush), Self,
+                success: _ => new FlushOrdered(), failure: _ => new FlushOrdered());
+        });
+        Receive<FlushOrdered>(_ => Timers.StartSingleTimer(nameof(MayFlush), new MayFlush(), tuning.RoundInterval / 2));
+        Receive<MayFlush>(_ => { _isFlushing = false; });
         Receive<ElectionDue>(due =>
         {
             Background.Pipe(() => directory.ElectAsync([.. _suspects]), Self,
@@ -49,6 +61,7 @@ sealed class StewardElectionActor : ReceiveActor, IWithTimers
         _scope.Net.Tell(
             new RegisterProtocol(StewardRequest.ProtocolId, Self, StewardRequest.BytesMax, StewardReport.BytesMax));
         Context.System.EventStream.Subscribe(Self, typeof(HolderMisbehaved));
+        Context.System.EventStream.Subscribe(Self, typeof(RoomNeeded));
         Self.Tell(new ElectionDue());
     }
 
@@ -67,6 +80,10 @@ sealed class StewardElectionActor : ReceiveActor, IWithTimers
             ? before with { Steward = null, Work = [], Problems = status.Problems }
             : status;
     }
+
+    sealed record FlushOrdered;
+
+    sealed record MayFlush;
 
     sealed record ElectionDue;
 

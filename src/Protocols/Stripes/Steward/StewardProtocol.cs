@@ -15,6 +15,9 @@ enum StewardOrders : byte
     Audit = 2,
     VerifyAll = 4,
     DropUnknown = 8,
+
+    /// <summary>Uploads wait for space, so blocks must not wait for a full stripe.</summary>
+    Flush = 16,
 }
 
 /// <summary>A piece that a reader could not use.</summary>
