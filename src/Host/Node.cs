@@ -88,6 +88,7 @@ public sealed class Node : IAsyncDisposable
         FreePort.Require(settings.P2p.Listen.Address, settings.P2p.Listen.Port, settings.Node.Name,
             "set quil.p2p.listen to another port");
         PendingRestore.CheckDataFolder(settings);
+        RequiredData.CheckFolder(settings);
         DataFolder.Make(settings.Node.Data);
         RequiredKeys.Check(settings.Node);
         var identity = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile);
@@ -98,6 +99,7 @@ public sealed class Node : IAsyncDisposable
                 settings, identity, _cleanups.Push, output.Info, isAgain, cancel, cluster?.View);
         store.Node.Lost.Register(_skipDrain.Cancel);
         await PendingRestore.CompleteAsync(settings, store.KeySlots);
+        await RequiredData.CheckJournalAsync(settings.Node, store.Actors.Database!.Journal, store.KeySlots);
         var genesis = GenesisSetup.Read(settings.Node.GenesisFile);
         var vdf = VdfSetup.Arithmetics(settings.Vdf);
         VdfSetup.Require(settings.Vdf, genesis.Profile);

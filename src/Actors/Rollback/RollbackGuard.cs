@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
@@ -34,7 +33,7 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
     RollbackGuard(NodePorts ports, IActorRef net, IActorRef consensus)
     {
         (_ports, _net, _consensus) = (ports, net, consensus);
-        var key = HMACSHA256.HashData(ports.Identity.Seed.Span, [.. "qa/stamp"u8, .. ports.Genesis.Filter.ToArray()]);
+        var key = RollbackDetector.KeyOf(ports.Identity.Seed.Span, ports.Genesis.Filter);
         _detector = new RollbackDetector(ports.Identity.PublicKey, key, BitConverter.ToUInt64(ports.RandomBytes(8)),
             ports.Net.Bootstrap.Count > 0);
         var stored = StateHistory.Empty;
@@ -56,11 +55,13 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public override string PersistenceId => $"rollback/{_ports.Genesis.ShortFilter}";
+    public override string PersistenceId => IdOf(_ports.Genesis);
 
     protected override bool BeginsAnywhere => true;
 
     static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    public static string IdOf(Protocols.Consensus.Genesis genesis) => $"rollback/{genesis.ShortFilter}";
 
     public static Props Props(NodePorts ports, IActorRef net, IActorRef consensus)
         => NodeProps.Of(() => new RollbackGuard(ports, net, consensus));

@@ -27,11 +27,20 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     /// <summary>After a loss the counter skips every value that the lost history can have reached.</summary>
     const ulong CounterSkip = 1UL << 32;
 
+    const string Missing = "its data is missing although the node has run before";
+
+    const string AllMissing = Missing + ", and no member that answers has any; mount their disks or run `quil backup "
+        + "restore`, or to start empty, delete state.marker beside a node's key and restart it";
+
     readonly SortedDictionary<Bytes32, WitnessReply> _replies = [];
     Membership? _members;
     TimeSpan _startedAt;
     TimeSpan? _firstReplyAt;
     bool _isNew, _hadPeers, _isConfirmed, _isUnsaved;
+
+    /// <summary>Its data is missing, and so far that of every member that it has heard. It gives out no stamp, by which
+    /// the others know the same of it. Such members must not agree on an empty state.</summary>
+    bool _isBlank;
 
     public StateHistory History { get; private set; } = StateHistory.Empty;
 
@@ -48,6 +57,13 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
 
     bool IsOnlyMember => _members!.Active is [var only] && only == self;
 
+    public static byte[] KeyOf(ReadOnlySpan<byte> nodeSeed, Bytes32 filter)
+        => HMACSHA256.HashData(nodeSeed, [.. "qa/stamp"u8, .. filter.ToArray()]);
+
+    /// <summary>Whether the node last ran as the only member of this network, so that nobody else has its data.
+    /// </summary>
+    public bool RanAlone(StateMarker marker) => IsAuthentic(marker.Stamp) && !marker.HasPeers;
+
     /// <param name="folderIdentity">0 if unknown.</param>
     /// <param name="isRestored">The journal is known to come from a backup.</param>
     public void Start(
@@ -57,17 +73,14 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
         (_isNew, _startedAt) = (stored.Runs.Count == 0, now);
         _hadPeers = IsAuthentic(marker.Stamp) && marker.HasPeers;
         if (ProvesLoss(marker.Stamp))
-        {
-            OnLoss(marker.Stamp.Counter, _isNew
-                ? "its data is missing although the node has run before"
-                : "its data is older than at its last run");
-        }
+            OnLoss(marker.Stamp.Counter, _isNew && !isRestored ? Missing : "its data is older than at its last run");
         else if (isRestored)
             OnLoss(0, "its journal was restored from a backup");
         else if (stored.FolderIdentity != 0 && stored.FolderIdentity != folderIdentity && folderIdentity != 0)
             OnLoss(0, "its data folder is a copy or was restored from a backup");
         else
             Advance();
+        _isBlank = _hadPeers && History.Reason == Missing && History.Learners.HasFlag(StateParts.Shards);
     }
 
     /// <summary>Makes the next stamp.</summary>
@@ -95,7 +108,7 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     {
         var isHeard = _replies.TryGetValue(peer, out var reply);
         return !isHeard || (_members!.Known.Contains(peer) && reply.Stamp != Stamp) || AwaitsChain
-            ? new WitnessRequest(reply.Stamp, Stamp)
+            ? new WitnessRequest(reply.Stamp, _isBlank ? default : Stamp)
             : null;
     }
 
@@ -105,6 +118,7 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
         var isNews = _replies.GetValueOrDefault(peer).Stamp != reply.Stamp;
         _replies[peer] = reply;
         _firstReplyAt ??= now;
+        _isBlank &= !IsAuthentic(reply.Stamp);
         if (ProvesLoss(reply.Stamp))
             OnLoss(reply.Stamp.Counter, $"member {peer.ToShortString()} remembers newer data than it has");
         return isNews && IsAuthentic(reply.Stamp);
@@ -117,7 +131,8 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     public WitnessReply Answer(Bytes32 peer, WitnessRequest request)
     {
         var known = History.Witnessed.FirstOrDefault(one => one.Member == peer).Stamp;
-        if (!_members!.Known.Contains(peer) || (known != default && known != request.Expected))
+        _isBlank &= !_members!.Known.Contains(peer) || request.Next == default;
+        if (!_members.Known.Contains(peer) || (known != default && known != request.Expected))
             return new WitnessReply(known, _members.Changed);
         _isUnsaved |= known.Run != request.Next.Run;
         History = History with
@@ -139,11 +154,12 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
 
     public StateVerdict Judge(TimeSpan now)
     {
-        _isConfirmed = _members is not null && !AwaitsChain && (_isConfirmed || HasHeardEnough(now));
+        _isConfirmed = _members is not null && !AwaitsChain && !_isBlank && (_isConfirmed || HasHeardEnough(now));
         var check = _isConfirmed ? StateCheck.Confirmed
             : _members is null || IsOnlyMember ? StateCheck.Pending
             : StateCheck.Local;
-        return new StateVerdict(check, History.Learners, History.Episode, History.Reason);
+        var reason = _isBlank && _replies.Count > 0 ? AllMissing : History.Reason;
+        return new StateVerdict(check, History.Learners, History.Episode, reason);
     }
 
     bool HasHeardEnough(TimeSpan now)

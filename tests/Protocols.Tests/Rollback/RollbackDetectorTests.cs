@@ -106,6 +106,22 @@ public sealed class RollbackDetectorTests
     }
 
     [Fact]
+    public void Members_that_all_lack_their_data_wait_until_one_has_some()
+    {
+        var node = Start(null, Start().Marker);
+        _witnesses[0] = Start(null, _witnesses[0].Marker, node: 1);
+        for (var run = 0; run < 2; run++)
+        {
+            node = Start(node.History, node.Marker);
+            node.Answer(Keys[1], _witnesses[0].RequestFor(Keys[0])!.Value);
+            Assert.Contains("mount their disks", Exchange(node, 1).Reason, StringComparison.Ordinal);
+            Assert.Equal(StateCheck.Local, node.Judge(TimeSpan.FromDays(1)).Check);
+        }
+        node.Answer(Keys[2], _witnesses[1].RequestFor(Keys[0])!.Value);
+        Assert.Equal(StateCheck.Confirmed, node.Judge(default).Check);
+    }
+
+    [Fact]
     public void A_network_of_one_waits_for_nobody()
     {
         var node = Start(members: Founder);
