@@ -84,6 +84,12 @@ public static class BlobSpreader
             await disk.Store.PutAsync(hash, data);
             copied++;
         }
+        // A listing does not show that a copy is intact. Reading a damaged one throws.
+        foreach (var disk in has.Except(wanted).Any() ? wanted.Intersect(has) : [])
+        {
+            if (await disk.Store.GetAsync(hash) is null)
+                return new SpreadResult(copied, 0, 1);
+        }
         foreach (var disk in has.Except(wanted))
         {
             await disk.Store.DeleteAsync(hash);

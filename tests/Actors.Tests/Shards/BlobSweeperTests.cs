@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.TestKit;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -61,12 +63,35 @@ public sealed class BlobSweeperTests : VirtualTest
         foreach (var minutes in (int[])[50_000, 90_000, 90_010])
         {
             Assert.Equal(1, _blobs.Count);
-            _blobs.Age = TimeSpan.FromMinutes(minutes);
-            Awaiting(_region, TimeSpan.FromMinutes(11)).ExpectMsg<FindStandings>(TimeSpan.Zero);
-            _region.Reply(new BlobStandings([BlobStanding.Unknown], Instant.FromUnixMilliseconds(0)));
-            Run(TimeSpan.FromSeconds(1));
+            Sweep(minutes);
         }
         Assert.Equal(0, _blobs.Count);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_unnamed_blob_outlives_a_lost_journal_until_the_members_or_an_operator_vouch(bool isRepaired)
+    {
+        RollbackStatus.Of(Sys).Publish(StateVerdict.Intact with { Episode = 7 });
+        if (isRepaired)
+            _sweeper.Tell(new LossRepaired(7));
+        Sweep(100);
+        Sweep(110, hasQuorum: !isRepaired);
+        Assert.Equal(1, _blobs.Count);
+        if (!isRepaired)
+            _sweeper.Tell(new ReleaseOrphans());
+        Sweep(120);
+        Assert.Equal(0, _blobs.Count);
+    }
+
+    void Sweep(int ageMinutes, bool hasQuorum = true)
+    {
+        _blobs.Age = TimeSpan.FromMinutes(ageMinutes);
+        while (Awaiting(_region, TimeSpan.FromMinutes(11)).ExpectMsg<object>(TimeSpan.Zero) is SyncShards)
+            _region.Reply(hasQuorum ? new ShardsSynced() : new ShardFailed(ShardFault.NoQuorum, ""));
+        _region.Reply(new BlobStandings([BlobStanding.Unknown], Instant.FromUnixMilliseconds(0)));
+        Run(TimeSpan.FromSeconds(1));
     }
 
     void Answer(BlobStanding standing)

@@ -52,6 +52,18 @@ public sealed class BlobSpreaderTests
     }
 
     [Fact]
+    public async Task A_surplus_copy_stays_while_a_wanted_one_is_damaged()
+    {
+        using var machines = new Machines(2);
+        var (hash, data) = Machines.Blob(1);
+        var order = MachineDisk.OrderFor(hash, machines.Reachable).ToList();
+        await machines[order[0]].Folder.PutOwnAsync(hash, Machines.Blob(2).Data);
+        await order[1].Store.PutAsync(hash, data);
+        await BlobSpreader.RunAsync(machines.Reachable, 1, TimeSpan.Zero, default);
+        Assert.Equal(data, await order[1].Store.GetAsync(hash));
+    }
+
+    [Fact]
     public async Task What_was_just_stored_is_left_for_the_next_time()
     {
         using var machines = new Machines(1);

@@ -1,6 +1,8 @@
 using Akka.Actor;
+using Akka.Event;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
@@ -26,7 +28,9 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     readonly IBlobStore _store;
     readonly IActorRef _region;
     readonly OrphanWatch _orphans = new(UnnamedMax * 0.8);
-    long _deleted;
+    readonly Instant _started = NetworkTime.Of(Context.System).Wall;
+    OrphanFloor? _floor;
+    long _deleted, _kept;
 
     public BlobSweeper(IBlobStore store)
     {
@@ -43,11 +47,16 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                 }
             }
         }));
+        ReceiveAsync(Background.Handler<LossRepaired>(loss
+            => UpdateFloorAsync(floor => floor with { Episode = loss.Episode })));
+        ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => UpdateFloorAsync(_ => new OrphanFloor(Episode, default))));
         Receive<SweepSoon>(_ => PlanSweep());
         ReceiveAsync(Background.Handler<Sweep>(_ => SweepAsync()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    static ulong Episode => RollbackStatus.Of(Context.System).Verdict.Episode;
 
     public static Props Props(IBlobStore store) => NodeProps.Of(() => new BlobSweeper(store));
 
@@ -63,6 +72,11 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
 
     async Task SweepAsync()
     {
+        // A member that is behind has not heard of the atoms of new blobs.
+        var isCurrent = !_orphans.IsEmpty && await AskAsync(new SyncShards()) is ShardsSynced;
+        if (isCurrent)
+            await UpdateFloorAsync(floor => floor.Episode == Episode ? floor : new OrphanFloor(Episode, _started));
+        var kept = 0L;
         for (var first = 0; first <= byte.MaxValue; first++)
         {
             try
@@ -75,7 +89,8 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                 {
                     // A blob that is older than every known op may belong to a journal that was moved away.
                     bool IsOrphan(int i, Instant? begun) => now - page[i].Age > begun
-                        && _orphans.Observe(page[i].Hash, page[i].Age, steady) && page[i].Age >= UnnamedMax;
+                        && _orphans.Observe(page[i].Hash, page[i].Age, steady) && page[i].Age >= UnnamedMax
+                        && isCurrent && IsAboveFloor(now - page[i].Age);
                     if (!await DeleteAsync([.. page.Select(blob => blob.Hash)], IsOrphan))
                     {
                         PlanSweep();
@@ -89,6 +104,44 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             }
         }
         _orphans.EndSweep();
+        if (kept > _kept)
+        {
+            Context.GetLogger().Warning("{0} blocks of no known object are kept, since a newer journal may name them; "
+                + "if there is none, run `quil fs gc --orphans`", _kept = kept);
+        }
+
+        bool IsAboveFloor(Instant written)
+        {
+            var isAbove = written >= _floor?.Since;
+            kept += isAbove ? 0 : 1;
+            return isAbove;
+        }
+    }
+
+    async Task UpdateFloorAsync(Func<OrphanFloor, OrphanFloor> change)
+    {
+        try
+        {
+            var before = _floor ?? await OrphanFloor.ReadAsync(_store);
+            if ((_floor = change(before)) != before)
+                await _floor.Value.KeepAsync(_store);
+        }
+        catch (BlobStoreException e)
+        {
+            ShardLog.NotSwept(Context, e.Message);
+        }
+    }
+
+    async Task<object?> AskAsync(object question)
+    {
+        try
+        {
+            return await _region.Ask<object>(question, Patience);
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
     }
 
     /// <param name="hashes">The candidates for deletion.</param>
@@ -99,16 +152,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     {
         if (FenceStatus.Of(Context.System).Fence is not null)
             return false;
-        object answer;
-        try
-        {
-            answer = await _region.Ask<object>(new FindStandings(hashes), Patience);
-        }
-        catch (AskTimeoutException)
-        {
-            return false;
-        }
-        if (answer is not BlobStandings standings)
+        if (await AskAsync(new FindStandings(hashes)) is not BlobStandings standings)
             return false;
         for (var i = 0; i < hashes.Length; i++)
         {

@@ -15,6 +15,8 @@ sealed class OrphanWatch(TimeSpan period)
 
     Dictionary<Bytes32, (Instant At, TimeSpan Age)> _earlier = [], _current = [];
 
+    public bool IsEmpty => _earlier.Count + _current.Count == 0;
+
     /// <summary>Records that a sweep found the blob unnamed.</summary>
     /// <param name="age">As the store reports it.</param>
     /// <param name="steady">The time of that report, on a clock that is never set.</param>
