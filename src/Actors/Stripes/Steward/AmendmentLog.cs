@@ -53,8 +53,13 @@ sealed class AmendmentLog(IStewardPorts ports)
         }
     }
 
-    async Task<ListOrigin> OriginAsync(HolderMonitor holder) => AmendmentIntent.OriginOf(
-        holder.Pieces.Deal.Manifest, await IntentsAsync(holder), ports.AccountEpoch, IsComplete);
+    /// <summary>The members that an operator gave up may have used holders that these members add only later.</summary>
+    Task<ListOrigin> OriginAsync(HolderMonitor holder)
+    {
+        var (key, list) = (holder.Key, holder.Pieces.Deal.Manifest);
+        return ports.QueryAsync(catalog => AmendmentIntent.OriginOf(
+            list, catalog.IntentsOf(key), ports.AccountEpoch, IsComplete && !catalog.WasFenced));
+    }
 
     Task<AmendmentIntent[]> IntentsAsync(HolderMonitor holder)
         => ports.QueryAsync(catalog => catalog.IntentsOf(holder.Key));

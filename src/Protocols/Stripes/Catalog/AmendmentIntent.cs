@@ -31,7 +31,7 @@ sealed record AmendmentIntent(Bytes32 Holder, Bytes32 Member, ulong Floor, ulong
     ulong Highest => Math.Max(Floor, Revision);
 
     /// <param name="intents">All of this holder.</param>
-    /// <param name="areComplete">The network has recorded its amendments from its start.</param>
+    /// <param name="areComplete">Every list of this epoch should have an intent.</param>
     public static ListOrigin OriginOf(
         DealManifest? list, IReadOnlyList<AmendmentIntent> intents, uint epoch, bool areComplete)
     {

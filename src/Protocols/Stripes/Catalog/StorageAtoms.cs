@@ -65,9 +65,8 @@ static class StorageAtoms
         => [AddRoot, Add(MarketAddress, Vocabulary.StorageMarket, []), Set(MarketAddress, Choice, market.Write)];
 
     /// <summary>Programs below chain level 5 ignore this register, and recovery points leave it out.</summary>
-    /// <param name="fence">Null lifts it.</param>
-    public static OpBody SetFence(AccountFence? fence)
-        => fence is null ? new SetValue(Root, 0, Fence, null) : Set(Root.Id.Data, Fence, fence.Write);
+    /// <param name="fence">Null lifts it, and leaves an empty value.</param>
+    public static OpBody SetFence(AccountFence? fence) => Set(Root.Id.Data, Fence, writer => fence?.Write(writer));
 
     /// <summary>Needs chain level 5. Each member has its own vertex for a holder, so writes never compete.</summary>
     public static IReadOnlyList<OpBody> SetIntent(AmendmentIntent intent)
@@ -115,6 +114,8 @@ static class StorageAtoms
 
     public static AccountFence? ReadFence(AtomHistory? root)
         => root is null ? null : Parse(BytesOf(root, Fence), AccountFence.Read);
+
+    public static bool WasFenced(AtomHistory? root) => root?.Get(Fence) is not null;
 
     public static AmendmentIntent? ReadIntent(AtomHistory? atom)
         => atom is null ? null : Parse(BytesOf(atom, Intent), AmendmentIntent.Read);

@@ -28,6 +28,9 @@ sealed class StripeCatalog(IOrderedIndex index)
 
     public AccountFence? Fence { get; private set; }
 
+    /// <summary>There is a fence, or one was lifted.</summary>
+    public bool WasFenced { get; private set; }
+
     public MarketChoice? Market { get; private set; }
 
     /// <summary>An immutable list, by name.</summary>
@@ -70,6 +73,7 @@ sealed class StripeCatalog(IOrderedIndex index)
                 break;
             case Vocabulary.Storage when fact.Content.Key == StorageAtoms.Root:
                 (Code, Fence) = (StorageAtoms.ReadCode(atom), StorageAtoms.ReadFence(atom));
+                WasFenced = StorageAtoms.WasFenced(atom);
                 break;
             case Vocabulary.Amendment:
                 Set(_intents, address, StorageAtoms.ReadIntent(atom));

@@ -66,6 +66,18 @@ public sealed class StaleMemberTests
     }
 
     [Fact]
+    public void A_lifted_fence_stays_lifted_when_a_holder_of_the_newer_members_is_added()
+    {
+        Start();
+        RestoreBackup(newHolders: 1);
+        Assert.NotNull(Restart().Fence);
+        _world.Loop.Start(new ModelSteward(_world, _world.Front).Steward.LiftFenceAsync);
+        Settle();
+        _world.Write(StorageAtoms.SetHolder(Holders[3].Record));
+        Assert.True(Settle() is { Fence: null, UnknownPieces: 6 });
+    }
+
+    [Fact]
     public void A_second_copy_that_takes_the_intended_revision_is_detected()
     {
         Start();
@@ -133,9 +145,10 @@ public sealed class StaleMemberTests
     }
 
     /// <summary>Writes two stripes, returns to the data before them, and deletes all blocks of that.</summary>
-    Bytes32[] RestoreBackup()
+    Bytes32[] RestoreBackup(int newHolders = 0)
     {
         var backup = _world.Shards.Ops.ToList();
+        _world.AddHolders(newHolders);
         _world.Put(4);
         Settle();
         _world.Ledger.IsEnabled = false;
