@@ -55,11 +55,14 @@ static class DiskCommands
     public static Command Gc(CliContext context)
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "only report what would be removed" };
+        var orphans = new Option<bool>("--orphans")
+        { Description = "also let this node's next sweeps delete the unknown blocks from before a restore" };
         return Verb.Ask(context, "gc", "Remove the blocks of deleted objects now, even those being read",
             async (parsed, admin, print, cancel) =>
             {
                 var isDryRun = parsed.GetValue(dryRun);
-                var found = await admin.CallAsync(DiskRoutes.Collect.With(DiskRoutes.DryRun, isDryRun), cancel);
+                var found = await admin.CallAsync(DiskRoutes.Collect.With(DiskRoutes.DryRun, isDryRun)
+                    .With(DiskRoutes.Orphans, parsed.GetValue(orphans)), cancel);
                 if (!print.IsTable)
                 {
                     print.One(found, AdminJson.Default.GarbageView);
@@ -69,6 +72,6 @@ static class DiskCommands
                     + Units.Bytes(found.Bytes));
                 if (found.Blocks > 0 && !isDryRun)
                     context.Say(parsed, "the space is freed when the chain has committed the shards without them");
-            }, dryRun);
+            }, dryRun, orphans);
     }
 }

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using QuilActors.Actors.Shards;
 using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;
@@ -45,6 +47,12 @@ sealed class StorageEndpoints(AdminContext context) : ICommandPalette
         var isDryRun = false;
         if (http.Query(DiskRoutes.DryRun) is { } given && !bool.TryParse(given, out isDryRun))
             throw AdminException.BadRequest($"'{given}' is not a valid value for dryRun: use true or false");
+        if (http.Flag(DiskRoutes.Orphans))
+        {
+            if (isDryRun)
+                throw AdminException.BadRequest("orphans have no dry run; `quil log` has their number");
+            context.Actors.Shards.Tell(new ReleaseOrphans(), ActorRefs.NoSender);
+        }
         var found = await context.Files.AskAsync<GarbageCollected>(new CollectGarbage(isDryRun), http.RequestAborted);
         return new GarbageView(
             isDryRun, found.Blocks, found.Bytes, found.Left.OtherBytes - (isDryRun ? found.Bytes : 0));

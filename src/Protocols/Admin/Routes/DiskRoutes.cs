@@ -5,12 +5,15 @@ static class DiskRoutes
 {
     public static readonly FlagParameter DryRun = new("dryRun", "With `true`, nothing is deleted.");
 
+    public static readonly FlagParameter Orphans = new(
+        "orphans", "Also give up the blocks of no known object that this node has kept since its journal was lost.");
+
     public static readonly AdminRoute<StorageView> GetUsage = new("GET storage", "Get disk usage", AdminJson.Default)
     { Commands = "quil fs df" };
 
     public static readonly AdminRoute<GarbageView> Collect = new(
         "POST storage/gc", "Collect unreferenced blocks", AdminJson.Default)
-    { Commands = "quil fs gc", Parameters = [DryRun] };
+    { Commands = "quil fs gc", Parameters = [DryRun, Orphans] };
 
     public static readonly AdminRoute<ExpiredView> Expire = new(
         "POST storage/expire", "Apply lifecycle rules now", AdminJson.Default)
