@@ -100,7 +100,7 @@ sealed class HealthProbes(
             Disk = settings.Disk(),
             MissingBlocks = _blocks.Missing,
             LostBlocks = _blocks.Lost,
-            Fence = FenceStatus.Of(system).Fence,
+            Fence = FenceStatus.Of(system).Fence is { } fence ? (fence.Reason, fence.Remedy) : null,
             StorageProblems = feed.Storage.Fence is null ? feed.Storage.Problems : [],
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
             ProofInterval = TimeSpan.FromMilliseconds(node.SlotMilliseconds) * active.Length,

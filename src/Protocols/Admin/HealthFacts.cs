@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Rollback;
-using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Protocols.Admin;
 
@@ -52,7 +51,8 @@ sealed record HealthFacts
     /// <summary>Problems of holders and stripes, the most serious first.</summary>
     public IReadOnlyList<string> StorageProblems { get; init; } = [];
 
-    public AccountFence? Fence { get; init; }
+    /// <summary>Null unless the members are read-only.</summary>
+    public (string Reason, string Remedy)? Fence { get; init; }
 
     public long RecentRepairs { get; init; }
 
