@@ -91,8 +91,8 @@ public sealed class AccountRestoreTests
         await old.RestartAsync("n1");
         await Eventually.ReadAsync(async () => (await old.RunAsync("", "account", "status")).Output,
             static text => text.Contains("(superseded)", StringComparison.Ordinal));
-        await old.MustAsync("fs", "rm", "plain/large");
-        await old.MustAsync("fs", "gc");
+        await old.WaitAsync(static status => status.Fence is not null);
+        Assert.Equal(ExitCode.Conflict, (await old.RunAsync("", "fs", "rm", "plain/large")).Exit);
         Assert.Equal(ExitCode.Conflict, (await old.RunAsync("", "account", "backup", "--force")).Exit);
         await old.WaitAsync(static status
             => status.Problems.Any(static problem => problem.Contains("restored", StringComparison.Ordinal)));
