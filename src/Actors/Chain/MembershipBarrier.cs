@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;

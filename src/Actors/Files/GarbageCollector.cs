@@ -5,7 +5,6 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Files;
 

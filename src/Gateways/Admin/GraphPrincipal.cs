@@ -31,7 +31,7 @@ sealed class GraphPrincipal(AdminContext context, HttpContext http, string keyId
         var rights = new GraphRights(now);
         if (!reads || !rights.MayListSome)
             return rights;
-        var buckets = await context.Files.AskAsync<BucketList>(new ListBuckets(), http.RequestAborted);
+        var buckets = await context.Files.AskAsync(new ListBuckets(), http.RequestAborted);
         return new GraphRights(now)
         {
             Buckets = buckets.Items.Where(bucket => rights.MayList(bucket.Name, bucket.Rules))

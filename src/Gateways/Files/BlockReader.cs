@@ -56,7 +56,7 @@ public sealed class BlockReader(FilesClient files)
     }
 
     Task<BlockRead> ReadAsync(ObjectInfo info, BlockSlice slice, int following, CancellationToken cancellation)
-        => files.AskAsync<BlockRead>(new ReadBlock(info, slice.Number) { Following = following }, cancellation);
+        => files.AskAsync(new ReadBlock(info, slice.Number) { Following = following }, cancellation);
 
     /// <summary>Does not throw: a failed read counts only after the blocks before it are written.</summary>
     async Task<(BlockSlice Slice, Task<BlockRead> Read)> ReadAheadAsync(

@@ -29,7 +29,7 @@ sealed class BlockSource(FilesClient files, ObjectInfo info, ulong start, ulong 
                 return 0;
             }
             var slice = _slices.Current;
-            var block = await files.AskAsync<BlockRead>(new ReadBlock(info, slice.Number), cancellation);
+            var block = await files.AskAsync(new ReadBlock(info, slice.Number), cancellation);
             (_rest, _lent) = (block.Plaintext.Slice(slice.Start, slice.Length), block.Lent);
         }
         var count = Math.Min(buffer.Length, _rest.Length);

@@ -7,7 +7,7 @@ static class BucketRequests
     {
         try
         {
-            return await files.AskAsync<BucketInfo>(new HeadBucket(name), cancel);
+            return await files.AskAsync(new HeadBucket(name), cancel);
         }
         catch (FilesException absent) when (absent.Error == FilesError.NoSuchBucket)
         {
@@ -20,7 +20,7 @@ static class BucketRequests
     {
         try
         {
-            await files.AskAsync<BucketCreated>(new CreateBucket(name), cancel);
+            await files.AskAsync(new CreateBucket(name), cancel);
             return true;
         }
         catch (FilesException exists) when (exists.Error == FilesError.BucketAlreadyOwned)

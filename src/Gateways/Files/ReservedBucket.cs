@@ -31,8 +31,8 @@ static class ReservedBucket
         else if (Is(found.Name, found.Rules))
             return;
         // The settings are read after the listing, because another node may just have reserved and filled it.
-        var page = await files.AskAsync<ObjectPage>(new ListObjects(AppNames.Bucket, "", "", "", 1), cancel);
-        var bucket = await files.AskAsync<BucketInfo>(new HeadBucket(AppNames.Bucket), cancel);
+        var page = await files.AskAsync(new ListObjects(AppNames.Bucket, "", "", "", 1), cancel);
+        var bucket = await files.AskAsync(new HeadBucket(AppNames.Bucket), cancel);
         if (Is(bucket.Name, bucket.Rules))
             return;
         if (page.Items.Count > 0 || Enum.GetValues<BucketSetting>().Any(one => bucket.TextOf(one) is not null))
@@ -40,7 +40,7 @@ static class ReservedBucket
             throw new Refusal(AppCalls.Conflict, $"apps need the bucket name {AppNames.Bucket}, which is in use; move "
                 + $"its objects to another bucket, then delete it with `quil fs rb {AppNames.Bucket}`");
         }
-        await files.AskAsync<BucketSet>(new SetBucket(bucket.Name, BucketSetting.Policy, PolicyOf(account)), cancel);
+        await files.AskAsync(new SetBucket(bucket.Name, BucketSetting.Policy, PolicyOf(account)), cancel);
     }
 
     static string PolicyOf(Account account) => $$"""

@@ -23,7 +23,7 @@ static class S3Consistency
         if (!isAsked || request.User is not null || operation is not ("GetObject" or "HeadObject" or "HeadBucket"
             or "ListBuckets" or "ListObjects" or "ListObjectsV2" or "ListObjectVersions"))
             return request;
-        if ((await files.AskAsync<Staleness>(new GetStaleness(), request.Aborted)).Frames is not { } frames)
+        if ((await files.AskAsync(new GetStaleness(), request.Aborted)).Frames is not { } frames)
             return request;
         request.Http.Response.Headers[AgeHeader] = frames.ToString(CultureInfo.InvariantCulture);
         return request with { IsEventual = true };

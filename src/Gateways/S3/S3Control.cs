@@ -29,7 +29,7 @@ sealed class S3Control(FilesClient files)
     public async Task ListTagsAsync(S3Request request)
     {
         S3Rights.RequireNotDenied(request, "GetBucketTagging");
-        var bucket = await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
+        var bucket = await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted);
         await S3Tags.SendAsync(request, TagList.Read(bucket.Tags ?? ""), "ListTagsForResourceResult", "Tags");
     }
 
@@ -48,7 +48,7 @@ sealed class S3Control(FilesClient files)
     {
         // A policy that protects the tags must also hold for this second way to change them.
         S3Rights.RequireNotDenied(request, "PutBucketTagging");
-        await files.AskAsync<BucketSet>(
+        await files.AskAsync(
             new SetBucket(request.Bucket, BucketSetting.Tags, null) { TagChange = change }, request.Aborted);
         request.Http.Response.StatusCode = 204;
     }

@@ -20,13 +20,13 @@ sealed class S3Cors(FilesClient files)
     {
         using var body = S3Writes.OpenBody(request, signed);
         var rules = CorsRules.Write(CorsRules.Read(await S3Xml.ReadAsync(body, request.Aborted)));
-        await files.AskAsync<BucketSet>(
+        await files.AskAsync(
             new SetBucket(request.Bucket, BucketSetting.Cors, Encoding.UTF8.GetString(rules)), request.Aborted);
     }
 
     public async Task DeleteAsync(S3Request request)
     {
-        await files.AskAsync<BucketSet>(new SetBucket(request.Bucket, BucketSetting.Cors, null), request.Aborted);
+        await files.AskAsync(new SetBucket(request.Bucket, BucketSetting.Cors, null), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
 
@@ -84,7 +84,7 @@ sealed class S3Cors(FilesClient files)
     }
 
     async Task<IReadOnlyList<CorsRule>?> RulesAsync(S3Request request)
-        => (await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted)).Cors is { } stored
+        => (await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted)).Cors is { } stored
             ? CorsRules.Read(stored)
             : null;
 }

@@ -53,7 +53,7 @@ sealed class S3Listings(S3Settings settings, FilesClient files)
         if (version.Length > 0 && (marker.Length == 0 || !VersionIds.IsId(version)))
             throw new S3Exception(S3Error.InvalidArgument("version-id-marker must be a version id of key-marker"));
         var asked = new ListVersions(Question(request, marker), version);
-        var ((page, next), max) = (await files.AskAsync<VersionList>(asked, request.Aborted), asked.Keys.Max);
+        var ((page, next), max) = (await files.AskAsync(asked, request.Aborted), asked.Keys.Max);
         var encode = Encoder(request);
         await S3Xml.SendAsync(request.Http, S3Xml.Build("ListVersionsResult", xml =>
         {
@@ -82,7 +82,7 @@ sealed class S3Listings(S3Settings settings, FilesClient files)
     async Task<(ObjectPage Page, int Max)> AskAsync(S3Request request, string startAfter)
     {
         var asked = Question(request, startAfter);
-        return (await files.AskAsync<ObjectPage>(asked, request.Aborted), asked.Max);
+        return (await files.AskAsync(asked, request.Aborted), asked.Max);
     }
 
     static ListObjects Question(S3Request request, string startAfter)

@@ -65,7 +65,7 @@ sealed class S3Locks(FilesClient files, S3Rights rights)
             .Only("Mode", "RetainUntilDate");
         var retention = !root.HasElements ? null : RetentionOf(
             request, root.Choice("Mode", Retention.Governance, Retention.Compliance), root.Word("RetainUntilDate"));
-        await files.AskAsync<ObjectInfo>(
+        await files.AskAsync(
             new SetRetention(request.Bucket, request.Key, request.Version(), retention, Bypasses(request)),
             request.Aborted);
     }
@@ -74,7 +74,7 @@ sealed class S3Locks(FilesClient files, S3Rights rights)
     {
         var status = SettingXml.Parse(await S3BucketSettings.ReadAsync(request, signed), "LegalHold").Only("Status")
             .Choice("Status", ObjectLock.On, ObjectLock.Off);
-        await files.AskAsync<ObjectInfo>(
+        await files.AskAsync(
             new SetLegalHold(request.Bucket, request.Key, request.Version(), status == ObjectLock.On), request.Aborted);
     }
 
@@ -85,7 +85,7 @@ sealed class S3Locks(FilesClient files, S3Rights rights)
             : throw SettingXml.Invalid("a retention needs the mode GOVERNANCE or COMPLIANCE, and a date in the future");
 
     async Task<S3Exception> NoneAsync(S3Request request, string what)
-        => new((await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted)).Rules.Lock is null
+        => new((await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted)).Rules.Lock is null
             ? new S3Error("InvalidRequest", 400, "the bucket has no object lock")
             : new S3Error("NoSuchObjectLockConfiguration", 404, $"the version has no {what}"));
 }

@@ -20,7 +20,7 @@ sealed class S3Multipart(
             S3Headers.Noted(request, S3Headers.ReadMetadata(request),
                 [.. S3Tags.Notes(request), .. checksum?.ToNotes() ?? FilesLimits.NoNotes]),
             Multipart: true));
-        var begun = await files.AskAsync<UploadBegun>(begin, request.Aborted);
+        var begun = await files.AskAsync(begin, request.Aborted);
         S3Encryption.Write(request.Http.Response, begin.Metadata);
         if (checksum is not null)
         {
@@ -55,7 +55,7 @@ sealed class S3Multipart(
     /// </summary>
     public static async Task<PartList> FindAsync(FilesClient files, S3Request request, uint after = 0, int max = 0)
     {
-        var upload = await files.AskAsync<PartList>(new ListParts(UploadId(request), after, max), request.Aborted);
+        var upload = await files.AskAsync(new ListParts(UploadId(request), after, max), request.Aborted);
         RequireKey(request, upload.Bucket, upload.Key);
         return upload;
     }
@@ -83,7 +83,7 @@ sealed class S3Multipart(
         };
         await slow.SendAsync(request, async () =>
         {
-            var stored = await files.AskAsync<ObjectStored>(complete, request.Aborted);
+            var stored = await files.AskAsync(complete, request.Aborted);
             // A repeated completion has no open upload that could have been checked.
             RequireKey(request, stored.Info.Bucket, stored.Info.Key);
             S3Headers.WriteStored(request.Http.Response, stored.Info);
@@ -101,7 +101,7 @@ sealed class S3Multipart(
     public async Task AbortAsync(S3Request request)
     {
         await FindAsync(files, request);
-        await files.AskAsync<UploadAborted>(new AbortUpload(UploadId(request)), request.Aborted);
+        await files.AskAsync(new AbortUpload(UploadId(request)), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
 
@@ -154,7 +154,7 @@ sealed class S3Multipart(
         var max = Math.Min(
             request.Number("max-uploads", 1, int.MaxValue, FilesLimits.UploadItemsMax),
             FilesLimits.UploadItemsMax);
-        var list = await files.AskAsync<UploadList>(new ListUploads(request.Bucket, prefix, max)
+        var list = await files.AskAsync(new ListUploads(request.Bucket, prefix, max)
         {
             KeyMarker = keyMarker,
             UploadIdMarker = afterId,

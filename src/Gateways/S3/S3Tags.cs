@@ -56,7 +56,7 @@ sealed class S3Tags(FilesClient files, S3Rights rights)
 
     public async Task GetOfBucketAsync(S3Request request)
     {
-        var bucket = await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
+        var bucket = await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted);
         await SendAsync(request, TagList.Read(bucket.Tags ?? throw new S3Exception(
             new S3Error("NoSuchTagSet", 404, "the bucket has no tags"))));
     }
@@ -64,13 +64,13 @@ sealed class S3Tags(FilesClient files, S3Rights rights)
     public async Task PutOfBucketAsync(S3Request request, Authenticated signed)
     {
         var tags = TagList.Write(await ReadAsync(request, signed, TagList.BucketTagsMax));
-        await files.AskAsync<BucketSet>(new SetBucket(request.Bucket, BucketSetting.Tags, tags), request.Aborted);
+        await files.AskAsync(new SetBucket(request.Bucket, BucketSetting.Tags, tags), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
 
     public async Task DeleteOfBucketAsync(S3Request request)
     {
-        await files.AskAsync<BucketSet>(new SetBucket(request.Bucket, BucketSetting.Tags, null), request.Aborted);
+        await files.AskAsync(new SetBucket(request.Bucket, BucketSetting.Tags, null), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
 
@@ -83,7 +83,7 @@ sealed class S3Tags(FilesClient files, S3Rights rights)
 
     async Task SetAsync(S3Request request, string tags)
     {
-        var set = await files.AskAsync<TagsSet>(new SetTags(request.Bucket, request.Key, tags)
+        var set = await files.AskAsync(new SetTags(request.Bucket, request.Key, tags)
         {
             Version = request.Version(),
             Cause = request.Cause(),

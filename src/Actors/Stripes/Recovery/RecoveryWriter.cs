@@ -1,7 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Graphs;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;

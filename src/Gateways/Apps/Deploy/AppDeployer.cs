@@ -4,7 +4,6 @@ using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;

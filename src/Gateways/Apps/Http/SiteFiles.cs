@@ -5,6 +5,7 @@ using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -23,6 +24,7 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
     const int EarlierIndexBytesMax = CacheBytes / 4 / VersionRetention.RecentCount;
 
     readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBytes, CompactionPercentage = 0.3 });
+    readonly BackgroundWork _work = new();
     readonly Lock _adding = new();
 
     // Each stream holds a few blocks in memory. Long downloads must not delay the pages.
@@ -58,7 +60,11 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
         return null;
     }
 
-    public void Dispose() => _cache.Dispose();
+    public void Dispose()
+    {
+        _work.Stop();
+        _cache.Dispose();
+    }
 
     /// <summary>Many S3 clients store a generic type unless they are given one.</summary>
     static string TypeOf(ObjectInfo info)
@@ -84,13 +90,13 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
     }
 
     async Task<Dictionary<string, AppFile>> ReadIndexAsync(AppFile index, Func<string, bool> isWanted)
-        => (await deployed.ReadIndexAsync(index, CancellationToken.None)).Where(file => isWanted(file.Path))
+        => (await deployed.ReadIndexAsync(index, _work.Stopping)).Where(file => isWanted(file.Path))
             .ToDictionary(file => file.Path);
 
     async Task<byte[]> ReadAsync(DeployedApp app, AppFile file, string? coding)
     {
-        using var reading = await EnterAsync(app, (ulong)file.Size, CancellationToken.None);
-        var content = await deployed.ReadAsync(file, CancellationToken.None);
+        using var reading = await EnterAsync(app, (ulong)file.Size, _work.Stopping);
+        var content = await deployed.ReadAsync(file, _work.Stopping);
         return coding is null ? content : ContentCoding.Compress(coding, content);
     }
 
@@ -126,7 +132,7 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
         {
             if (_cache.Get<Task<T>>(key) is not { IsFaulted: false, IsCanceled: false } entry)
             {
-                entry = _cache.Set(key, Task.Run(read, CancellationToken.None), new MemoryCacheEntryOptions
+                entry = _cache.Set(key, _work.RunAsync(() => Task.Run(read)), new MemoryCacheEntryOptions
                 {
                     Size = Math.Min(bytes + EntryBytes, CacheBytes / 4),
                     SlidingExpiration = TimeSpan.FromMinutes(10),

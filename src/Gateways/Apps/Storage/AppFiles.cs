@@ -58,7 +58,7 @@ sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time
     /// <summary>The hashes and ETags of up to 1,000 files, in order. An empty list marks the end.</summary>
     public async Task<List<KeyValuePair<string, string>>> ListAsync(string afterSha256, CancellationToken cancel)
     {
-        var page = await files.AskAsync<ObjectPage>(
+        var page = await files.AskAsync(
             new ListObjects(AppNames.Bucket, Prefix, "", KeyOf(afterSha256), FilesLimits.ListItemsMax), cancel);
         return [.. page.Items.Select(item => KeyValuePair.Create(item.Key[Prefix.Length..], item.ETag))];
     }
@@ -92,13 +92,13 @@ sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time
     /// <summary>Content never changes, so the local copy is as good as a quorum read, and needs no majority.</summary>
     async Task<ObjectInfo> FindAsync(string sha256, CancellationToken cancel)
         => await HeadAsync(sha256, isEventual: true, cancel)
-            ?? await files.AskAsync<ObjectInfo>(new HeadObject(AppNames.Bucket, KeyOf(sha256)), cancel);
+            ?? await files.AskAsync(new HeadObject(AppNames.Bucket, KeyOf(sha256)), cancel);
 
     async Task<ObjectInfo?> HeadAsync(string sha256, bool isEventual, CancellationToken cancel)
     {
         try
         {
-            return await files.AskAsync<ObjectInfo>(
+            return await files.AskAsync(
                 new HeadObject(AppNames.Bucket, KeyOf(sha256)) { IsEventual = isEventual }, cancel);
         }
         catch (FilesException absent) when (absent.Error is FilesError.NoSuchKey or FilesError.NoSuchBucket)
@@ -122,7 +122,7 @@ sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time
     {
         try
         {
-            await files.AskAsync<ObjectDeleted>(new DeleteObject(AppNames.Bucket, KeyOf(file.Key))
+            await files.AskAsync(new DeleteObject(AppNames.Bucket, KeyOf(file.Key))
             {
                 Condition = new() { Match = [file.Value] },
             }, cancel);
