@@ -4,7 +4,6 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services.Apps;
 

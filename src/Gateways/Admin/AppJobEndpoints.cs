@@ -34,7 +34,7 @@ sealed class AppJobEndpoints(AdminContext context) : ICommandPalette
         spec.Check();
         // A mistyped app or input must not leave a new bucket behind.
         await AskAsync<JobList>(http, JobCalls.List(spec.App));
-        await context.Files.AskAsync<BucketInfo>(new HeadBucket(spec.Over.Bucket), http.RequestAborted);
+        await context.Files.AskAsync(new HeadBucket(spec.Over.Bucket), http.RequestAborted);
         if (await context.Files.AskAsync<object>(new CreateBucket(spec.Out.Bucket), http.RequestAborted)
             is FilesFailed { Error: not FilesError.BucketAlreadyOwned } failed)
             throw new FilesException(failed.Error, failed.Message);

@@ -68,18 +68,18 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
 
     public async Task<ExpiredView> ExpireAsync(HttpContext http)
     {
-        var expired = await context.Files.AskAsync<ObjectsExpired>(new ExpireObjects(), http.RequestAborted);
+        var expired = await context.Files.AskAsync(new ExpireObjects(), http.RequestAborted);
         return new ExpiredView(expired.Versions, expired.Uploads);
     }
 
     Task<BucketInfo> FindAsync(HttpContext http)
-        => context.Files.AskAsync<BucketInfo>(new HeadBucket(ObjectRequestNames.Bucket(http)), http.RequestAborted);
+        => context.Files.AskAsync(new HeadBucket(ObjectRequestNames.Bucket(http)), http.RequestAborted);
 
     async Task SetAsync(HttpContext http, BucketSetting setting, string? text)
     {
         var bucket = ObjectRequestNames.Bucket(http);
         await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
-        await context.Files.AskAsync<BucketSet>(new SetBucket(bucket, setting, text), http.RequestAborted);
+        await context.Files.AskAsync(new SetBucket(bucket, setting, text), http.RequestAborted);
         http.Response.StatusCode = 204;
     }
 }

@@ -33,7 +33,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 
     public async Task<ItemList<BucketView>> BucketsAsync(HttpContext http)
     {
-        var list = await context.Files.AskAsync<BucketList>(new ListBuckets(), http.RequestAborted);
+        var list = await context.Files.AskAsync(new ListBuckets(), http.RequestAborted);
         return new ItemList<BucketView>([.. list.Items.Select(AdminViews.BucketOf)]);
     }
 
@@ -41,7 +41,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     {
         var bucket = ObjectRequestNames.Bucket(http);
         await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
-        var made = await context.Files.AskAsync<BucketCreated>(new CreateBucket(bucket), http.RequestAborted);
+        var made = await context.Files.AskAsync(new CreateBucket(bucket), http.RequestAborted);
         return new BucketView(made.Bucket, made.Created);
     }
 
@@ -49,16 +49,16 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     {
         var bucket = ObjectRequestNames.Bucket(http);
         await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
-        await context.Files.AskAsync<BucketDeleted>(new DeleteBucket(bucket), http.RequestAborted);
+        await context.Files.AskAsync(new DeleteBucket(bucket), http.RequestAborted);
         http.Response.StatusCode = 204;
     }
 
     public async Task<ObjectListView> ListAsync(HttpContext http)
-        => ViewOf(await context.Files.AskAsync<ObjectPage>(KeysOf(http), http.RequestAborted), null);
+        => ViewOf(await context.Files.AskAsync(KeysOf(http), http.RequestAborted), null);
 
     public async Task<ObjectListView> ListVersionsAsync(HttpContext http)
     {
-        var list = await context.Files.AskAsync<VersionList>(
+        var list = await context.Files.AskAsync(
             new ListVersions(KeysOf(http), http.Text(ObjectRoutes.AfterVersion)), http.RequestAborted);
         return ViewOf(list.Page, list.NextVersion);
     }
@@ -68,12 +68,12 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         var (bucket, key) = ObjectRequestNames.Object(http);
         if (http.Query(ObjectRoutes.Stat) is not null)
         {
-            var stat = await context.Files.AskAsync<ObjectStat>(
+            var stat = await context.Files.AskAsync(
                 new StatObject(bucket, key) { Version = VersionOf(http) }, http.RequestAborted);
             await AdminReply.JsonAsync(http, context.Views.StatOf(stat), ObjectRoutes.Get.Response);
             return;
         }
-        var info = await context.Files.AskAsync<ObjectInfo>(
+        var info = await context.Files.AskAsync(
             new HeadObject(bucket, key) { Version = VersionOf(http) }, http.RequestAborted);
         if (KmsEnvelope.Of(info.Metadata) is { } named)
             info = info with
@@ -99,7 +99,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         {
             Condition = ConditionHeaders.Read(http.Request.Headers),
         };
-        var set = await context.Files.AskAsync<BucketInfo>(
+        var set = await context.Files.AskAsync(
             new HeadBucket(bucket) { MayLag = true }, http.RequestAborted);
         if (set.Rules.Encryption?.Key is { } keyId)
             begin = await _keys.SealAsync(DataKeys.Root, keyId, begin, "", http.RequestAborted);
@@ -118,7 +118,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     {
         var (bucket, key) = ObjectRequestNames.Object(http);
         await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
-        await context.Files.AskAsync<ObjectDeleted>(new DeleteObject(bucket, key)
+        await context.Files.AskAsync(new DeleteObject(bucket, key)
         {
             Condition = ConditionHeaders.Read(http.Request.Headers),
             Version = VersionOf(http),

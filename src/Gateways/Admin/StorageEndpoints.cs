@@ -18,7 +18,7 @@ sealed class StorageEndpoints(AdminContext context) : ICommandPalette
 
     public async Task<StorageView> UseAsync(HttpContext http)
     {
-        var use = await context.Files.AskAsync<StorageUse>(new GetStorageUse(), http.RequestAborted);
+        var use = await context.Files.AskAsync(new GetStorageUse(), http.RequestAborted);
         return new StorageView
         {
             Node = context.Feed.Status?.Name ?? "",
@@ -53,7 +53,7 @@ sealed class StorageEndpoints(AdminContext context) : ICommandPalette
                 throw AdminException.BadRequest("orphans have no dry run; `quil log` has their number");
             context.Actors.Shards.Tell(new ReleaseOrphans(), ActorRefs.NoSender);
         }
-        var found = await context.Files.AskAsync<GarbageCollected>(new CollectGarbage(isDryRun), http.RequestAborted);
+        var found = await context.Files.AskAsync(new CollectGarbage(isDryRun), http.RequestAborted);
         return new GarbageView(
             isDryRun, found.Blocks, found.Bytes, found.Left.OtherBytes - (isDryRun ? found.Bytes : 0));
     }

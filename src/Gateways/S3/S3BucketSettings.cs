@@ -90,7 +90,7 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
             S3Rights.Require(request, "PutBucketVersioning");
             S3Rights.Require(request, "PutBucketObjectLockConfiguration");
         }
-        await files.AskAsync<BucketCreated>(
+        await files.AskAsync(
             new CreateBucket(request.Bucket) { HasLock = hasLock, Settings = [.. settings] }, request.Aborted);
         request.Http.Response.Headers.Location = "/" + request.Bucket;
     }
@@ -101,12 +101,12 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
         var root = SettingXml.Parse(await ReadAsync(request, signed), "RequestPaymentConfiguration");
         if (root.Only("Payer").Word("Payer") != "BucketOwner")
             throw SettingXml.NotOffered("a payer other than BucketOwner");
-        await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
+        await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted);
     }
 
     public async Task GetAsync(S3Request request, BucketDocument document)
     {
-        var bucket = await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
+        var bucket = await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted);
         var body = (document.Setting, bucket.TextOf(document.Setting)) switch
         {
             (BucketSetting.Versioning, _) => S3Xml.Build(VersioningRoot, xml =>
@@ -126,7 +126,7 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
 
     public async Task GetPolicyStatusAsync(S3Request request)
     {
-        var policy = (await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted)).Rules.Policy
+        var policy = (await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted)).Rules.Policy
             ?? throw new S3Exception(new S3Error("NoSuchBucketPolicy", 404, "the bucket has no policy"));
         await S3Xml.SendAsync(
             request.Http, S3Xml.Build("PolicyStatus", xml => xml.Element("IsPublic", policy.IsPublic)));
@@ -145,14 +145,14 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
             text = await BucketPolicies.PrepareAsync(text, request.Bucket, services(), request.Aborted);
         if (document.Setting == BucketSetting.Events)
             await TryQueuesAsync(request, text);
-        await files.AskAsync<BucketSet>(new SetBucket(request.Bucket, document.Setting, text), request.Aborted);
+        await files.AskAsync(new SetBucket(request.Bucket, document.Setting, text), request.Aborted);
         if (document.Setting == BucketSetting.Policy)
             request.Http.Response.StatusCode = 204;
     }
 
     public async Task DeleteAsync(S3Request request, BucketDocument document)
     {
-        await files.AskAsync<BucketSet>(new SetBucket(request.Bucket, document.Setting, null), request.Aborted);
+        await files.AskAsync(new SetBucket(request.Bucket, document.Setting, null), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
 
@@ -189,7 +189,7 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
     /// queues and to invoke the functions.</summary>
     async Task TryQueuesAsync(S3Request request, string text)
     {
-        await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
+        await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted);
         var rules = Notifications.Normal(text) is { } normal ? Notifications.Parse(normal) : [];
         foreach (var rule in rules.DistinctBy(rule => rule.Queue))
         {

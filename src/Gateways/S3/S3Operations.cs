@@ -39,7 +39,7 @@ sealed class S3Operations(
         const int BucketsMax = 10_000;
         var max = request.Number("max-buckets", 1, BucketsMax, BucketsMax);
         var (prefix, after) = (request.Item("prefix"), S3Listings.ReadToken(request.Item("continuation-token")));
-        var list = await files.AskAsync<BucketList>(
+        var list = await files.AskAsync(
             new ListBuckets { IsEventual = request.IsEventual }, request.Aborted);
         var isHere = settings.IsInRegion(request.Item("bucket-region"));
         var found = list.Items.Where(bucket => isHere && string.CompareOrdinal(bucket.Name, after) > 0
@@ -71,7 +71,7 @@ sealed class S3Operations(
 
     public async Task DeleteBucketAsync(S3Request request)
     {
-        await files.AskAsync<BucketDeleted>(new DeleteBucket(request.Bucket), request.Aborted);
+        await files.AskAsync(new DeleteBucket(request.Bucket), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
 
@@ -139,6 +139,6 @@ sealed class S3Operations(
             ? FindBucketAsync(request)
             : Rights.FindAsync(request);
 
-    Task<BucketInfo> FindBucketAsync(S3Request request) => files.AskAsync<BucketInfo>(
+    Task<BucketInfo> FindBucketAsync(S3Request request) => files.AskAsync(
         new HeadBucket(request.Bucket) { IsEventual = request.IsEventual }, request.Aborted);
 }

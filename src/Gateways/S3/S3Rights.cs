@@ -48,7 +48,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
         {
             try
             {
-                info = await files.AskAsync<ObjectInfo>(request.Head(), request.Aborted);
+                info = await files.AskAsync(request.Head(), request.Aborted);
             }
             catch (FilesException absent) when (IsAbsent(absent))
             {
@@ -63,7 +63,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
     {
         try
         {
-            var info = await files.AskAsync<ObjectInfo>(request.Head(), request.Aborted);
+            var info = await files.AskAsync(request.Head(), request.Aborted);
             // The object may have been replaced since it was authorised.
             if (AsksTags(request))
                 Require(request, request.Action, info);
@@ -176,7 +176,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
         try
         {
             var asked = new HeadBucket(request.Bucket) { MayLag = mayLag, IsEventual = request.IsEventual };
-            return (await files.AskAsync<BucketInfo>(asked, request.Aborted)).Rules;
+            return (await files.AskAsync(asked, request.Aborted)).Rules;
         }
         catch (FilesException absent) when (absent.Error == FilesError.NoSuchBucket)
         {
@@ -191,7 +191,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
             return request;
         try
         {
-            var upload = await files.AskAsync<PartList>(new ListParts(id, 0, 0), request.Aborted);
+            var upload = await files.AskAsync(new ListParts(id, 0, 0), request.Aborted);
             var headers = request.Signed.Headers.ToDictionary();
             headers.Remove(S3Encryption.KeyHeader);
             headers.Remove(StorageClass.Header);

@@ -38,7 +38,7 @@ static class S3Unset
     public static async Task GetAsync(FilesClient files, S3Request request, string subresource)
     {
         RequireNotDenied(request);
-        await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
+        await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted);
         if (_codes.TryGetValue(subresource, out var code))
             throw new S3Exception(new S3Error(code, 404, $"no {subresource} is set for the bucket"));
         await S3Xml.SendAsync(request.Http, S3Xml.Build(_empty[subresource], static _ => { }));
@@ -47,7 +47,7 @@ static class S3Unset
     public static async Task DeleteAsync(FilesClient files, S3Request request)
     {
         RequireNotDenied(request);
-        await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
+        await files.AskAsync(new HeadBucket(request.Bucket), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
 

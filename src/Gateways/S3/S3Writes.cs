@@ -67,7 +67,7 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
         if (keys.Length is 0 or > DeletesMax || keys.Contains(""))
             throw new S3Exception(S3Error.MalformedXml("1 to 1,000 objects with keys are needed"));
         var quiet = root.Text("Quiet") == "true";
-        await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket) { MayLag = true }, request.Aborted);
+        await files.AskAsync(new HeadBucket(request.Bucket) { MayLag = true }, request.Aborted);
         var cause = request.Cause();
         var (failures, markers) = (new S3Error?[keys.Length], new string?[keys.Length]);
         await Parallel.ForAsync(0, keys.Length, new ParallelOptions
@@ -114,7 +114,7 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
     }
 
     Task<ObjectDeleted> DeleteAsync(S3Request request, ObjectCondition condition, Cause cause)
-        => files.AskAsync<ObjectDeleted>(new DeleteObject(request.Bucket, request.Key)
+        => files.AskAsync(new DeleteObject(request.Bucket, request.Key)
         {
             Version = request.Version(),
             Condition = condition,

@@ -92,7 +92,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
     public async Task<ObjectDeleted> DeleteAsync(Signer user, DeleteObject delete, CancellationToken cancel)
     {
         await AdmitAsync(RequestOf(user, delete.Bucket, delete.Key, cancel), "DeleteObject");
-        return await files.AskAsync<ObjectDeleted>(delete, cancel);
+        return await files.AskAsync(delete, cancel);
     }
 
     public async Task<ObjectPage> ListAsync(Signer user, ListObjects list, CancellationToken cancel)
@@ -101,7 +101,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
         if (list.Delimiter.Length > 0)
             query["delimiter"] = list.Delimiter;
         await AdmitAsync(RequestOf(user, list.Bucket, null, cancel) with { Query = query }, "ListObjectsV2");
-        return await files.AskAsync<ObjectPage>(list, cancel);
+        return await files.AskAsync(list, cancel);
     }
 
     public static Cause CauseOf(Signer user)
