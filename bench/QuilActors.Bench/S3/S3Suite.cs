@@ -13,7 +13,7 @@ sealed class S3Suite : IBenchSuite
     const int Clients = 16, Few = 1_000, ListRounds = 5;
     static readonly Load Small = new("small", 1_000, Each: 2_000, Rounds: 4, "files/s", 1, PutBar: 300, GetBar: 1_000);
     static readonly Load Large = new(
-        "large", 64 << 20, Each: Clients, Rounds: 1, "MB/s", (64 << 20) / 1e6, PutBar: 60, GetBar: 150);
+        "large", 64 << 20, Each: Clients, Rounds: 3, "MB/s", (64 << 20) / 1e6, PutBar: 60, GetBar: 150);
 
     public string Name => "s3";
 
