@@ -21,6 +21,7 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
     AppsPort _port = null!;
     GuestMessage _event;
     CallOutcome _outcome;
+    int? _runtime;
     string _output = "{\"status\":200}\ncode";
 
     public async Task InitializeAsync()
@@ -193,6 +194,15 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
     }
 
     [Fact]
+    public async Task A_clean_URL_comes_before_the_code_except_in_the_first_runtime()
+    {
+        Assert.Equal("200 code", await AskAsync("GET /about"));
+        _runtime = AppRuntimes.Latest;
+        Deploy();
+        Assert.Equal("200 about.html", await AskAsync("GET /about"));
+    }
+
+    [Fact]
     public async Task A_failed_read_does_not_become_an_empty_compressed_file()
         => Assert.Equal("503 Unavailable", await AskAsync("GET /unreadable", null, "Accept-Encoding: br"));
 
@@ -218,6 +228,7 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
         {
             Name = "shop",
             Main = main,
+            Runtime = _runtime,
             Http = new(true, [], ["/api/*"]),
             Site = new() { Fallback = fallback },
         },

@@ -80,6 +80,22 @@ public sealed class HandlerTests
     }
 
     [JavaScriptFact]
+    public async Task A_function_of_the_first_runtime_keeps_its_responses_but_loses_no_message()
+    {
+        var guest = new TestGuest("""
+            exports.run = (e, c, done) => { console.log('run'); setTimeout(c.fail, 5); done(false); };
+            exports.queue = () => {};
+            exports.fetch = () => new Response('own');
+            """);
+        guest.Manifest = guest.Manifest with
+        {
+            Runtime = null,
+            Function = new("nodejs22.x", "index.run", "none", "", new("", "", 0)),
+        };
+        Assert.Equal(("own", "run\n"), (await guest.BodyAsync(), (await guest.SendAsync(Batch)).Log));
+    }
+
+    [JavaScriptFact]
     public async Task An_actor_exposes_only_its_own_methods()
     {
         var guest = new TestGuest(Cart);

@@ -30,8 +30,8 @@ sealed class SiteServer(ISiteFiles files)
         }
         var fallback = app.Manifest.Site?.Fallback?.TrimStart('/');
         // Code of the first runtime may rely on getting /login although login.html exists.
-        if ((app.Manifest.Main is null || fallback is not null) && SitePaths.CleanUrl(path) is { } page
-            && await TryServeAsync(http, app, page))
+        var hasCleanUrls = fallback is not null || app.Manifest is not { Main: not null, HasFirstRuntime: true };
+        if (hasCleanUrls && SitePaths.CleanUrl(path) is { } page && await TryServeAsync(http, app, page))
             return true;
         if (fallback is null)
             return false;

@@ -2,6 +2,7 @@ import { type Binding, createEnv } from '../bindings/env';
 import { currentCall } from '../core/call';
 import { define } from '../core/define';
 import type { Output } from '../core/message';
+import { isFirstRuntime } from '../core/runtime';
 import { importMain } from './modules';
 
 export interface LoadEvent {
@@ -50,8 +51,11 @@ function findHandler(owners: Record<string, unknown>[], name: string): Handler |
 function register(module: Record<string, unknown>, lambdaHandler?: string): void {
   const lambdaName = lambdaHandler?.split('.').at(-1);
   const main = Object(module.default);
-  // A function's configured handler gets all its events, whatever else the module exports.
-  for (const name of lambdaName ? ['map', 'reduce'] as const : HANDLERS) {
+  // A function's configured handler gets all its events, whatever else the module exports. In runtime 1 it keeps
+  // `fetch` and the methods of a Worker's default export, which a deployed version may rely on.
+  const isKept = (name: HandlerName) => !lambdaName || name === 'map' || name === 'reduce'
+    || (isFirstRuntime && (name === 'fetch' || !(name in module)));
+  for (const name of HANDLERS.filter(isKept)) {
     app.handlers[name] = findHandler([main, module], name);
   }
   if (lambdaName) {

@@ -2,6 +2,7 @@ import { app, handlerOf } from '../app/app';
 import { currentCall } from '../core/call';
 import { log } from '../core/log';
 import type { Output } from '../core/message';
+import { refuse } from '../core/runtime';
 import { completionOf, failuresIn } from './completion';
 
 export interface QueueMessage {
@@ -43,7 +44,8 @@ function toRetry(options?: Quil.RetryOptions): Decision {
   const delaySeconds = options?.delaySeconds ?? undefined;
   if (delaySeconds === undefined) return {};
   if (delaySeconds >= 0 && delaySeconds <= DELAY_SECONDS_MAX) return { delaySeconds: Math.ceil(delaySeconds) };
-  throw new RangeError(`delaySeconds must be from 0 to ${DELAY_SECONDS_MAX}, not ${delaySeconds}.`);
+  refuse(`delaySeconds must be from 0 to ${DELAY_SECONDS_MAX}, not ${delaySeconds}.`);
+  return {};
 }
 
 function toMessage(message: QueueMessage, decisions: Map<string, Decision>): Quil.Message {

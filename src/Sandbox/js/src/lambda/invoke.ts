@@ -1,5 +1,6 @@
 import { app, createContext, handlerOf } from '../app/app';
 import { askNow, currentCall } from '../core/call';
+import { isFirstRuntime } from '../core/runtime';
 import type { Task } from '../core/tasks';
 import { isThenable, refuseGenerator } from '../events/completion';
 
@@ -14,6 +15,8 @@ export type CallContext = Omit<Quil.LambdaContext, 'succeed' | 'fail' | 'done'>;
 
 export const accountOf = (context: CallContext) => context.invokedFunctionArn.split(':')[4] ?? '';
 
+const isError = (error: unknown) => isFirstRuntime ? Boolean(error) : error !== undefined && error !== null;
+
 /** Most handlers never read the call's details, so the host is asked on first use. */
 export function createLambdaContext(): CallContext {
   let known: CallInfo | undefined = currentCall.isSetup ? { id: 'warm-up', deadline: Infinity } : undefined;
@@ -25,7 +28,7 @@ export function createLambdaContext(): CallContext {
     memoryLimitInMB: String(app.memoryBytes >> 20),
     logGroupName: `/aws/lambda/${app.name}`,
     logStreamName: app.name,
-    callbackWaitsForEmptyEventLoop: true,
+    callbackWaitsForEmptyEventLoop: !isFirstRuntime,
     get functionVersion() { return String(info().version ?? '$LATEST'); },
     get invokedFunctionArn() { return info().arn ?? ''; },
     get awsRequestId() { return info().id; },
@@ -46,12 +49,12 @@ export function invoke(event: unknown, context = createLambdaContext(), isQueued
     let hasEnded = false;
     const succeed = (value: unknown) => { hasEnded = true; resolve(given ? given.value : value); };
     const fail = (error: unknown) => { hasEnded = true; reject(error ?? new Error('The handler failed.')); };
-    const done = (error: unknown, value: unknown) => (error ?? null) === null ? succeed(value) : fail(error);
+    const done = (error: unknown, value: unknown) => isError(error) ? fail(error) : succeed(value);
     const succeedWhenIdle = (value: unknown, waitsFor: (timer: Task) => boolean = () => true) => {
       if (!hasEnded) void currentCall.whenIdle(waitsFor).then(() => succeed(value));
     };
     const callback = (error: unknown, value: unknown) => {
-      if ((error ?? null) !== null || !context.callbackWaitsForEmptyEventLoop) return done(error, value);
+      if (isError(error) || !context.callbackWaitsForEmptyEventLoop) return done(error, value);
       given ??= { value };
       succeedWhenIdle(value);
     };
