@@ -7,7 +7,7 @@ namespace QuilActors.Sandbox;
 
 /// <summary>The state of one call, and everything that its guest can observe: input, clock, randomness and host calls.
 /// </summary>
-sealed class CallContext(WasmEngine engine, Store store, CallRequest request, INodeChannel? node)
+sealed class CallContext(WasmEngine engine, Store store, CallRequest request, INodeChannel? node) : IInterruptible
 {
     public const long NanosecondsPerMillisecond = 1_000_000;
 

@@ -16,6 +16,13 @@ enum EngineOptions
     Deterministic = Metering | CanonicalNaNs,
 }
 
+/// <summary>The data of a store whose guest is running.</summary>
+interface IInterruptible
+{
+    /// <summary>Called on the guest's thread at each epoch. An exception ends the guest.</summary>
+    void OnInterrupt();
+}
+
 /// <summary>A Wasmtime engine with the sandbox's settings, and the timer that interrupts its guests.</summary>
 sealed class WasmEngine : IDisposable
 {
@@ -74,7 +81,7 @@ sealed class WasmEngine : IDisposable
         store.SetLimits(memoryBytes, TableElementsMax, InstancesMax, tables: 1, memories: 1);
         store.SetEpochDeadlineCallback(static interrupted =>
         {
-            (interrupted.GetData() as CallContext)?.OnInterrupt();
+            (interrupted.GetData() as IInterruptible)?.OnInterrupt();
             return 1;
         });
         return store;

@@ -49,7 +49,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         {
             _logs.Add(request.App, time, call.CallId, result.Log, summary);
             var counters = CountersOf(request.App);
-            counters.Add(CallRules.NameOf(result.Outcome, status), status);
+            counters.Add(summary.OutcomeName, status);
             counters.Fuel += result.FuelUsed;
             counters.Time += call.Duration;
             _runner.OnResult(result, now - call.Duration, now);

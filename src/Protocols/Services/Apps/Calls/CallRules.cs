@@ -44,10 +44,6 @@ static class CallRules
         _ => 500,
     };
 
-    /// <summary>The outcome in logs and counters, where a response with a server error is a failure.</summary>
-    public static string NameOf(CallOutcome outcome, int? status)
-        => outcome == CallOutcome.Ok && status >= 500 ? $"Http{status}" : outcome.ToString();
-
     public static GuestResult NoSlot(SlotPool pool, SlotLimits slots) => new(CallOutcome.TooManyRequests,
         $"no slot became free: this node runs {slots.Calls} such calls at once, {slots.CallsPerApp} per app, within "
         + $"{slots.MemoryBytes >> 20} MiB, {slots.MemoryBytesPerApp >> 20} per app" + (pool == SlotPool.Jobs ? ""

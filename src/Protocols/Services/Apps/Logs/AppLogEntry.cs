@@ -27,7 +27,7 @@ sealed record AppLogEntry(long Sequence, long Time, string CallId, int Version, 
         if (Summary is not { } call)
             yield break;
         var cause = Split(call.Detail) is [var first, ..] ? $": {first}" : "";
-        var outcome = CallRules.NameOf(call.Outcome, call.Status);
+        var outcome = call.OutcomeName;
         var status = call.Status is { } sent ? $", status {sent}" : "";
         var closing = $"{call.Label}: {outcome} in {call.Duration.TotalMilliseconds:0.0} ms, version {Version}, "
             + $"fuel {call.Fuel}, memory {call.MemoryBytes / 1048576.0:0.0} MiB{status}{cause}";
@@ -48,4 +48,8 @@ sealed record AppLogEntry(long Sequence, long Time, string CallId, int Version, 
 /// <param name="Status">What the client of an HTTP request received.</param>
 readonly record struct CallSummary(
     string Label, CallOutcome Outcome, string Detail, TimeSpan Duration, long Fuel, long MemoryBytes,
-    int? Status = null);
+    int? Status = null)
+{
+    /// <summary>The outcome in logs and counters, where a response with a server error is a failure.</summary>
+    internal string OutcomeName => Outcome == CallOutcome.Ok && Status >= 500 ? $"Http{Status}" : Outcome.ToString();
+}

@@ -42,7 +42,7 @@ sealed record DirectResponse(DeployedApp App, string Label, int Status, string? 
 }
 
 /// <summary>The version of an app that a node serves, and its calls since the node started.</summary>
-/// <param name="Outcomes">The number of calls by <see cref="CallRules.NameOf"/>.</param>
+/// <param name="Outcomes">The number of calls by <see cref="CallSummary.OutcomeName"/>.</param>
 /// <param name="Seconds">The total duration of the calls.</param>
 sealed record AppUsage(
     string App, long Serial, int Version, long Revision, int Running, IReadOnlyDictionary<string, long> Outcomes,

@@ -71,7 +71,7 @@ static class AppFeed
             ["App"] = RegistryJson.ToNode(app with { Version = number }),
             ["Manifest"] = manifest,
             ["EarlierSites"] = manifest[nameof(AppManifest.Site)] is null ? null
-                : EarlierSite.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
+                : EarlierSiteFeed.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
             ["Secrets"] = AppSecrets.Of(tx, app).ToJson(),
             ["User"] = Signer.Write(principal, ""),
         };
@@ -87,7 +87,7 @@ static class AppFeed
             Revision = app.Revision,
             IsDisabled = app.IsDisabled,
             Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
-            EarlierSites = [.. output["EarlierSites"]?.AsArray().Select(EarlierSite.Read) ?? []],
+            EarlierSites = [.. output["EarlierSites"]?.AsArray().Select(EarlierSiteFeed.Read) ?? []],
             Secrets = RegistryJson.From<Dictionary<string, string>>(output["Secrets"]),
             User = Signer.Read(output["User"]!.AsObject())
                 .From("", RequestContext.Internal with { AppVersion = app.Version }, null),

@@ -5,10 +5,8 @@ using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>The site of a replaced version, whose assets the pages in open browser tabs may still request.</summary>
-/// <param name="Until">In milliseconds since 1970.</param>
-/// <param name="User">That version's rights; null unless the site is in a bucket.</param>
-sealed record EarlierSite(AppSite Site, long Until, Signer? User)
+/// <summary>The <see cref="EarlierSite"/>s in an entry of the <see cref="AppFeed"/>.</summary>
+static class EarlierSiteFeed
 {
     const long LifetimeMs = 7 * 86_400_000L;
 
@@ -24,13 +22,13 @@ sealed record EarlierSite(AppSite Site, long Until, Signer? User)
         select (manifest.Site, version.Retired, version.Policy)).DistinctBy(one => one.Site)
         .ToJson(one => new JsonObject
         {
-            [nameof(Site)] = RegistryJson.ToNode(one.Site),
-            [nameof(Until)] = one.Retired + LifetimeMs,
-            [nameof(User)] = one is { Site.Bucket: not null, Policy: { } own }
+            ["Site"] = RegistryJson.ToNode(one.Site),
+            ["Until"] = one.Retired + LifetimeMs,
+            ["User"] = one is { Site.Bucket: not null, Policy: { } own }
                 ? Signer.Write(Principals.OfApp(user, own), "") : null,
         });
 
     public static EarlierSite Read(JsonNode? json) => new(
-        RegistryJson.From<AppSite>(json![nameof(Site)]), (long)json[nameof(Until)]!,
-        json[nameof(User)] is JsonObject user ? Signer.Read(user).From("", RequestContext.Internal, null) : null);
+        RegistryJson.From<AppSite>(json!["Site"]), (long)json["Until"]!,
+        json["User"] is JsonObject user ? Signer.Read(user).From("", RequestContext.Internal, null) : null);
 }
