@@ -15,6 +15,7 @@ public sealed class AccountIncidentTests
     [InlineData("stripes", AccountIncidents.OldBackups, 1, AccountIncidents.OldKept)]
     [InlineData("stripes", AccountIncidents.OldBackups, 2, AccountIncidents.NewerFound)]
     [InlineData("stripes", AccountIncidents.OldBackups, PhraseSeed, AccountIncidents.PhraseUsed)]
+    [InlineData("stripes", AccountIncidents.RecentBackups, 1, AccountIncidents.ListWasProof)]
     [InlineData("stripes", AccountIncidents.SecondCopies, 1, AccountIncidents.TwoCopies)]
     [InlineData("stripes", "holder-unmounts", 1, HolderFaults.Unmounted)]
     [InlineData("stripes", "holder-old-logs", 1, HolderFaults.LogLost)]

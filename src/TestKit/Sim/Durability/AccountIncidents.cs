@@ -1,3 +1,4 @@
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit.Sim.House;
@@ -8,10 +9,11 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// recovery point, and nothing else. The run continues with the members that the operator chooses.</summary>
 sealed class AccountIncidents(Cluster cluster, HouseNetwork network, StorageOperator? storage)
 {
-    public const string OldBackups = "old-backups", SecondCopies = "second-copies";
+    public const string OldBackups = "old-backups", RecentBackups = "recent-backups", SecondCopies = "second-copies";
     public const string Restorable = "recovery-points-restore";
     public const string AllRestored = "all-members-restored", OldKept = "old-data-kept",
-        NewerFound = "newer-disks-returned", PhraseUsed = "account-restored", TwoCopies = "two-copies-ran";
+        NewerFound = "newer-disks-returned", PhraseUsed = "account-restored", TwoCopies = "two-copies-ran",
+        ListWasProof = "fenced-by-piece-list";
 
     /// <summary>The operator reacts only after a steward has had the time to delete pieces.</summary>
     const int UnattendedSeconds = DurabilityCatalog.DeleteAfterSeconds + 25;
@@ -48,6 +50,28 @@ sealed class AccountIncidents(Cluster cluster, HouseNetwork network, StorageOper
         await AwaitMembersAsync();
         await cluster.RereadAsync();
     }
+
+    /// <summary>Restores a backup that may know the newest recovery point, so that only the holders' piece lists show
+    /// its age. The operator keeps it.</summary>
+    public Task RestoreRecentAsync() => Storage.ExclusivelyAsync(RecentBackups, async () =>
+    {
+        await Storage.MakeRecoveryPointAsync();
+        var backup = Backup();
+        await cluster.SleepAsync(5 + _random.Below(15));
+        var cutOff = CutOffFromHolders();
+        Storage.Ledger.IsSuspended = true;
+        await StartFromAsync(backup, () => RollBack(backup));
+        await cluster.SleepAsync(cutOff + UnattendedSeconds);
+        if (FenceStatus.Of(cluster.Nodes[0].System!).Fence is { } fence)
+        {
+            if (fence.Cause == FenceCause.PieceList)
+                _world.Hit(ListWasProof);
+            await new StaleCopy(cluster, cluster.Nodes).CheckStoppedAsync();
+            cluster.RecordFault("give up the newer data");
+            await Storage.MakeRecoveryPointAsync(force: true);
+        }
+        await SettleAsync();
+    });
 
     /// <summary>Restores the account from its phrase while the old members run and have clients.</summary>
     public Task RunSecondCopyAsync() => Storage.ExclusivelyAsync(SecondCopies, async () =>

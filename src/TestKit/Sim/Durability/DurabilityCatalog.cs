@@ -44,6 +44,7 @@ static class DurabilityCatalog
         ("wrong-clocks", Incident(incidents => incidents.WrongClockAsync())),
         ("member-changes", Incident(incidents => incidents.ChangeMembersAsync())),
         (AccountIncidents.OldBackups, AccountIncident(run => Account(run).RestoreAllAsync())),
+        (AccountIncidents.RecentBackups, AccountIncident(run => Account(run).RestoreRecentAsync())),
         (AccountIncidents.SecondCopies, AccountIncident(run => Account(run).RunSecondCopyAsync())),
         (MarketFaults.EmptyEscrows, AccountIncident(run => StorageOperator.Of(run).Market!.RunOutAsync())),
         ("shard-splits", (run, settings) => Cluster.Of(run).AddClients(settings, StorageOperator.Of(run).SplitAsync)),
@@ -89,7 +90,7 @@ static class DurabilityCatalog
         HolderFaults.Drained, MarketFaults.Halted, MarketFaults.Departed, MarketFaults.RanOut,
         HolderFaults.LogLost, HolderFaults.Unmounted, StorageOperator.Pruned, StaleCopy.Wrote,
         AccountIncidents.AllRestored, AccountIncidents.OldKept, AccountIncidents.NewerFound,
-        AccountIncidents.PhraseUsed, AccountIncidents.TwoCopies,
+        AccountIncidents.PhraseUsed, AccountIncidents.TwoCopies, AccountIncidents.ListWasProof,
     ];
 
     public static void Register(

@@ -156,7 +156,8 @@ public sealed partial class ScenarioReader
         if (text is not null && !ErasureCode.TryParse(text, out code))
             return Wrong(c, "code", $"'{text}' is not an erasure code such as 2/4", scenario);
         var kinds = scenario.Workload.Select(one => one.Kind).ToList();
-        if (holders == 0 && kinds.Find(kind => kind is "second-copies" or "empty-escrows") is { } needy)
+        if (holders == 0
+            && kinds.Find(kind => kind is "recent-backups" or "second-copies" or "empty-escrows") is { } needy)
             return Wrong(c, "holders", $"must be at least {code.N} for {needy}", scenario);
         var needsSpare = scenario.Workload.Any(one => one.Kind.StartsWith("holder-", StringComparison.Ordinal));
         if (needsSpare && holders <= code.N)
