@@ -3,17 +3,13 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Market;
-using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Os.Services;
-using QuilActors.Actors.Stripes;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Storage.Events;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 
@@ -125,22 +121,11 @@ sealed class RecoveryWorld : IDisposable
     {
         var request = new RestoreRequest(key ?? Network.ClusterKey,
             market is not null ? [] : [RestoreRequest.HolderAt(Holders[from].Addition.Address)!])
-        { Point = point };
-        var (restore, genesis) = ((Func<Task<AccountRestore>>?)null, (Genesis?)null);
-        var node = World.AddNode(context =>
-        {
-            if (genesis is null) restore = RestoreOn(context, request with { Force = force, Market = market });
-            else Network.Start(context, genesis);
-        });
-        var (header, report) = World.Await(async () => await (await restore!()).RunAsync(() =>
-        {
-            node.Journal.Crash(CrashMode.WipeDisk);
-            return Task.FromResult<IJournal>(node.Journal);
-        }), Patience);
-        genesis = header.Successor(
-            Network.IdentityOf(node).PublicKey, report.Epoch, Clock.Now(node.System!), World.Stream("restore").Bytes);
-        node.Crash(CrashMode.KeepJournal);
-        (Member = node).Start();
+        { Force = force, Market = market, Point = point };
+        var machine = new SimRestore(World, Network) { BeforeRequest = BeforeRestoreRequest };
+        var report = World.Await(() => machine.RunAsync(request), Patience);
+        machine.StartMember();
+        Member = machine.Node;
         Run(5);
         return report;
     }
@@ -152,26 +137,6 @@ sealed class RecoveryWorld : IDisposable
     }
 
     NodeActors Actors => ((HouseView)Member.View!).Actors;
-
-    Func<Task<AccountRestore>> RestoreOn(SimNodeContext context, RestoreRequest request)
-    {
-        var identity = Network.IdentityOf(context.Node);
-        var net = context.System.ActorOf(PeerManager.Props(
-            new NetSettings { Listen = [], Signatures = Network.Signatures }, context.Transport(identity.PeerId),
-            identity), "net");
-        var link = new NetHolderLink(net);
-        var account = new AccountKey(request.ClusterKey.Span, Network.Signatures);
-        return async () => Create(request.Market is not { } market ? request : await MarketDiscovery.CompleteAsync(
-            request, MarketClient.Over(context.System, net, market, MarketChecker.Trusting(Network.Signatures)),
-            account.PublicKey));
-
-        AccountRestore Create(RestoreRequest full) => new(context.System, full, identity, epoch => new HolderClient(
-            (holder, head, body, timeout) =>
-            {
-                BeforeRestoreRequest?.Invoke(epoch);
-                return link.SendAsync(holder, head, body, timeout);
-            }, identity.PublicKey, account, epoch, context.RandomBytes.Invoke), context.RandomBytes.Invoke);
-    }
 
     object Ask(Func<NodeActors, IActorRef> target, object request)
         => World.Await(() => Asking.Ask<object>(target(Actors), request, Patience), Patience);
