@@ -51,6 +51,7 @@ public sealed partial class DependencyTests
         ["Market"] = 4,
         ["Files"] = 5,
         ["Stripes"] = 6,
+        ["Routes"] = 6,
     };
 
     [Fact]

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Lookups;
+using QuilActors.Protocols.Routes;
 
 namespace QuilActors.Client.Endpoints;
 

@@ -4,7 +4,6 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Stripes;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Shell;
-using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Apps;

@@ -6,7 +6,7 @@ using QuilActors.Cli.Up;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Tests.Shared;

@@ -5,6 +5,7 @@ using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Machines;
+using QuilActors.Protocols.Routes;
 using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Cli.Tests.Cluster;

@@ -3,6 +3,7 @@ using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Cli.Tests.Cluster;

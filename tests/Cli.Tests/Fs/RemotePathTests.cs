@@ -1,6 +1,6 @@
 using QuilActors.Cli.Fs;
 using QuilActors.Cli.Shell;
-using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 
 namespace QuilActors.Cli.Tests.Fs;
 

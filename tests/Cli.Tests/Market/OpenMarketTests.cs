@@ -6,6 +6,7 @@ using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Routes;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Market;

@@ -7,7 +7,7 @@ using QuilActors.Actors.Comms.Chat;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os;
 using QuilActors.Cli.Shell;
-using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Tests.Reference;

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using QuilActors.Actors.Inspection;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 
 namespace QuilActors.Cli.Tests.Reference;
 

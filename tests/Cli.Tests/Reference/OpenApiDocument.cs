@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.WebUtilities;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 
 namespace QuilActors.Cli.Tests.Reference;
 

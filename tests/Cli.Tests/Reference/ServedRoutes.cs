@@ -12,7 +12,7 @@ using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Mqtt;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.Tests.Fakes;
-using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Reference;

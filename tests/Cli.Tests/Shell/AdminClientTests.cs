@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using QuilActors.Cli.Shell;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 
 namespace QuilActors.Cli.Tests.Shell;
 

@@ -8,7 +8,7 @@ using QuilActors.Cli.Tests.Cluster;
 using QuilActors.Cli.Tests.Reference;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Routes;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
-using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.Apps;
 

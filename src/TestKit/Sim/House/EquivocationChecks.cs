@@ -1,6 +1,5 @@
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Topics;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 

@@ -1,0 +1,27 @@
+using QuilActors.Protocols.Admin;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>The routes for an account's recovery points and its market.</summary>
+static class AccountRoutes
+{
+    public static readonly FlagParameter Force = new(
+        "force", "Replace a recovery point that is newer than the members' data.");
+
+    public static readonly AdminRoute<AccountStatusView> GetStatus = new(
+        "GET account", "Get the newest recovery point", AccountJson.Default)
+    { Commands = "quil account status" };
+
+    public static readonly AdminRoute<JoinMarketRequest, PurchaseView> JoinMarket = new(
+        "PUT account/market", "Join a market, or change the budget", PurchaseJson.Default)
+    {
+        Commands = "quil account join",
+        RequiredFields = ["budgetUnits"],
+        RequestBytesMax = 256 << 10,
+        IsLongRunning = true,
+    };
+
+    public static readonly AdminRoute<AccountStatusView> MakeRecoveryPoint = new(
+        "POST account/recovery-points", "Make a recovery point", AccountJson.Default)
+    { Commands = "quil account backup", Parameters = [Force], IsLongRunning = true };
+}

@@ -1,0 +1,43 @@
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>The routes for the calls of apps, with their logs and receipts.</summary>
+static class AppCallRoutes
+{
+    public static readonly NumberParameter Seconds = new("seconds", "The greatest age of a line.", Max: int.MaxValue);
+    public static readonly RouteParameter Call = new("call", "Only the lines of this call.");
+
+    public static readonly RouteParameter Cursor = new(
+        "cursor", "From the previous page. Without a cursor or a filter, the page has the newest lines.");
+
+    public static readonly NumberParameter Limit = new("limit",
+        "A page ends with the call that reaches this many lines.", Min: 1, Max: AppLogQuery.LimitMax, Default: 100);
+
+    public static readonly RouteParameter Path = new("path", "Sends an HTTP event with this path and query.");
+
+    public static readonly RouteParameter Method = new(
+        "method", "The method of that event. Default: GET, or POST with a body.");
+
+    public static readonly RouteParameter CallId = new("call", "The call's id.");
+
+    public static readonly AdminRoute<AppLogPageView> ReadLog = new(
+        "GET apps/{app}/logs", "Read an app's log from all members", AppViewJson.Default)
+    { Commands = "quil app logs", Parameters = [AppRoutes.App, Seconds, Call, Cursor, Limit] };
+
+    public static readonly AdminRoute<AppInvocationView> Invoke = new(
+        "POST apps/{app}/invoke", "Call an app's code", AppViewJson.Default)
+    {
+        Commands = "quil app invoke",
+        Parameters = [AppRoutes.App, Path, Method],
+        Accepts = ["application/octet-stream"],
+        IsLongRunning = true,
+        Remark = "Without these parameters the body is a JSON event, unless the app exports `fetch` but no "
+            + "`handler`. A failed call also has status 200; see `outcome`.",
+    };
+
+    public static readonly AdminRoute<AppVerificationView> Verify = new(
+        "POST app-calls/{call}/verify", "Replay a call and compare it with its receipt", AppReceiptJson.Default)
+    { Commands = "quil app verify", Parameters = [CallId] };
+}

@@ -1,0 +1,57 @@
+using QuilActors.Protocols.Admin;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>The routes for apps, their versions and their secrets.</summary>
+static class AppRoutes
+{
+    public static readonly RouteParameter Cursor = new("cursor", "`next` of the previous page.");
+    public static readonly RouteParameter App = new("app", "The app's name.");
+
+    public static readonly FlagParameter WithData = new(
+        "withData", "Required if its actors have state, which is deleted too.");
+
+    public static readonly NumberParameter Version = new(
+        "version", "Default: the version that the live one replaced.", Min: 1, Max: int.MaxValue);
+
+    public static readonly RouteParameter Secret = new("name", "The secret's name.");
+
+    public static readonly AdminRoute<AppPageView> List = new("GET apps", "List apps", AppViewJson.Default)
+    { Commands = "quil app ls", Parameters = [Cursor] };
+
+    public static readonly AdminRoute<AppChangeView> Deploy = new("POST apps", "Deploy an app", AppViewJson.Default)
+    {
+        Commands = "quil app deploy",
+        Accepts = ["application/zip"],
+        IsLongRunning = true,
+        Remark = "The archive has `app.conf` at its root. The node does not run `build`.",
+    };
+
+    public static readonly AdminRoute<AppDetailView> Get = new(
+        "GET apps/{app}", "Get an app's settings, versions and nodes", AppViewJson.Default)
+    { Commands = "quil app show", Parameters = [App] };
+
+    public static readonly AdminRoute<AppChangeView> Delete = new(
+        "DELETE apps/{app}", "Delete an app", AppViewJson.Default)
+    { Commands = "quil app rm", Parameters = [App, WithData], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> Rollback = new(
+        "POST apps/{app}/rollback", "Make another version live", AppViewJson.Default)
+    { Commands = "quil app rollback", Parameters = [App, Version], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> Disable = new(
+        "POST apps/{app}/disable", "Stop serving an app and pause its triggers", AppViewJson.Default)
+    { Commands = "quil app disable", Parameters = [App], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> Enable = new(
+        "POST apps/{app}/enable", "Resume a disabled app", AppViewJson.Default)
+    { Commands = "quil app enable", Parameters = [App], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> SetSecret = new(
+        "PUT apps/{app}/secrets/{name}", "Set a secret", AppViewJson.Default)
+    { Commands = "quil app secret set", Parameters = [App, Secret], Accepts = ["text/plain"], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> DeleteSecret = new(
+        "DELETE apps/{app}/secrets/{name}", "Delete a secret", AppViewJson.Default)
+    { Commands = "quil app secret rm", Parameters = [App, Secret], IsLongRunning = true };
+}

@@ -1,0 +1,26 @@
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Machines;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>The routes for the machines of a node.</summary>
+static class ClusterRoutes
+{
+    static readonly AdminRight Change = AdminRight.AllowWrite("change its machines");
+
+    public static readonly AdminRoute<ItemList<MachineView>> List = new(
+        "GET cluster", "List the node's machines", AdminJson.Default)
+    { Commands = "quil cluster ls", Remark = "All cluster routes respond with 409 if the node has no cluster." };
+
+    public static readonly AdminRoute<ItemList<MachineMove>> ListMoves = new(
+        "GET cluster/moves", "List moves of shards between machines, newest first", AdminJson.Default)
+    { Commands = "quil cluster moves" };
+
+    public static readonly AdminRoute<MachineRequest, MachineRequest> Leave = new(
+        "POST cluster/leave", "Ask a machine to leave", AdminJson.Default)
+    { Commands = "quil cluster leave", Right = Change };
+
+    public static readonly AdminRoute<MachineRequest, MachineRequest> Down = new(
+        "POST cluster/down", "Remove a failed machine", AdminJson.Default)
+    { Commands = "quil cluster down", Right = Change };
+}

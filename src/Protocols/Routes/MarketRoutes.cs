@@ -1,0 +1,31 @@
+using QuilActors.Protocols.Admin;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>The routes for the storage market and the money on it.</summary>
+static class MarketRoutes
+{
+    public static readonly AdminRoute<MarketView> Get = new(
+        "GET market", "Get the joined storage market, or else the network's own", MarketJson.Default)
+    { Commands = "quil market status" };
+
+    public static readonly AdminRoute<MarketFileView> GetFile = new(
+        "GET market/file", "Get the public file of the network's market", MarketJson.Default)
+    { Commands = "quil market file" };
+
+    public static readonly AdminRoute<OpenMarketRequest, MarketView> Open = new(
+        "POST market/open", "Vote to open the market; repeat until it counts", MarketJson.Default)
+    { Commands = "quil market open", RequestBytesMax = 1 << 10 };
+
+    public static readonly AdminRoute<MarketBalanceView> GetBalance = new(
+        "GET market/token", "Get the balance on the joined market", MarketJson.Default)
+    { Commands = "quil token balance" };
+
+    public static readonly AdminRoute<MarketStepView> Claim = new(
+        "POST market/token/claim", "Withdraw the claimable escrow balance", MarketJson.Default)
+    { Commands = "quil token claim" };
+
+    public static readonly AdminRoute<TransferRequest, MarketStepView> Transfer = new(
+        "POST market/token/transfer", "Submit the next step of a payment", AdminJson.Default, MarketJson.Default)
+    { Commands = "quil token transfer", RequiredFields = ["to", "units"], RequestBytesMax = 1 << 10 };
+}

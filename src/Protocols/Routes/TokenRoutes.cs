@@ -1,0 +1,47 @@
+using QuilActors.Protocols.Admin;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>The routes for balances, coins and the wallet's orders.</summary>
+static class TokenRoutes
+{
+    public static readonly RouteParameter Address = new(
+        "address", "The owner's address, with a checksum or in hex. Default: this node.");
+
+    public static readonly NumberParameter Id = new("id", "The order id.");
+
+    public static readonly AdminRoute<BalanceView> GetBalance = new("GET token", "Get a balance", AdminJson.Default)
+    { Commands = "quil token balance", Parameters = [Address] };
+
+    public static readonly AdminRoute<ItemList<CoinView>> ListCoins = new(
+        "GET token/coins", "List an owner's 1,000 largest coins", AdminJson.Default)
+    { Commands = "quil token coins", Parameters = [Address] };
+
+    public static readonly AdminRoute<LightView> GetProof = new(
+        "GET token/proof", "Get a balance proof for a light client", AdminJson.Default)
+    { Commands = "quil token verify", Parameters = [Address] };
+
+    public static readonly AdminRoute<ItemList<OrderView>> ListOrders = new(
+        "GET token/orders", "List the wallet's orders", AdminJson.Default)
+    { Commands = "quil token orders" };
+
+    public static readonly AdminRoute<OrderView> GetOrder = new(
+        "GET token/orders/{id}", "Get an order's state", AdminJson.Default)
+    { Commands = "quil token wait", Parameters = [Id] };
+
+    public static readonly AdminRoute<OrderView> Claim = new(
+        "POST token/claim", "Turn confirmed earnings into a coin", AdminJson.Default)
+    { Commands = "quil token claim" };
+
+    public static readonly AdminRoute<TransferRequest, OrderView> Transfer = new(
+        "POST token/transfer", "Pay an address", AdminJson.Default)
+    { Commands = "quil token transfer", RequiredFields = ["to", "units"], RequestBytesMax = 16 << 10 };
+
+    public static readonly AdminRoute<SplitRequest, OrderView> Split = new(
+        "POST token/split", "Split a coin", AdminJson.Default)
+    { Commands = "quil token split", RequiredFields = ["coin", "units"], RequestBytesMax = 16 << 10 };
+
+    public static readonly AdminRoute<MergeRequest, OrderView> Merge = new(
+        "POST token/merge", "Merge coins", AdminJson.Default)
+    { Commands = "quil token merge", RequestBytesMax = 16 << 10 };
+}
