@@ -97,7 +97,7 @@ sealed class SandboxRows(string folder, Action<string> note)
     }
 
     ScriptProgram LoadHono(WasmEngine engine)
-        => new(new(engine, _cache), new(TimeProvider.System), Source("dist/hono.js"));
+        => new(new(engine, _cache, isFirstRuntime: false), new(TimeProvider.System), Source("dist/hono.js"));
 
     ProgramSource Source(string main) => ProgramSource.Of(
         new(new() { Name = "bench", Main = main, WarmUp = "/", Runtime = AppRuntimes.Latest },

@@ -5,6 +5,7 @@ using QuilActors.Host;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Routes;
 using QuilActors.Actors;
 
 namespace QuilActors.Bench.Consensus;
@@ -63,7 +64,7 @@ sealed class ChainNetwork : IDisposable
         using var admin = Connect(node);
         try
         {
-            return Blocking.Get(admin.GetAsync("status", AdminJson.Default.NodeStatus, CancellationToken.None));
+            return Blocking.Get(admin.CallAsync(NodeRoutes.GetStatus, CancellationToken.None));
         }
         catch (CliException)
         {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using QuilActors.Cli.Up;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Routes;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
@@ -92,8 +93,8 @@ sealed class ConsensusSuite : IBenchSuite
             var (status, now) = (ChainNetwork.StatusOf(node)!, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
             for (; last < status.Final!.Number; last++)
             {
-                var frame = Blocking.Get(admin.GetAsync(
-                    $"frames/{last + 1}", AdminJson.Default.FrameView, CancellationToken.None));
+                var frame = Blocking.Get(admin.CallAsync(
+                    ChainRoutes.GetFrame.With(ChainRoutes.Number, last + 1), CancellationToken.None));
                 slots.Add((now - frame.Timestamp.UnixMilliseconds)
                     / (double)ConsensusProfile.Devnet.SlotMilliseconds);
             }

@@ -9,6 +9,7 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Routes;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Bench.Consensus;
@@ -49,10 +50,10 @@ sealed class RequestLoad : IDisposable
         CoinView? whole = null;
         ChainNetwork.WaitFor(() =>
         {
-            Blocking.Wait(admin.DoAsync(HttpMethod.Post, "token/claim", null, CancellationToken.None));
+            Blocking.Wait(admin.CallAsync(TokenRoutes.Claim, CancellationToken.None));
             Thread.Sleep(TimeSpan.FromSeconds(5));
             var coins = Blocking.Get(
-                admin.GetAsync("token/coins", AdminJson.Default.Coins, CancellationToken.None)).Items;
+                admin.CallAsync(TokenRoutes.ListCoins, CancellationToken.None)).Items;
             whole = coins.Count == 0 ? null : coins[0];
             return whole is not null;
         });
@@ -106,7 +107,7 @@ sealed class RequestLoad : IDisposable
     static int CoinsOf(ChildNode node, Bytes32 owner)
     {
         using var admin = ChainNetwork.Connect(node);
-        return Blocking.Get(admin.GetAsync(
-            $"token?address={owner}", AdminJson.Default.BalanceView, CancellationToken.None)).Coins;
+        return Blocking.Get(admin.CallAsync(
+            TokenRoutes.GetBalance.With(TokenRoutes.Address, owner.ToString()), CancellationToken.None)).Coins;
     }
 }
