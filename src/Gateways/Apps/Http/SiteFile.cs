@@ -16,7 +16,7 @@ sealed record SiteFile(
 
     /// <summary>Returns the whole content in a <see cref="ContentCoding"/> or in none; null if it must be streamed.
     /// </summary>
-    public Func<string?, CancellationToken, Task<byte[]>?> Cached { get; init; } = static (_, _) => null;
+    public Func<string?, CancellationToken, ValueTask<byte[]?>> Cached { get; init; } = static (_, _) => default;
 }
 
 /// <summary>Finds the files of sites. Thread-safe.</summary>

@@ -84,8 +84,9 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
                 await objects.CopyAsync(IAppObjects.Root, await deployed.FindAsync(found, token), range, output, token);
             })
             {
-                Cached = (coding, token) => found.Size > (coding is null ? CachedFileBytesMax : CompressedFileBytesMax)
-                    ? null : CachedAsync(found.Sha256 + coding, found.Size, () => ReadAsync(app, found, coding), token),
+                Cached = async (coding, token) =>
+                    found.Size > (coding is null ? CachedFileBytesMax : CompressedFileBytesMax) ? null
+                    : await CachedAsync(found.Sha256 + coding, found.Size, () => ReadAsync(app, found, coding), token),
             };
     }
 

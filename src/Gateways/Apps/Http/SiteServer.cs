@@ -141,9 +141,9 @@ sealed class SiteServer(ISiteFiles files)
             response.Headers.ContentEncoding = coding;
         if (http.Request.Method == "HEAD" || range.Length == 0)
             return;
-        if (file.Cached(coding, cancel) is { } cached)
+        if (await file.Cached(coding, cancel) is { } cached)
         {
-            ReadOnlyMemory<byte> content = await cached;
+            ReadOnlyMemory<byte> content = cached;
             content = coding is null ? content.Slice((int)range.Start, (int)range.Length) : content;
             response.ContentLength = content.Length;
             await ResponseBody.SendAsync(http, content);
