@@ -19,8 +19,6 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
     /// <summary>The most events per round.</summary>
     const int EventsMax = 64;
 
-    static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
-
     readonly EventOutbox _outbox;
     readonly ShardClient _shards;
     readonly TableClient _table;
@@ -81,8 +79,10 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
         var over = due.Zip(answers).Where(pair => EventOutbox.IsOver(pair.First.Event, pair.Second,
             now ?? Instant.FromUnixMilliseconds(pair.First.Event.CreatedMs))).ToList();
         AtomKey[] keys = [.. over.Select(pair => pair.First.Key)];
+        AtomKey[] postponed = [.. due.Where((_, index) => EventOutbox.IsQueueFull(answers[index]))
+            .Select(one => one.Key).Except(keys)];
         return await _shards.WriteAsync(FileCommit.Removals(keys)) is not null ? RoundEnded.Failed
-            : new RoundEnded(keys, keys.Length == due.Count,
+            : new RoundEnded(keys, postponed, keys.Length + postponed.Length == due.Count,
                 [.. over.Where(pair => pair.Second.IsRefusal).Select(pair => pair.Second.Message)]);
     }
 
@@ -90,17 +90,20 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
     {
         foreach (var key in round.Over)
             _outbox.Remove(key);
+        foreach (var key in round.Postponed)
+            _outbox.Postpone(key, Now);
         if (round.Refusals.Count > 0 && _dropped % 1000 < round.Refusals.Count)
             _log.Warning("dropping bucket events: {0}", round.Refusals[0]);
         _dropped += round.Refusals.Count;
-        (_isAtWork, _notBefore) = (false, round.IsWhole ? default : Now + PauseAfterFailure);
+        (_isAtWork, _notBefore) = (false, round.IsWhole ? default : Now + EventOutbox.RetryPause);
         Next();
     }
 
     sealed record Look;
 
-    sealed record RoundEnded(IReadOnlyList<AtomKey> Over, bool IsWhole, IReadOnlyList<string> Refusals)
+    sealed record RoundEnded(
+        IReadOnlyList<AtomKey> Over, IReadOnlyList<AtomKey> Postponed, bool IsWhole, IReadOnlyList<string> Refusals)
     {
-        public static RoundEnded Failed { get; } = new([], false, []);
+        public static RoundEnded Failed { get; } = new([], [], false, []);
     }
 }

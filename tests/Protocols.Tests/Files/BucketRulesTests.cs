@@ -171,6 +171,31 @@ public sealed class BucketRulesTests
         }
     }
 
+    [Fact]
+    public void Events_for_a_full_queue_are_retried_in_rotation_and_delay_no_others()
+    {
+        Events();
+        foreach (var name in "abc")
+            _world.Put($"in/{name}", 1);
+        var (outbox, now) = (new EventOutbox(default, []), _world.Now);
+        foreach (var fact in _world.Facts.Where(one => one.Content.TypeIri == Vocabulary.BucketEvent))
+            outbox.Apply(fact with { Author = default }, now);
+        var keys = outbox.Take(now, 9).Select(one => one.Key).ToList();
+        keys[..2].ForEach(key => outbox.Postpone(key, now));
+        Assert.Equal(now, outbox.Due);
+        Assert.Equal(keys[2], Assert.Single(outbox.Take(now, 9)).Key);
+        outbox.Remove(keys[2]);
+        for (var retry = 0; retry < 4; retry++)
+        {
+            now += EventOutbox.RetryPause;
+            Assert.Equal(now, outbox.Due);
+            Assert.Equal(keys[retry % 2], Assert.Single(outbox.Take(now, 1)).Key);
+            outbox.Postpone(keys[retry % 2], now);
+        }
+        keys.ForEach(outbox.Remove);
+        Assert.Null(outbox.Due);
+    }
+
     static IEnumerable<JsonNode> RecordsOf(NamePlan plan) => plan.Ops.OfType<AddAtom>()
         .Where(add => add.Content.TypeIri == Vocabulary.BucketEvent)
         .Select(add => BucketEvent.TryRead(add.Content.Body.Span, out var body) ? body.Message : "")

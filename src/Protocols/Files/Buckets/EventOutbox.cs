@@ -16,14 +16,18 @@ public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
     /// <summary>How long an event is retried while the queues are full.</summary>
     public static readonly TimeSpan RoomWaitMax = TimeSpan.FromDays(1);
 
+    internal static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
+
     readonly TimeSpan _wait = Turn * (1 + members.Count(member => member.CompareTo(self) < 0));
     readonly Dictionary<AtomKey, (Instant Due, AtomContent Content)> _events = [];
-    readonly SortedSet<(Instant Due, AtomKey Key)> _order = [];
+    readonly SortedSet<(Instant Due, AtomKey Key)> _order = [], _postponed = [];
+    Instant _retryAt;
 
     public int Count => _events.Count;
 
     /// <summary>When the next one is to be sent; null when there is none.</summary>
-    public Instant? Due => _order.Count == 0 ? null : _order.Min.Due;
+    public Instant? Due => _postponed.Count > 0 && (_order.Count == 0 || _retryAt <= _order.Min.Due) ? _retryAt
+        : _order.Count == 0 ? null : _order.Min.Due;
 
     /// <summary>Whether an event was delivered or has failed permanently.</summary>
     public static bool IsOver(BucketEvent sent, Answer answer, Instant now) => answer.Code switch
@@ -33,6 +37,8 @@ public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
         Refusal.OverLimit or Refusal.NoAction => now.UnixMilliseconds - sent.CreatedMs > RoomWaitMax.TotalMilliseconds,
         _ => true,
     };
+
+    internal static bool IsQueueFull(Answer answer) => answer.Code == Refusal.OverLimit;
 
     public void Apply(AtomFact fact, Instant now)
     {
@@ -45,13 +51,27 @@ public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
 
     public void Remove(AtomKey key)
     {
-        if (_events.Remove(key, out var known))
-            _order.Remove((known.Due, key));
+        if (_events.Remove(key, out var known) && !_order.Remove((known.Due, key)))
+            _postponed.Remove((known.Due, key));
     }
 
     /// <summary>The events that are due. They are returned again until removed.</summary>
     public IReadOnlyList<(AtomKey Key, BucketEvent Event)> Take(Instant now, int max)
-        => [.. _order.TakeWhile(one => one.Due <= now).Take(max).Select(one => (one.Key, Read(one.Key)))];
+        => [.. _postponed.TakeWhile(_ => _retryAt <= now).Concat(_order.TakeWhile(one => one.Due <= now))
+            .Take(max).Select(one => (one.Key, Read(one.Key)))];
+
+    /// <summary>Sets aside an event whose queue is full, so that it does not delay those for other queues. Such events
+    /// are retried in rotation, and a retry that fails pauses them all.</summary>
+    internal void Postpone(AtomKey key, Instant now)
+    {
+        if (!_events.TryGetValue(key, out var known))
+            return;
+        if (_postponed.Count == 0 || _postponed.Contains((known.Due, key)))
+            _retryAt = now + RetryPause;
+        Remove(key);
+        _events[key] = (now, known.Content);
+        _postponed.Add((now, key));
+    }
 
     BucketEvent Read(AtomKey key)
     {
