@@ -52,6 +52,16 @@ public sealed class ProcessorSchedulerTests
         Assert.Equal((4, 1), (Running.Count, _scheduler.Waiting));
     }
 
+    [Fact]
+    public void An_interrupt_of_a_waiting_call_changes_nothing()
+    {
+        Request("other", 1);
+        Request("busy", 4);
+        _scheduler.OnInterrupt(_turns[^1], _now);
+        _scheduler.Release(_turns[^1], _now);
+        Assert.Equal((4, 0), (Running.Count, _scheduler.Waiting));
+    }
+
     int RunningOf(string app) => Running.Count(turn => turn.App == app);
 
     void Request(string app, int count)

@@ -57,7 +57,8 @@ sealed class ProcessorScheduler(int processors)
     public void OnInterrupt(ProcessorTurn turn, TimeSpan now)
     {
         var app = _apps[turn.App];
-        if (now - turn.RunningSince < Slice && !IsOverShare(app))
+        // A call that timed out while it waited still runs the guest's code that frees its values.
+        if (turn.RunningSince is not { } since || (now - since < Slice && !IsOverShare(app)))
             return;
         Stop(app, turn);
         Enqueue(app, turn, rank: now + Penalty, now);
