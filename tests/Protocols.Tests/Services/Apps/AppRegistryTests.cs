@@ -16,6 +16,18 @@ public sealed class AppRegistryTests : RegistryTest
         Assert.Equal("b", Assert.Single(Live().EarlierSites).Site.Prefix);
     }
 
+    [Theory]
+    [InlineData("www", "/api/*", 1)]
+    [InlineData("www", "/members/*", 0)]
+    [InlineData(null, "/api/*", 0)]
+    public void A_replaced_site_is_withdrawn_if_a_route_is_removed_or_its_prefix_narrowed(
+        string? prefix, string route, int kept)
+    {
+        Deploy(Shop with { Http = new(true, [], [route]), Site = new() { Bucket = "files", Prefix = prefix } });
+        Deploy(Shop with { Http = new(true, [], ["/api/*"]), Site = new() { Bucket = "files", Prefix = "www2" } });
+        Assert.Equal(kept, Live().EarlierSites.Count);
+    }
+
     [Fact]
     public void A_rollback_restores_settings_keeps_secrets_and_skips_a_version_that_was_rolled_back()
     {
