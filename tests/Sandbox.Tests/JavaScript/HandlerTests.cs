@@ -45,6 +45,7 @@ public sealed class HandlerTests
     [InlineData("(e, c) => { setTimeout(c.done, 5, null, 7); }", "7", "")]
     [InlineData("(e, c, done) => ({ then: resolve => setTimeout(resolve, 5, 7) })", "7", "")]
     [InlineData("() => { setInterval(console.log, 5, 'late'); return 7; }", "7", "")]
+    [InlineData("(e, c, f) => { const t = setInterval(() => f(clearInterval(t), 7), 5); return {}; }", "7", "")]
     public async Task A_Lambda_handler_ends_as_its_style_requires(string handler, string value, string log)
     {
         var result = await new TestGuest($"export const handler = {handler};").ExpectAsync(CallOutcome.Ok);
@@ -77,6 +78,14 @@ public sealed class HandlerTests
         guest.Manifest = guest.Manifest with { Function = new("nodejs22.x", "index.run", "none", "", new("", "", 0)) };
         foreach (var message in (string[])[Batch, Get, "{'kind':'scheduled','scheduledTime':5}"])
             Assert.Equal("run\n", (await guest.SendAsync(message)).Log);
+    }
+
+    [JavaScriptFact]
+    public async Task A_function_of_the_first_runtime_keeps_the_handler_of_its_default_export()
+    {
+        var guest = new TestGuest("export const run = () => 1; export default { run: () => 2 };").InFirstRuntime();
+        guest.Manifest = guest.Manifest with { Function = new("nodejs22.x", "index.run", "none", "", new("", "", 0)) };
+        Assert.Equal("2", await guest.ValueAsync());
     }
 
     [JavaScriptFact]

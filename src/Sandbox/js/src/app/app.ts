@@ -59,7 +59,8 @@ function register(module: Record<string, unknown>, lambdaHandler?: string): void
     app.handlers[name] = findHandler([main, module], name);
   }
   if (lambdaName) {
-    app.handlers.handler = findHandler(main[lambdaName] === module[lambdaName] ? [main] : [module, main], lambdaName);
+    const prefersMain = isFirstRuntime || main[lambdaName] === module[lambdaName];
+    app.handlers.handler = findHandler(prefersMain ? [main, module] : [module, main], lambdaName);
   }
   if (lambdaName && !app.handlers.handler) {
     throw new TypeError(`The handler is ${lambdaHandler}, but ${app.main} does not export "${lambdaName}".`);

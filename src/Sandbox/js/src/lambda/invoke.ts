@@ -64,8 +64,9 @@ export function invoke(event: unknown, context = createLambdaContext(), isQueued
       // A caller gets a returned value even if a timer is left that cannot end in time. The value may be a timer's id.
       const mayEnd = (timer: Task) => timer.id === result
         || (!timer.repeats && timer.dueAt < Date.now() + context.getRemainingTimeInMillis());
+      const awaitsAllTimers = result === undefined || isQueued || handler.length >= 3;
       if (isThenable(result)) Promise.resolve(result).then(succeed, fail);
-      else succeedWhenIdle(result, result === undefined || isQueued ? undefined : mayEnd);
+      else succeedWhenIdle(result, awaitsAllTimers ? undefined : mayEnd);
     } catch (error) {
       fail(error);
     }
