@@ -55,7 +55,6 @@ public sealed class EventLoopTests
     [InlineData("console.log('%s has %d%%', 'a', '5', [1])", @"^a has 5% \[ 1 ]")]
     [InlineData("const a = {}; a.a = a; console.log(a, request)", "Circular.*Request { method: 'GET'")]
     [InlineData("console.error(new Error('a', { cause: 'b' }))", @"^Error: a\n.*index.js:1:\d+\)\nCaused by: b")]
-    [InlineData("1..toLocaleString('de'); 2..toLocaleString('de')", "^toLocaleString ignores its locale.*\n$")]
     public async Task The_log_is_readable(string code, string pattern)
         => Assert.Matches(pattern, (await Fetch($"{code}; return new Response();").SendAsync()).Log);
 }

@@ -76,5 +76,20 @@ public sealed class FirstRuntimeTests
         await Script($"return {expression};").ExpectAsync(CallOutcome.Exception);
     }
 
+    [JavaScriptFact]
+    public async Task It_ignores_the_locales_that_the_next_refuses()
+    {
+        const string Code = """
+            return [
+              () => 1..toLocaleString('de'), () => [1].toLocaleString('de'), () => bytes(1).toLocaleString('de'),
+              () => new Date(0).toLocaleTimeString(undefined, { timeZone: 'Asia/Tokyo' }),
+              () => 'a'.localeCompare('b', undefined, { numeric: true }), () => 'I'.toLocaleLowerCase('tr-TR'),
+              () => [1].toLocaleString(undefined), () => 'a'.localeCompare('b'), () => 'i'.toLocaleUpperCase('en-US'),
+            ].map(call => { try { call(); return 0; } catch (error) { return /no Intl/.test(error) ? 1 : 2; } });
+            """;
+        Assert.Equal("[0,0,0,0,0,0,0,0,0]", await Script(Code).InFirstRuntime().ValueAsync());
+        Assert.Equal("[1,1,1,1,1,1,0,0,0]", await Script(Code).ValueAsync());
+    }
+
     static TestGuest Script(string body) => TestGuest.Handler(Helpers + body);
 }

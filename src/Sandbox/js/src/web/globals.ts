@@ -14,7 +14,7 @@ import { completeEncoding } from './encoding';
 import { fetch } from './fetch';
 import { FormData } from './form-data';
 import { completeHeaders } from './headers';
-import { warnAboutLocales } from './locale';
+import { refuseLocales } from './locale';
 import { random } from './random';
 import { Request } from './request';
 import { Response } from './response';
@@ -35,7 +35,7 @@ export function installGlobals(): void {
   }
   completeHeaders();
   Math.random = random;
-  warnAboutLocales();
+  refuseLocales();
   defineClasses({ Blob, File, FormData, Request, Response });
   define(globalThis, {
     ...timers, console, fetch,

@@ -1,24 +1,30 @@
 import { define } from '../core/define';
-import { log } from '../core/log';
+import { refuse } from '../core/runtime';
 
-let hasWarned = false;
+const isGiven = (args: unknown[]) => args[0] !== undefined || args[1] !== undefined;
 
-function warnAbout(prototype: object, name: string, localeIndex = 0): void {
+/** All other languages use Unicode's default case mapping, as the engine does. */
+const hasOwnCasing = (args: unknown[]) =>
+  [args[0]].flat().some(tag => typeof tag === 'string' && /^(az|el|hy|lt|tr)\b/i.test(tag));
+
+function guard(prototype: object, name: string, needsIntl = isGiven): void {
   const original = Reflect.get(prototype, name);
   define(prototype, {
     [name](...args: unknown[]) {
-      if (args.length > localeIndex && !hasWarned) {
-        hasWarned = true;
-        log(`${name} ignores its locale and options, because this runtime has no Intl.`);
+      if (needsIntl(args)) {
+        refuse(`${name} cannot apply a locale or options, because there is no Intl. Omit them, or bundle a polyfill.`);
       }
       return Reflect.apply(original, this, args);
     },
   });
 }
 
-export function warnAboutLocales(): void {
-  for (const type of [Number, BigInt, Date]) warnAbout(type.prototype, 'toLocaleString');
-  warnAbout(Date.prototype, 'toLocaleDateString');
-  warnAbout(Date.prototype, 'toLocaleTimeString');
-  warnAbout(String.prototype, 'localeCompare', 1);
+export function refuseLocales(): void {
+  const TypedArray = Object.getPrototypeOf(Uint8Array);
+  for (const type of [Number, BigInt, Date, Array, TypedArray]) guard(type.prototype, 'toLocaleString');
+  guard(Date.prototype, 'toLocaleDateString');
+  guard(Date.prototype, 'toLocaleTimeString');
+  guard(String.prototype, 'localeCompare', args => args[1] !== undefined || args[2] !== undefined);
+  guard(String.prototype, 'toLocaleLowerCase', hasOwnCasing);
+  guard(String.prototype, 'toLocaleUpperCase', hasOwnCasing);
 }
