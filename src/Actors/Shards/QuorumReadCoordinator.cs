@@ -249,8 +249,6 @@ sealed class QuorumReadCoordinator(
             Background.Run(() => HashNotes.KeepAsync(settings.Blobs, BaselineNote, _round.Members));
         if (reached)
             (_isSynced, _baseline) = (true, _round.Members);
-        if (reached && !IsTrusted && _round.Read.HasIntactMajority)
-            context.Self.Tell(new LossRepaired(_round.Episode));
         if (reached && !IsTrusted)
             _rollback.CaughtUp(StateParts.Shards, _round.Episode);
         foreach (var asker in _round.Askers)

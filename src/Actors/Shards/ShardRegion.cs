@@ -394,7 +394,6 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<BlobsUnheld>(message => Serving.Tell(message));
         Receive<BlobsReleased>(_sweeper.Forward);
         Receive<SweepSoon>(_sweeper.Forward);
-        Receive<LossRepaired>(_sweeper.Forward);
         Receive<ReleaseOrphans>(_sweeper.Forward);
         Receive<FindHolders>(message => Read(message.Shard, message));
         Receive<GetAtomMap>(message => Read(message.Shard, message));

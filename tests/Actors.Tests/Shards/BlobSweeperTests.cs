@@ -71,15 +71,15 @@ public sealed class BlobSweeperTests : VirtualTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_unnamed_blob_outlives_a_lost_journal_until_the_members_or_an_operator_vouch(bool isRepaired)
+    public void An_unnamed_blob_outlives_a_lost_journal_until_an_operator_and_a_quorum_agree(bool isReleased)
     {
         RollbackStatus.Of(Sys).Publish(StateVerdict.Intact with { Episode = 7 });
-        if (isRepaired)
-            _sweeper.Tell(new LossRepaired(7));
+        if (isReleased)
+            _sweeper.Tell(new ReleaseOrphans());
         Sweep(100);
-        Sweep(110, hasQuorum: !isRepaired);
+        Sweep(110, hasQuorum: !isReleased);
         Assert.Equal(1, _blobs.Count);
-        if (!isRepaired)
+        if (!isReleased)
             _sweeper.Tell(new ReleaseOrphans());
         Sweep(120);
         Assert.Equal(0, _blobs.Count);

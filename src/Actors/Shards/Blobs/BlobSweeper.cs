@@ -47,8 +47,6 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                 }
             }
         }));
-        ReceiveAsync(Background.Handler<LossRepaired>(loss
-            => UpdateFloorAsync(floor => floor with { Episode = loss.Episode })));
         ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => UpdateFloorAsync(_ => new OrphanFloor(Episode, default))));
         Receive<SweepSoon>(_ => PlanSweep());
         ReceiveAsync(Background.Handler<Sweep>(_ => SweepAsync()));

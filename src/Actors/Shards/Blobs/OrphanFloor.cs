@@ -4,15 +4,12 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>To the sweeper, through /user/shards: a majority of intact members has made up for this node's loss.
-/// </summary>
-sealed record LossRepaired(ulong Episode);
-
 /// <summary>To the sweeper, through /user/shards: an operator gives up the blobs from before a loss.</summary>
 sealed record ReleaseOrphans;
 
 /// <summary>The time since which the shards have every atom that was written. An older blob without an atom may belong
-/// to a journal that was lost or replaced. If its note is lost, the floor only rises.</summary>
+/// to a journal that was lost or replaced. Catching up does not disprove that, since the other members may have been
+/// rolled back too. If its note is lost, the floor only rises.</summary>
 /// <param name="Episode">The newest loss that it accounts for.</param>
 readonly record struct OrphanFloor(ulong Episode, Instant Since)
 {

@@ -27,9 +27,6 @@ sealed class QuorumRead
             : 0,
         _counted.Count);
 
-    /// <summary>No acknowledged write can have been lost.</summary>
-    public bool HasIntactMajority => _counted.Count(static state => state.IsTrusted) > _members / 2;
-
     public bool HasFailed => _silent.Count == 0 && !IsReached;
 
     /// <summary>Why there is no quorum, for the client.</summary>
