@@ -34,7 +34,7 @@ sealed class StoreMarkFiles(string name, string keyFile, string data, string? to
 
     /// <summary>Call it before anything is written to the data folder.</summary>
     /// <exception cref="SetupException">The store is missing, or is not this holder's.</exception>
-    public void Require() => Explain(HolderStore.Open);
+    public void Require() => Explain(static marks => HolderStore.Open(marks, opened: null));
 
     /// <exception cref="SetupException">A file cannot be written.</exception>
     public void Accept() => Explain(HolderStore.Accept);

@@ -43,7 +43,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     // Also remembers a failure, so that a damaged log is not read again for each request.
     Lazy<HolderAccounts> _accounts;
     Lazy<HolderPoller> _poller;
-    Bytes32? _store;
+    Bytes32? _store, _lastStore;
     (string Text, Instant At)? _problem;
     Instant? _lastRequest;
     bool _isScrubbing, _hasDamage, _hasUnlisted;
@@ -99,7 +99,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             StartTicking();
     }
 
-    /// <summary>Forgets everything that was read from the disk.</summary>
+    /// <summary>Forgets everything that was read from the disk, except which store it was.</summary>
     [MemberNotNull(nameof(_accounts), nameof(_poller))]
     void Reset()
     {
@@ -121,7 +121,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             if (_store is not null && marks.Found != _store)
                 Reset();
             if (_store is null)
-                (_store, _problem) = (HolderStore.Open(marks), null);
+                (_store, _problem) = (HolderStore.Open(marks, _lastStore), null);
+            _lastStore = _store;
         }
         return _accounts.Value;
     }

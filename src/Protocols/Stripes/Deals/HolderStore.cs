@@ -30,9 +30,10 @@ interface IStoreMarks
 static class HolderStore
 {
     /// <summary>A holder without a record adopts the store that it finds.</summary>
+    /// <param name="opened">The store that this process has used, which takes the place of a missing record.</param>
     /// <returns>The identity of the store.</returns>
     /// <exception cref="HolderDiskException">The store is missing, or is not the recorded one.</exception>
-    public static Bytes32 Open(IStoreMarks marks) => (marks.Recorded, marks.Found) switch
+    public static Bytes32 Open(IStoreMarks marks, Bytes32? opened) => (marks.Recorded ?? opened, marks.Found) switch
     {
         ({ } recorded, var found) when found == recorded => recorded,
         (null, var found) when found is not null || !marks.HasRunElsewhere => Accept(marks),
@@ -40,7 +41,8 @@ static class HolderStore
             ? $"this holder's store is missing from {marks.Folder}"
             : $"{marks.Folder} has another store than this holder's")
         {
-            Remedy = $"mount its disk; if that is lost or was replaced, run `{marks.AcceptCommand}`",
+            Remedy = $"mount its disk; if that is lost or was replaced, run `{marks.AcceptCommand}`"
+                + (opened is not null && marks.Recorded is null ? " and restart the node" : ""),
         },
     };
 
