@@ -102,7 +102,7 @@ public sealed class RecoveryExportTests
         var export = new RecoveryExport(now, now, now, now, Rows.Empty);
         Assert.Empty(export.Begin(1).SelectMany(segment => segment.Atoms).ToList());
 
-        var carried = new CarriedObjects(export.OmittedNames, from: 4, to: 5);
+        var carried = export.NewCarried(lowestPin: 4, number: 5);
         earlier.ForEach(carried.FindFiles);
 
         Assert.Equal(_old.Keys, earlier.SelectMany(carried.AtomsIn).Select(atom => atom[0].Key).Order());
@@ -112,6 +112,32 @@ public sealed class RecoveryExportTests
         ulong PinOf(byte upload, ulong pin) => carried.Keep(
             new Stripe(default, 1, 2, 1, [], [new(Hashes.Sha256([upload, 0]), 1)]) { Retired = new(pin, default) })
             .Retired!.Value.Pin;
+    }
+
+    [Theory]
+    [InlineData(7, 1)]
+    [InlineData(8, 0)]
+    [InlineData(6, 0)]
+    public void No_object_is_carried_into_a_recreated_bucket_whatever_the_clocks_say(long created, int objects)
+    {
+        var before = View([.. Bucket(7), .. _old.Parts, .. _old.Naming, .. _old.Marks]);
+        var now = View([.. Bucket(created), .. _new.Parts, .. _new.Naming]);
+        var earlier = SegmentsOf(new(before, before, before, before, Rows.Empty), 1);
+        var export = new RecoveryExport(now, now, now, now, Rows.Empty);
+        Assert.Single(export.Begin(1).SelectMany(segment => segment.Atoms).ToList());
+
+        var carried = export.NewCarried(lowestPin: 4, number: 5);
+        earlier.ForEach(carried.FindFiles);
+
+        Assert.Equal(objects, carried.Count);
+        Assert.Equal(objects * _old.Keys.Count(), earlier.SelectMany(carried.AtomsIn).Count());
+
+        static OpBody[] Bucket(long at)
+        {
+            var bucket = AtomContent.ChosenVertex(Vocabulary.App, Vocabulary.BucketAddress("docs"), 0,
+                Vocabulary.Bucket, new BucketBody("docs").ToArray());
+            return [new AddAtom(bucket), new SetValue(bucket.Key, 0, Vocabulary.Created, Value.OfI64(at))];
+        }
     }
 
     static List<RecoverySegment> SegmentsOf(RecoveryExport export, int bytesMax)

@@ -161,7 +161,8 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         {
             if (await PreviousPoint.FindAsync(system, scope) is not { } previous)
                 return null;
-            var objects = new CarriedObjects(export.OmittedNames, previous.Number, number);
+            var catalog = await scope.QueryAsync(CatalogSummary.Of);
+            var objects = export.NewCarried(catalog.LowestPin ?? previous.Number, number);
             await foreach (var segment in previous.SegmentsAsync())
                 objects.FindFiles(segment);
             return (previous, objects);

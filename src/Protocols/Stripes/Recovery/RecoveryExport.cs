@@ -45,6 +45,9 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
             .Concat(parts.All(AtomFilter.NoStatements).Select(AddPart)), bytesMax);
     }
 
+    /// <summary>Starts the search for older versions of the <see cref="OmittedNames"/>.</summary>
+    public CarriedObjects NewCarried(ulong lowestPin, ulong number) => new(_omittedNames, cut, lowestPin, number);
+
     /// <summary>Adds atoms of an earlier recovery point.</summary>
     public IEnumerable<RecoverySegment> Carry(IEnumerable<OpBody[]> atoms, int bytesMax)
         => Split(atoms.Select(AddOps), bytesMax);
