@@ -9,9 +9,12 @@ namespace QuilActors.Actors.Stripes;
 /// </summary>
 sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudget budget)
 {
+    /// <summary>A read can fail from load alone, so it is repeated before waiting uploads give up.</summary>
+    static readonly TimeSpan UrgentRetry = StripingBackpressure.BlockedMax / 6;
+
     readonly StripeWriter _writer = new(ports, survey.Roster);
     HashSet<BlobRef> _skipped = [];
-    Instant _retrySkipped;
+    Instant _skippedAt;
     (BlobRef Block, Instant Since)? _oldest;
 
     /// <summary>What the holders lacked for the last batch of unstriped blocks.</summary>
@@ -28,7 +31,8 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
     /// <returns>Whether it made progress.</returns>
     public async Task<bool> StripeAsync(ErasureCode code, Instant? until = null)
     {
-        if (ports.Steady >= _retrySkipped)
+        if (ports.Steady >= _skippedAt + ports.Tuning.StripeAfter
+            || (IsUrgent && until is null && ports.Steady >= _skippedAt + UrgentRetry))
             _skipped = [];
         var (packer, skipped) = (new StripePacker(code, ports.Tuning), _skipped);
         var batch = await ports.QueryAsync(catalog => packer.TakeBatch(catalog.Unstriped()
@@ -42,7 +46,7 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
         Shortage = written.WaitsFor;
         var unread = await ports.QueryAsync(catalog => written.Unread.Where(one => catalog.IsLive(one.Hash)).ToList());
         if (unread.Count > 0)
-            (_skipped, _retrySkipped) = ([.. skipped, .. unread], ports.Steady + ports.Tuning.StripeAfter);
+            (_skipped, _skippedAt) = ([.. skipped, .. unread], ports.Steady);
         return written.Stripes.Count + written.Unread.Count > 0;
     }
 

@@ -29,6 +29,21 @@ public sealed class StewardTests
     }
 
     [Fact]
+    public void A_block_whose_read_failed_is_tried_again_before_waiting_uploads_give_up()
+    {
+        _world.Tuning = _world.Tuning with { StripeAfter = TimeSpan.FromMinutes(10) };
+        Start(6, blocks: 0);
+        _world.Put(4);
+        _world.Unreadable.UnionWith(_world.Front.Catalog.Unstriped().Select(block => block.Blob.Hash));
+        _world.Loop.Run(10);
+        Assert.NotNull(StripingBackpressure.ObstacleOf(Steward.Status));
+        _world.Unreadable.Clear();
+        Steward.Orders = StewardOrders.Flush;
+        _world.Loop.Run(10);
+        Assert.Equal(0, Steward.Status.UnstripedBytes);
+    }
+
+    [Fact]
     public void Nine_holders_take_at_least_1_4_times_what_six_take_even_if_the_six_were_full_first()
     {
         var six = Start(6, blocks: 400, size: 64);
