@@ -105,6 +105,9 @@ sealed class RecoveryWorld : IDisposable
             Expect<FilesFailed>(Ask(static actors => actors.Files, new CreateBucket("other"))).Message,
             Assert.Throws<Refusal>(() => Serve("sqs", "CreateQueue", new() { ["QueueName"] = "other" })).Message,
             Storage<StorageRefused>(new DropUnknownPieces()).Message,
+            Storage<StorageRefused>(new RemoveHolder("h1", Force: true)).Message,
+            Storage<StorageRefused>(new SetStorageCode("1of2")).Message,
+            Storage<StorageRefused>(new JoinMarket(null, 1)).Message,
             Assert.Single(((HouseView)Member.View!).Feed!.Status!.Health!.Issues, issue => issue.IsFault).Message,
         ];
         Assert.All(messages, message => Assert.Contains(reason, message, StringComparison.Ordinal));

@@ -101,7 +101,7 @@ sealed class HealthProbes(
             MissingBlocks = _blocks.Missing,
             LostBlocks = _blocks.Lost,
             Fence = FenceStatus.Of(system).Fence is { } fence ? (fence.Reason, fence.Remedy) : null,
-            StorageProblems = feed.Storage.Fence is null ? feed.Storage.Problems : [],
+            StorageProblems = feed.Storage.Fence is null ? feed.Storage.Problems : feed.Storage.Market?.Problems ?? [],
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
             ProofInterval = TimeSpan.FromMilliseconds(node.SlotMilliseconds) * active.Length,
             RecentProofs =

@@ -127,7 +127,7 @@ static class HealthModel
                 "make sure that all members run; `quil fs check` names the objects");
         if (facts.Fence is { } fence)
             yield return Fault(Storage, fence.Reason, fence.Remedy);
-        else if (facts.StorageProblems is [var worst, ..])
+        if (facts.StorageProblems is [var worst, ..])
             yield return Warning(Storage, worst, "see `quil storage status`");
         if (facts.RecentRepairs > 0)
             yield return Warning(Repairs, $"{CountOf(facts.RecentRepairs)} repaired in the last hour",

@@ -26,7 +26,8 @@ sealed class DealMaker(
     {
         if (LevelStatus.Of(system).Level < ChainLevel.Market)
             return StorageSupply.None;
-        if (ports.Steady >= _ownDue && (_own is not null || demand.Holders.Any(static one => !one.Record.IsRented)))
+        if (demand.Catalog.Fence is null && ports.Steady >= _ownDue
+            && (_own is not null || demand.Holders.Any(static one => !one.Record.IsRented)))
             await UpdateOwnAsync(demand);
         if (demand.Catalog.Market is not { } choice)
             return StorageSupply.None;

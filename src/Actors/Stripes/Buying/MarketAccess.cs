@@ -37,6 +37,8 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
     {
         await ports.SyncAsync();
         var catalog = await ports.QueryAsync(CatalogSummary.Of);
+        if (catalog.Fence is { } fence)
+            return Conflict(fence.Message);
         if ((join.Json ?? catalog.Market?.Json) is not { } json)
             return NotJoined;
         try

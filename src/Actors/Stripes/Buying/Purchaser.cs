@@ -60,6 +60,13 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
         _position = position;
         if (position.Escrow.Epoch > ports.AccountEpoch)
             return "the account was restored elsewhere; use the restored home";
+        if (demand.Catalog.Fence is not null)
+        {
+            // Unpaid holders would give up the pieces before an operator has decided which state to keep.
+            _shortage = null;
+            _planner.Pending.Update(position);
+            return await SubmitAsync([.. _planner.Funding(position, demand.Catalog.Market!.Budget)], position.Head);
+        }
         await _offers.RefreshAsync(_planner.Review(demand, position, _offers.Find).Rentals);
         var portfolio = _planner.Review(demand, position, _offers.Find);
         _picker.Update(portfolio);

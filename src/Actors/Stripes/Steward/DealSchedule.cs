@@ -4,7 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 
-/// <summary>Brings an account's deals in line with a steward's survey. Calls do not overlap.</summary>
+/// <summary>Brings an account's deals in line with a steward's survey, or only funds them if the catalog has a
+/// fence. Calls do not overlap.</summary>
 delegate Task<StorageSupply> DealRound(StorageDemand demand);
 
 /// <summary>Runs a steward's <see cref="DealRound"/> in the background, so that a slow market delays no repair.
@@ -29,15 +30,15 @@ sealed class DealSchedule(IStewardPorts ports, HolderRoster roster, DealRound? r
         foreach (var holder in roster.All)
             holder.Quota = _supply.Quotas.TryGetValue(holder.Key, out var quota) ? quota : null;
         var status = build();
-        return _supply.View is not { } view || status.Fence is not null ? status
+        return _supply.View is not { } view ? status
             : status with { Market = view, Problems = [.. view.Problems, .. status.Problems] };
     }
 
     /// <summary>Must directly follow a survey.</summary>
-    public void StartIfDue(StripeSurvey survey, bool isFull)
+    public void StartIfDue(StripeSurvey survey, AccountFence? fence, bool isFull)
     {
-        var catalog = survey.Catalog;
-        if (round is null || _running is not null
+        var catalog = survey.Catalog with { Fence = fence };
+        if (round is null || _running is not null || fence is { IsSuperseded: true }
             || (ports.Steady < _started.Time + ports.Tuning.PollInterval
                 && _started.Market == catalog.Market && _started.Code == catalog.Code))
             return;

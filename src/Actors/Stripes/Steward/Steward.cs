@@ -61,9 +61,10 @@ sealed class Steward
             holder.Pieces.VerifyAll();
         var moves = _striper.Shortage is not null && _survey.Catalog.Code is { } code
             ? _rebalancer.PiecesToMove(code) : 0;
-        return await _deals.ApplyAsync(() => _status.Build(
+        var status = await _deals.ApplyAsync(() => _status.Build(
             _ports.Name, _survey.Catalog with { Fence = _guard.Fence }, _survey.Backlog,
             new StripingState(moves > 0 ? null : _striper.WaitsFor, moves)));
+        return _guard.Fence is { } fence ? StorageStatusBuilder.WithFence(status, fence) : status;
     }
 
     /// <summary>Acts on the preceding survey. Earlier steps have priority for the transfer budget.</summary>
@@ -71,9 +72,9 @@ sealed class Steward
     public async Task<TimeSpan> WorkAsync()
     {
         var interval = _ports.Tuning.RoundInterval;
+        _deals.StartIfDue(_survey, _guard.Fence, isFull: _striper.Shortage is not null);
         if (IsFenced)
             return interval;
-        _deals.StartIfDue(_survey, isFull: _striper.Shortage is not null);
         if (_survey.Catalog.Code is not { } code)
             return await _collector.DropPrunedAsync() ? TimeSpan.Zero : interval;
         _budget.Refill(_ports.Steady);

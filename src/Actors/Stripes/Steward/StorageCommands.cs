@@ -20,7 +20,7 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
             var catalog = await ports.QueryAsync(CatalogSummary.Of);
             return command switch
             {
-                DrainHolder or DropUnknownPieces when catalog.Fence is { } fence
+                not (AddHolder or CheckStorage) when catalog.Fence is { } fence
                     => new StorageRefused(StorageRefusal.Conflict, fence.Message),
                 AddHolder add => await AddAsync(catalog, add),
                 SetStorageCode set => await SetCodeAsync(catalog, set.Code),

@@ -76,12 +76,19 @@ sealed class DealPlanner(Bytes32 account, uint epoch, MarketTerms terms, int pie
         // This stops the members from before a restore.
         if (escrow.Epoch < epoch && portfolio.Rentals.FirstOrDefault(static one => one.IsOpen)?.Deal is { } deal)
             requests.Add(new SetDeal(account, deal.Holder, epoch, deal.Price, deal.LimitBytes));
-        // A coin that an operator has withdrawn stays a coin unless the rent needs it.
-        if ((portfolio.Budget > 0 && escrow.Withdrawn == 0)
-            || escrow.Balance < UInt128.Max(portfolio.Budget, escrow.Reserved))
-            requests.AddRange(portfolio.Position.Coins.Select(coin => new FundEscrow(coin.Id, escrow.Owner)));
+        requests.AddRange(Funding(portfolio.Position, portfolio.Budget));
         UpdateQuotas(portfolio, budget, changes.ToDictionary(static one => one.Slot.Holder, static one => one.Limit));
         return [.. requests.DistinctBy(static request => request.Subject).Where(request => !Pending.Contains(request))];
+    }
+
+    /// <summary>Moves the account's coins to its escrow. After a withdrawal they stay unless the rent needs them.
+    /// </summary>
+    public IEnumerable<FundEscrow> Funding(MarketPosition position, UInt128 budget)
+    {
+        var escrow = position.Escrow;
+        return (budget > 0 && escrow.Withdrawn == 0) || escrow.Balance < UInt128.Max(budget, escrow.Reserved)
+            ? position.Coins.Select(coin => new FundEscrow(coin.Id, escrow.Owner)).Where(one => !Pending.Contains(one))
+            : [];
     }
 
     /// <summary>A catalog without a recovery point may be that of a wiped member, and know nothing of the pieces that

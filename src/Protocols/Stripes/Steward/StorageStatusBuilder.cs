@@ -17,7 +17,8 @@ sealed class StorageStatusBuilder(HolderRoster roster)
     {
         Code = catalog.Code?.ToString(),
         Fence = catalog.Fence?.Message,
-        Problems = catalog.Fence is { } fence ? [fence.Message] : steward.Fence is null ? steward.Problems : [],
+        Problems = catalog.Fence is { } fence ? WithFence(steward, fence).Problems
+            : steward.Fence is null ? steward.Problems : [],
         StripedBytes = catalog.StripedBytes,
         UnstripedBytes = catalog.UnstripedBytes,
         Stripes = steward.Steward is null ? catalog.Stripes : steward.Stripes,
@@ -27,6 +28,14 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             ? new LastRecoveryPointView(newest.Number, newest.Completed!.Value)
             : null,
     };
+
+    /// <summary>Leaves the fence and the rent as the only problems. Superseded members do not read the market.
+    /// </summary>
+    public static StorageStatusView WithFence(StorageStatusView status, AccountFence fence)
+    {
+        var market = fence.IsSuperseded ? null : status.Market;
+        return status with { Market = market, Problems = [fence.Message, .. market?.Problems ?? []] };
+    }
 
     public StorageStatusView Build(string name, CatalogSummary catalog, StripeBacklog backlog, StripingState striping)
     {
@@ -124,10 +133,13 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             if (roster.Find(holder.Key) is not { Record.IsRented: true } && RemedyFor(holder) is { } remedy)
                 yield return $"holder {holder.Name} is {$"{holder.State}".ToLowerInvariant()}; {remedy}";
         }
-        if (roster.MayHideNewerState && !roster.IsCutOff)
+        var hasRented = roster.Unheard.Any(static holder => holder.Record.IsRented);
+        if (roster.MayHideNewerState && (hasRented || !roster.IsCutOff))
         {
             yield return $"no space is freed, because {string.Join(", ", roster.Unheard.Select(h => h.Record.Name))} "
-                + "may have newer data than the members; start them, or give them up with `quil storage drain`";
+                + "may have newer data than the members; " + (hasRented
+                    ? "no deal is ended either; if they are gone for good, run `quil storage drain NAME` for each"
+                    : "start them, or give them up with `quil storage drain`");
         }
         if (status.UnknownPieces > roster.All.Sum(static holder => holder.Pieces.Pruned.Count))
         {

@@ -26,7 +26,7 @@ sealed class ModelSteward(StewardWorld world, ModelShards.Replica member) : ISte
 
     public ModelShards.Replica Member => member;
 
-    public Steward Steward => field ??= new Steward(this);
+    public Steward Steward => field ??= new Steward(this, world.Deals);
 
     public StorageStatusView Status { get; private set; } = new();
 

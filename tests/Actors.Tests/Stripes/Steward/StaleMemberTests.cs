@@ -124,6 +124,39 @@ public sealed class StaleMemberTests
     }
 
     [Fact]
+    public void A_fenced_steward_still_attends_to_the_rent_unless_it_is_superseded()
+    {
+        Start();
+        RestoreBackup();
+        var fences = new HashSet<FenceCause?>();
+        _world.Deals = demand =>
+        {
+            fences.Add(demand.Catalog.Fence?.Cause);
+            return Task.FromResult(StorageSupply.None with { View = new(default, "", 1, 1) { Problems = ["rent"] } });
+        };
+        var status = Restart();
+        Assert.True(StorageStatusBuilder.Merge(CatalogSummary.Of(_world.Front.Catalog), status)
+            is { Fence: not null, Problems: [_, "rent"] });
+        _world.Loop.Start(() => _world.DirectClient(epoch: 1).StatusAsync(Holders[0].Record));
+        Assert.Contains("superseded", Assert.Single(Settle().Problems), StringComparison.Ordinal);
+        Assert.Equal(FenceCause.PieceList, Assert.Single(fences));
+    }
+
+    [Fact]
+    public void Rented_holders_that_never_answered_are_named_even_if_too_few_others_do()
+    {
+        Start();
+        _steward!.IsDead = true;
+        foreach (var holder in Holders[1..])
+        {
+            holder.IsDown = true;
+            _world.Write(StorageAtoms.SetHolder(holder.Record with { IsRented = true }));
+        }
+        Assert.Contains(Restart().Problems, text => text.Contains("h2, h3 may have", StringComparison.Ordinal)
+            && text.Contains("`quil storage drain NAME`", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void An_intent_still_covers_an_earlier_attempt_that_arrives_late()
     {
         PieceChanges late = new([new(_world.RandomId(), 1)], []), retry = new([], []);

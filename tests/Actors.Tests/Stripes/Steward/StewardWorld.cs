@@ -80,6 +80,8 @@ sealed class StewardWorld
         }
     }
 
+    public DealRound? Deals { get; set; }
+
     public ModelSteward StartSteward(int member = 0, double clockRate = 1)
     {
         var steward = new ModelSteward(this, Shards.Members[member]) { ClockRate = clockRate };
