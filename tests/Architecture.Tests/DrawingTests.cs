@@ -27,6 +27,7 @@ public sealed partial class DrawingTests
             .SelectMany(text => CodeName.Matches(text).Select(match => match.Value)).Concat(ExternalNames).ToHashSet();
         var uses = (
             from page in Markdown.Pages
+            where page.Path != "docs/reference/actions.md" // generated from the source
             from code in Markdown.Code(page.Text)
             from Match match in CodeName.Matches(code.Text)
             select (Place: $"{page.Path}:{code.Number}", Name: match.Value)).ToList();
