@@ -63,7 +63,7 @@ sealed class AccessExplainer(ServicesClient services, FilesClient files)
         {
             var mapping = await services.AskAsync(
                 Call.Of(FunctionService.Service, "GetEventSourceMapping", new() { ["UUID"] = id }), cancel);
-            request = request with { Resource = (string)mapping.Open()["FunctionArn"]!, Alias = request.Resource };
+            request = request with { Resource = (string)mapping.Open()["FunctionArn"]!, Mapping = request.Resource };
         }
         if (FunctionArn.Parse(request.Resource)?.ResourceIn(services.Account) is not { } arn)
             return PolicyEngine.JudgeOwn(request);

@@ -15,9 +15,14 @@ sealed class S3Conditions(S3Request request, ObjectInfo? info)
 
     ObjectCondition Precondition => request.Precondition ?? ConditionHeaders.Read(request.Http.Request.Headers);
 
-    /// <summary>The defaults of the keys that a question does not give.</summary>
+    /// <summary>The values that a question implies, such as the defaults of the keys that it does not give.</summary>
     public static RequestKeys DefaultsFor(PolicyRequest asked)
-        => new RequestKeys(key => asked.ValuesOf(key) is [] ? DefaultOf(key) : null).For(asked.Action);
+        => new RequestKeys(key => asked.ValuesOf(key) switch
+        {
+            [] => DefaultOf(key),
+            var sources when key == ConditionKeys.CopySource => [.. sources.Select(one => one.Split("?versionId=")[0])],
+            _ => null,
+        }).For(asked.Action);
 
     /// <inheritdoc cref="RequestKeys.Find"/>
     public string[]? Find(string key) => ConditionKeys.StemOf(key) switch
@@ -30,10 +35,9 @@ sealed class S3Conditions(S3Request request, ObjectInfo? info)
         ConditionKeys.IfMatch => Precondition.Match is [_, ..] tags ? SpellTag(string.Join(',', tags)) : [],
         ConditionKeys.ObjectCreation => RequestKeys.One(
             request.Operation is not ("CreateMultipartUpload" or "UploadPart" or "UploadPartCopy")),
-        ConditionKeys.CopySource when S3Copies.SourceOf(request) is var (bucket, name, version)
-            => ConditionKeys.SpellCopySource($"{bucket}/{name}", version),
-        ConditionKeys.EncryptionKey
-            => request.Signed.Header(S3Encryption.Header) == DefaultEncryption.Named ? request.KeyNames : [],
+        ConditionKeys.CopySource => SpellSource(withVersion: true),
+        ConditionKeys.EncryptionKey when request.KeyNames.Length > 0
+            => request.Signed.Header(S3Encryption.KeyHeader).Length > 0 ? request.KeyNames : [],
         ConditionKeys.ObjectTag => info is null ? []
             : [.. S3Tags.Of(info).Where(tag => ConditionKeys.ObjectTag + tag.Key == key).Select(tag => tag.Value)],
         // The file of a form is never signed, whatever its fields say.
@@ -46,6 +50,7 @@ sealed class S3Conditions(S3Request request, ObjectInfo? info)
     {
         ConditionKeys.ObjectTag when info is not null => RequestKeys.OfTag(S3Tags.Of(info), key),
         ConditionKeys.IfMatch => [.. Precondition.Match.SelectMany(SpellTag)],
+        ConditionKeys.CopySource => SpellSource(withVersion: false),
         _ when Find(key) is not [] => null,
         ConditionKeys.EncryptionKey => request.KeyNames,
         Encryption => [request.Rules.Encryption?.Key is null ? DefaultEncryption.Plain : DefaultEncryption.Named],
@@ -53,6 +58,22 @@ sealed class S3Conditions(S3Request request, ObjectInfo? info)
         "s3:x-amz-metadata-directive" => ["COPY"],
         _ => DefaultOf(key),
     };
+
+    /// <summary>The value as it was sent. See <see cref="PolicyRequest.Unfiltered"/>.</summary>
+    public string[]? FindSent(string key) => ConditionKeys.StemOf(key) switch
+    {
+        "s3:versionid" => RequestKeys.One(request.Query.GetValueOrDefault("versionId")),
+        "s3:prefix" or "s3:delimiter" or "s3:max-keys"
+            => request.Action.StartsWith("ListBucket", StringComparison.Ordinal)
+                ? RequestKeys.One(request.Query.GetValueOrDefault(key[3..])) : [],
+        ConditionKeys.ObjectTag => Find(key),
+        _ => key.StartsWith("s3:", StringComparison.Ordinal)
+            ? RequestKeys.One(request.Signed.Headers.GetValueOrDefault(key[3..])) : [],
+    };
+
+    string[] SpellSource(bool withVersion) => request.Operation is "CopyObject" or "UploadPartCopy"
+        && S3Copies.SourceOf(request) is var (bucket, name, version)
+            ? ConditionKeys.SpellCopySource($"{bucket}/{name}", withVersion ? version : null) : [];
 
     static string[]? DefaultOf(string key) => key switch
     {

@@ -110,7 +110,7 @@ sealed class S3Copies(
         ObjectInfo info;
         try
         {
-            var read = await rights.AdmitAsync(request.About(bucket, key, version), "GetObject");
+            var read = await rights.AdmitAsync(request.About(bucket, key, version), request.Operation, "GetObject");
             info = await rights.FindAsync(read);
             if (copiesTags && S3Tags.Of(info).Count > 0)
             {

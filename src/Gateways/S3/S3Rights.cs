@@ -12,13 +12,14 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
 {
     /// <summary>Authorises the request and attaches its bucket's configuration. The source of a copy and the keys of
     /// DeleteObjects are checked where they are parsed.</summary>
+    /// <param name="action">Null for the operation's main action.</param>
     /// <exception cref="S3Exception">It is not allowed.</exception>
-    public async ValueTask<S3Request> AdmitAsync(S3Request request, string operation)
+    public async ValueTask<S3Request> AdmitAsync(S3Request request, string operation, string? action = null)
     {
         if (operation == "Unknown")
             return request.IsAnonymous ? throw Denied(request, "") : request;
         operation = ApiNameOf(operation, request);
-        request = request with { Operation = operation, Action = Operations.ActionOf("s3", operation) };
+        request = request with { Operation = operation, Action = action ?? Operations.ActionOf("s3", operation) };
         if (operation == "DeleteObjects")
         {
             request = request with { Rules = await RulesAsync(request, mayLag: false) };
@@ -108,9 +109,11 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
         var requester = request.Caller().Requester;
         var (conditions, operation) = (new S3Conditions(request, info), "s3:" + request.Operation);
         action = "s3:" + action;
+        var keys = new RequestKeys(conditions.Find).For(action, operation);
         return new PolicyRequest(request.IsAnonymous ? requester with { Principal = null } : requester,
-            action, ResourceOf(request), new RequestKeys(conditions.Find).For(action, operation))
+            action, ResourceOf(request), keys)
         {
+            Unfiltered = new(key => keys.Find(key) is var listed && listed is [] ? conditions.FindSent(key) : listed),
             Implied = new RequestKeys(conditions.FindImplied).For(action, operation),
         };
     }
@@ -159,8 +162,20 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
             : $"the policies do not allow s3:{Versioned(request, action)} on {ResourceOf(request)}"));
 
     async ValueTask<S3Request> WithKeyNamesAsync(S3Request request)
-        => Asks(request, ConditionKeys.EncryptionKey) && !request.IsAnonymous && S3Encryption.KeyIdOf(request) is { } id
-            ? request with { KeyNames = await dataKeys.NamesOfAsync(id, request.Aborted) } : request;
+    {
+        string? id;
+        try
+        {
+            id = Asks(request, ConditionKeys.EncryptionKey) && !request.IsAnonymous
+                ? S3Encryption.KeyIdOf(request) : null;
+        }
+        catch (S3Exception)
+        {
+            // The operation reports invalid headers to authorised callers.
+            return request;
+        }
+        return id is null ? request : request with { KeyNames = await dataKeys.NamesOfAsync(id, request.Aborted) };
+    }
 
     /// <summary>The policy of the reserved bucket cannot protect its name, or itself from the root key.</summary>
     async Task RequireNotReservedAsync(S3Request request)

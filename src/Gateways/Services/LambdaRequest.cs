@@ -31,8 +31,15 @@ sealed class LambdaRequest(AwsRequest request, LambdaRoute route, Signer user, b
     public void Authorize(string action, string resource, RequestKeys? keys = null, string? implied = null)
     {
         var asked = new PolicyRequest(user.Requester, "lambda:" + action, resource, keys?.For("lambda:" + action));
-        if (!PolicyEngine.JudgeOwn(asked with { Alias = Mapping, ImpliedResource = implied }).IsAllowed)
+        if (!PolicyEngine.JudgeOwn(asked with { Mapping = Mapping, ImpliedResource = implied }).IsAllowed)
             throw new Refusal(Refusal.Denied, Policy.Denial(user.User, asked.Action, Mapping ?? resource));
+    }
+
+    /// <summary>For the new target of a mapping, which a right on the mapping does not cover.</summary>
+    public void AuthorizeTarget(string resource)
+    {
+        if (user.Denial("lambda:" + route.Action, resource) is { } denial)
+            throw new Refusal(Refusal.Denied, denial);
     }
 
     /// <summary>For a secondary action, which needs no Allow of its own.</summary>

@@ -192,7 +192,7 @@ sealed class RequestExecutor(
         User = call?.User ?? Call.Root,
         Context = call is null ? RequestContext.Internal : call.Context,
         FindTags = (tx, resource, key) => TagConditions.Find(tx, call, resource, key),
-        FindExecutionRole = FunctionRoles.OfUser,
+        FindExecutionRoles = FunctionRoles.OfUser,
         RootKey = RootKey,
         Origin = call?.Origin ?? "",
         LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),

@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.AspNetCore.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Gateways.Tests.Fakes;
@@ -154,6 +155,44 @@ public sealed class PolicyTests : DocsBucketTests
     {
         await DenyAsync("ListBucket", test);
         Assert.Equal(answer, await Client.TryAsync("GET", url));
+    }
+
+    [Theory]
+    [InlineData("GetObject", "'StringEquals':{'s3:x-amz-copy-source':'docs/a'}", "/docs/a")]
+    [InlineData("GetObject", "'StringNotEquals':{'s3:x-amz-copy-source':'docs/b'}", "docs/a")]
+    [InlineData("PutObject", "'StringNotEquals':{'s3:x-amz-copy-source':'docs/b'}", "docs/b?versionId=null")]
+    public async Task A_deny_sees_the_source_of_a_copy_with_its_version(string action, string test, string denied)
+    {
+        await Client.TryAsync("PUT", "/docs/b", [1]);
+        await DenyAsync(action, test);
+        Assert.Equal("403 AccessDenied", await Client.TryAsync("PUT", "/docs/c", [], ("x-amz-copy-source", denied)));
+        Assert.Equal("200", await Client.TryAsync("PUT", "/docs/c", [], ("x-amz-copy-source", "docs/b")));
+    }
+
+    [Fact]
+    public async Task A_key_that_the_operation_does_not_list_meets_a_deny_but_no_allow()
+    {
+        const string Test = "'Null':{'s3:if-match':false}";
+        await Client.TryAsync("PUT", "/docs/a", [1]);
+        await AllowAsync("'s3:Get*'", "*", ",'Condition':{" + Test + "}");
+        Assert.Equal(403, await UnsignedAsync("GET", "/docs/a", ("if-match", "*")));
+        await DenyAsync("Get*", Test);
+        Assert.Equal("403 AccessDenied", await Client.TryAsync("GET", "/docs/a", [], ("if-match", "*")));
+        Assert.Equal("200", await Client.TryAsync("GET", "/docs/a"));
+    }
+
+    [Fact]
+    public async Task A_deny_can_demand_a_key_id_whether_or_not_the_bucket_has_a_default()
+    {
+        const string Key = "s3:" + S3Encryption.KeyHeader;
+        await DenyAsync("PutObject", "'Null':{'" + Key + "':true}");
+        Assert.Equal("403 AccessDenied",
+            await Client.TryAsync("PUT", "/docs/a", [1], (S3Encryption.Header, "aws:kms")));
+        Dictionary<string, string> headers = new() { [S3Encryption.Header] = "aws:kms" }, query = [];
+        var request = new S3Request(new DefaultHttpContext(), new("PUT", "", "", headers), query, "docs", "a");
+        var conditions = new S3Conditions(request with { KeyNames = ["default"] }, null);
+        Assert.Empty(conditions.Find(Key)!);
+        Assert.Equal("default", Assert.Single(conditions.FindImplied(Key)!));
     }
 
     async Task DenyAsync(string action, string condition) => Assert.Equal(204, (await Client.XmlAsync(

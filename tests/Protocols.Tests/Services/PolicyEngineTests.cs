@@ -100,6 +100,18 @@ public sealed class PolicyEngineTests
         Assert.Equal(isAllowed, session.Decide("sts:AssumeRole", "*", policy: policy).IsAllowed);
     }
 
+    [Theory]
+    [InlineData("Resource", "event-source-mapping", Ruling.Deny)]
+    [InlineData("NotResource", "event-source-mapping", Ruling.Deny)]
+    [InlineData("NotResource", "function", Ruling.Allow)]
+    public void Only_its_function_exempts_a_mapping_from_a_deny(string element, string kind, Ruling ruling)
+    {
+        const string Arn = $"arn:aws:lambda:us-east-1:{Number}:";
+        var ann = Ann(AllowAll, $"'Effect':'Deny','Action':'*','{element}':'{Arn}{kind}:*'");
+        var request = new PolicyRequest(ann, "lambda:DeleteEventSourceMapping", Arn + "function:f", null);
+        Assert.Equal(ruling, PolicyEngine.JudgeOwn(request with { Mapping = Arn + "event-source-mapping:1" }).Ruling);
+    }
+
     internal static string Document(params string[] statements)
         => ("{'Statement':[{" + string.Join("},{", statements) + "}]}").Replace('\'', '"').Replace('`', '\'');
 

@@ -42,7 +42,8 @@ sealed class FunctionSources(AppPlatform platform, FunctionStore store, LambdaRe
         if (_input.Has("FunctionName"))
         {
             var target = FunctionNames.Read(_input, store.Account);
-            request.Authorize(request.Route.Action, target.ResourceIn(store.Account));
+            if (target.ResourceIn(store.Account) != function.ResourceIn(store.Account))
+                request.AuthorizeTarget(target.ResourceIn(store.Account));
             await store.GetAsync(target);
         }
         var update = await store.UpdateAsync(

@@ -82,8 +82,7 @@ static class ConditionKeys
     [
         .. from text in new[] { path, string.Join('/', path.Split('/').Select(Uri.EscapeDataString)) }
            from rooted in new[] { text, "/" + text }
-           from suffix in new[] { "", version is null ? "" : "?versionId=" + version }
-           select rooted + suffix,
+           select version is null ? rooted : $"{rooted}?versionId={version}",
     ];
 
     public static bool IsTag(string key) => StemOf(key) is ResourceTag or RequestTag or TagKeys;

@@ -31,6 +31,12 @@ static class ExecutionRoles
         };
     }
 
+    /// <summary>Of several possible roles, none may limit the versions of another, and each policy of the user is
+    /// limited by its own role already. A Deny that names any of them applies.</summary>
+    public static Principal UnderAnyOf(TableTransaction tx, Principal user, VersionRole?[] roles)
+        => roles is [{ } only] ? Limit(tx, user, only) : roles.OfType<VersionRole>().Aggregate(user, (one, role)
+            => one with { ExecutionRole = SessionOf(tx, role) with { Held = [], ExecutionRole = one.ExecutionRole } });
+
     /// <summary>The part of an app's policy that the role allows; null if that is nothing.</summary>
     public static string? AllowedPart(TableTransaction tx, string document, VersionRole role)
         => AllowedPart(tx, document, SessionOf(tx, role));

@@ -103,6 +103,7 @@ sealed class OperationTable
             + "s3:x-amz-server-side-encryption-aws-kms-key-id";
         const string Step = $"{OfObject} {Stored} s3:ObjectCreationOperation";
         const string Write = Step + " s3:if-match s3:if-none-match", Copies = "CopyObject UploadPartCopy";
+        const string OfSource = OfObject + " s3:x-amz-copy-source";
         const string Starts = "PutObject PostObject CopyObject CreateMultipartUpload";
         _service = "s3";
         As("PutObject PostObject CompleteMultipartUpload", "PutObject", Objects, Write);
@@ -111,9 +112,9 @@ sealed class OperationTable
         As("UploadPartCopy", "PutObject", Objects, Step + " s3:x-amz-copy-source");
         As("ListParts", "ListMultipartUploadParts", Objects, OfObject);
         Own("AbortMultipartUpload", Objects, OfObject);
-        Also(Copies, "on the source", "GetObject", Objects, OfObject);
-        Also(Copies, "instead, on a source with a version id", "GetObjectVersion", Objects, OfObject + " s3:VersionId");
-        NotDenied("CopyObject", "on a source whose tags are copied", "GetObjectTagging", Objects, OfObject);
+        Also(Copies, "on the source", "GetObject", Objects, OfSource);
+        Also(Copies, "instead, on a source with a version id", "GetObjectVersion", Objects, OfSource + " s3:VersionId");
+        NotDenied("CopyObject", "on a source whose tags are copied", "GetObjectTagging", Objects, OfSource);
         foreach (var name in Words(Starts))
         {
             // These concern the new object, so the tags of the one that it replaces do not count.

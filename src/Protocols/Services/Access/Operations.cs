@@ -47,7 +47,7 @@ static class Operations
                 ? $"there is no action {action}; docs/reference/actions.md lists them" : null;
     }
 
-    /// <summary>Hides the keys that the rows of an action do not list, so that a stray parameter meets no condition.
+    /// <summary>Hides the keys that the rows of an action do not list, so that a stray parameter gains no right.
     /// </summary>
     /// <param name="operation">If it has rows for the action, only those count.</param>
     public static RequestKeys For(this RequestKeys keys, string action, string operation = "")

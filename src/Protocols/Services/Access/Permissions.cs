@@ -11,8 +11,8 @@ static class Permissions
     {
         var context = user == tx.User ? tx.Context : RequestContext.Internal;
         var principal = Principals.Find(tx, user);
-        if (principal is not null && tx.FindExecutionRole?.Invoke(tx, principal.Name, context?.AppVersion) is { } role)
-            principal = ExecutionRoles.Limit(tx, principal, role);
+        if (principal is not null && tx.FindExecutionRoles is { } find)
+            principal = ExecutionRoles.UnderAnyOf(tx, principal, find(tx, principal.Name, context?.AppVersion));
         return new(principal, tx.Account.Number, context) { Clock = () => tx.Now };
     }
 
@@ -67,7 +67,8 @@ static class Permissions
     {
         var tags = new RequestKeys(key => ConditionKeys.IsTag(key)
             ? tx.FindTags?.Invoke(tx, request.Resource, key) ?? RequestKeys.Unknown : null);
-        return PolicyEngine.Decide(request with { Keys = (request.Keys?.Or(tags) ?? tags).For(request.Action) },
+        var keys = request.Keys?.Or(tags) ?? tags;
+        return PolicyEngine.Decide(request with { Keys = keys.For(request.Action), Unfiltered = keys },
             policy ?? QueuePolicies.For(tx, request.Requester, request.Action, request.Resource));
     }
 

@@ -8,6 +8,14 @@ sealed record PolicyRequest(Requester Requester, string Action, string Resource,
     /// <summary>A second ARN of the same resource.</summary>
     public string? Alias { get; init; }
 
+    /// <summary>The ARN of an event source mapping of the function. Unlike an <see cref="Alias"/>, it exempts from no
+    /// Deny.</summary>
+    public string? Mapping { get; init; }
+
+    /// <summary>The keys including those that the operation's row does not list. A Deny that matches them applies too,
+    /// since stored policies may rely on them.</summary>
+    public RequestKeys? Unfiltered { get; init; }
+
     /// <summary>A further ARN by which a Deny, but no Allow, can name the resource.</summary>
     public string? ImpliedResource { get; init; }
 
@@ -20,7 +28,7 @@ sealed record PolicyRequest(Requester Requester, string Action, string Resource,
 
     /// <summary>The <see cref="Implied"/> values, and those of an execution role.</summary>
     public string[] ImpliedValuesOf(string key)
-        => (ConditionKeys.IsOfPrincipal(key) ? Requester.AsExecutionRole?.ValuesOf(key) : Implied?.Find(key)) ?? [];
+        => (ConditionKeys.IsOfPrincipal(key) ? Requester.RoleValuesOf(key) : Implied?.Find(key)) ?? [];
 }
 
 /// <summary>A ruling and its cause.</summary>

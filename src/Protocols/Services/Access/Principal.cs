@@ -42,7 +42,8 @@ sealed record Principal(string Name, string Id, long Serial)
     /// <summary>The documents of <see cref="Held"/>, in the same order.</summary>
     public IReadOnlyList<Policy> Policies { get; private init; } = [];
 
-    /// <summary>The session under which a function's user acts. Every Deny for it applies to the user too.</summary>
+    /// <summary>The session under which a function's user acts. Every Deny for it applies to the user too. If
+    /// several are possible, each links to the next.</summary>
     public Principal? ExecutionRole { get; init; }
 
     public bool IsRoot => Name == Call.Root;

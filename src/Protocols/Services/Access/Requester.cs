@@ -74,6 +74,10 @@ sealed record Requester(Principal? Principal, string AccountNumber, RequestConte
         _ => [],
     };
 
+    /// <summary>The values of all execution roles under which it may be acting.</summary>
+    public string[] RoleValuesOf(string key) => AsExecutionRole is not { } role ? []
+        : role.ValuesOf(key) is var own && own == RequestKeys.Unknown ? own : [.. own, .. role.RoleValuesOf(key)];
+
     string[] InAccount(string? value)
         => value is not null && AccountNumber.Length == 0 ? RequestKeys.Unknown : RequestKeys.One(value);
 

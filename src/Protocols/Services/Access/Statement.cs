@@ -41,8 +41,10 @@ sealed record Statement(
         ? $"statement {Number} ({sid})" : $"statement {Number}";
 
     /// <summary>In case of doubt, a Deny applies and an Allow does not. The principal is not tested.</summary>
-    public bool Applies(PolicyRequest request) => CoversAction(request.Action)
-        && (CoversResource(request) ?? !Allows) && MeetsConditions(request);
+    public bool Applies(PolicyRequest request) => CoversAction(request.Action) && (Fits(request)
+        || (!Allows && Keys.Length > 0 && request.Unfiltered is { } all && Fits(request with { Keys = all })));
+
+    bool Fits(PolicyRequest request) => (CoversResource(request) ?? !Allows) && MeetsConditions(request);
 
     public bool CoversAction(string action)
     {
@@ -61,6 +63,8 @@ sealed record Statement(
             var isResolved = resource.TryResolve(request, out var pattern);
             isListed |= isResolved != true ? isResolved : pattern.Matches(request.Resource, ignoresCase)
                 || (request.Alias is { } alias && pattern.Matches(alias, ignoresCase))
+                || ((Allows || !IsNotResource) && request.Mapping is { } mapping
+                    && pattern.Matches(mapping, ignoresCase))
                 || (!Allows && !IsNotResource && request.ImpliedResource is { } implied
                     && pattern.Matches(implied, ignoresCase));
         }

@@ -55,8 +55,9 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     /// <summary>Given the ARN of a resource, looks up a condition key on its tags or on those of the call.</summary>
     public Func<TableTransaction, string, string, string[]>? FindTags { get; init; }
 
-    /// <summary>Given a user and a version of its app (null for the live one), finds the role that limits it.</summary>
-    public Func<TableTransaction, string, int?, VersionRole?>? FindExecutionRole { get; init; }
+    /// <summary>Given a user and a version of its app (null if unknown), finds the distinct roles under which it
+    /// may be acting. Null stands for versions without a role.</summary>
+    public Func<TableTransaction, string, int?, VersionRole?[]>? FindExecutionRoles { get; init; }
 
     /// <summary>The fingerprint of the leader's root key; 0 if it is unknown.</summary>
     public uint RootKey { get; init; }
@@ -82,10 +83,10 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     public void Wake(string topic) => (_woken ??= []).Add(topic);
 
     /// <summary>Runs a part of the transaction with another user's rights.</summary>
-    public T RunAs<T>(string user, Func<T> work)
+    public T RunAs<T>(string user, Func<T> work, int? appVersion = null)
     {
         var caller = (_user, _context);
-        (_user, _context) = (user, RequestContext.Internal);
+        (_user, _context) = (user, RequestContext.Internal with { AppVersion = appVersion });
         try
         {
             return work();

@@ -42,7 +42,7 @@ sealed class KeyPolicy(TableTransaction tx, KeyRow key)
         if (tx.User == Call.Root)
             return PolicyEngine.ForRoot;
         var policy = ResourcePolicy.InRow(tx, Row, () => PolicyScope.Key(Arn));
-        var own = new RequestKeys(name => ValuesOf(name, context));
+        var own = new RequestKeys(name => ValuesOf(name, action, context));
         var decision = tx.Decide(tx.User, "kms:" + action, Arn, keys?.Or(own) ?? own, policy);
         return decision.Ruling == Ruling.Silent && isGranted() ? new(Ruling.Allow, "a grant allows it") : decision;
     }
@@ -51,7 +51,7 @@ sealed class KeyPolicy(TableTransaction tx, KeyRow key)
     public bool AlwaysAllows(string action)
         => Decide(action, new Dictionary<string, string>(), static () => false, Delegation.Keys).IsAllowed;
 
-    string[]? ValuesOf(string name, IReadOnlyDictionary<string, string> context)
+    string[]? ValuesOf(string name, string action, IReadOnlyDictionary<string, string> context)
         => ConditionKeys.StemOf(name) switch
         {
             ConditionKeys.EncryptionContext => RequestKeys.OfTag(context, name),
@@ -60,7 +60,8 @@ sealed class KeyPolicy(TableTransaction tx, KeyRow key)
             "kms:keyusage" => [key.Usage],
             "kms:resourcealiases" => [.. new KeyService(tx, default).AliasesOf(key)],
             // No service creates grants on behalf of a user.
-            "kms:grantisforawsresource" => RequestKeys.One(false),
+            "kms:grantisforawsresource" when action is "CreateGrant" or "ListGrants" or "RevokeGrant"
+                => RequestKeys.One(false),
             _ => null,
         };
 }

@@ -126,6 +126,31 @@ public sealed class FunctionRightsTests
         Assert.Equal((Refusal.Denied, Ruling.Deny), (Send(null), OnBucket(policy)));
     }
 
+    [Theory]
+    [InlineData("'Principal':{'AWS':'ROLE'}")]
+    [InlineData("'Principal':'*','Condition':{'ArnEquals':{'aws:PrincipalArn':'ROLE'}}")]
+    public void A_call_of_an_unknown_version_is_not_limited_by_the_live_role_but_by_a_deny_that_names_it(string whom)
+    {
+        Deploy("none").Open();
+        var role = new ServiceRole(World, "lambda", "s3:*");
+        Deploy(role.Arn).Open();
+        Assert.Equal("", Send(null));
+        SetQueuePolicy("'Effect':'Deny'," + whom.Replace("ROLE", role.Arn));
+        Assert.Equal((Refusal.Denied, ""), (Send(null), Send(1)));
+    }
+
+    [Fact]
+    public void A_trigger_receives_under_the_role_of_its_version()
+    {
+        AppTrigger[] triggers = [new(TriggerKind.Queue, "in")];
+        Deploy("none", triggers: triggers).Open();
+        _lambda.Do("PublishVersion", new { FunctionName });
+        Deploy(new ServiceRole(World, "lambda", "s3:*").Arn, triggers: triggers).Open();
+        var app = AppCalls.ReadApp(_lambda.Node.Ask(AppCalls.Get(FunctionName)));
+        Assert.Equal("", _lambda.Node.Ask(TriggerCalls.Receive(app, "in", 1, "1")).Code);
+        Assert.Equal(Refusal.Denied, _lambda.Node.Ask(TriggerCalls.Receive(app, "in", 1)).Code);
+    }
+
     string SetQueuePolicy(string statement)
     {
         var policy = PolicyEngineTests.Document(statement + ",'Action':'*','Resource':'*'");
@@ -155,16 +180,17 @@ public sealed class FunctionRightsTests
     {
         _lambda.Skip(1);
         var user = AppCalls.ReadApp(_lambda.Node.Ask(AppCalls.Get(name))).User;
-        var sqs = _lambda with { Service = "sqs", User = user.User };
+        var sqs = _lambda with { Service = "sqs", User = user.User, Context = user.Requester.Context };
         var isSent = !sqs.Ask("SendMessage", new { QueueUrl = "out", MessageBody = "a" }).IsRefusal;
         Assert.Equal(isSent, user.Denial("sqs:SendMessage", World.Account.Arn("sqs", "out")) is null);
         return isSent;
     }
 
-    Answer Deploy(string role, string name = FunctionName, TestUser? user = null)
+    Answer Deploy(string role, string name = FunctionName, TestUser? user = null, AppTrigger[]? triggers = null)
     {
         var manifest = FunctionManifests.Create(
             new(name), Input.Parse($$"""{"Runtime":"nodejs22.x","Handler":"a.run","Role":"{{role}}"}"""));
+        manifest = manifest with { Triggers = triggers ?? [] };
         return _lambda.Node.Ask(AppCalls.Deploy(
             manifest with { Main = "a.js", Bindings = [new("OUT", BindingKind.Queue, "out")] }, user?.Signer));
     }

@@ -52,7 +52,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var live = app is null ? null : AppRows.Manifest(tx, app);
         var arn = AppNames.Arn(tx.Account, live?.FunctionName ?? nameIfAbsent);
         var keys = FunctionPermissions.KeysOfUrl(authType ?? (live is null ? null : FunctionUrls.AuthTypeOf(live)));
-        tx.Authorize(new(tx.RequesterOf(tx.User), "lambda:" + action, arn, keys) { Alias = mapping });
+        action = "lambda:" + action;
+        tx.Authorize(new(tx.RequesterOf(tx.User), action, arn, keys.For(action)) { Mapping = mapping });
     }
 
     JsonObject Get(AppRow app) => AppFeed.Write(tx, app, Version

@@ -49,15 +49,15 @@ static class FunctionRoles
         => version is { Policy: { } text, Role: { } role }
             ? ExecutionRoles.AllowedPart(tx, text, role) : version.Policy;
 
-    /// <inheritdoc cref="TableTransaction.FindExecutionRole"/>
-    public static VersionRole? OfUser(TableTransaction tx, string user, int? version)
+    /// <inheritdoc cref="TableTransaction.FindExecutionRoles"/>
+    public static VersionRole?[] OfUser(TableTransaction tx, string user, int? version)
     {
         var prefix = AppNames.User("");
         if (!user.StartsWith(prefix, StringComparison.Ordinal)
             || AppRows.Find(tx, user[prefix.Length..]) is not { } app)
-            return null;
-        return (tx.Get<AppVersionRow>(AppRows.VersionKey(app.Serial, version ?? app.Version))
-            ?? AppRows.Version(tx, app.Serial, app.Version)).Role;
+            return [];
+        return version is { } number && tx.Get<AppVersionRow>(AppRows.VersionKey(app.Serial, number)) is { } known
+            ? [known.Role] : [.. VersionRetention.Runnable(tx, app).Select(one => one.Role).Distinct()];
     }
 
     static bool Exists(TableTransaction tx, PassedRole role) => Roles.Table.Find(tx, role.Serial) is not null;

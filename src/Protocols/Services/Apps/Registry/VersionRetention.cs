@@ -30,13 +30,19 @@ static class VersionRetention
             Apply(tx, AppFeed.Save(tx, app));
     }
 
+    public static IEnumerable<AppVersionRow> Runnable(TableTransaction tx, AppRow app)
+        => AppRows.Versions(tx, app.Serial).Where(one => one.Retired + DrainMs > tx.Now || IsInUse(tx, app, one));
+
+    static bool IsInUse(TableTransaction tx, AppRow app, AppVersionRow version)
+        => version.Number == app.Version || AppRows.IsPinned(tx, app.Serial, version.Number);
+
     public static void Apply(TableTransaction tx, AppRow app)
     {
         var (policies, deadlines) = (new Dictionary<string, string>(), new List<long?>());
         var seen = new HashSet<(string, VersionRole?)>();
         foreach (var version in Enumerable.Reverse(AppRows.Versions(tx, app.Serial)))
         {
-            var isInUse = version.Number == app.Version || AppRows.IsPinned(tx, app.Serial, version.Number);
+            var isInUse = IsInUse(tx, app, version);
             if (version.Policy is not null && (isInUse || IsPending(version.Retired + DrainMs))
                 && seen.Add((version.Policy, version.Role)) && FunctionRoles.PolicyOf(tx, version) is { } policy)
                 policies.TryAdd(policy, $"version-{version.Number}");

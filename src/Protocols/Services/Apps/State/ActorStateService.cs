@@ -90,7 +90,13 @@ sealed class ActorStateService(TableTransaction tx, Input input)
     void Send(ActorStore store, string app, ActorCommit commit)
     {
         foreach (var send in commit.Sends ?? [])
-            AppSends.Run(tx, new Call(send.Service, send.Action, AppNames.User(app), "", send.Input));
+        {
+            // Actors run the live version.
+            AppSends.Run(tx, new Call(send.Service, send.Action, AppNames.User(app), "", send.Input)
+            {
+                Context = RequestContext.Internal with { AppVersion = AppRows.Require(tx, app).Version },
+            });
+        }
         foreach (var message in commit.Messages ?? [])
         {
             AppQueues.RequireSpace(tx, app, AppNames.ActorQueue(app));

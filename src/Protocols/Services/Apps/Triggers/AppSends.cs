@@ -15,5 +15,5 @@ static class AppSends
             => new QueueService(tx, Input.Parse(call.Input)).Run(call.Action),
         { Service: "ipc", Action: "Publish" } => new IpcService(tx, Input.Parse(call.Input)).Run(call.Action),
         _ => throw Refusal.UnknownAction(call.Action),
-    }));
+    }, call.Context?.AppVersion));
 }

@@ -21,7 +21,7 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
         if (AppRows.Find(tx, request.Serial) is not { IsDisabled: false } app || app.Version != request.Version)
             throw new Refusal(Outdated, $"the app {request.App} has changed");
         var version = VersionOf(app, request.Qualifier);
-        if (FindQueue() is not { } queue)
+        if (FindQueue(version.Number) is not { } queue)
             return new([], version, false, []);
         var messages = new Messages(tx, queue);
         var taken = messages.Receive(request.BatchSize, version.VisibilitySeconds, null, waits: false,
@@ -42,7 +42,7 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
         return new([.. received], version, tx.IsSignalled(QueueSignals.NameOf(queue.Name)), _settler.Notes);
     }
 
-    QueueRow? FindQueue()
+    QueueRow? FindQueue(int version)
     {
         var queue = tx.Get<QueueRow>(QueueRow.Prefix + request.Queue);
         return queue is null || queue.App == request.App ? queue : tx.RunAs(AppNames.User(request.App), () =>
@@ -50,7 +50,7 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
             tx.Authorize("sqs:ReceiveMessage", tx.Account.Arn("sqs", queue.Name));
             tx.Authorize("sqs:DeleteMessage", tx.Account.Arn("sqs", queue.Name));
             return queue;
-        });
+        }, version);
     }
 
     /// <summary>A batch has one hop count, or a message would inherit the count of an unrelated chain.</summary>
