@@ -1,5 +1,7 @@
+using QuilActors.Actors;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
@@ -76,6 +78,21 @@ public sealed class HouseTests
         Assert.Equal(
             ["anchor", "chain", "finality", "hg", "ledger", "master", "scores", "voters"],
             crashed!.States.Compared.Select(id => id.Split('/')[0]).Distinct());
+    }
+
+    [Fact]
+    public void A_split_ends_with_a_sweep_for_the_blobs_that_the_old_shards_kept()
+    {
+        using var world = World.Create(1);
+        var (patience, sweeps) = (TimeSpan.FromMinutes(1), 0);
+        HouseNetwork.Build(world, 1, HouseSettings.Devnet);
+        world.Run(TimeSpan.FromSeconds(8));
+        world.On<SweepSoon>((_, _) => sweeps++);
+        var shards = ((HouseView)world.Nodes[0].View!).Actors.Shards;
+
+        world.Await(() => shards.Ask<ShardChange>(new ChangeShards(IsSplit: true), patience), patience);
+
+        Assert.True(world.RunUntil(() => sweeps > 0, patience));
     }
 
     [Fact]

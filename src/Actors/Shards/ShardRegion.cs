@@ -169,6 +169,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         foreach (var subscriber in _subscriptions)
             Serving.Subscribers.Add(subscriber);
         Retire(before);
+        // The new shards do not know which blobs the old ones were about to release.
+        if (before is not null)
+            _sweeper.Tell(SweepSoon.Instance);
         _rounds.Reopen();
         Stash.UnstashAll();
     }
