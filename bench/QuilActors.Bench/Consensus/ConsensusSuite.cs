@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using QuilActors.Cli.Up;
-using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Routes;
 using QuilActors.Protocols.Vdf;
