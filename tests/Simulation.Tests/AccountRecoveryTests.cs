@@ -116,7 +116,7 @@ public sealed class AccountRecoveryTests
         sim.Member.ReplaceDisk(null);
         sim.Member.Start();
         sim.Run(20);
-        sim.SetUpStorage();
+        sim.AddHolders();
         sim.Run(40);
         Assert.Contains("newer than the members' data", Assert.Single(sim.Status.Problems), StringComparison.Ordinal);
         Assert.Contains("valid phrase, but not",

@@ -69,10 +69,15 @@ sealed class RecoveryWorld : IDisposable
 
     public void MakeBucket(string name = Bucket) => Ask(static actors => actors.Files, new CreateBucket(name));
 
-    public void SetUpStorage()
+    public void AddHolders()
     {
         foreach (var holder in Holders)
             Storage<StorageStatusView>(holder.Addition);
+    }
+
+    public void SetUpStorage()
+    {
+        AddHolders();
         Storage<StorageStatusView>(new SetStorageCode("2/4"));
     }
 

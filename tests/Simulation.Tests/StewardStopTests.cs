@@ -9,7 +9,7 @@ namespace QuilActors.Simulation.Tests;
 
 public sealed class StewardStopTests
 {
-    const string Steward = "/user/storage/steward";
+    const string Steward = "/user/storage/steward", Recovery = "/user/storage/recovery";
 
     [Fact]
     public void A_steward_that_ends_after_any_request_sends_no_further_one()
@@ -17,6 +17,8 @@ public sealed class StewardStopTests
         using var world = new RecoveryWorld(intervalSeconds: 3_600);
         world.Backup();
         var inspector = Inspector.Of(world.Member.System!);
+        // Its sibling also calls the holders, to check their headers.
+        SuspendRecovery();
         var requests = 0;
         world.World.BeforeMessage += (node, path, message) => requests += node == world.Member
             && (path, message) is ("/user/net", SendVisitorRequest) or ("/user/shards", WriteOps) ? 1 : 0;
@@ -26,9 +28,17 @@ public sealed class StewardStopTests
             EndAfter(step, () => inspector.Suspend(Steward) && inspector.Restart(Steward));
             Assert.True(inspector.Resume(Steward));
         }
+        Assert.True(inspector.Resume(Recovery));
         world.Backup();
         Assert.Empty(world.Storage<StorageStatusView>(new GetStorageStatus()).Problems);
+        SuspendRecovery();
         EndAfter(6, () => inspector.Stop(Steward));
+
+        void SuspendRecovery()
+        {
+            Assert.True(inspector.Suspend(Recovery));
+            world.Run(1);
+        }
 
         void EndAfter(int step, Func<bool> end)
         {

@@ -155,6 +155,7 @@ public class BucketTests : IAsyncLifetime
     [InlineData(FilesError.Busy, "503 SlowDown")]
     [InlineData(FilesError.DiskFull, "507 InsufficientStorage")]
     [InlineData(FilesError.OverQuota, "403 QuotaExceeded")]
+    [InlineData(FilesError.ReadOnly, "503 ServiceUnavailable")]
     [InlineData(FilesError.Integrity, "500 InternalError")]
     [InlineData(FilesError.TooLarge, "400 EntityTooLarge")]
     [InlineData(FilesError.InvalidPart, "400 InvalidPart")]
