@@ -48,6 +48,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     public AppFiles Files => field ?? Create(ref field, () => new AppFiles(node.Files, Buffers, node.Time));
 
+    public IAppArchives Archives => field ?? Create(ref field, () => new AppArchives(Files));
+
     public AppDeployer Deployer => field ?? Create(ref field, () => new AppDeployer(
         node.Services, node.Files, Files, Runner, conf => ParseConf(conf, null), TempFolder, node.Time,
         node.Logs.CreateLogger<AppDeployer>()));

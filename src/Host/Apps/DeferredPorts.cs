@@ -7,7 +7,7 @@ namespace QuilActors.Host.Apps;
 /// <summary>Forwards to implementations that do not exist when the actors start: the runner is created for the first
 /// app, and the platform is built on those actors.</summary>
 sealed class DeferredPorts(Lazy<IGuestRunner> runner, Task<AppPlatform> platform)
-    : IGuestRunner, IAppBindings, IAppObjects
+    : IGuestRunner, IAppBindings, IAppObjects, IAppArchives
 {
     public Task<GuestResult> RunAsync(GuestCall call, IGuestHost host) => runner.Value.RunAsync(call, host);
 
@@ -20,6 +20,9 @@ sealed class DeferredPorts(Lazy<IGuestRunner> runner, Task<AppPlatform> platform
 
     public async Task<GuestMessage> CallAsync(HostCall call, CancellationToken cancel)
         => await (await platform).Bindings.CallAsync(call, cancel);
+
+    public async Task ReadAsync(AppFile file, Func<Stream, Task> read, CancellationToken cancel)
+        => await (await platform).Archives.ReadAsync(file, read, cancel);
 
     public async Task<AppObject?> GetAsync(
         Signer user, string bucket, string key, int bytesMax, CancellationToken cancel)

@@ -39,10 +39,13 @@ sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time
         var info = await FindAsync(sha256, cancel);
         var content = new byte[info.Size];
         using var output = new MemoryStream(content);
-        await new BlockReader(files).CopyAsync(info, 0, info.Size, output, cancel);
-        return Describe("", content).Sha256 == sha256 ? content
-            : throw new FilesException(FilesError.Integrity, $"{AppNames.Bucket}/{info.Key} does not match its hash");
+        await CopyAsync(info, output, cancel);
+        return content;
     }
+
+    /// <summary>Writes a file to the output, and then verifies its hash.</summary>
+    public async Task CopyAsync(string sha256, Stream output, CancellationToken cancel)
+        => await CopyAsync(await FindAsync(sha256, cancel), output, cancel);
 
     public async Task<AppFile[]> ReadIndexAsync(AppFile index, CancellationToken cancel)
         => JsonSerializer.Deserialize(await ReadAsync(index, cancel), AppJson.Default.AppFileArray)!;
@@ -87,6 +90,15 @@ sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time
                 }
             }
         });
+    }
+
+    async Task CopyAsync(ObjectInfo info, Stream output, CancellationToken cancel)
+    {
+        using var hash = SHA256.Create();
+        await using (var hashing = new CryptoStream(output, hash, CryptoStreamMode.Write, leaveOpen: true))
+            await new BlockReader(files).CopyAsync(info, 0, info.Size, hashing, cancel);
+        if (KeyOf(Convert.ToHexStringLower(hash.Hash!)) != info.Key)
+            throw new FilesException(FilesError.Integrity, $"{AppNames.Bucket}/{info.Key} does not match its hash");
     }
 
     /// <summary>Content never changes, so the local copy is as good as a quorum read, and needs no majority.</summary>
