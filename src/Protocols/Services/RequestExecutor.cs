@@ -193,6 +193,7 @@ sealed class RequestExecutor(
         Context = call is null ? RequestContext.Internal : call.Context,
         FindTags = (tx, resource, key) => TagConditions.Find(tx, call, resource, key),
         FindExecutionRoles = FunctionRoles.OfUser,
+        FindAppPolicy = AppKeys.PolicyOf,
         RootKey = RootKey,
         Origin = call?.Origin ?? "",
         LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),

@@ -47,7 +47,7 @@ static class ServiceDispatcher
             (Call.Inner, KeyService.Lend) => new KeyService(tx, input).LendKey(),
             (Call.Inner, KeyService.Keep) => new KeyService(tx, input).KeepKey(),
             (Call.Inner, Users.GetVersion) => new() { ["Version"] = Users.Version(tx) },
-            (Call.Inner, Signer.Find) => Principals.FindSigner(tx, input.Required("AccessKeyId")),
+            (Call.Inner, Signer.Find) => AppKeys.FindSigner(tx, input.Required("AccessKeyId")),
             (Call.Inner, TableTransaction.GetLevel) => new() { ["Level"] = tx.Level },
             (Call.Inner, AccessQuestion.Operation) => AccessExplanation.Run(tx, input),
             (Call.Inner, QueuePolicies.CheckEvents) => QueuePolicies.RequireEventsNotDenied(tx, input),

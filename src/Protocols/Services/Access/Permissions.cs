@@ -10,7 +10,9 @@ static class Permissions
     public static Requester RequesterOf(this TableTransaction tx, string user)
     {
         var context = user == tx.User ? tx.Context : RequestContext.Internal;
-        var principal = Principals.Find(tx, user);
+        // An app's user has the policies of several versions, but its access key has those of one.
+        var principal = context is { IsInternal: false, AppVersion: { } version } && Users.Find(tx, user) is { } row
+            ? Principals.OfApp(row, tx.FindAppPolicy?.Invoke(tx, user, version)) : Principals.Find(tx, user);
         if (principal is not null && tx.FindExecutionRoles is { } find)
             principal = ExecutionRoles.UnderAnyOf(tx, principal, find(tx, principal.Name, context?.AppVersion));
         return new(principal, tx.Account.Number, context) { Clock = () => tx.Now };

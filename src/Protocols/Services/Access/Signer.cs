@@ -44,6 +44,9 @@ public sealed class Signer
     /// <summary>See <see cref="RequestContext.RootKey"/>; null if only the leader can tell.</summary>
     internal uint? RootKey { get; private init; }
 
+    /// <summary>Null unless the key is an <see cref="AppKeyId"/>.</summary>
+    internal int? AppVersion { get; private init; }
+
     internal long Serial => Principal.Serial;
 
     internal IReadOnlyList<Policy> Policies => Principal.Policies;
@@ -53,7 +56,7 @@ public sealed class Signer
     /// <summary>The call that looks a key up. Null for an id that this network never issued, so that guessed ids put no
     /// load on the service table.</summary>
     public static Call? Question(Account account, string id)
-        => WasIssued(account, id) || TemporaryKeys.WasIssued(account, id)
+        => WasIssued(account, id) || TemporaryKeys.WasIssued(account, id) || AppKeyId.Decode(account, id) is not null
             ? Call.Of(Call.Inner, Find, new() { ["AccessKeyId"] = id }) : null;
 
     /// <summary>Null for a key that is revoked.</summary>
@@ -88,6 +91,7 @@ public sealed class Signer
         Token = (string?)found[nameof(Token)] ?? "",
         Issued = (long?)found[nameof(Issued)],
         RootKey = (uint?)found[nameof(RootKey)],
+        AppVersion = (int?)found[nameof(AppVersion)],
         Lifetime = (long?)found[nameof(Lifetime)] is { } left ? TimeSpan.FromMilliseconds(left) : null,
     };
 
@@ -98,7 +102,8 @@ public sealed class Signer
         Lifetime = Lifetime,
         Issued = Issued,
         RootKey = RootKey,
-        Requester = new Requester(Principal, account, context?.IssuedAt(Issued)) { Clock = clock },
+        AppVersion = AppVersion,
+        Requester = new Requester(Principal, account, context?.IssuedAt(Issued).OfApp(AppVersion)) { Clock = clock },
     };
 
     /// <summary>Null when it is allowed, else why not.</summary>

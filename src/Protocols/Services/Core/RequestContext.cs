@@ -44,6 +44,8 @@ sealed record RequestContext(string? SourceIp, bool IsSecure)
 
     public RequestContext IssuedAt(long? time) => time == TokenIssued ? this : this with { TokenIssued = time };
 
+    public RequestContext OfApp(int? version) => version is null ? this : this with { AppVersion = version };
+
     /// <summary>The part that all programs of a chain level can read.</summary>
     public RequestContext? At(int level) => level >= ChainLevel.Safety ? this
         : level >= ChainLevel.Deployments ? this with { TokenIssued = null, RootKey = null, AppVersion = null } : null;

@@ -59,6 +59,10 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     /// may be acting. Null stands for versions without a role.</summary>
     public Func<TableTransaction, string, int?, VersionRole?[]>? FindExecutionRoles { get; init; }
 
+    /// <summary>Given an app's user and a version, finds the policy of that version; null if it has no rights.
+    /// </summary>
+    public Func<TableTransaction, string, int, string?>? FindAppPolicy { get; init; }
+
     /// <summary>The fingerprint of the leader's root key; 0 if it is unknown.</summary>
     public uint RootKey { get; init; }
 

@@ -31,7 +31,10 @@ static class VersionRetention
     }
 
     public static IEnumerable<AppVersionRow> Runnable(TableTransaction tx, AppRow app)
-        => AppRows.Versions(tx, app.Serial).Where(one => one.Retired + DrainMs > tx.Now || IsInUse(tx, app, one));
+        => AppRows.Versions(tx, app.Serial).Where(one => MayRun(tx, app, one));
+
+    public static bool MayRun(TableTransaction tx, AppRow app, AppVersionRow version)
+        => version.Retired + DrainMs > tx.Now || IsInUse(tx, app, version);
 
     static bool IsInUse(TableTransaction tx, AppRow app, AppVersionRow version)
         => version.Number == app.Version || AppRows.IsPinned(tx, app.Serial, version.Number);

@@ -1,0 +1,49 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The environment variables with which an AWS SDK in a sandbox reaches the app's bindings.</summary>
+static class AppAwsVariables
+{
+    /// <summary>Where the node serves the AWS APIs inside each sandbox.</summary>
+    public const int Port = 4566;
+
+    static readonly string Endpoint = $"http://127.0.0.1:{Port}";
+
+    public static Dictionary<string, string> Of(Account account, DeployedApp app)
+    {
+        var key = new AppKeyId(app.Serial, app.Version);
+        var variables = new Dictionary<string, string>
+        {
+            ["AWS_ENDPOINT_URL"] = Endpoint,
+            ["AWS_ACCESS_KEY_ID"] = key.Encode(account),
+            ["AWS_SECRET_ACCESS_KEY"] = key.SecretIn(account),
+            ["AWS_REGION"] = Account.Region,
+            ["AWS_DEFAULT_REGION"] = Account.Region,
+            ["AWS_EC2_METADATA_DISABLED"] = "true",
+        };
+        foreach (var binding in app.Manifest.Bindings)
+        {
+            variables[binding.Name] = binding.Kind switch
+            {
+                BindingKind.Queue => $"{Endpoint}/{account.Number}/{binding.Target}",
+                BindingKind.Key => KeyArnOf(account, app, binding),
+                _ => binding.Target,
+            };
+        }
+        return variables;
+    }
+
+    /// <summary>The deploy has resolved the aliases, and left a statement for each key in the app's policy, in order.
+    /// If an execution role has removed some of them, KMS resolves the alias instead.</summary>
+    static string KeyArnOf(Account account, DeployedApp app, AppBinding binding)
+    {
+        var keys = app.Manifest.Bindings.Where(one => one.Kind == BindingKind.Key).ToList();
+        var arns = app.User.Principal.Held.SelectMany(held => JsonNode.Parse(held.Document)!["Statement"]!.AsArray())
+            .Select(statement => (string)statement!["Resource"]!)
+            .Where(arn => arn.StartsWith(account.Arn("kms", ""), StringComparison.Ordinal)).ToList();
+        return arns.Count == keys.Count ? arns[keys.IndexOf(binding)] : BindingTargets.KeyId(binding.Target);
+    }
+}

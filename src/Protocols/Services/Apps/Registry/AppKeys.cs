@@ -1,0 +1,37 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Looks up the access keys of apps. A key has the rights of its own version, for as long as that may run.
+/// </summary>
+static class AppKeys
+{
+    /// <summary>Like <see cref="Principals.FindSigner"/>, which it calls for all other keys.</summary>
+    public static JsonObject FindSigner(TableTransaction tx, string id)
+    {
+        if (AppKeyId.Decode(tx.Account, id) is not { } key)
+            return Principals.FindSigner(tx, id);
+        if (AppRows.Find(tx, key.Serial) is not { } app
+            || PrincipalOf(tx, AppNames.User(app.Name), key.Version) is not { } principal)
+            return [];
+        var signer = Signer.Write(principal, key.SecretIn(tx.Account));
+        signer[nameof(Signer.AppVersion)] = key.Version;
+        return signer;
+    }
+
+    /// <inheritdoc cref="TableTransaction.FindAppPolicy"/>
+    public static string? PolicyOf(TableTransaction tx, string user, int version)
+        => FindRunnable(tx, user, version)?.Policy;
+
+    static Principal? PrincipalOf(TableTransaction tx, string name, int number)
+        => Users.Find(tx, name) is { } user && FindRunnable(tx, name, number) is { } version
+            ? ExecutionRoles.UnderAnyOf(tx, Principals.OfApp(user, version.Policy), [version.Role]) : null;
+
+    static AppVersionRow? FindRunnable(TableTransaction tx, string user, int number)
+        => AppRows.Find(tx, user[AppNames.User("").Length..]) is { } app
+            && tx.Get<AppVersionRow>(AppRows.VersionKey(app.Serial, number)) is { } version
+            && VersionRetention.MayRun(tx, app, version) ? version : null;
+}
