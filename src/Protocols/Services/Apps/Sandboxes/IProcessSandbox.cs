@@ -1,0 +1,54 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Runs ordinary programs: under bubblewrap on a real node, and as C# handlers in a simulation. Thread-safe.
+/// </summary>
+interface IProcessSandbox
+{
+    /// <summary>The error code for an archive that is malformed, too large, or has a path outside its folder.</summary>
+    const string InvalidArchive = "InvalidArchive";
+
+    /// <summary>The limits of an archive's unpacked content.</summary>
+    const long BytesMax = 2L << 30, FilesMax = 200_000;
+
+    /// <summary>What this machine can run. Finding out starts programs, so ask only when an app needs it.</summary>
+    Task<ProcessSupport> SupportAsync(CancellationToken cancel);
+
+    /// <summary>Unpacks a tar or zip archive, unless it is cached. A tar archive may be compressed with gzip. Call this
+    /// before every start, since unused archives are evicted.</summary>
+    /// <param name="hash">The SHA-256 of the stream in lower-case hexadecimal. It is verified.</param>
+    /// <exception cref="Refusal">The archive is invalid, or the disk is full.</exception>
+    Task UnpackAsync(string hash, Func<CancellationToken, Task<Stream>> open, CancellationToken cancel);
+
+    /// <summary>Returns when the command has been started, which is before it listens.</summary>
+    /// <exception cref="Refusal">The sandbox could not be set up.</exception>
+    Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel);
+}
+
+/// <summary>A command and all its descendants. Disposing kills them and waits for <see cref="Exited"/>.</summary>
+interface ISandboxedProcess : IAsyncDisposable
+{
+    /// <summary>Completes when no process is left and all output has been delivered. It never fails.</summary>
+    Task<ProcessExit> Exited { get; }
+
+    /// <summary>The latest measurement, which is about a second old.</summary>
+    SandboxUsage Usage { get; }
+
+    /// <summary>Connects to a port on the sandbox's loopback interface. The stream has no output gate.</summary>
+    /// <returns>Null if nothing listens there, or the process has ended.</returns>
+    Task<Stream?> ConnectAsync(int port, CancellationToken cancel);
+
+    /// <summary>The next connection to one of <see cref="ProcessSpec.Listeners"/>. It has no output gate.</summary>
+    /// <returns>Null once the process has ended.</returns>
+    Task<Stream?> AcceptAsync(int port, CancellationToken cancel);
+
+    /// <summary>Delivers the lines that have been written so far to <see cref="ProcessSpec.OnOutput"/>.</summary>
+    void DrainOutput();
+
+    /// <summary>Sends SIGTERM to every process.</summary>
+    void Terminate();
+
+    /// <summary>Sends SIGKILL to every process.</summary>
+    void Kill();
+}

@@ -1,0 +1,67 @@
+using System.Collections.ObjectModel;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>What to run in a sandbox.</summary>
+/// <param name="Archives">The hashes of unpacked archives. Later ones cover earlier ones. The process can change
+/// their files, but its changes are private and end with it.</param>
+/// <param name="Command">The program, which is looked up in <c>PATH</c>, and its arguments.</param>
+sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> Command)
+{
+    public const string AppPath = "/app", DataPath = "/data", ImageRoot = "/";
+
+    /// <summary>Where the archives appear. At <see cref="ImageRoot"/> they replace the machine's programs.</summary>
+    public string MountPoint { get; init; } = AppPath;
+
+    /// <summary>Whether the archives' files cannot be changed.</summary>
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>Null for the mount point.</summary>
+    public string? WorkingDirectory { get; init; }
+
+    /// <summary>The sandbox adds <c>HOME</c>, <c>LANG</c> and <c>PATH</c> if they are missing. Its <c>PATH</c> has
+    /// <c>.venv/bin</c>, <c>node_modules/.bin</c> and the machine's runtimes.</summary>
+    public IReadOnlyDictionary<string, string> Environment { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Further read-only files, such as a bootstrap script, by absolute path.</summary>
+    public IReadOnlyDictionary<string, byte[]> Files { get; init; } = ReadOnlyDictionary<string, byte[]>.Empty;
+
+    /// <summary>The node's folder that appears as <c>/data</c>; null for an empty, temporary one. Under root, only
+    /// the files that it holds at the start become writable for the process.</summary>
+    public string? DataFolder { get; init; }
+
+    public ProcessLimits Limits { get; init; } = new();
+
+    /// <summary>The ports of the sandbox's 127.0.0.1 on which the node listens before the command starts.</summary>
+    public IReadOnlyList<int> Listeners { get; init; } = [];
+
+    /// <summary>The app's outbound list.</summary>
+    public IReadOnlyList<string> Outbound { get; init; } = [];
+
+    /// <summary>Wraps the sandbox's end of each outbound connection, as a database's output gate does.</summary>
+    public Func<Stream, Stream> WrapOutbound { get; init; } = stream => stream;
+
+    /// <summary>Receives each line of standard output and error, at a limited rate, and the sandbox's own messages.
+    /// It is called on any thread, for one line at a time, and must not block.</summary>
+    public Action<string> OnOutput { get; init; } = _ => { };
+
+    /// <summary>If set, the output goes here unchanged, and not to <see cref="OnOutput"/>.</summary>
+    public ProcessConsole? Console { get; init; }
+
+    public bool IsImage => MountPoint == ImageRoot;
+
+    public static string[] Shell(string commandLine) => ["/bin/sh", "-c", commandLine];
+}
+
+/// <summary>The standard streams of a one-off command. The sandbox does not dispose them.</summary>
+sealed record ProcessConsole(Stream Input, Stream Output, Stream Error);
+
+/// <summary>A sandbox that exceeds one of these is killed.</summary>
+/// <param name="DiskBytes">For all files that it writes. <see cref="DatabaseBytes"/> is added if it has a data folder.
+/// </param>
+/// <param name="Threads">The threads of all its processes.</param>
+sealed record ProcessLimits(long MemoryBytes = 512 << 20, long DiskBytes = 1 << 30, int Threads = 1_024)
+{
+    /// <summary>Room for the largest database, its WAL and the copy that <c>VACUUM</c> makes.</summary>
+    public const long DatabaseBytes = 6L << 30;
+}
