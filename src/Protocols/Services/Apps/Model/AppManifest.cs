@@ -12,6 +12,9 @@ sealed record AppManifest
     /// <summary>The program's files. TypeScript files keep their paths, but are stored without types.</summary>
     public IReadOnlyList<AppFile> Code { get => field ?? []; init; }
 
+    /// <summary>Null unless it is a process app, which has no <see cref="Main"/>.</summary>
+    public AppProcess? Process { get; init; }
+
     public AppSite? Site { get; init; }
 
     public AppHttp Http { get => field ?? AppHttp.Private; init; }
@@ -50,7 +53,8 @@ sealed record AppManifest
     public bool IsJavaScript => Main is { } main && Path.GetExtension(main) is ".js" or ".mjs" or ".cjs" or ".ts";
 
     /// <summary>The stored files that it refers to, without those that the site's index lists.</summary>
-    public IEnumerable<AppFile> Files() => Code.Concat(new[] { Site?.Index, Function?.Archive }.OfType<AppFile>());
+    public IEnumerable<AppFile> Files()
+        => Code.Concat(Process?.Archives ?? []).Concat(new[] { Site?.Index, Function?.Archive }.OfType<AppFile>());
 
     public IEnumerable<string> QueueNames() => NamesOf(BindingKind.Queue, TriggerKind.Queue);
 
@@ -108,6 +112,9 @@ sealed record AppTrigger(TriggerKind Kind, string Source, string Prefix = "", in
 
     /// <summary>Whether a mapping asked for ReportBatchItemFailures; null for those of earlier releases.</summary>
     public bool? ReportsItemFailures { get; init; }
+
+    /// <summary>The URL path to which a process app's events are posted.</summary>
+    public string? Path { get; init; }
 }
 
 /// <summary>The resources that one call may use.</summary>

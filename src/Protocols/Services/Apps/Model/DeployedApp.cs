@@ -20,6 +20,9 @@ sealed class DeployedApp
 
     public IReadOnlyList<EarlierSite> EarlierSites { get; init; } = [];
 
+    /// <summary>Null unless it has or had a version that runs as processes.</summary>
+    public ProcessPlan? Plan { get; init; }
+
     public bool IsDisabled { get; init; }
 
     public IReadOnlyDictionary<string, string> Secrets { get; init; } = new Dictionary<string, string>();

@@ -20,6 +20,9 @@ sealed record DeployOptions
 
     /// <summary>The ARN of the event source mapping that it changes, which policies may name instead.</summary>
     public string? Mapping { get; init; }
+
+    /// <summary>For a copy of a process app: its release command is skipped, and its workers are scaled to 0.</summary>
+    public bool IsBranch { get; init; }
 }
 
 /// <summary>An app with its live manifest.</summary>
@@ -40,6 +43,10 @@ sealed record AppUpdate(AppRow App, AppManifest Manifest, IReadOnlyList<string> 
 {
     /// <summary>Whether the old or the new version has a bucket trigger.</summary>
     public bool AffectsBuckets { get; init; }
+
+    /// <summary>If set, the change takes effect only if this rollout succeeds. See
+    /// <see cref="ProcessCalls.GetRollout"/>.</summary>
+    public long? Rollout { get; init; }
 }
 
 /// <summary>What has changed since a revision.</summary>

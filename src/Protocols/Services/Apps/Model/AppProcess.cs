@@ -1,0 +1,56 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The settings and files of a version that runs as ordinary processes. Commands are lines for
+/// <c>/bin/sh -c</c>. Property names are a stored format.</summary>
+sealed record AppProcess
+{
+    /// <summary>The process types that are not workers.</summary>
+    public const string WebType = "web", ReleaseType = "release", RunType = "run";
+
+    public const int DefaultPort = 8080;
+
+    /// <summary>The default and the highest <c>limits.memory</c> of an instance.</summary>
+    public const long DefaultMemoryBytes = 512 << 20, MemoryBytesMax = 64L << 30;
+
+    /// <summary>Null for an image's own command, or for an app that has only workers.</summary>
+    public string? Web { get; init; }
+
+    public string? Release { get; init; }
+
+    /// <summary>Commands by process type.</summary>
+    public IReadOnlyDictionary<string, string> Workers { get => field ?? new Dictionary<string, string>(); init; }
+
+    /// <summary>Tar archives, unpacked in order: into <c>/app</c>, or as the root of an <see cref="Image"/>.</summary>
+    public IReadOnlyList<AppFile> Archives { get => field ?? []; init; }
+
+    public ImageConfig? Image { get; init; }
+
+    /// <summary>The runtimes of the build, each with only the system packages that the app uses.</summary>
+    public IReadOnlyList<InstalledRuntime> Runtimes { get => field ?? []; init; }
+
+    /// <summary>As in <see cref="ProcessSupport"/>; null if the archives have no native files.</summary>
+    public string? Platform { get; init; }
+
+    /// <summary>Variables that the build chose. They override the node's, and vars and secrets override them.</summary>
+    public IReadOnlyDictionary<string, string> Defaults { get => field ?? new Dictionary<string, string>(); init; }
+
+    /// <summary>A path that returns 2xx while an instance is healthy; null to check only its port.</summary>
+    public string? Health { get; init; }
+
+    /// <summary>The number of web instances; null for one. <c>quil app scale</c> overrides it until it changes.
+    /// </summary>
+    public int? Instances { get; init; }
+
+    /// <summary>How long web instances run without a request; null for ever.</summary>
+    public TimeSpan? Idle { get; init; }
+
+    public bool HasDatabase { get; init; }
+
+    public bool HasWeb => Web is not null || Image is not null;
+
+    public int Port => Image?.Port ?? DefaultPort;
+
+    /// <summary>The web type comes first.</summary>
+    public IEnumerable<string> Types()
+        => Enumerable.Repeat(WebType, HasWeb ? 1 : 0).Concat(Workers.Keys.Order(StringComparer.Ordinal));
+}
