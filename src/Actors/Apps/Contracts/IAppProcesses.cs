@@ -1,0 +1,54 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Chooses the instance for each request of a process app. Thread-safe.</summary>
+interface IProcessRouter
+{
+    /// <summary>Takes a ready web instance of this node, without waiting. A forwarded request uses only this.</summary>
+    IInstanceUse? TryEnter(DeployedApp app);
+
+    /// <summary>Completes at once if an instance is ready. Otherwise it wakes the app if necessary, and waits.</summary>
+    /// <param name="failed">The route on which this request has just failed to reach the app. Others are tried first,
+    /// and then that one again after a pause. All attempts share one deadline.</param>
+    /// <exception cref="Refusal">No instance became ready (<see cref="Refusal.Unavailable"/>), or too many requests
+    /// wait (<see cref="Refusal.OverLimit"/>). The message is not for anonymous clients.</exception>
+    ValueTask<ProcessRoute> RouteAsync(DeployedApp app, ProcessRoute? failed, CancellationToken cancel);
+}
+
+/// <summary>Keeps an instance from sleeping, and delays its stop, until it is disposed.</summary>
+interface IInstanceUse : IDisposable
+{
+    IInstanceLink Link { get; }
+
+    int Version { get; }
+}
+
+/// <param name="Local">The caller disposes of it. If it is null, the request is forwarded to the member.</param>
+sealed record ProcessRoute(IInstanceUse? Local, Bytes32 Member)
+{
+    /// <summary>When the request stops waiting, by the monotonic clock; null if it has not waited yet.</summary>
+    public TimeSpan? Deadline { get; init; }
+}
+
+/// <summary>The operations on process apps that involve the members' instances. Failures are a <see cref="Refusal"/>.
+/// Thread-safe.</summary>
+interface IAppProcesses
+{
+    /// <summary>The instances of the app's plan, with measurements from the members that answer.</summary>
+    Task<IReadOnlyList<InstanceInfo>> ListAsync(DeployedApp app);
+
+    /// <summary>Runs a command in a new sandbox of the live version, which is on the primary if there is a database.
+    /// </summary>
+    /// <param name="command">The program and its arguments.</param>
+    /// <param name="cancel">Stops the command.</param>
+    Task<ProcessExit> RunAsync(
+        string app, IReadOnlyList<string> command, bool isExclusive, ProcessConsole console, CancellationToken cancel);
+}
+
+/// <param name="Node">The name of its member; null if it has none.</param>
+/// <param name="Usage">Null if it is not running, or its member did not answer.</param>
+/// <param name="Problem">Its latest failure, or why no member can take it.</param>
+sealed record InstanceInfo(Instance Instance, string? Node, SandboxUsage? Usage, string? Problem);
