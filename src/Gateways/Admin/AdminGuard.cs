@@ -40,14 +40,21 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     public void CheckCaller(HttpContext http)
     {
         if (IsLocalSocket(http))
+        {
+            http.Features.Set(AdminCaller.Socket);
             return;
+        }
         if (http.Request.Headers.Authorization.ToString() is { Length: > 0 } header)
         {
             if ((BearerIn(header) ?? BasicIn(http)?.Password) is { } given && IsToken(given))
+            {
+                http.Features.Set(AdminCaller.NodeToken);
                 return;
+            }
         }
         else if (SessionIn(http) is { } cookie)
         {
+            http.Features.Set(AdminCaller.Session);
             var changes = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
             if (!changes || Same(http.Request.Headers[CsrfHeader].ToString(), Csrf(cookie)))
                 return;

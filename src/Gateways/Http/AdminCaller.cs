@@ -1,0 +1,9 @@
+namespace QuilActors.Gateways.Http;
+
+/// <summary>A request feature: who sent an admin request. It is set as soon as the credential is recognized, so a
+/// refused request can have it too.</summary>
+/// <param name="Name">Contains no secret.</param>
+sealed record AdminCaller(string Name)
+{
+    public static readonly AdminCaller Socket = new("socket"), NodeToken = new("admin-token"), Session = new("session");
+}
