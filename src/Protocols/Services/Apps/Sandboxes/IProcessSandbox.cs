@@ -17,9 +17,8 @@ interface IProcessSandbox
 
     /// <summary>Unpacks a tar or zip archive, unless it is cached. A tar archive may be compressed with gzip. Call this
     /// before every start, since unused archives are evicted.</summary>
-    /// <param name="hash">The SHA-256 of the stream in lower-case hexadecimal. It is verified.</param>
     /// <exception cref="Refusal">The archive is invalid, or the disk is full.</exception>
-    Task UnpackAsync(string hash, Func<CancellationToken, Task<Stream>> open, CancellationToken cancel);
+    Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel);
 
     /// <summary>Returns when the command has been started, which is before it listens.</summary>
     /// <exception cref="Refusal">The sandbox could not be set up.</exception>
