@@ -51,4 +51,4 @@ interface IAppProcesses
 /// <param name="Node">The name of its member; null if it has none.</param>
 /// <param name="Usage">Null if it is not running, or its member did not answer.</param>
 /// <param name="Problem">Its latest failure, or why no member can take it.</param>
-sealed record InstanceInfo(Instance Instance, string? Node, SandboxUsage? Usage, string? Problem);
+sealed record InstanceInfo(AppInstance Instance, string? Node, SandboxUsage? Usage, string? Problem);

@@ -12,7 +12,7 @@ sealed record ProcessPlan
 
     public Rollout? Rollout { get; init; }
 
-    public ImmutableList<Instance> Instances { get => field ?? []; init; }
+    public ImmutableList<AppInstance> Instances { get => field ?? []; init; }
 
     /// <summary>The counts from <c>quil app scale</c>, by process type.</summary>
     public ImmutableSortedDictionary<string, int> Scale
@@ -29,13 +29,13 @@ sealed record ProcessPlan
     public ImmutableList<Decline> Declines { get => field ?? []; init; }
 
     /// <summary>The web instances that take requests once they are ready.</summary>
-    public IEnumerable<Instance> Routable()
+    public IEnumerable<AppInstance> Routable()
         => Instances.Where(one => one is { IsWeb: true, Goal: InstanceGoal.Run } && one.Generation == Live);
 
-    public Instance? Find(long id) => Instances.Find(one => one.Id == id);
+    public AppInstance? Find(long id) => Instances.Find(one => one.Id == id);
 
     /// <summary>Whether the instance belongs to the rollout, which fails if the instance does.</summary>
-    public bool IsCandidate(Instance instance) => instance.Generation == Rollout?.Generation;
+    public bool IsCandidate(AppInstance instance) => instance.Generation == Rollout?.Generation;
 }
 
 /// <summary>The instances that one rollout starts, and those that later replace them.</summary>
@@ -58,7 +58,7 @@ enum RolloutStep
 
 /// <summary>One sandbox, which is restarted in place. An instance that moves gets a new id.</summary>
 /// <param name="Number">Counts from 1 within its type and generation.</param>
-sealed record Instance(long Id, Generation Generation, string Type, int Number)
+sealed record AppInstance(long Id, Generation Generation, string Type, int Number)
 {
     /// <summary>Null while no member can take it.</summary>
     public Bytes32? Member { get; init; }
