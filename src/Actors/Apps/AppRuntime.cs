@@ -14,6 +14,7 @@ sealed class AppRuntime
         var ports = node.Ports.Apps!;
         var receipts = new ReceiptStore(os, ports.Objects, node.Ports.Identity, node.Ports.Genesis.Filter);
         var router = new HostCallRouter(os, ports.Bindings, node.Account);
+        var runner = new FunctionRunner(system, os, node.Account, ports);
         var members = new AppMembers(node);
         Activity = new AppActivity(system, ports);
         var channel = new AppPeerChannel(system, node, os, members, Activity);
@@ -25,7 +26,7 @@ sealed class AppRuntime
             Self = node.Ports.Identity.PublicKey,
             RandomBytes = node.Ports.RandomBytes,
             Ports = ports,
-            Calls = new AppInvoker(system, ports.Runner, Activity, router, receipts, node.Ports.RandomBytes),
+            Calls = new AppInvoker(system, runner, Activity, router, receipts, node.Ports.RandomBytes),
             Peers = channel,
         };
         PeersProps = AppPeersActor.Props(node, members, channel);

@@ -58,6 +58,7 @@ sealed class AppSupervisor : Keeper, IInspectable
     [
         ToAppChild.Jobs,
         ToAppChild.Triggers,
+        .. _app.Manifest.Function is null ? [] : new[] { ToAppChild.Functions },
         .. _app.Manifest.Bindings.Where(static one => one.Kind == BindingKind.Actor).Select(static one => one.Target),
     ];
 
@@ -73,6 +74,7 @@ sealed class AppSupervisor : Keeper, IInspectable
     Props PropsOf(string child) => child switch
     {
         ToAppChild.Triggers => TriggerSupervisor.Props(_scope, _app),
+        ToAppChild.Functions => FunctionSupervisor.Props(_scope),
         ToAppChild.Jobs => JobSupervisor.Props(_scope, _app),
         _ => ActorClass.Props(_scope, _app, child),
     };

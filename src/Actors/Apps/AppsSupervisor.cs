@@ -110,7 +110,7 @@ sealed class AppsSupervisor : Keeper, IInspectable
     /// <summary>Compiling a WASI program can take longer than requests wait for a slot, so an app that is in use here
     /// stays on its version meanwhile. Disabling it or making it private never waits.</summary>
     bool MustLoadFirst(DeployedApp app)
-        => app is { IsDisabled: false, Manifest: { Main: not null, IsJavaScript: false } }
+        => app is { IsDisabled: false, Manifest: { IsWasm: true, IsJavaScript: false } }
             && _directory.Find(app.Name) is { IsDisabled: false } served
             && served.Serial == app.Serial && served.Version != app.Version
             && (app.Manifest.Http.IsPublic || !served.Manifest.Http.IsPublic)

@@ -11,6 +11,9 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     /// <summary>The slots of handlers. Actors have half as many in addition.</summary>
     public SlotLimits Slots { get; init; } = new();
 
+    /// <summary>Null on a node that cannot start processes.</summary>
+    public Lazy<IFunctionHost>? Functions { get; init; }
+
     /// <summary>The most calls of one app's jobs that run at once.</summary>
     public int JobSlots { get; init; } = 1;
 

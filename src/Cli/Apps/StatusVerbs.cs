@@ -54,7 +54,7 @@ static class StatusVerbs
             .. settings.Triggers.Select(static one => ("trigger",
                 $"{one.Kind} {WithPrefix(one.Source, one.Prefix)}{(one.IsDisabled ? ", disabled" : "")}")),
             ("outbound", string.Join(", ", settings.Outbound)), ("receipts", settings.HasReceipts ? "on" : ""),
-            ("runtime", $"{settings.Runtime}"),
+            ("engine", settings.Engine ?? ""), ("runtime", $"{settings.Runtime}"),
             ("limits", string.Create(CultureInfo.InvariantCulture,
                 $"{limits.Fuel:N0} fuel, {Units.Bytes(limits.MemoryBytes)}, {limits.Seconds} s")),
             ("dead letters", detail.DeadLetters == 0 ? "0"

@@ -60,7 +60,7 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
     }
 
     static async Task<bool> ServesOnlyHttpAsync(AppPlatform apps, DeployedApp app, CancellationToken cancel)
-        => (await apps.Runner.LoadAsync(app.Program, null, cancel)).Exports is { } exports
+        => app.Manifest.IsWasm && (await apps.Runner.LoadAsync(app.Program, null, cancel)).Exports is { } exports
             && exports.Contains("fetch") && !exports.Contains("handler");
 
     static InvokeApp JsonCall(DeployedApp app, byte[] body) => body.Length == 0 || IsJson(body)

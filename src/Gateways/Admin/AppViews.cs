@@ -41,5 +41,5 @@ static class AppViews
         [.. manifest.Triggers.Select(static one
             => new AppTriggerView($"{one.Kind}".ToLowerInvariant(), one.Source, one.Prefix, one.IsDisabled))],
         manifest.Outbound, new(manifest.Limits.Fuel, manifest.Limits.MemoryBytes, manifest.Limits.Time.TotalSeconds),
-        manifest.HasReceipts, manifest.Main is null ? null : manifest.Runtime ?? AppRuntimes.First);
+        manifest.HasReceipts, manifest.IsWasm ? manifest.Runtime ?? AppRuntimes.First : null, manifest.EngineName);
 }

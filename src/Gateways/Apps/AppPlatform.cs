@@ -5,6 +5,7 @@ using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Graphs;
 
@@ -43,6 +44,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     public int? Port { get; set; }
 
     public IGuestRunner Runner => ports.Runner;
+
+    public IFunctionHost Functions
+        => ports.Functions?.Value ?? throw new Refusal(Refusal.Invalid, "this node runs no processes");
 
     public AppsClient Client => field ?? Create(ref field, () => new AppsClient(node.Os, ports));
 

@@ -55,7 +55,7 @@ sealed record LambdaRoute(string Method, string Path, string Action, int Status 
     public int BodyBytesMax => Action switch
     {
         Invoke => AppLimits.MessageBytesMax,
-        "CreateFunction" or "UpdateFunctionCode" => AppLimits.CodeBytesMax / 3 * 4 + (1 << 20),
+        "CreateFunction" or "UpdateFunctionCode" => AppLimits.ZipBytesMax / 3 * 4 + (1 << 20),
         _ => 256 << 10,
     };
 

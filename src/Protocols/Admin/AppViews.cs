@@ -36,12 +36,13 @@ sealed record AppDetailView(
 
 /// <summary>The settings of an app's live version.</summary>
 /// <param name="Site">A folder, or fs://BUCKET/PREFIX.</param>
-/// <param name="Runtime">The revision of the APIs that the code sees; absent for a static site.</param>
+/// <param name="Runtime">The revision of the APIs that the code sees; absent unless it runs as Wasm.</param>
+/// <param name="Engine">quickjs, wasi, node, python, native or process; absent for a static site.</param>
 sealed record AppSettingsView(
     string? Main, string? Site, IReadOnlyList<string> Hosts, IReadOnlyList<string> Routes,
     IReadOnlyDictionary<string, string> Vars, IReadOnlyList<AppBindingView> Bindings,
     IReadOnlyList<AppTriggerView> Triggers, IReadOnlyList<string> Outbound, AppLimitsView Limits, bool HasReceipts,
-    int? Runtime = null);
+    int? Runtime = null, string? Engine = null);
 
 /// <param name="Kind">bucket, queue, topic, graph, key or actor.</param>
 sealed record AppBindingView(string Name, string Kind, string Target, string Prefix, bool CanWrite);

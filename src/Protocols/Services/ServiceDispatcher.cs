@@ -48,6 +48,7 @@ static class ServiceDispatcher
             (Call.Inner, KeyService.Keep) => new KeyService(tx, input).KeepKey(),
             (Call.Inner, Users.GetVersion) => new() { ["Version"] = Users.Version(tx) },
             (Call.Inner, Signer.Find) => AppKeys.FindSigner(tx, input.Required("AccessKeyId")),
+            (Call.Inner, FunctionSessions.Operation) => FunctionSessions.Run(tx, input),
             (Call.Inner, TableTransaction.GetLevel) => new() { ["Level"] = tx.Level },
             (Call.Inner, AccessQuestion.Operation) => AccessExplanation.Run(tx, input),
             (Call.Inner, QueuePolicies.CheckEvents) => QueuePolicies.RequireEventsNotDenied(tx, input),

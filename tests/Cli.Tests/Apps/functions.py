@@ -57,7 +57,7 @@ def reported(text):
 
 def create():
     code = {"ZipFile": archive(1)}
-    for wrong, cause in (({"Runtime": "python3.12"}, "QuickJS"), ({"Handler": "main.run"}, "main.js")):
+    for wrong, cause in (({"Runtime": "java21"}, "QuickJS"), ({"Handler": "main.run"}, "main.js")):
         assert cause in refused("InvalidParameterValue", one.create_function, **settings | wrong, Code=code)
     made = one.create_function(**here, **settings, Code=code, Publish=True, Tags={"a": "1", "b": "2", "c": "3"},
         Environment={"Variables": {"COLOR": "red"}}, Architectures=["arm64"])

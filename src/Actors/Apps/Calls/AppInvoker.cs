@@ -57,8 +57,13 @@ sealed class AppInvoker(
         var (random, now) = (randomBytes(Bytes32.Length + CallRules.IdRandomBytes), _time.Now.UnixMilliseconds);
         var guest = new GuestCall(request.App.Program, request.Event, request.Limits,
             new Bytes32(random.AsSpan(0, Bytes32.Length)), now, request.IsFresh || request.App.Manifest.HasReceipts);
-        return new RunningCall(
-            system, router, request, CallRules.NewId(now, random.AsSpan(Bytes32.Length)), guest, response);
+        var id = CallRules.NewId(now, random.AsSpan(Bytes32.Length));
+        if (request.App.Manifest.IsProcessFunction)
+        {
+            var (version, arn) = request.Function ?? (FunctionNames.Latest, router.ArnOf(request.App));
+            guest = guest with { Function = new(request.App, id, version, arn) };
+        }
+        return new RunningCall(system, router, request, id, guest, response);
     }
 
     async Task<GuestResult> RunWithReceiptAsync(DeployedApp app, RunningCall call)

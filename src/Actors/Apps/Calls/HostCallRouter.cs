@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Apps;
 /// <summary>Sends a host call to its actor class or to the other bindings. Thread-safe.</summary>
 sealed class HostCallRouter(IActorRef os, IAppBindings bindings, Account account)
 {
-    public string ArnOf(DeployedApp app) => AppNames.Arn(account, app.Name);
+    public string ArnOf(DeployedApp app) => AppNames.Arn(account, app.Manifest.FunctionName);
 
     public Task<GuestMessage> RouteAsync(HostCall call, CancellationToken cancel)
         => call.Op.StartsWith("actor.", StringComparison.Ordinal) ? AskActorAsync(call)

@@ -23,13 +23,13 @@ sealed class AppArchive : IDisposable
     const int RatioMax = 100;
 
     const int SmallBytes = 128 << 20, DirectoryBytesMax = 16 << 20, ConfBytesMax = 256 << 10, BufferBytes = 64 << 10;
-    const int UnixTypeMask = 0xF000, UnixFile = 0x8000, UnixFolder = 0x4000;
+    const int UnixTypeMask = 0xF000, UnixFile = 0x8000, UnixFolder = 0x4000, UnixLink = 0xA000;
 
     readonly Lock _gate = new();
     readonly ZipArchive _zip;
     readonly SortedDictionary<string, ZipArchiveEntry> _files = new(StringComparer.Ordinal);
 
-    AppArchive(Stream zip)
+    AppArchive(Stream zip, bool allowsLinks = false)
     {
         var tooMany = new Refusal(Refusal.OverLimit, $"the archive has too many files; the limit is {FilesMax}");
         // ZipArchive loads the whole central directory, whatever number of entries the archive declares.
@@ -45,6 +45,8 @@ sealed class AppArchive : IDisposable
             throw new Refusal(Refusal.Invalid, $"the archive is not a valid zip file: {fault.Message}");
         }
         source.Budget = null;
+        if (Link is not null && !allowsLinks)
+            throw Link;
         if (_files.Count > FilesMax)
             throw tooMany;
         RequireUnpackedSize(Math.Min(BytesMax, SmallBytes + (RatioMax * zip.Length)));
@@ -53,10 +55,14 @@ sealed class AppArchive : IDisposable
     /// <summary>The zip file itself, if it was given as bytes.</summary>
     public byte[]? Bytes { get; private init; }
 
+    /// <summary>The error for its first symbolic link, if any. Only a function's process can use links.</summary>
+    public Refusal? Link { get; private set; }
+
     /// <summary>In ordinal order.</summary>
     public IEnumerable<string> Paths => _files.Keys;
 
-    public static AppArchive Open(byte[] zip) => new(new MemoryStream(zip, writable: false)) { Bytes = zip };
+    public static AppArchive Open(byte[] zip, bool allowsLinks = false)
+        => new(new MemoryStream(zip, writable: false), allowsLinks) { Bytes = zip };
 
     /// <summary>Buffers the zip file on disk until the archive is disposed.</summary>
     public static async Task<AppArchive> ReadAsync(Stream zip, string tempFolder, CancellationToken cancel)
@@ -105,6 +111,14 @@ sealed class AppArchive : IDisposable
         return content;
     }
 
+    /// <summary>Up to four bytes, which tell the file's format.</summary>
+    public byte[] ReadMagic(string path)
+    {
+        byte[]? magic = null;
+        Unpack(path, part => magic ??= part[..Math.Min(4, part.Length)].ToArray());
+        return magic ?? [];
+    }
+
     /// <summary>Verifies and hashes a file without keeping it in memory.</summary>
     public AppContent Inspect(string path)
     {
@@ -129,7 +143,10 @@ sealed class AppArchive : IDisposable
             $"must be a relative path of at most {AppPaths.CharsMax} characters, without .. or control characters");
         var type = (entry.ExternalAttributes >> 16) & UnixTypeMask;
         if (type is not (0 or UnixFile or UnixFolder))
-            throw Invalid(path, "is a link or a special file; replace it with a copy");
+        {
+            var unsupported = Invalid(path, "is a link or a special file; replace it with a copy");
+            Link = type == UnixLink ? Link ?? unsupported : throw unsupported;
+        }
         if (type == UnixFolder || path.Length == 0 || entry.FullName[^1] is '/' or '\\')
             return;
         if (entry.IsEncrypted)

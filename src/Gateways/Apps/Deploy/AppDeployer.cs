@@ -155,7 +155,7 @@ sealed class AppDeployer(
 
     async Task CheckCodeAsync(AppProgram program, IReadOnlyDictionary<string, byte[]>? code, CancellationToken cancel)
     {
-        if (program.Manifest.Main is not null && (await runner.LoadAsync(program, code, cancel)).Exports is { } exports)
+        if (program.Manifest.IsWasm && (await runner.LoadAsync(program, code, cancel)).Exports is { } exports)
             ManifestRules.CheckExports(program.Manifest, exports);
     }
 

@@ -18,7 +18,7 @@ sealed class AppPackage(AppArchive archive, IGuestRunner runner)
     /// <summary>Returns the manifest with the lists of its files.</summary>
     public async Task<AppManifest> BuildAsync(AppManifest manifest, CancellationToken cancel) => manifest with
     {
-        Code = manifest.Main is { } main ? await AddCodeAsync(manifest, main, cancel) : [],
+        Code = manifest is { IsWasm: true, Main: { } main } ? await AddCodeAsync(manifest, main, cancel) : [],
         Site = manifest.Site is { Folder: { } folder } site
             ? site with { Index = AddSite(folder, site.Fallback, cancel) } : manifest.Site,
         Function = manifest.Function is { } function && archive.Bytes is { } zip
@@ -32,6 +32,8 @@ sealed class AppPackage(AppArchive archive, IGuestRunner runner)
 
     async Task<List<AppFile>> AddCodeAsync(AppManifest manifest, string main, CancellationToken cancel)
     {
+        if (archive.Link is { } link)
+            throw new Refusal(IGuestRunner.InvalidCode, link.Message);
         if (!archive.Has(main))
             throw Missing("main", main, "");
         var paths = manifest.IsJavaScript ? ModulePaths(main, manifest.Site?.Folder) : [main];

@@ -40,12 +40,29 @@ sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRe
         return publishes ? await PublishAsync(update) : Describe(update);
     }
 
-    public async Task<JsonObject> UpdateConfigurationAsync() => Describe(await store.UpdateAsync(function,
-        app => FunctionManifests.WithMain(FunctionManifests.Configure(app.Manifest, _input),
-            path => app.Manifest.Code.Any(file => file.Path == path))));
+    public async Task<JsonObject> UpdateConfigurationAsync()
+        => Describe(await store.RetryAsync(function, ReconfigureAsync));
+
+    async Task<AppUpdate> ReconfigureAsync(DeployedApp app)
+    {
+        var manifest = FunctionManifests.Configure(app.Manifest, _input);
+        if (manifest.IsWasm && FunctionEngines.Demanded(manifest, []) is null)
+        {
+            manifest = FunctionManifests.WithMain(manifest, path => app.Manifest.Code.Any(file => file.Path == path));
+            return await store.ReplaceAsync(app, manifest, null);
+        }
+        // The handler and the engine may change, and only the zip file has all the files.
+        var zip = new byte[manifest.Function!.Archive.Size];
+        await platform.Archives.ReadAsync(
+            manifest.Function.Archive, stream => stream.ReadExactlyAsync(zip).AsTask(), request.Aborted);
+        using var code = AppArchive.Open(zip, allowsLinks: true);
+        return await store.ReplaceAsync(app, WithCode(manifest, code), code);
+    }
 
     AppManifest WithCode(AppManifest manifest, AppArchive code)
     {
+        var bootstrap = code.Has(FunctionManifests.Bootstrap) ? code.ReadMagic(FunctionManifests.Bootstrap) : [];
+        manifest = FunctionEngines.With(manifest, FunctionEngines.Demanded(manifest, bootstrap));
         manifest = FunctionManifests.WithMain(FunctionManifests.WithArchitecture(manifest, _input), code.Has);
         var defaults = new AppManifest { Name = manifest.Name, Main = manifest.Main, Function = manifest.Function };
         return FunctionManifests.WithConf(
@@ -55,11 +72,11 @@ sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRe
     async Task<AppArchive> ReadCodeAsync(Input code)
     {
         if (!code.Has("S3Bucket"))
-            return AppArchive.Open(code.Bytes("ZipFile", AppLimits.CodeBytesMax));
+            return AppArchive.Open(code.Bytes("ZipFile", AppLimits.ZipBytesMax), allowsLinks: true);
         var (bucket, key) = (code.Required("S3Bucket"), code.Required("S3Key"));
-        var zip = await platform.Objects.GetAsync(request.User, bucket, key, AppLimits.CodeBytesMax, request.Aborted)
+        var zip = await platform.Objects.GetAsync(request.User, bucket, key, AppLimits.ZipBytesMax, request.Aborted)
             ?? throw new Refusal(Refusal.Invalid, $"there is no object s3://{bucket}/{key}");
-        return AppArchive.Open(zip.Content.ToArray());
+        return AppArchive.Open(zip.Content.ToArray(), allowsLinks: true);
     }
 
     Task<JsonObject> PublishAsync(AppUpdate update)

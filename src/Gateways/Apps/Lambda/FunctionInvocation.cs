@@ -70,7 +70,8 @@ sealed class FunctionInvocation(AppsClient apps, FunctionStore store, LambdaRequ
             headers["x-amz-log-result"] = LogTail(call, version);
         if (!call.IsOk)
             headers["x-amz-function-error"] = "Unhandled";
-        await request.RespondAsync(StatusCodes.Status200OK, call.IsOk ? call.Output.Body : Answer.Utf8(ErrorOf(call)));
+        await request.RespondAsync(StatusCodes.Status200OK,
+            call.IsOk || app.Manifest.IsProcessFunction ? call.Output.Body : Answer.Utf8(ErrorOf(call)));
     }
 
     byte[] ReadPayload()

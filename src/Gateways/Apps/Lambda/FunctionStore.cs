@@ -45,8 +45,16 @@ sealed class FunctionStore(AppPlatform platform, ServicesClient services, Lambda
 
     /// <summary>Deploys a change of the live version. If another deploy comes first, it starts again from that.
     /// </summary>
-    public async Task<AppUpdate> UpdateAsync(
+    public Task<AppUpdate> UpdateAsync(
         FunctionArn function, Func<DeployedApp, AppManifest> change, AppArchive? code = null)
+        => RetryAsync(function, app => ReplaceAsync(app, change(app), code));
+
+    /// <summary>Fails if the app has changed since it was read.</summary>
+    public Task<AppUpdate> ReplaceAsync(DeployedApp live, AppManifest manifest, AppArchive? code)
+        => DeployAsync(manifest, code, new() { ExpectedRevision = live.Revision });
+
+    /// <param name="replace">Calls <see cref="ReplaceAsync"/> for the live version.</param>
+    public async Task<AppUpdate> RetryAsync(FunctionArn function, Func<DeployedApp, Task<AppUpdate>> replace)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -54,7 +62,7 @@ sealed class FunctionStore(AppPlatform platform, ServicesClient services, Lambda
             FunctionNames.RequireRevision(request.Input, app.Revision);
             try
             {
-                return await DeployAsync(change(app), code, new() { ExpectedRevision = app.Revision });
+                return await replace(app);
             }
             catch (Refusal refusal) when (refusal.Code == AppCalls.RevisionChanged && attempt < AttemptsMax)
             {
@@ -75,7 +83,7 @@ sealed class FunctionStore(AppPlatform platform, ServicesClient services, Lambda
     async Task<AppUpdate> DeployAsync(AppManifest manifest, AppArchive? code, DeployOptions options)
     {
         options = options with { Action = request.Route.Action, Mapping = request.Mapping };
-        var update = await platform.Deployer.DeployAsync(request.User, manifest, code, options, request.Aborted);
+        var update = await new FunctionInstaller(platform, services, request, options).DeployAsync(manifest, code);
         await platform.Client.WaitForAsync(update.App.Name, update.App.Revision, request.Aborted);
         return update;
     }

@@ -10,6 +10,9 @@ static class CallRules
 
     const int DetailCharsMax = 8_192;
 
+    static readonly string[] NodeApiErrors =
+        ["Node.js modules are not available", "Buffer is not defined", "require is not defined"];
+
     /// <summary>Tapes do not record this response, so a change makes the replay of earlier calls differ.</summary>
     public static GuestMessage TooManyHostCalls { get; } = GuestMessage.Error("TooManyCalls",
         $"a call may make at most {AppLimits.HostCallsMax} host calls, including waits for timers; "
@@ -55,12 +58,18 @@ static class CallRules
         if (result.Outcome == CallOutcome.Ok)
             return result;
         var detail = result.Detail.Length > DetailCharsMax ? result.Detail[..DetailCharsMax] + "..." : result.Detail;
-        var limit = LimitOf(result.Outcome, limits, manifest);
+        var limit = manifest is { Function: not null, IsJavaScript: true } && LacksNodeApi(detail)
+            ? $"to run on Node.js, set the function's variable {FunctionSettings.EngineVariable}=node"
+            : LimitOf(result.Outcome, limits, manifest);
         // The closing line of the log has only the first line of the detail.
         var lines = detail.Trim().Split('\n', 2);
         lines[0] += lines[0].Length > 0 && limit.Length > 0 ? $"; {limit}" : limit;
         return result with { Detail = string.Join('\n', lines) };
     }
+
+    /// <summary>Whether an error of QuickJS is about a module or global that Node.js may have.</summary>
+    public static bool LacksNodeApi(string error)
+        => Array.Exists(NodeApiErrors, text => error.Contains(text, StringComparison.Ordinal));
 
     static string LimitOf(CallOutcome outcome, AppLimits limits, AppManifest manifest)
     {

@@ -8,7 +8,15 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="StartedAt">The guest's clock, in milliseconds since 1970.</param>
 /// <param name="IsFresh">Whether it must start from the memory image instead of a reused instance.</param>
 sealed record GuestCall(
-    AppProgram Program, GuestMessage Event, AppLimits Limits, Bytes32 Seed, long StartedAt, bool IsFresh);
+    AppProgram Program, GuestMessage Event, AppLimits Limits, Bytes32 Seed, long StartedAt, bool IsFresh)
+{
+    /// <summary>Null unless the guest is a Lambda function that runs as a process.</summary>
+    public FunctionCall? Function { get; init; }
+}
+
+/// <summary>What a function's process learns about a call.</summary>
+/// <param name="Version">Lambda's name for it, such as <c>$LATEST</c>.</param>
+sealed record FunctionCall(DeployedApp App, string Id, string Version, string Arn);
 
 /// <summary>How a call ended. Clients see these names.</summary>
 enum CallOutcome

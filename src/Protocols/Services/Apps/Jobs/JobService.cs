@@ -79,6 +79,8 @@ sealed class JobService(TableTransaction tx, Input input)
             throw new Refusal(TriggerCalls.Disabled, $"the app is disabled; run `quil app enable {app.Name}`");
         if (AppRows.Manifest(tx, app).Main is null)
             throw new Refusal(Refusal.Invalid, $"the app {app.Name} is a static site and cannot run jobs");
+        if (AppRows.Manifest(tx, app).IsProcessFunction)
+            throw new Refusal(Refusal.Invalid, $"the function {app.Name} runs as a process; only Wasm apps run jobs");
         if (store.Active.Count >= ActiveMax)
             throw new Refusal(Refusal.OverLimit, $"the app has {ActiveMax} unfinished jobs; wait, or cancel one");
         tx.SetAlarm(tx.Now + CheckMs, Alarm, $"{TableTransaction.Sorted(app.Serial)} {spec.Id}");

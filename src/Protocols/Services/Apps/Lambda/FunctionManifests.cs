@@ -5,14 +5,15 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>Translates a function's configuration into an app manifest.</summary>
 static class FunctionManifests
 {
-    public const string DefaultArchitecture = "x86_64";
+    public const string DefaultArchitecture = "x86_64", Bootstrap = "bootstrap";
 
     const long FuelPerSecond = 2_000_000_000;
     const int DefaultTimeoutSeconds = 3;
-    const string Offered = "this network runs zip files with the runtime nodejs* (JavaScript on QuickJS) or provided* "
-        + "(a WASI program named bootstrap)";
+    const string Offered = "this network runs zip files with the runtime nodejs* (on QuickJS or Node.js), python3.* "
+        + "or provided* (a native or WASI program named bootstrap)";
 
     static readonly string[] ScriptExtensions = [".js", ".mjs", ".cjs", ".ts"];
+    static readonly string[] PythonEndings = [".py", ".pyc", "/__init__.py"];
 
     /// <summary>Settings that promise a behavior that is not implemented, so ignoring them would mislead.</summary>
     static readonly string[] Unsupported =
@@ -56,7 +57,8 @@ static class FunctionManifests
             Role = input.Text("Role") ?? before.Role,
             Description = input.Text("Description", 256) ?? before.Description,
         };
-        if (!IsJavaScript(settings) && !settings.Runtime.StartsWith("provided", StringComparison.Ordinal))
+        if (settings is { IsJavaScript: false, IsPython: false }
+            && !settings.Runtime.StartsWith("provided", StringComparison.Ordinal))
             throw new Refusal(Refusal.Invalid, $"the runtime '{settings.Runtime}' is not supported: {Offered}");
         if (input.Number("Timeout", 1, (long)AppLimits.Highest.Time.TotalSeconds) is { } seconds)
             limits = WithTimeout(limits, seconds);
@@ -85,13 +87,7 @@ static class FunctionManifests
     /// <summary>Sets the entry point to the file that the runtime and handler name.</summary>
     public static AppManifest WithMain(AppManifest manifest, Func<string, bool> exists)
     {
-        var settings = SettingsOf(manifest);
-        var dot = settings.Handler.LastIndexOf('.');
-        if (IsJavaScript(settings) && (dot <= 0 || dot == settings.Handler.Length - 1))
-            throw Input.Wrong($"the handler '{settings.Handler}'", "a file and an export, as in index.handler");
-        var start = settings.Handler.StartsWith("./", StringComparison.Ordinal) ? 2 : 0;
-        string[] candidates = IsJavaScript(settings)
-            ? [.. ScriptExtensions.Select(extension => settings.Handler[start..dot] + extension)] : ["bootstrap"];
+        var candidates = MainCandidates(SettingsOf(manifest));
         return manifest with
         {
             Main = candidates.FirstOrDefault(exists) ?? throw new Refusal(Refusal.Invalid,
@@ -134,8 +130,22 @@ static class FunctionManifests
         }
     }
 
-    static bool IsJavaScript(FunctionSettings settings)
-        => settings.Runtime.StartsWith("nodejs", StringComparison.Ordinal);
+    static string[] MainCandidates(FunctionSettings settings)
+    {
+        if (settings is { IsJavaScript: false, IsPython: false })
+            return [Bootstrap];
+        var handler = settings.Handler is ['.', '/', .. var rest] ? rest : settings.Handler;
+        var dot = handler.LastIndexOf('.');
+        if (dot <= 0 || dot == handler.Length - 1)
+            throw Input.Wrong($"the handler '{settings.Handler}'", "a file and an export, as in index.handler");
+        if (settings.IsPython)
+            return [.. PythonEndings.Select(ending => handler[..dot].Replace('.', '/') + ending)];
+        if (settings.Engine is null)
+            return [.. ScriptExtensions.Select(extension => handler[..dot] + extension)];
+        // Node.js also finds a nested export, as in index.routes.get.
+        string[] modules = [handler[..dot], handler[..handler.IndexOf('.', handler.LastIndexOf('/', dot) + 1)]];
+        return [.. modules.Distinct().SelectMany(_ => ScriptExtensions.Except([".ts"]), string.Concat)];
+    }
 
     static AppLimits WithTimeout(AppLimits limits, long seconds)
         => limits with { Time = TimeSpan.FromSeconds(seconds), Fuel = seconds * FuelPerSecond };

@@ -50,7 +50,17 @@ sealed record AppManifest
     /// <summary>The name in ARNs, and therefore in policies.</summary>
     public string FunctionName => Function?.Name ?? Name;
 
-    public bool IsJavaScript => Main is { } main && Path.GetExtension(main) is ".js" or ".mjs" or ".cjs" or ".ts";
+    /// <summary>Whether it is a Lambda function that runs from its zip file, without <see cref="Code"/>.</summary>
+    public bool IsProcessFunction => Function?.Engine is not null;
+
+    public bool IsWasm => Main is not null && !IsProcessFunction;
+
+    /// <summary>Whether it runs on QuickJS.</summary>
+    public bool IsJavaScript => IsWasm && Path.GetExtension(Main) is ".js" or ".mjs" or ".cjs" or ".ts";
+
+    /// <summary>What runs the code; null for a static site.</summary>
+    public string? EngineName => Function?.Engine?.ToString().ToLowerInvariant()
+        ?? (IsJavaScript ? "quickjs" : IsWasm ? "wasi" : Process is null ? null : "process");
 
     /// <summary>The stored files that it refers to, without those that the site's index lists.</summary>
     public IEnumerable<AppFile> Files()
@@ -125,6 +135,9 @@ sealed record AppLimits(long Fuel, long MemoryBytes, TimeSpan Time)
 
     public const int HostCallsMax = 1_000, LogBytesMax = 64 << 10, CodeBytesMax = 32 << 20;
 
+    /// <summary>For the zip file of a Lambda function.</summary>
+    public const int ZipBytesMax = 50 << 20;
+
     /// <summary>A message that a chain of this many calls has caused becomes a dead letter.</summary>
     public const int HopsMax = 16;
 
@@ -138,12 +151,25 @@ sealed record AppLimits(long Fuel, long MemoryBytes, TimeSpan Time)
 /// <param name="Archive">The zip file as it was uploaded.</param>
 sealed record FunctionSettings(string Runtime, string Handler, string Role, string Description, AppFile Archive)
 {
+    /// <summary>The environment variable with which a JavaScript function chooses its engine.</summary>
+    public const string EngineVariable = "QUIL_ENGINE";
+
     /// <summary>As the client spelled it, which may be with upper case and underscores.</summary>
     public string? Name { get; init; }
 
     /// <summary>In milliseconds since 1970; null if the function has no URL.</summary>
     public long? UrlCreatedAt { get; init; }
 
-    /// <summary>Null for x86_64. Programs are portable, so they run under either architecture.</summary>
+    /// <summary>Null for x86_64. It is only reported: code runs on the architecture of each node.</summary>
     public string? Architecture { get; init; }
+
+    /// <summary>Null if the function runs as Wasm.</summary>
+    public FunctionEngine? Engine { get; init; }
+
+    public bool IsJavaScript => Runtime.StartsWith("nodejs", StringComparison.Ordinal);
+
+    public bool IsPython => Runtime.StartsWith("python3", StringComparison.Ordinal);
 }
+
+/// <summary>What runs a Lambda function as a process.</summary>
+enum FunctionEngine { Node, Python, Native }

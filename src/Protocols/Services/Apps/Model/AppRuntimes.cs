@@ -15,7 +15,7 @@ static class AppRuntimes
     /// </summary>
     public static AppManifest Select(AppManifest manifest, int level) => manifest with
     {
-        Runtime = manifest.Main is null || manifest.Runtime == First ? null
+        Runtime = !manifest.IsWasm || manifest.Runtime == First ? null
             : manifest.Runtime ?? (level >= LatestLevel ? Latest : null),
     };
 

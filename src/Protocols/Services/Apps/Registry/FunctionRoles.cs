@@ -2,8 +2,8 @@ using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>The execution roles of functions. A function reaches resources only through its bindings and triggers, so
-/// a role cannot add rights. It limits them to those that the role currently has.</summary>
+/// <summary>The execution roles of functions. A Wasm function reaches resources only through its bindings and triggers,
+/// so a role only limits those rights. A function that runs as a process gets a session of the role.</summary>
 static class FunctionRoles
 {
     /// <summary>Applies a changed role to one function after the other.</summary>

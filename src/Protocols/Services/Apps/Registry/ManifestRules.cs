@@ -23,6 +23,8 @@ static class ManifestRules
         CheckMain(manifest);
         if (manifest.Site is { } site)
             CheckSite(site, manifest.Main);
+        if (manifest.IsProcessFunction)
+            CheckProcessFunction(manifest);
         CheckHttp(manifest);
         CheckEnvironment(manifest);
         foreach (var binding in manifest.Bindings)
@@ -81,8 +83,8 @@ static class ManifestRules
         if (manifest.Main is { } main)
         {
             CheckPath("main", main);
-            Require(manifest.IsJavaScript || Path.GetExtension(main) == ".wasm" || main == "bootstrap",
-                "main", main, "a .js, .mjs, .cjs, .ts or .wasm file");
+            Require(manifest.IsJavaScript || Path.GetExtension(main) == ".wasm" || main == "bootstrap"
+                || manifest.IsProcessFunction, "main", main, "a .js, .mjs, .cjs, .ts or .wasm file");
         }
         else if (manifest.Site is null)
         {
@@ -91,6 +93,16 @@ static class ManifestRules
         else if (manifest.Bindings.Count + manifest.Triggers.Count + manifest.Http.Routes.Count > 0)
         {
             throw new Refusal(Refusal.Invalid, "bindings, triggers and http.routes need code; set main or remove them");
+        }
+    }
+
+    static void CheckProcessFunction(AppManifest manifest)
+    {
+        if (manifest is not { HasReceipts: false, WarmUp: null, Runtime: null }
+            || manifest.Bindings.Any(one => one.Kind is BindingKind.Actor or BindingKind.Graph or BindingKind.Topic))
+        {
+            throw new Refusal(Refusal.Invalid, "a function that runs as a process cannot use receipts, warm-up, "
+                + "runtime, or bindings to actors, graphs and topics; remove them from app.conf");
         }
     }
 
