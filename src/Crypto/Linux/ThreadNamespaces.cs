@@ -1,0 +1,72 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Text;
+using static QuilActors.Crypto.Linux.SystemCall;
+
+namespace QuilActors.Crypto.Linux;
+
+/// <summary>Gives the calling thread its own network, mounts and working directory. The threads and processes that it
+/// starts inherit them, so it must not belong to the thread pool.</summary>
+static partial class ThreadNamespaces
+{
+    const int NewMounts = 0x20000, NewNetwork = 0x40000000;
+    const uint NoSetUser = 2, NoDevices = 4, BindMount = 0x1000, Recursive = 0x4000, Private = 0x40000;
+    const uint SetInterfaceFlags = 0x8914, SetInterfaceAddress = 0x8916, SetInterfaceMask = 0x891C;
+
+    /// <summary>The new network has only a loopback interface, on which anyone may bind any port.</summary>
+    public static void Enter()
+    {
+        const byte up = 1;
+        Check(unshare(NewMounts | NewNetwork), "create namespaces");
+        Check(mount("none", "/", null, Recursive | Private, null), "make the mounts private");
+        Configure(isIpv6: false, SetInterfaceFlags, InterfaceRequest("lo", [up]));
+        File.WriteAllText("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
+    }
+
+    /// <param name="alias">A different number for each address.</param>
+    public static void AddLoopbackAddress(IPAddress address, int alias)
+    {
+        const byte ipv4 = 2, loopbackIndex = 1, prefixBits = 128;
+        var bytes = address.GetAddressBytes();
+        if (address.AddressFamily == AddressFamily.InterNetworkV6)
+        {
+            // struct in6_ifreq
+            Configure(isIpv6: true, SetInterfaceAddress, [.. bytes, prefixBits, 0, 0, 0, loopbackIndex, 0, 0, 0]);
+            return;
+        }
+        var name = $"lo:{alias}";
+        Configure(isIpv6: false, SetInterfaceAddress, InterfaceRequest(name, [ipv4, 0, 0, 0, .. bytes]));
+        Configure(isIpv6: false, SetInterfaceMask, InterfaceRequest(name, [ipv4, 0, 0, 0, 255, 255, 255, 255]));
+    }
+
+    public static void Bind(string source, string target)
+        => Check(mount(source, target, null, BindMount | Recursive, null), $"mount {source}");
+
+    public static void Mount(string type, string target, string options)
+        => Check(mount(type, target, type, NoSetUser | NoDevices, options), $"mount {type} at {target}");
+
+    /// <summary><c>struct ifreq</c></summary>
+    static byte[] InterfaceRequest(string name, ReadOnlySpan<byte> value)
+    {
+        var request = new byte[40];
+        Encoding.ASCII.GetBytes(name, request);
+        value.CopyTo(request.AsSpan(16));
+        return request;
+    }
+
+    static void Configure(bool isIpv6, uint command, ReadOnlySpan<byte> request)
+    {
+        using var socket = Descriptors.IpSocket(isIpv6, isDatagram: true);
+        Check(ioctl(socket, command, request), "configure the loopback interface");
+    }
+
+    [LibraryImport(Library, SetLastError = true)]
+    private static partial int unshare(int flags);
+
+    [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int mount(string source, string target, string? type, nuint flags, string? options);
+
+    [LibraryImport(Library, SetLastError = true)]
+    private static partial int ioctl(SafeHandle socket, nuint command, ReadOnlySpan<byte> request);
+}
