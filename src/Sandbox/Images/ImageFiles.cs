@@ -1,0 +1,119 @@
+using System.Diagnostics;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text.Json;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The files of an image's folder or archive. Its streams can seek, and are closed with it.</summary>
+sealed class ImageFiles(string source) : IDisposable
+{
+    const int JsonBytesMax = 4 << 20, LinksMax = 8;
+    const long ExpandedBytesMax = 8 * IProcessSandbox.BytesMax;
+
+    readonly List<Stream> _open = [];
+    long _expandedBytes;
+
+    Dictionary<string, ArchiveEntry> Entries => field ??= ArchiveEntry.ReadTar(Expand(Own(File.OpenRead(source))))
+        .GroupBy(entry => entry.Path).ToDictionary(same => same.Key, same => same.Last());
+
+    public bool Has(string path)
+        => Directory.Exists(source) ? File.Exists(Path.Join(source, path)) : Entries.ContainsKey(path);
+
+    /// <summary>Verifies a file whose name is a digest, as in <c>blobs/sha256/HEX</c> or <c>HEX.json</c>.</summary>
+    public Stream Open(string path)
+    {
+        path = ArchiveEntry.Normalize(path);
+        var content = Find(path, LinksMax);
+        if (path.Split('/') is ["blobs", var algorithm, var hex])
+            Verify(content, $"{algorithm}:{hex}", path);
+        else if (path.Replace("sha256:", "").Split('.') is [{ Length: 64 } name, .. ([] or ["json"])])
+            Verify(content, $"sha256:{name}", path);
+        content.Position = 0;
+        return content;
+    }
+
+    public T ReadJson<T>(string path) where T : class
+    {
+        var content = Open(path);
+        try
+        {
+            return (content.Length > JsonBytesMax ? null : JsonSerializer.Deserialize<T>(content, ImageJson.Options))
+                ?? throw new JsonException("it is null or too large");
+        }
+        catch (JsonException fault)
+        {
+            throw new InvalidDataException($"{path} is invalid: {fault.Message}");
+        }
+    }
+
+    /// <summary>Decompresses to a temporary file, if the content is compressed.</summary>
+    public Stream Expand(Stream content) => ArchiveEntry.Magic(content) switch
+    {
+        [0x1F, 0x8B, ..] => Spool(new GZipStream(content, CompressionMode.Decompress, leaveOpen: true)),
+        [0x28, 0xB5, 0x2F, 0xFD] => ExpandWith("zstd", content),
+        [0xFD, 0x37, 0x7A, 0x58] => ExpandWith("xz", content),
+        _ => content,
+    };
+
+    public static void Verify(Stream content, string digest, string name)
+    {
+        content.Position = 0;
+        var actual = digest.StartsWith("sha512:", StringComparison.Ordinal)
+            ? "sha512:" + Convert.ToHexStringLower(SHA512.HashData(content))
+            : "sha256:" + Convert.ToHexStringLower(SHA256.HashData(content));
+        if (actual != digest)
+            throw new InvalidDataException($"{name} does not match its digest; save the image again");
+        content.Position = 0;
+    }
+
+    public void Dispose() => _open.ForEach(stream => stream.Dispose());
+
+    Stream Find(string path, int linksLeft)
+    {
+        if (!Has(path) || linksLeft == 0)
+            throw new InvalidDataException($"{path} is missing; save the image again");
+        if (Directory.Exists(source))
+            return Own(File.OpenRead(Path.Join(source, path)));
+        // Docker and skopeo store a layer once, and link to it from the folders of layers.
+        return Entries[path] is { Kind: EntryKind.SymbolicLink or EntryKind.HardLink } link
+            ? Find(link.LinkTarget.Replace("../", ""), linksLeft - 1) : Entries[path].Content;
+    }
+
+    FileStream ExpandWith(string name, Stream content)
+    {
+        var program = Programs.Find(name, Programs.SearchPath).FirstOrDefault()
+            ?? throw new InvalidDataException($"it is compressed with {name}; install that program, or use gzip");
+        var input = CreateTemporary();
+        content.CopyTo(input);
+        input.Flush();
+        using var process = Process.Start(
+            new ProcessStartInfo(program, ["-dcqq", input.Name]) { RedirectStandardOutput = true })!;
+        var expanded = Spool(process.StandardOutput.BaseStream);
+        process.WaitForExit();
+        return process.ExitCode == 0 ? expanded : throw new InvalidDataException($"{name} cannot decompress it");
+    }
+
+    FileStream Spool(Stream content)
+    {
+        using var owned = content;
+        var (file, buffer) = (CreateTemporary(), new byte[1 << 16]);
+        while (content.Read(buffer) is > 0 and var count)
+        {
+            if ((_expandedBytes += count) > ExpandedBytesMax)
+                throw new InvalidDataException($"its layers have more than {ExpandedBytesMax >> 30} GiB");
+            file.Write(buffer, 0, count);
+        }
+        file.Position = 0;
+        return file;
+    }
+
+    FileStream CreateTemporary() => Own(new FileStream(
+        Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Read, 0, FileOptions.DeleteOnClose));
+
+    FileStream Own(FileStream stream)
+    {
+        _open.Add(stream);
+        return stream;
+    }
+}

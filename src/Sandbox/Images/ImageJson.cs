@@ -1,0 +1,40 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The documents of the OCI image specification and of <c>docker save</c>, as far as we use them.</summary>
+static class ImageJson
+{
+    public static readonly JsonSerializerOptions Options = new()
+    {
+        PropertyNameCaseInsensitive = true,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    public sealed record Descriptor(string Digest)
+    {
+        public string Path => "blobs/" + Digest.Replace(':', '/');
+    }
+
+    /// <summary>An index, which has further manifests, or the manifest of one image.</summary>
+    public sealed record Manifest(
+        Descriptor[]? Manifests = null, Descriptor? Config = null, Descriptor[]? Layers = null);
+
+    /// <summary>The paths of one image's files, as in Docker's <c>manifest.json</c>.</summary>
+    public sealed record Parts(string Config, string[] Layers);
+
+    public sealed record Configuration(
+        string Os = "unknown", string Architecture = "", Execution? Config = null, RootFs? RootFs = null)
+    {
+        public string Platform => $"{Os}-{Architecture switch { "amd64" => "x64", "386" => "x86", var same => same }}";
+    }
+
+    public sealed record Execution(
+        string[]? Entrypoint = null, string[]? Cmd = null, string[]? Env = null, string? WorkingDir = null,
+        Dictionary<string, JsonElement>? ExposedPorts = null);
+
+    /// <param name="Digests">Of the uncompressed layers.</param>
+    public sealed record RootFs([property: JsonPropertyName("diff_ids")] string[]? Digests = null);
+}

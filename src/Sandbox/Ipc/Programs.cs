@@ -1,0 +1,49 @@
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Finds and queries the machine's programs.</summary>
+static class Programs
+{
+    public const string SystemPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    static readonly TimeSpan QueryTimeMax = TimeSpan.FromMinutes(1);
+
+    public static string SearchPath => Environment.GetEnvironmentVariable("PATH") ?? SystemPath;
+
+    public static IEnumerable<string> Folders(string searchPath)
+        => searchPath.Split(Path.PathSeparator).Where(Path.IsPathRooted).Distinct();
+
+    /// <summary>Every program of that name, in the order of the search path.</summary>
+    public static IEnumerable<string> Find(string name, string searchPath) => Folders(searchPath)
+        .Select(folder => Path.Combine(folder, OperatingSystem.IsWindows() ? name + ".exe" : name)).Where(File.Exists);
+
+    /// <summary>The lines of a program's output; null if it fails.</summary>
+    public static async Task<string[]?> QueryAsync(string program, string[] arguments, CancellationToken cancel)
+    {
+        try
+        {
+            using var process = Process.Start(new ProcessStartInfo(program, arguments)
+            {
+                // Version managers choose by the working directory.
+                WorkingDirectory = Path.GetPathRoot(program),
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            using var kill = limit.Token.Register(() => process.Kill(entireProcessTree: true));
+            limit.CancelAfter(QueryTimeMax);
+            using StreamReader output = process.StandardOutput, errors = process.StandardError;
+            var texts = await Task.WhenAll(
+                output.ReadToEndAsync(CancellationToken.None), errors.ReadToEndAsync(CancellationToken.None));
+            await process.WaitForExitAsync(CancellationToken.None);
+            cancel.ThrowIfCancellationRequested();
+            return process.ExitCode == 0 ? texts[0].Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries) : null;
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
+    }
+}
