@@ -47,7 +47,7 @@ sealed class HealthProbes(
     string[] _olderNames = [];
     TimeSpan? _leaderlessSince;
     string? _tableProblem;
-    string? _readFailure, _appsProblem;
+    string? _readFailure, _appsProblem, _processProblem;
     bool _hasRead;
 
     public enum Kind
@@ -93,6 +93,7 @@ sealed class HealthProbes(
             Leaderless = Now - _leaderlessSince,
             TableProblem = _tableProblem,
             AppsProblem = _appsProblem,
+            ProcessProblem = _processProblem,
             State = RollbackStatus.Of(system).Verdict,
             IsClockDisputed = clock.IsDisputed,
             CertificateIssues = [.. (feed.Certificates?.Invoke() ?? [])
@@ -127,7 +128,7 @@ sealed class HealthProbes(
                 _tableProblem = (table as TableHealth)?.SpaceProblem;
                 break;
             case (Kind.Apps, AppsHealth apps):
-                _appsProblem = apps.Problem;
+                (_appsProblem, _processProblem) = apps;
                 break;
             case (Kind.Blocks, BlockHealth blocks):
                 _blocks = blocks;

@@ -18,6 +18,8 @@ sealed class AppRuntime
         var members = new AppMembers(node);
         Activity = new AppActivity(system, ports);
         var channel = new AppPeerChannel(system, node, os, members, Activity);
+        LocalApps = new LocalApps(system, ports, members);
+        var processRouter = new ProcessRouter(system, new(os), LocalApps, members);
         Scope = new AppScope
         {
             System = system,
@@ -28,17 +30,26 @@ sealed class AppRuntime
             Ports = ports,
             Calls = new AppInvoker(system, runner, Activity, router, receipts, node.Ports.RandomBytes),
             Peers = channel,
+            Router = processRouter,
         };
         PeersProps = AppPeersActor.Props(node, members, channel);
         Members = new MemberQueries(system, members, channel);
+        Processes = new ProcessClient(Scope, LocalApps, members, channel);
         Verifier = new ReceiptVerifier(Scope, receipts, members);
         if (ports.Meter is { } meter)
+        {
             AppMetrics.Register(meter, Activity);
+            ProcessMetrics.Register(meter, LocalApps);
+        }
     }
 
     public AppScope Scope { get; }
 
     public AppActivity Activity { get; }
+
+    public LocalApps LocalApps { get; }
+
+    public IAppProcesses Processes { get; }
 
     public MemberQueries Members { get; }
 

@@ -6,17 +6,17 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>/user/os/apps/NAME: supervises the triggers, jobs and actor classes of an app's live version.</summary>
+/// <summary>/user/os/apps/NAME: supervises an app's triggers, jobs, actor classes and processes.</summary>
 sealed class AppSupervisor : Keeper, IInspectable
 {
     readonly AppScope _scope;
-    readonly AppActivity _activity;
+    readonly AppRuntime _runtime;
     DeployedApp _app;
     string[] _children = [];
 
-    AppSupervisor(AppScope scope, AppActivity activity, DeployedApp app)
+    AppSupervisor(AppRuntime runtime, DeployedApp app)
     {
-        (_scope, _activity, _app) = (scope, activity, app);
+        (_scope, _runtime, _app) = (runtime.Scope, runtime, app);
         Receive<AppChanged>(changed =>
         {
             _app = changed.App;
@@ -33,12 +33,12 @@ sealed class AppSupervisor : Keeper, IInspectable
         });
     }
 
-    public static Props Props(AppScope scope, AppActivity activity, DeployedApp app)
-        => NodeProps.Of(() => new AppSupervisor(scope, activity, app));
+    public static Props Props(AppRuntime runtime, DeployedApp app)
+        => NodeProps.Of(() => new AppSupervisor(runtime, app));
 
     public IReadOnlyDictionary<string, object?> Inspect()
     {
-        var usage = _activity.Usage(_app.Name) is [var one] ? one : null;
+        var usage = _runtime.Activity.Usage(_app.Name) is [var one] ? one : null;
         return new Dictionary<string, object?>
         {
             ["version"] = _app.Version,
@@ -54,10 +54,11 @@ sealed class AppSupervisor : Keeper, IInspectable
     static string ActorName(string child) => Uri.EscapeDataString(child);
 
     // A job keeps the version with which it started, so it also runs on if the live version has no code.
-    string[] WantedChildren() => _app.Manifest.Main is null ? [ToAppChild.Jobs] :
+    string[] WantedChildren() =>
     [
         ToAppChild.Jobs,
-        ToAppChild.Triggers,
+        .. _app.Manifest is { Main: null, Process: null } ? [] : new[] { ToAppChild.Triggers },
+        .. _app.Plan is null ? [] : new[] { ToAppChild.Processes },
         .. _app.Manifest.Function is null ? [] : new[] { ToAppChild.Functions },
         .. _app.Manifest.Bindings.Where(static one => one.Kind == BindingKind.Actor).Select(static one => one.Target),
     ];
@@ -75,6 +76,7 @@ sealed class AppSupervisor : Keeper, IInspectable
     {
         ToAppChild.Triggers => TriggerSupervisor.Props(_scope, _app),
         ToAppChild.Functions => FunctionSupervisor.Props(_scope),
+        ToAppChild.Processes => ProcessSupervisor.Props(_scope, _runtime.LocalApps, _app),
         ToAppChild.Jobs => JobSupervisor.Props(_scope, _app),
         _ => ActorClass.Props(_scope, _app, child),
     };

@@ -21,7 +21,8 @@ sealed record ConfirmNoApps;
 sealed record GetAppsHealth : IDeadLetterSuppression;
 
 /// <param name="Problem">Null if there is none.</param>
-sealed record AppsHealth(string? Problem);
+/// <param name="ProcessProblem">See <see cref="LocalApps.Problem"/>.</param>
+sealed record AppsHealth(string? Problem, string? ProcessProblem = null);
 
 /// <summary>The part of /user/os that starts /user/os/apps when the first app appears.</summary>
 sealed class AppsStarter(IActorContext context, ServicesSettings node)
@@ -53,7 +54,7 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node)
                 sender.Tell(new NotRunning());
                 return true;
             case GetAppsHealth:
-                sender.Tell(new AppsHealth(Problem()));
+                sender.Tell(new AppsHealth(Problem(), _runtime?.LocalApps.Problem));
                 return true;
             case ConfirmNoApps:
                 Background.Pipe(() => HasNoAppsAsync(context.Child("services")), sender, failure: _ => false);

@@ -93,6 +93,7 @@ sealed class AppsSupervisor : Keeper, IInspectable
             return;
         _directory.IsComplete = true;
         _runtime.Activity.Prune(_newestSerial);
+        _runtime.LocalApps.Prune(_newestSerial);
     }
 
     void Update(DeployedApp app)
@@ -111,7 +112,7 @@ sealed class AppsSupervisor : Keeper, IInspectable
     /// stays on its version meanwhile. Disabling it or making it private never waits.</summary>
     bool MustLoadFirst(DeployedApp app)
         => app is { IsDisabled: false, Manifest: { IsWasm: true, IsJavaScript: false } }
-            && _directory.Find(app.Name) is { IsDisabled: false } served
+            && _directory.Find(app.Name) is { IsDisabled: false, Plan: null } served
             && served.Serial == app.Serial && served.Version != app.Version
             && (app.Manifest.Http.IsPublic || !served.Manifest.Http.IsPublic)
             && _runtime.Activity.Usage(app.Name) is [{ Calls: > 0 }];
@@ -119,17 +120,22 @@ sealed class AppsSupervisor : Keeper, IInspectable
     void Switch(DeployedApp app)
     {
         _loading.Remove(app.Name);
-        if (_directory.Find(app.Name)?.Serial == app.Serial)
+        var isKnown = _directory.Find(app.Name)?.Serial == app.Serial;
+        _directory.Set(app);
+        if (isKnown)
             Find(app.Name)?.Tell(new AppChanged(app));
         else
             Release(app.Name);
-        _directory.Set(app);
         _newestSerial = Math.Max(_newestSerial, app.Serial);
         Start(app.Name);
     }
 
     void Start(string name)
-        => Keep(name, () => AppSupervisor.Props(_runtime.Scope, _runtime.Activity, _directory.Find(name)!));
+    {
+        Keep(name, () => AppSupervisor.Props(_runtime, _directory.Find(name)!));
+        if (_directory.Find(name)!.Plan is not null)
+            Keep(LeaseRenewer.Name, () => LeaseRenewer.Props(_runtime.Scope, _runtime.LocalApps));
+    }
 
     sealed record Retry;
 

@@ -17,5 +17,12 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     /// <summary>The most calls of one app's jobs that run at once.</summary>
     public int JobSlots { get; init; } = 1;
 
+    /// <summary>Null on a node that runs no process apps.</summary>
+    public Lazy<ProcessPorts>? Processes { get; init; }
+
     public Meter? Meter { get; init; }
 }
+
+/// <summary>What a node needs to run the instances of process apps.</summary>
+/// <param name="FreeMemory">The bytes that further processes could use.</param>
+sealed record ProcessPorts(IProcessSandbox Sandbox, IInstanceLinks Links, IAppArchives Archives, Func<long> FreeMemory);

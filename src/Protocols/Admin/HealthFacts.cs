@@ -35,6 +35,9 @@ sealed record HealthFacts
     /// <summary>Why the node keeps failing to run apps; null if it does not.</summary>
     public string? AppsProblem { get; init; }
 
+    /// <summary>An instance of a process app that cannot run; null if there is none.</summary>
+    public string? ProcessProblem { get; init; }
+
     public StateVerdict State { get; init; } = StateVerdict.Intact;
 
     public bool IsClockDisputed { get; init; }

@@ -67,6 +67,8 @@ static class HealthModel
             yield return Warning(Finality, $"finality is delayed: {final.Reason}", "see `quil shard members`");
         if (facts.AppsProblem is { } problem)
             yield return Warning(Apps, problem, "check this machine's free memory and disk space; " + SeeLog);
+        else if (facts.ProcessProblem is { } failing)
+            yield return Warning(Apps, failing, "see `quil app ps` and `quil app logs` of that app");
         var (accepted, missed) = facts.RecentProofs;
         // With many members or long slots, a node has only a few turns in the window.
         if (missed >= Math.Min(MissedProofsMin, ProofWindow / facts.ProofInterval / 2) && missed > accepted)

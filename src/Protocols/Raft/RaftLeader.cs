@@ -42,7 +42,15 @@ sealed class RaftLeader
     /// <summary>Backpressure: uncommitted entries fill over a quarter of the log tail kept for followers.</summary>
     public bool IsBacklogged => _groups.Sum(group => group.Bytes) > TableLimits.TailBytesMax / 4;
 
+    /// <summary>The active members, whether or not they vote yet.</summary>
+    public IReadOnlyList<Bytes32> Members => _replica.Members.Active is { Count: > 0 } active ? [.. active] : _voters;
+
     TimeSpan Now => _replica.Now;
+
+    /// <summary>Whether a member has answered this leader within the election timeout.</summary>
+    public bool IsReachable(Bytes32 member) => member == _replica.Self
+        || (_followers.GetValueOrDefault(member) is { Match: not null } follower
+            && Now - follower.LastContact < TableLimits.Election);
 
     /// <param name="result">The rows with these changes applied.</param>
     /// <param name="done">Gets true once committed, or false if leadership ended and the outcome is unknown.</param>

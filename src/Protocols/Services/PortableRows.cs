@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
@@ -24,6 +25,7 @@ static class PortableRows
 
     /// <summary>Whether the row also changes while nobody uses the account.</summary>
     public static bool IsBookkeeping(Row row) => row.Key == TableTransaction.CounterKey
+        || row.Key.StartsWith(MemberLeases.Prefix, StringComparison.Ordinal)
         || Alarms.KindOf(row.Key) is not null || row.Key.StartsWith(BrokerRows.Hubs, StringComparison.Ordinal);
 
     /// <summary>Advances the counter, so that fencing tokens and sequence numbers keep rising.</summary>

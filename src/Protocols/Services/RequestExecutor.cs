@@ -194,6 +194,7 @@ sealed class RequestExecutor(
         FindTags = (tx, resource, key) => TagConditions.Find(tx, call, resource, key),
         FindExecutionRoles = FunctionRoles.OfUser,
         FindAppPolicy = AppKeys.PolicyOf,
+        FindMembers = () => new(lead.Members.Count, [.. lead.Members.Where(lead.IsReachable)]),
         RootKey = RootKey,
         Origin = call?.Origin ?? "",
         LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),

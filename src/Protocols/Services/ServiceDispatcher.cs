@@ -39,6 +39,7 @@ static class ServiceDispatcher
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
             (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
             (FileCleanup.Service, _) => new FileCleanup(tx, input).Run(call.Action),
+            (ProcessCalls.Service, _) => new ProcessService(tx, input).Run(call.Action),
             ("app-actors", _) => new ActorStateService(tx, input).Run(call.Action),
             ("app-triggers", _) => new TriggerService(tx, input).Run(call.Action),
             ("app-jobs", _) => new JobService(tx, input).Run(call.Action),
@@ -79,6 +80,8 @@ static class ServiceDispatcher
             ActorStateService.Alarm => ActorStateService.OnAlarm,
             TriggerService.Alarm => TriggerService.OnAlarm,
             FunctionRoles.Alarm => VersionRetention.OnRoleAlarm,
+            MemberLeases.Alarm => ProcessService.OnLeaseAlarm,
+            ProcessRows.PlacementAlarm => ProcessService.OnPlacementAlarm,
             JobService.Alarm => JobService.OnAlarm,
             _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
         };
@@ -109,7 +112,7 @@ static class ServiceDispatcher
 sealed partial class RowJson : JsonSerializerContext
 {
     public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)
-        ?? IamJson.Default.GetTypeInfo(type)
+        ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? FunctionJson.Default.GetTypeInfo(type)!;

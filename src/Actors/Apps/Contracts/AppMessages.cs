@@ -30,7 +30,8 @@ sealed record PeerResponse(ReadOnlyMemory<byte> Payload) : IDeadLetterSuppressio
 sealed record ToAppChild(string App, long Serial, string Child, object Message) : IDeadLetterSuppression
 {
     // The name of a class cannot contain a hyphen.
-    public const string Triggers = "app-triggers", Jobs = "app-jobs", Functions = "app-functions";
+    public const string Triggers = "app-triggers", Jobs = "app-jobs", Functions = "app-functions",
+        Processes = "app-processes";
 }
 
 /// <summary>To /user/os. Answer: <see cref="AppScope"/>, or <see cref="NotRunning"/> on a node without apps.</summary>

@@ -30,6 +30,8 @@ sealed class AppScope
 
     public required IAppPeers Peers { get; init; }
 
+    public required IProcessRouter Router { get; init; }
+
     TableClient Table => field ??= new(Os) { OutwaitsOutages = true };
 
     /// <inheritdoc cref="TableClient.AskAsync"/>

@@ -10,7 +10,10 @@ interface IProcessRouter
     /// <summary>Takes a ready web instance of this node, without waiting. A forwarded request uses only this.</summary>
     IInstanceUse? TryEnter(DeployedApp app);
 
-    /// <summary>Completes at once if an instance is ready. Otherwise it wakes the app if necessary, and waits.</summary>
+    /// <summary>The app's database, if this node is its primary and is replicating it.</summary>
+    IDatabaseSession? FindDatabase(DeployedApp app);
+
+    /// <summary>Completes at once if an instance is ready. Otherwise it waits, and wakes a sleeping app.</summary>
     /// <param name="failed">The route on which this request has just failed to reach the app. Others are tried first,
     /// and then that one again after a pause. All attempts share one deadline.</param>
     /// <exception cref="Refusal">No instance became ready (<see cref="Refusal.Unavailable"/>), or too many requests

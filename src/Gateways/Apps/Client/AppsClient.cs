@@ -43,6 +43,10 @@ sealed class AppsClient(IActorRef os, AppPorts ports)
         }
     }
 
+    public async ValueTask<IProcessRouter> RouterAsync() => (_runtime ?? await StartAsync()).Scope.Router;
+
+    public async Task<IAppProcesses> ProcessesAsync() => (await StartAsync()).Processes;
+
     /// <summary>Reads the merged log of an app that exists.</summary>
     public async Task<AppLogPage> ReadLogsAsync(AppLogQuery query, CancellationToken cancel)
         => await (await StartAsync()).Members.ReadLogsAsync(query).WaitAsync(cancel);

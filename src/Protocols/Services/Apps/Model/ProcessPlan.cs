@@ -23,8 +23,8 @@ sealed record ProcessPlan
 
     public bool IsAsleep { get; init; }
 
-    /// <summary>The members that ran its web instances when it fell asleep, and so have its files.</summary>
-    public ImmutableList<Bytes32> SleptOn { get => field ?? []; init; }
+    /// <summary>The members that last ran its web instances. They have its files, so they are preferred.</summary>
+    public ImmutableList<Bytes32> LastMembers { get => field ?? []; init; }
 
     public ImmutableList<Decline> Declines { get => field ?? []; init; }
 
@@ -36,6 +36,29 @@ sealed record ProcessPlan
 
     /// <summary>Whether the instance belongs to the rollout, which fails if the instance does.</summary>
     public bool IsCandidate(AppInstance instance) => instance.Generation == Rollout?.Generation;
+
+    /// <summary>The rollout's instances that have a member. The others do not delay it.</summary>
+    public IEnumerable<AppInstance> Candidates() => Instances.Where(one => IsCandidate(one) && one.Member is not null);
+
+    /// <summary>One that has started keeps this place, so that only one runs the release command.</summary>
+    public AppInstance? FirstCandidate() => Candidates().MinBy(one => one.Goal != InstanceGoal.Run);
+
+    /// <summary>The only instance that may have the database open.</summary>
+    public AppInstance? Primary() => Instances.Find(one => one.OwnsDatabase && one.Goal != InstanceGoal.Prepare);
+
+    public IEnumerable<Bytes32> Members() => Instances.Select(one => one.Member).OfType<Bytes32>().Distinct();
+
+    /// <summary>Adds an instance, or replaces the one with its id.</summary>
+    public ProcessPlan With(AppInstance instance) => this with
+    {
+        Instances = Find(instance.Id) is { } old ? Instances.Replace(old, instance) : Instances.Add(instance),
+    };
+
+    public ProcessPlan Without(AppInstance instance) => this with { Instances = Instances.Remove(instance) };
+
+    /// <summary>An instance that may have started stays until its member has stopped it, or is lost.</summary>
+    public ProcessPlan Retire(AppInstance instance) => instance.Goal == InstanceGoal.Prepare ? Without(instance)
+        : With(instance with { Goal = InstanceGoal.Stop });
 }
 
 /// <summary>The instances that one rollout starts, and those that later replace them.</summary>
@@ -43,7 +66,11 @@ sealed record ProcessPlan
 sealed record Generation(long Id, int Version, bool HasDatabase);
 
 /// <summary>A deploy, rollback, restart or change of secrets that is under way.</summary>
-sealed record Rollout(Generation Generation, RolloutStep Step, bool RunsRelease);
+sealed record Rollout(Generation Generation, RolloutStep Step, bool RunsRelease)
+{
+    /// <summary>A random number of the one attempt that may run the release command.</summary>
+    public long? ReleaseClaim { get; init; }
+}
 
 enum RolloutStep
 {
@@ -56,7 +83,7 @@ enum RolloutStep
     Starting,
 }
 
-/// <summary>One sandbox, which is restarted in place. An instance that moves gets a new id.</summary>
+/// <summary>One sandbox, which is restarted in place. If its member is lost, a new instance replaces it.</summary>
 /// <param name="Number">Counts from 1 within its type and generation.</param>
 sealed record AppInstance(long Id, Generation Generation, string Type, int Number)
 {
@@ -84,9 +111,11 @@ sealed record AppInstance(long Id, Generation Generation, string Type, int Numbe
     /// <summary>Whether it holds the lease and opens the database, which the app's other instances then share.
     /// </summary>
     public bool OwnsDatabase => Generation.HasDatabase && (IsWeb || IsExclusive);
+
+    public bool SharesDatabase => Generation.HasDatabase && !OwnsDatabase;
 }
 
-/// <summary>What the leader asks of an instance. It only advances.</summary>
+/// <summary>What the leader asks of an instance.</summary>
 enum InstanceGoal { Prepare, Run, Stop }
 
 enum InstanceState
@@ -116,7 +145,7 @@ sealed record InstanceStatus(InstanceState State)
 
     public int Restarts { get; init; }
 
-    /// <summary>The latest failure, as in <c>CrashLoop: web.1 exited with code 1</c>, until it has run steadily.
+    /// <summary>The latest failure, as in <c>Exited: web.1 exited with code 1</c>, until it has run steadily.
     /// </summary>
     public string? Error { get; init; }
 
@@ -125,5 +154,5 @@ sealed record InstanceStatus(InstanceState State)
 }
 
 /// <summary>A member gets no further instance of a generation for a while.</summary>
-/// <param name="Reason">Begins with the member's name.</param>
-sealed record Decline(Bytes32 Member, long Generation, string Reason, long Until);
+/// <param name="Node">The member's name.</param>
+sealed record Decline(Bytes32 Member, string Node, long Generation, string Reason, long Until);

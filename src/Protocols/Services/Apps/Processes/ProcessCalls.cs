@@ -31,31 +31,39 @@ static class ProcessCalls
 
     public static Call Wake(string app) => Of(nameof(Wake), new(app)).Idempotent();
 
-    /// <summary>Adds an instance for a one-off command. <see cref="ReadNumber"/> gives its id.</summary>
+    /// <summary>Adds an instance for a one-off command. The response is a <see cref="OneOffTicket"/>.</summary>
     public static Call AddOneOff(string app, bool isExclusive)
         => Of(nameof(AddOneOff), new(app) { IsExclusive = isExclusive });
+
+    public static Call StopOneOff(string app, long instance)
+        => Of(nameof(StopOneOff), new(app) { Id = instance }).Idempotent();
 
     /// <summary>Renews the lease under which a member holds all its instances.</summary>
     public static Call Renew(Bytes32 member) => Of(nameof(Renew), new("") { Member = member });
 
     /// <param name="output">The last lines of an instance that has failed.</param>
-    public static Call Report(string app, long instance, InstanceStatus status, IReadOnlyList<string>? output = null)
-        => Of(nameof(Report), new(app) { Id = instance, Status = status, Output = output });
+    public static Call Report(ProcessRequest instance, InstanceStatus status, IReadOnlyList<string>? output = null)
+        => Of(nameof(Report), instance with { Status = status, Output = output });
 
     /// <summary>The response is the deployed app with the version and secrets of this instance.</summary>
-    public static Call GetApp(string app, long instance) => Of(nameof(GetApp), new(app) { Id = instance });
+    public static Call GetApp(ProcessRequest instance) => Of(nameof(GetApp), instance);
 
-    /// <summary>Takes the lease of the database. <see cref="ReadNumber"/> gives the fencing token.</summary>
-    public static Call Acquire(string app, long instance) => Of(nameof(Acquire), new(app) { Id = instance });
+    /// <summary>Precedes each start of a candidate or a primary. The response is a <see cref="LaunchPermit"/>.
+    /// </summary>
+    /// <param name="claim">See <see cref="Rollout.ReleaseClaim"/>.</param>
+    public static Call Launch(ProcessRequest instance, long claim)
+        => Of(nameof(Launch), instance with { Claim = claim });
 
-    /// <summary>Completes the instance's rollout and runs another call, in one transaction. The response is that
-    /// call's.</summary>
-    public static Call Switch(string app, long instance, Call migration)
-        => Of(nameof(Switch), new(app) { Id = instance, Migration = migration }).Idempotent(migration.IsIdempotent);
+    /// <summary>Completes the instance's rollout.</summary>
+    /// <param name="migration">The staged changes of the database, which are committed with it.</param>
+    public static Call Switch(ProcessRequest instance, byte[]? migration)
+        => Of(nameof(Switch), instance with { Migration = migration });
 
-    public static RolloutProgress ReadProgress(Answer answer) => ProcessJson.Default.Decode<RolloutProgress>(answer);
+    public static RolloutProgress ReadProgress(Answer answer) => Read<RolloutProgress>(answer);
 
-    public static long ReadNumber(Answer answer) => (long)answer.Open()["Number"]!;
+    public static T Read<T>(Answer answer) => ProcessJson.Default.Decode<T>(answer);
+
+    public static Refusal PlanChanged() => new(Outdated, "the app was changed");
 
     static Call Of(string action, ProcessRequest request)
         => new(Service, action, Call.Root, "", ProcessJson.Default.Encode(request));
@@ -75,12 +83,27 @@ sealed record ProcessRequest(string App)
 
     public Bytes32 Member { get; init; }
 
+    /// <summary>The member's name.</summary>
+    public string? Node { get; init; }
+
     public InstanceStatus? Status { get; init; }
 
     public IReadOnlyList<string>? Output { get; init; }
 
-    public Call? Migration { get; init; }
+    public long Claim { get; init; }
+
+    public byte[]? Migration { get; init; }
+
+    /// <summary>Identifies an instance in the calls that its member makes.</summary>
+    public static ProcessRequest Of(string app, AppInstance instance, string node)
+        => new(app) { Id = instance.Id, Member = instance.Member!.Value, Node = node };
 }
+
+/// <param name="Token">The fencing token, if the instance opens the database.</param>
+sealed record LaunchPermit(bool RunsRelease, long Token);
+
+/// <param name="Revision">The first revision of the app whose plan may have the instance.</param>
+sealed record OneOffTicket(long Serial, long Revision, AppInstance Instance);
 
 /// <param name="Step">Null once it has ended.</param>
 sealed record RolloutProgress(long Id, int Version, RolloutStep? Step)

@@ -12,6 +12,10 @@ namespace QuilActors.Protocols.Services.Apps;
 [JsonSerializable(typeof(ProcessPlan))]
 [JsonSerializable(typeof(ProcessRequest))]
 [JsonSerializable(typeof(RolloutProgress))]
+[JsonSerializable(typeof(LaunchPermit))]
+[JsonSerializable(typeof(OneOffTicket))]
+[JsonSerializable(typeof(InstanceRequest))]
+[JsonSerializable(typeof(InstanceResponse))]
 sealed partial class ProcessJson : JsonSerializerContext;
 
 sealed class MemberKeyConverter : JsonConverter<Bytes32>

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
@@ -18,16 +19,15 @@ static class AppFeed
 
     /// <summary>Stores the app under a new revision.</summary>
     public static AppRow Save(TableTransaction tx, AppRow app)
-    {
-        app = Advance(tx, app);
-        tx.Put(AppRows.Prefix + app.Name, app);
-        tx.Put(IndexKey(app), app.Name);
-        return app;
-    }
+        => Store(tx, app with { Changed = tx.Now, SettingsRevision = null });
+
+    /// <summary>Like <see cref="Save"/>, after a change of only its plan.</summary>
+    public static void Republish(TableTransaction tx, AppRow app)
+        => Store(tx, app with { SettingsRevision = app.SettingsRevision ?? app.Revision });
 
     public static AppRow Remove(TableTransaction tx, AppRow app)
     {
-        app = Advance(tx, app);
+        app = Advance(tx, app with { Changed = tx.Now });
         tx.Remove(AppRows.Prefix + app.Name);
         tx.Put(RemovalKey, app.Revision);
         return app;
@@ -56,7 +56,9 @@ static class AppFeed
         (long)output["Revision"]!, [.. output["Changed"]!.AsArray().Select(app => ReadApp(app!.AsObject()))],
         output["Names"]?.AsArray().Select(name => (string)name!).ToHashSet(), (bool)output["HasMore"]!);
 
-    public static JsonObject Write(TableTransaction tx, AppRow app, int number)
+    /// <param name="secrets">Null for the app's current ones.</param>
+    public static JsonObject Write(
+        TableTransaction tx, AppRow app, int number, Dictionary<string, string>? secrets = null)
     {
         var version = AppRows.Version(tx, app.Serial, number);
         // A leader of an earlier release lets IAM delete the user. One such app must not stop the whole feed.
@@ -72,7 +74,8 @@ static class AppFeed
             ["Manifest"] = manifest,
             ["EarlierSites"] = manifest[nameof(AppManifest.Site)] is null ? null
                 : EarlierSiteFeed.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
-            ["Secrets"] = AppSecrets.Of(tx, app).ToJson(),
+            ["Secrets"] = (secrets ?? AppSecrets.Of(tx, app)).ToJson(),
+            ["Plan"] = tx.Rows[ProcessRows.PlanKey(app.Serial)] is { } plan ? JsonNode.Parse(plan) : null,
             ["User"] = Signer.Write(principal, ""),
         };
     }
@@ -87,6 +90,7 @@ static class AppFeed
             Revision = app.Revision,
             IsDisabled = app.IsDisabled,
             Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
+            Plan = output["Plan"]?.Deserialize(ProcessJson.Default.ProcessPlan),
             EarlierSites = [.. output["EarlierSites"]?.AsArray().Select(EarlierSiteFeed.Read) ?? []],
             Secrets = RegistryJson.From<Dictionary<string, string>>(output["Secrets"]),
             User = Signer.Read(output["User"]!.AsObject())
@@ -109,10 +113,18 @@ static class AppFeed
         return (changed, latest);
     }
 
+    static AppRow Store(TableTransaction tx, AppRow app)
+    {
+        app = Advance(tx, app);
+        tx.Put(AppRows.Prefix + app.Name, app);
+        tx.Put(IndexKey(app), app.Name);
+        return app;
+    }
+
     static AppRow Advance(TableTransaction tx, AppRow app)
     {
         tx.Remove(IndexKey(app));
-        app = app with { Revision = tx.NextNumber(), Changed = tx.Now };
+        app = app with { Revision = tx.NextNumber() };
         tx.Put(RevisionKey, app.Revision);
         tx.Wake(Topic);
         return app;

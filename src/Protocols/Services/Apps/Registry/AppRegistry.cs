@@ -21,7 +21,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         nameof(AppCalls.Check) => Check(),
         nameof(AppCalls.Deploy) => RegistryJson.ToNode(Deploy()),
         nameof(AppCalls.Rollback) => RegistryJson.ToNode(Rollback(App(UpdateCode))),
-        nameof(AppCalls.SetDisabled) => Save(App(UpdateSettings) with { IsDisabled = input.Flag("IsDisabled") }),
+        nameof(AppCalls.SetDisabled) => SetDisabled(App(UpdateSettings), input.Flag("IsDisabled")),
         nameof(AppCalls.SetSecret) => SetSecret(App(UpdateSettings)),
         nameof(AppCalls.Remove) => RegistryJson.ToNode(Remove(App("DeleteFunction"))),
         nameof(AppCalls.Describe) => RegistryJson.ToNode(Describe(App("GetFunction"))),
@@ -34,7 +34,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     static void RequireRevision(AppRow app, long? expected)
     {
-        if (expected is not null && expected != app.Revision)
+        if (expected < (app.SettingsRevision ?? app.Revision) || expected > app.Revision)
             throw new Refusal(AppCalls.RevisionChanged, $"the app '{app.Name}' was changed meanwhile; try again");
     }
 
@@ -61,7 +61,10 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     JsonObject Check()
     {
-        Deploy();
+        // A rollout would find a conflict of hosts or triggers only at its end.
+        if (Deploy() is { Rollout: not null } update
+            && new ProcessRollouts(tx, update.App.Serial) is { Plan.Rollout: not null } rollouts)
+            rollouts.Switch();
         throw new Refusal(AppCalls.CheckPassed, "the deploy would succeed");
     }
 
@@ -91,7 +94,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Lease = lease,
         };
         tx.Put(AppRows.ManifestKey(version.ManifestId), manifest);
-        return new VersionSwitch(tx, app with { LastVersion = version.Number }).Activate(version, manifest);
+        return new ProcessRollouts(tx, app.Serial)
+            .Activate(app with { LastVersion = version.Number }, version, manifest, options);
     }
 
     /// <summary>Answers a deploy whose lease is gone, because an earlier attempt succeeded or because it expired.
@@ -100,8 +104,10 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     {
         if (app is null || AppRows.Versions(tx, app.Serial).Find(one => one.Lease == lease) is not { } version)
             throw new Refusal(AppCalls.Conflict, "the upload has expired; deploy again");
-        return new(app with { Version = version.Number }, AppRows.Manifest(tx, app.Serial, version.Number), [])
+        var manifest = AppRows.Manifest(tx, app.Serial, version.Number);
+        return new(app with { Version = version.Number }, manifest, [])
         {
+            Rollout = manifest.Process is null ? null : version.ManifestId,
             AffectsBuckets = true,
         };
     }
@@ -124,20 +130,26 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     {
         RequireRevision(app, Revision);
         var number = Version ?? VersionRetention.RollbackTarget(app, AppRows.Versions(tx, app.Serial));
-        return new VersionSwitch(tx, app)
-            .Activate(AppRows.Version(tx, app.Serial, number), AppRows.Manifest(tx, app.Serial, number));
+        return new ProcessRollouts(tx, app.Serial).Activate(
+            app, AppRows.Version(tx, app.Serial, number), AppRows.Manifest(tx, app.Serial, number), deploy: null);
     }
 
     JsonObject SetSecret(AppRow app)
     {
         var secrets = AppSecrets.With(AppSecrets.Of(tx, app), AppRows.Manifest(tx, app),
             input.Required("Secret"), input.Text("Value", int.MaxValue));
-        AppSecrets.Save(tx, app, secrets);
-        return Save(app);
+        return RegistryJson.ToNode(new ProcessRollouts(tx, app.Serial).SetSecrets(secrets));
     }
 
-    JsonObject Save(AppRow app)
-        => RegistryJson.ToNode(new AppUpdate(AppFeed.Save(tx, app), AppRows.Manifest(tx, app), []));
+    JsonObject SetDisabled(AppRow app, bool isDisabled)
+    {
+        AppFeed.Save(tx, app with { IsDisabled = isDisabled });
+        var rollouts = new ProcessRollouts(tx, app.Serial);
+        if (isDisabled)
+            rollouts.Fail("Cancelled: the app was disabled");
+        rollouts.Commit();
+        return RegistryJson.ToNode(new AppUpdate(rollouts.App, AppRows.Manifest(tx, app), []));
+    }
 
     AppUpdate Remove(AppRow app)
     {

@@ -21,6 +21,20 @@ static class AppSecrets
     public static void Save(TableTransaction tx, AppRow app, Dictionary<string, string> secrets)
         => tx.Put(KeyOf(app), secrets);
 
+    /// <summary>The secrets that a rollout tries out; null if it changes none.</summary>
+    public static Dictionary<string, string>? Staged(TableTransaction tx, AppRow app)
+        => tx.Get<Dictionary<string, string>>(StagedKeyOf(app));
+
+    public static void Stage(TableTransaction tx, AppRow app, Dictionary<string, string> secrets)
+        => tx.Put(StagedKeyOf(app), secrets);
+
+    public static void Unstage(TableTransaction tx, AppRow app, bool keeps)
+    {
+        if (keeps && Staged(tx, app) is { } secrets)
+            Save(tx, app, secrets);
+        tx.Remove(StagedKeyOf(app));
+    }
+
     /// <summary>Validates a change and returns the resulting secrets.</summary>
     /// <param name="value">Null removes the secret.</param>
     public static Dictionary<string, string> With(
@@ -70,4 +84,6 @@ static class AppSecrets
     }
 
     static string KeyOf(AppRow app) => AppRows.RegistryPrefix(app.Serial) + "secrets";
+
+    static string StagedKeyOf(AppRow app) => AppRows.RegistryPrefix(app.Serial) + "staged-secrets";
 }

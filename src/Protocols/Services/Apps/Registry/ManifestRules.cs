@@ -20,7 +20,10 @@ static class ManifestRules
         Require(AppNames.IsValid(manifest.Name), "name", manifest.Name,
             $"1 to {AppNames.CharsMax} lower-case letters, digits and hyphens, without a hyphen at either end");
         CheckSize(manifest);
-        CheckMain(manifest);
+        if (manifest.Process is { } process)
+            CheckProcess(manifest, process);
+        else
+            CheckMain(manifest);
         if (manifest.Site is { } site)
             CheckSite(site, manifest.Main);
         if (manifest.IsProcessFunction)
@@ -30,8 +33,9 @@ static class ManifestRules
         foreach (var binding in manifest.Bindings)
             CheckBinding(binding, $"bindings.{binding.Name}");
         foreach (var trigger in manifest.Triggers)
-            CheckTrigger(trigger);
-        CheckLimits(manifest.Limits);
+            CheckTrigger(trigger, manifest.Process is not null);
+        CheckLimits(manifest.Limits, manifest.Process is null ? AppLimits.Highest
+            : AppLimits.Highest with { MemoryBytes = AppProcess.MemoryBytesMax });
     }
 
     /// <summary>Checks that the code has the handlers and classes that the settings rely on.</summary>
@@ -106,6 +110,48 @@ static class ManifestRules
         }
     }
 
+    static void CheckProcess(AppManifest manifest, AppProcess process)
+    {
+        (string Key, bool IsSet)[] wasmOnly =
+        [
+            ("main", manifest.Main is not null), ("receipts", manifest.HasReceipts),
+            ("warm-up", manifest.WarmUp is not null), ("runtime", manifest.Runtime is not null),
+            ("limits.fuel", manifest.Limits.Fuel != AppLimits.Default.Fuel),
+            ("a binding to an actor, graph or topic",
+                manifest.Bindings.Any(one => one.Kind is BindingKind.Actor or BindingKind.Graph or BindingKind.Topic)),
+        ];
+        if (Array.Find(wasmOnly, one => one.IsSet).Key is { } key)
+            throw new Refusal(Refusal.Invalid, $"{key} is for Wasm apps, and this is a process app; remove it");
+        if (!process.HasWeb && (process.Workers.Count == 0 || process.HasDatabase || manifest.Triggers.Count > 0))
+            throw new Refusal(Refusal.Invalid, "this app needs a web process, such as `web: npm start` in a Procfile");
+        CheckCommands(process);
+        Require(process.Health is null || IsUrlPath(process.Health),
+            "process.health", $"{process.Health}", "a path such as \"/up\"");
+        Require(process.Idle is null or { TotalSeconds: >= 1 },
+            "process.idle", $"{process.Idle}", "off, or 1 s or more");
+        var (count, most) = (process.Instances ?? 1, ProcessRules.InstancesPerAppMax - process.Workers.Count);
+        Require(count >= 1 && count <= most, "process.instances", $"{count}", $"1 to {most}");
+        Require(count == 1 || !process.HasDatabase,
+            "process.instances", $"{count}", "1, because one instance holds the app's database");
+    }
+
+    static void CheckCommands(AppProcess process)
+    {
+        Require(process.Workers.Count < ProcessRules.InstancesPerAppMax,
+            "the number of workers", $"{process.Workers.Count}", $"below {ProcessRules.InstancesPerAppMax}");
+        foreach (var type in process.Workers.Keys)
+        {
+            Require(Input.IsName(type, 32, "_-")
+                && type is not (AppProcess.WebType or AppProcess.ReleaseType or AppProcess.RunType), "a worker's name",
+                type, "up to 32 letters, digits, underscores and hyphens, and not web, release or run");
+        }
+        foreach (var command in new[] { process.Web, process.Release }.OfType<string>().Concat(process.Workers.Values))
+        {
+            Require(!string.IsNullOrWhiteSpace(command) && !command.Contains('\0', StringComparison.Ordinal),
+                "a command", command, "a line for /bin/sh, such as \"node server.js\"");
+        }
+    }
+
     static void CheckSite(AppSite site, string? main)
     {
         if (site.Fallback is { } fallback)
@@ -143,11 +189,14 @@ static class ManifestRules
         {
             Require(OutboundOrigin.Parse(origin) is not null,
                 "an entry of outbound", origin, "an origin such as \"https://api.example\"");
+            Require(manifest.Process is not null || manifest.IsProcessFunction
+                || OutboundOrigin.Parse(origin)!.Scheme != "tcp",
+                "an entry of outbound", origin, "HTTP or HTTPS, because only process apps have sockets");
         }
-
-        static bool IsUrlPath(string text)
-            => text is ['/', ..] and { Length: <= PatternCharsMax } && !text.Any(char.IsControl);
     }
+
+    static bool IsUrlPath(string text)
+        => text is ['/', ..] and { Length: <= PatternCharsMax } && !text.Any(char.IsControl);
 
     static void CheckEnvironment(AppManifest manifest)
     {
@@ -190,8 +239,11 @@ static class ManifestRules
     }
 
     /// <summary>Schedule expressions are checked by <see cref="TriggerSetup"/>, which needs the time.</summary>
-    static void CheckTrigger(AppTrigger trigger)
+    static void CheckTrigger(AppTrigger trigger, bool isProcess)
     {
+        Require(isProcess ? IsUrlPath(trigger.Path ?? "") : trigger.Path is null, "a trigger's path",
+            trigger.Path ?? "", isProcess ? "the path to which events are posted, such as \"/events\""
+                : "absent, because only process apps receive events by HTTP");
         Require(trigger.BatchSize is >= 1 and <= 10, "a trigger's batch size", $"{trigger.BatchSize}", "1 to 10");
         if (trigger.Kind == TriggerKind.Bucket)
             CheckBucket("triggers", trigger.Source, trigger.Prefix);
@@ -201,9 +253,8 @@ static class ManifestRules
             CheckTopic("triggers", trigger.Source);
     }
 
-    static void CheckLimits(AppLimits limits)
+    static void CheckLimits(AppLimits limits, AppLimits most)
     {
-        var most = AppLimits.Highest;
         Require(limits.Fuel > 0 && limits.Fuel <= most.Fuel, "limits.fuel", $"{limits.Fuel}", $"1 to {most.Fuel}");
         Require(limits.MemoryBytes >= MemoryBytesMin && limits.MemoryBytes <= most.MemoryBytes,
             "limits.memory", $"{limits.MemoryBytes} bytes", $"1 MiB to {most.MemoryBytes >> 20} MiB");

@@ -15,20 +15,13 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
 
     public AppUpdate Activate(AppVersionRow version, AppManifest manifest)
     {
-        var policy = AppRights.Delegate(tx, manifest);
-        var role = RoleFor(version, manifest);
-        AppSecrets.RequireUsable(tx, app, manifest);
-        if (manifest.Http.IsPublic && _old?.Http.IsPublic != true)
-            AppRights.RequireMayPublish(tx, (_old ?? manifest).FunctionName);
+        version = WithRights(version, manifest);
         ReleaseHosts();
         ClaimHosts(manifest);
-        var notes = CreateQueues(manifest);
-        if (app.IsDisabled)
-            notes.Add($"the app is disabled; `quil app enable {app.Name}` starts it");
-
+        List<string> notes = [.. CreateQueues(manifest), .. NotesOnState()];
         if (_old is not null)
             AppRows.Retire(tx, app.Serial, app.Version);
-        tx.Put(AppRows.VersionKey(app.Serial, version.Number), version with { Policy = policy, Role = role });
+        tx.Put(AppRows.VersionKey(app.Serial, version.Number), version);
         var saved = AppFeed.Save(tx, app with { Version = version.Number });
         VersionRetention.Apply(tx, saved);
         TriggerSetup.Apply(tx, app.Serial, _old, manifest);
@@ -37,8 +30,18 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
         return new(saved, manifest, notes) { AffectsBuckets = HasBucketTrigger(_old) || HasBucketTrigger(manifest) };
     }
 
+    /// <summary>Gives a version the rights and queues that it needs to start, without making it live.</summary>
+    public AppUpdate Stage(AppVersionRow version, AppManifest manifest)
+    {
+        tx.Put(AppRows.VersionKey(app.Serial, version.Number), WithRights(version, manifest));
+        return new(AppFeed.Save(tx, app) with { Version = version.Number }, manifest,
+            [.. CreateQueues(manifest), .. NotesOnState()]);
+    }
+
     public AppUpdate Remove()
     {
+        if (ProcessRows.Plan(tx, app.Serial) is not null)
+            ProcessRows.Save(tx, app.Serial, new());
         JobService.OnAppRemoved(tx, app.Serial);
         FunctionRoles.OnAppRemoved(tx, app);
         ActorSetup.Apply(tx, app.Serial, _old, null);
@@ -56,6 +59,17 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
 
     static bool HasBucketTrigger(AppManifest? manifest)
         => manifest is not null && manifest.Triggers.Any(trigger => trigger.Kind == TriggerKind.Bucket);
+
+    string[] NotesOnState() => app.IsDisabled ? [$"the app is disabled; `quil app enable {app.Name}` starts it"] : [];
+
+    AppVersionRow WithRights(AppVersionRow version, AppManifest manifest)
+    {
+        version = version with { Policy = AppRights.Delegate(tx, manifest), Role = RoleFor(version, manifest) };
+        AppSecrets.RequireUsable(tx, app, manifest);
+        if (manifest.Http.IsPublic && _old?.Http.IsPublic != true)
+            AppRights.RequireMayPublish(tx, (_old ?? manifest).FunctionName);
+        return version;
+    }
 
     VersionRole? RoleFor(AppVersionRow version, AppManifest manifest)
     {

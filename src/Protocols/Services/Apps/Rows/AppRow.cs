@@ -6,7 +6,11 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="LastVersion">The highest version so far. A number is never used twice.</param>
 /// <param name="Revision">Rises with every change, and is unique among all apps.</param>
 sealed record AppRow(
-    string Name, long Serial, int Version, int LastVersion, long Revision, long Created, long Changed, bool IsDisabled);
+    string Name, long Serial, int Version, int LastVersion, long Revision, long Created, long Changed, bool IsDisabled)
+{
+    /// <summary>If only its plan has changed since some revision, that revision.</summary>
+    public long? SettingsRevision { get; init; }
+}
 
 /// <summary>A version without its manifest. Times are milliseconds since 1970.</summary>
 /// <param name="ManifestId">Manifests of all apps are numbered in the order of their deploys.</param>

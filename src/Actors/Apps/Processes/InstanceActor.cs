@@ -1,0 +1,122 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>/user/os/apps/NAME/app-processes/web.1-ID: owns an instance's <see cref="InstanceLifecycle"/> and database
+/// actor, and reports its status until the plan shows it. Stopping the actor kills the processes.</summary>
+sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
+{
+    static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(1);
+
+    readonly AppScope _scope;
+    readonly LocalApps _apps;
+    readonly LocalInstance _instance;
+    InstanceStatus? _sent;
+    bool _isReporting, _hasEnded;
+
+    InstanceActor(AppScope scope, LocalApps apps, LocalApp app, AppInstance assigned)
+    {
+        var self = Self;
+        (_scope, _apps) = (scope, apps);
+        _instance = new(app, assigned, apps.Node, () => self.Tell(new StatusChanged(), ActorRefs.NoSender))
+        {
+            Console = assigned.IsOneOff ? new(scope.System, app.Changes) : null,
+        };
+        Receive<AppChanged>(_ => Report());
+        Receive<StatusChanged>(_ => Report());
+        Receive<Reported>(_ =>
+        {
+            _isReporting = false;
+            Timers.StartSingleTimer(nameof(Resend), new Resend(), ResendAfter);
+            Report();
+        });
+        Receive<Resend>(_ =>
+        {
+            _sent = null;
+            Report();
+        });
+        Receive<StartDatabase>(start
+            => Sender.Tell(new Status.Failure(new NotSupportedException("this node has no databases"))));
+        Receive<DatabaseLost>(lost =>
+        {
+            _instance.Lost = lost;
+            app.Changes.Notify();
+        });
+        Receive<Asked>(asked => Background.Pipe(() => ServeAsync(asked.Request), Sender,
+            success: response => new PeerResponse(ProcessJson.Default.Encode(response)),
+            failure: _ => new NotRunning()));
+        Receive<Status.Failure>(failure => throw new InvalidOperationException("the lifecycle failed", failure.Cause));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(AppScope scope, LocalApps apps, LocalApp app, AppInstance assigned)
+        => NodeProps.Of(() => new InstanceActor(scope, apps, app, assigned));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["version"] = _instance.Assigned.Generation.Version,
+        ["goal"] = _instance.Goal,
+        ["state"] = _instance.Status.State,
+        ["restarts"] = _instance.Status.Restarts,
+        ["error"] = _instance.Status.Error,
+        ["open requests"] = _instance.Endpoint?.OpenRequests,
+        ["memory bytes"] = _instance.Link?.Process.Usage.MemoryBytes,
+    };
+
+    protected override void PreStart()
+    {
+        var self = Self;
+        var lifecycle = new InstanceLifecycle(_scope, _apps, _instance,
+            token => self.Ask<IDatabaseSession>(new StartDatabase(token), ProcessRules.StartMax));
+        _instance.App.Add(_instance);
+        Background.Pipe(lifecycle.RunAsync, self, success: () => new StatusChanged());
+        Report();
+    }
+
+    protected override void PostStop() => _instance.App.Remove(_instance);
+
+    /// <summary>A database session cannot be resumed. Its actor reports its own end.</summary>
+    protected override SupervisorStrategy SupervisorStrategy() => Akka.Actor.SupervisorStrategy.StoppingStrategy;
+
+    void Report()
+    {
+        var (status, planned) = (_instance.Status, _instance.Planned);
+        if (planned is null && !_hasEnded && status.State is InstanceState.Stopped or InstanceState.Declined)
+        {
+            _hasEnded = true;
+            Context.Parent.Tell(new Ended(_instance.Assigned.Id));
+        }
+        // The plan may not show the last report yet.
+        if (planned is null || _isReporting || status == (_sent ?? planned.Status))
+            return;
+        (_isReporting, _sent) = (true, status);
+        var output = status.State == InstanceState.Crashed && _instance.IsCandidate ? _instance.LastOutput : null;
+        Background.Pipe(() => _scope.AskTableAsync(ProcessCalls.Report(_instance.Caller, status, output)), Self,
+            success: _ => new Reported());
+    }
+
+    async Task<InstanceResponse> ServeAsync(InstanceRequest request)
+        => request.Operation != InstanceOperation.Measure && _instance.Console is { } console
+            ? await console.ServeAsync(request) : new() { Usage = _instance.Link?.Process.Usage };
+
+    /// <summary>Answer: <see cref="PeerResponse"/> or <see cref="NotRunning"/>.</summary>
+    [Secret]
+    public sealed record Asked(InstanceRequest Request) : IDeadLetterSuppression;
+
+    /// <summary>To the parent: its processes have ended, and the plan no longer has it here.</summary>
+    public sealed record Ended(long Id) : IDeadLetterSuppression;
+
+    sealed record StatusChanged : IDeadLetterSuppression;
+
+    sealed record Reported : IDeadLetterSuppression;
+
+    sealed record Resend;
+
+    sealed record StartDatabase(long Token);
+}

@@ -1,0 +1,86 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The database during one run of an instance, which either owns a session or shares the owner's. Disposing
+/// discards the changes that were never attached, such as a failed migration.</summary>
+sealed class InstanceDatabase(LocalInstance instance) : IDisposable
+{
+    readonly DatabaseSlot _slot = instance.App.Database;
+    bool _hasSlot, _isAttached;
+
+    /// <summary>Null if the app has no database.</summary>
+    public IDatabaseSession? Session { get; private set; }
+
+    /// <summary>Whether the gate is shut for good, so that a graceful stop is pointless.</summary>
+    public bool IsLost => Session?.Status.Phase == DatabasePhase.Ended;
+
+    IDatabaseSession? Owned => instance.Assigned.OwnsDatabase ? Session : null;
+
+    /// <returns>False while the database is not available to this instance.</returns>
+    public bool TryTakeSlot() => !instance.Assigned.Generation.HasDatabase
+        || (_hasSlot = instance.Assigned.OwnsDatabase ? _slot.TryOwn() : (Session = _slot.TryJoin()) is not null);
+
+    public async Task OpenAsync(Func<Task<IDatabaseSession>> start)
+    {
+        if (!instance.Assigned.OwnsDatabase)
+            return;
+        Session = await start();
+        await Session.OpenAsync();
+    }
+
+    public void ThrowIfEnded()
+    {
+        if (instance.Lost is { } lost && lost.Session == Session)
+            throw new DatabaseException(lost.Fault, lost.Message);
+        if (Owned is null && Session is not null && _slot.Shared != Session)
+            throw new Refusal(ProcessCalls.Outdated, "the web instance that holds the database has stopped");
+    }
+
+    public async Task AttachAsync()
+    {
+        if (Owned is not { } session)
+            return;
+        await session.AttachAsync();
+        Share(session);
+    }
+
+    /// <returns>The changes to commit with the switch; null without a database.</returns>
+    public async Task<byte[]?> StageAsync() => Owned is { } session ? await session.StageAsync() : null;
+
+    public async Task ResumeAsync()
+    {
+        if (Owned is not { } session)
+            return;
+        await session.ResumeAsync();
+        Share(session);
+    }
+
+    /// <summary>Makes the instances that share the database stop.</summary>
+    public void Unshare()
+    {
+        if (_isAttached)
+            _slot.Shared = null;
+    }
+
+    /// <summary>Replicates the last commits, once the other instances have stopped too.</summary>
+    public async Task DetachAsync()
+    {
+        if (!_isAttached)
+            return;
+        await instance.App.Changes.UntilAsync(() => _slot.Users == 1);
+        if (!IsLost)
+            await Session!.DetachAsync();
+    }
+
+    public void Dispose()
+    {
+        Owned?.Dispose();
+        Unshare();
+        if (_hasSlot)
+            _slot.Leave();
+    }
+
+    void Share(IDatabaseSession session) => (_isAttached, _slot.Shared) = (true, session);
+}

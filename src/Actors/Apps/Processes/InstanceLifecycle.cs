@@ -1,0 +1,161 @@
+using Akka.Event;
+using QuilActors.Actors.Ports;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using Answer = QuilActors.Protocols.Os.Services.Answer;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>An instance from its assignment to its end: it prepares the files, waits for its turn, and repeats
+/// <see cref="InstanceRun"/> with backoff until the plan stops it.</summary>
+/// <param name="startDatabase">Begins a session under a fencing token.</param>
+sealed class InstanceLifecycle(
+    AppScope scope, LocalApps apps, LocalInstance instance, Func<long, Task<IDatabaseSession>> startDatabase)
+{
+    /// <summary>The code of a failure that is this member's, so that another one should try.</summary>
+    const string Declined = "Declined";
+
+    static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500), StorageWaitMax = TimeSpan.FromSeconds(30);
+
+    readonly InstanceBackoff _backoff = new();
+    readonly ChangeSignal _changes = instance.App.Changes;
+    readonly long _claim = BitConverter.ToInt64(scope.RandomBytes(sizeof(long)));
+    DeployedApp? _app;
+
+    bool IsStopping => instance.Goal == InstanceGoal.Stop;
+
+    public async Task RunAsync()
+    {
+        if (instance.Console is { } watched)
+            Background.Run(() => watched.WatchClientAsync(() => instance.Status.State == InstanceState.Pending));
+        while (!IsStopping && instance.Console?.Exit is null)
+        {
+            var failure = await TryRunAsync();
+            if (failure?.Code == Declined)
+            {
+                instance.Status = new(InstanceState.Declined) { Error = failure.Message };
+                return;
+            }
+            if (failure is not null)
+                await RecoverAsync(failure);
+        }
+        if (instance.Console is { } console)
+            await console.FinishAsync();
+        instance.Enter(InstanceState.Stopped);
+    }
+
+    /// <returns>Null if it ended as planned.</returns>
+    async Task<Refusal?> TryRunAsync()
+    {
+        try
+        {
+            var app = _app ??= await FindAppAsync();
+            await PrepareAsync(app);
+            if (instance.Goal == InstanceGoal.Prepare || instance.Assigned.IsOneOff)
+                instance.Enter(InstanceState.Prepared);
+            await _changes.UntilAsync(
+                () => IsStopping || (instance.Goal == InstanceGoal.Run && instance.Console is not { Command: null }));
+            // Other instances restart without the table, and therefore also in a partition.
+            var permit = instance.IsCandidate || instance.Assigned.OwnsDatabase
+                ? ProcessCalls.Read<LaunchPermit>(await AskAsync(ProcessCalls.Launch(instance.Caller, _claim))) : null;
+            using var database = new InstanceDatabase(instance);
+            await new InstanceRun(scope, instance, app, database, _backoff)
+                .RunAsync(permit?.RunsRelease == true, () => startDatabase(permit!.Token));
+            return null;
+        }
+        catch (Refusal refusal)
+        {
+            return refusal;
+        }
+        catch (DatabaseException failure)
+        {
+            // With the log intact, a member with a free disk can take over.
+            var canMove = failure.Fault == DatabaseFault.NoSpace && !instance.IsCandidate && instance.Console is null;
+            if (failure.Fault is DatabaseFault.Fenced or DatabaseFault.Unavailable)
+                _backoff.Reset();
+            return new(canMove ? Declined : $"Database{failure.Fault}", failure.Message);
+        }
+        catch (Exception fault) when (!Background.Stopping.IsCancellationRequested)
+        {
+            // A restart of the actor would hide the cause from whoever waits for the deploy.
+            scope.System.Log.Error(fault, "an instance of {0} failed", instance.App.Name);
+            return new(Refusal.Failed, fault.Message);
+        }
+    }
+
+    async Task RecoverAsync(Refusal failure)
+    {
+        if (instance.Console is { Command: not null } console)
+        {
+            console.Fail(failure.Message);
+            return;
+        }
+        if (failure.Code is ProcessCalls.Outdated or AppRows.NoSuchApp)
+        {
+            if (!IsStopping)
+                instance.Enter(InstanceState.Pending);
+            await _changes.UntilAsync(() => IsStopping, RetryPause);
+            return;
+        }
+        instance.App.CountFailure();
+        var error = _backoff.OnFailure($"{failure.Code}: {failure.Message}");
+        var next = instance.IsCandidate || IsStopping ? "" : $"; restarting in {_backoff.Pause.TotalSeconds} s";
+        if ((_app ?? instance.App.Current) is { } app)
+            scope.Calls.Log(app, $"[{instance.Name}] {error}{next}");
+        instance.Status = new(InstanceState.Crashed) { Restarts = instance.Status.Restarts, Error = error };
+        // The report fails the rollout, unless the switch comes first.
+        await _changes.UntilAsync(() => IsStopping || !instance.IsCandidate);
+        if (!await _changes.UntilAsync(() => IsStopping, _backoff.Pause))
+            instance.Status = instance.Status with { Restarts = instance.Status.Restarts + 1 };
+    }
+
+    async Task<DeployedApp> FindAppAsync()
+        => instance.App.Current is { } live && live.Plan?.Live == instance.Assigned.Generation ? live
+            : AppCalls.ReadApp(await AskAsync(ProcessCalls.GetApp(instance.Caller)));
+
+    async Task PrepareAsync(DeployedApp app)
+    {
+        if (scope.Ports.Processes?.Value is not { Sandbox: var sandbox } ports)
+            throw new Refusal(Declined, "this node runs no processes");
+        var process = app.Manifest.Process!;
+        if (!instance.IsAdmitted && (RuntimeMatch.Problem(process, await sandbox.SupportAsync(Background.Stopping))
+            ?? apps.Admit(instance, app.Manifest.Limits.MemoryBytes)) is { } problem)
+            throw new Refusal(Declined, problem);
+        foreach (var archive in process.Archives)
+            await UnpackAsync(ports, archive);
+    }
+
+    async Task UnpackAsync(ProcessPorts ports, AppFile archive)
+    {
+        var deadline = _changes.Now + StorageWaitMax;
+        while (true)
+        {
+            try
+            {
+                await ports.Sandbox.UnpackAsync(archive, ports.Archives, Background.Stopping);
+                return;
+            }
+            catch (Refusal refusal) when (refusal.Code != IProcessSandbox.InvalidArchive)
+            {
+                if (refusal.Code != Refusal.Unavailable || _changes.Now >= deadline)
+                    throw new Refusal(Declined, refusal.Message);
+            }
+            await PauseAsync();
+        }
+    }
+
+    /// <summary>Repeats the call for as long as the table is unavailable.</summary>
+    async Task<Answer> AskAsync(Call call)
+    {
+        Answer answer;
+        while ((answer = await scope.AskTableAsync(call)).Code == Refusal.Unavailable)
+            await PauseAsync();
+        return answer;
+    }
+
+    async Task PauseAsync()
+    {
+        if (await _changes.UntilAsync(() => IsStopping, RetryPause))
+            throw ProcessCalls.PlanChanged();
+    }
+}

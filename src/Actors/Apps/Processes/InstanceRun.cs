@@ -1,0 +1,223 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>One start of an instance: it restores the database, runs the release command, starts the process, completes
+/// the rollout, watches the process and stops it. A failure is a <see cref="Refusal"/> whose code names it, or a
+/// <see cref="DatabaseException"/>. A stop by the plan has the code <see cref="ProcessCalls.Outdated"/>.</summary>
+sealed class InstanceRun(
+    AppScope scope, LocalInstance instance, DeployedApp app, InstanceDatabase database, InstanceBackoff backoff)
+{
+    static readonly TimeSpan PortPollMin = TimeSpan.FromMilliseconds(5), RetryPause = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan IdlePoll = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A worker has no port, so it is ready once it has run for this long.</summary>
+    static readonly TimeSpan WorkerWarmUp = TimeSpan.FromSeconds(2);
+
+    readonly AppProcess _settings = app.Manifest.Process!;
+    readonly ChangeSignal _changes = instance.App.Changes;
+
+    /// <summary>Null while the current process runs.</summary>
+    volatile ProcessExit? _exit;
+
+    TimeSpan Now => _changes.Now;
+
+    public async Task RunAsync(bool runsRelease, Func<Task<IDatabaseSession>> startDatabase)
+    {
+        await UntilAsync(database.TryTakeSlot);
+        instance.Enter(runsRelease ? InstanceState.Releasing : InstanceState.Starting);
+        await database.OpenAsync(startDatabase);
+        try
+        {
+            if (runsRelease)
+                await ReleaseAsync();
+            await (instance.Console is { } console ? RunCommandAsync(console) : ServeAsync());
+        }
+        finally
+        {
+            await StopAsync();
+            await database.DetachAsync();
+        }
+    }
+
+    async Task ReleaseAsync()
+    {
+        await StartAsync(AppProcess.ReleaseType, InstanceSpecs.CommandOf(_settings, AppProcess.ReleaseType));
+        await UntilAsync(() => _exit is not null, ProcessRules.ReleaseMax);
+        if (_exit is not { IsSuccess: true })
+        {
+            throw new Refusal("ReleaseFailed", "the release command "
+                + (_exit?.Message ?? $"did not end within {ProcessRules.ReleaseMax.TotalMinutes} minutes"));
+        }
+        await StopAsync();
+        instance.Enter(InstanceState.Starting);
+    }
+
+    async Task RunCommandAsync(OneOffConsole console)
+    {
+        await StartAsync(instance.Name, console.Command!);
+        instance.Enter(InstanceState.Ready);
+        await UntilAsync(() => _exit is not null);
+        // The exit code is output too, so it waits for the command's commits.
+        await database.AttachAsync();
+        if (database.Session is { } session)
+            await session.Gate.WaitAsync();
+        console.Exit = _exit;
+    }
+
+    async Task ServeAsync()
+    {
+        var (began, isWeb) = (Now, instance.Assigned.IsWeb);
+        var link = await StartAsync(instance.Name, InstanceSpecs.CommandOf(_settings, instance.Assigned.Type));
+        await (isWeb ? AwaitCheckAsync(link, path: null) : PauseAsync(WorkerWarmUp));
+        // A candidate's changes must stay out of the log until the switch.
+        var isLive = IsLive();
+        if (isLive)
+            await database.AttachAsync();
+        if (isWeb && _settings.Health is { } health)
+            await AwaitCheckAsync(link, health);
+        Log(instance.Name, $"version {app.Version} is ready after {(Now - began).TotalSeconds:0.0} s");
+        instance.Enter(InstanceState.Ready);
+        if (!isLive)
+            await SwitchAsync();
+        instance.Endpoint = isWeb ? new(link, app.Version, _changes) : null;
+        _changes.Notify();
+        await WatchAsync(link);
+    }
+
+    async Task<IInstanceLink> StartAsync(string name, IReadOnlyList<string> command)
+    {
+        ThrowIfInterrupted();
+        Func<Task>? gate = database.Session is { } session ? session.Gate.WaitAsync : null;
+        var spec = InstanceSpecs.Of(app, command, scope.Account, instance.Node) with
+        {
+            DataFolder = database.Session?.Folder,
+            Console = instance.Console?.Open(gate),
+            OnOutput = line =>
+            {
+                instance.KeepOutput(line);
+                Log(name, line);
+            },
+        };
+        var ports = scope.Ports.Processes!.Value;
+        var link = await ports.Links.StartAsync(ports.Sandbox, spec, _settings.Port, gate, Background.Stopping);
+        (instance.Link, _exit) = (link, null);
+        Background.Run(async () =>
+        {
+            _exit = await link.Process.Exited;
+            _changes.Notify();
+        });
+        return link;
+    }
+
+    /// <param name="path">Null to wait only for the port.</param>
+    async Task AwaitCheckAsync(IInstanceLink link, string? path)
+    {
+        var began = Now;
+        while (await link.ProbeAsync(path, Background.Stopping) is { } problem)
+        {
+            // Polling adds at most a few percent to the time that a start takes.
+            await PauseAsync(path is null ? PortPollMin + ((Now - began) / 50) : RetryPause);
+            if (Now - began < ProcessRules.StartMax)
+                continue;
+            var limit = $"within {ProcessRules.StartMax.TotalSeconds} s";
+            throw path is null
+                ? new Refusal("NotListening",
+                    $"{instance.Name} did not listen on port {_settings.Port} {limit}; make it use the variable PORT")
+                : new Refusal("Unhealthy", $"{instance.Name} did not pass its health check {limit}: {problem}");
+        }
+    }
+
+    /// <summary>Returns once its generation is live.</summary>
+    async Task SwitchAsync()
+    {
+        var call = ProcessCalls.Switch(instance.Caller, await database.StageAsync());
+        while (true)
+        {
+            await WhileRunningAsync(
+                () => IsLive() || (instance.Plan is { } plan && RolloutRules.MaySwitch(plan, instance.Assigned.Id)));
+            if (IsLive() || await scope.AskTableAsync(call) is not { IsRefusal: true } answer)
+                break;
+            if (answer.Code is not (Refusal.Unavailable or ProcessCalls.Outdated))
+                throw new Refusal(answer.Code, answer.Message);
+            await WhileRunningAsync(IsLive, RetryPause);
+        }
+        await database.ResumeAsync();
+    }
+
+    bool IsLive() => instance.Plan?.Live == instance.Assigned.Generation;
+
+    /// <summary>Ends only by an exception.</summary>
+    async Task WatchAsync(IInstanceLink link)
+    {
+        var (readyAt, checkedAt, failures) = (Now, Now, 0);
+        while (true)
+        {
+            await PauseAsync(_settings.Idle is null ? ProcessRules.HealthInterval : IdlePoll);
+            if (failures == 0 && Now - readyAt >= InstanceBackoff.SteadyAfter)
+            {
+                backoff.Reset();
+                instance.Status = instance.Status with { Error = null };
+            }
+            if (instance.Endpoint is not { } endpoint)
+                continue;
+            instance.Status = instance.Status with { IsIdle = endpoint.IdleTime >= _settings.Idle };
+            if (Now - checkedAt < ProcessRules.HealthInterval)
+                continue;
+            var problem = await link.ProbeAsync(_settings.Health, Background.Stopping);
+            (checkedAt, failures) = (Now, problem is null ? 0 : failures + 1);
+            if (failures == ProcessRules.FailedChecksMax)
+                throw new Refusal("Unhealthy", $"{instance.Name} failed {failures} health checks in a row: {problem}");
+        }
+    }
+
+    /// <summary>Drains, terminates and finally kills the current process, if there is one.</summary>
+    async Task StopAsync()
+    {
+        if (instance.Link is not { } link)
+            return;
+        try
+        {
+            // After an exit, responses may still be on their way to the clients.
+            var isPlanned = instance.Goal == InstanceGoal.Stop && database.Session is null;
+            if (instance.Endpoint is { } endpoint && !database.IsLost)
+                await endpoint.DrainAsync(isPlanned ? ProcessRules.DrainMax : ProcessRules.ShortDrainMax);
+            database.Unshare();
+            if (_exit is not null || database.IsLost)
+                return;
+            Log(instance.Name, "stopping");
+            link.Process.Terminate();
+            if (!await _changes.UntilAsync(() => _exit is not null || database.IsLost, ProcessRules.TerminateMax))
+                Log(instance.Name, $"killed, {ProcessRules.TerminateMax.TotalSeconds} s after SIGTERM");
+        }
+        finally
+        {
+            (instance.Endpoint, instance.Link) = (null, null);
+            instance.Console?.UnblockOutput();
+            await link.DisposeAsync();
+        }
+    }
+
+    async Task PauseAsync(TimeSpan time) => await WhileRunningAsync(() => false, time);
+
+    /// <summary>Like <see cref="UntilAsync"/>, but an exit of the process is a failure.</summary>
+    Task<bool> WhileRunningAsync(Func<bool> condition, TimeSpan? timeout = null) => UntilAsync(
+        () => _exit is { } exit ? throw new Refusal($"{exit.Cause}", $"{instance.Name} {exit.Message}") : condition(),
+        timeout);
+
+    Task<bool> UntilAsync(Func<bool> condition, TimeSpan? timeout = null) => _changes.UntilAsync(() =>
+    {
+        ThrowIfInterrupted();
+        return condition();
+    }, timeout);
+
+    void ThrowIfInterrupted()
+    {
+        if (instance.Goal == InstanceGoal.Stop)
+            throw ProcessCalls.PlanChanged();
+        database.ThrowIfEnded();
+    }
+
+    void Log(string source, string text) => scope.Calls.Log(app, $"[{source}] {text}");
+}

@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>What the instances and requests of one process app share on this node. Thread-safe.</summary>
+[Secret]
+sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSignal changes)
+{
+    ImmutableArray<LocalInstance> _instances = [];
+    int _waiting, _failures;
+    bool _isWaking;
+
+    public string Name => name;
+
+    public long Serial => serial;
+
+    /// <summary>Null once the app is removed.</summary>
+    public DeployedApp? Current => directory.Find(name) is { } app && app.Serial == serial ? app : null;
+
+    /// <summary>Is notified when the plan, an instance or the database slot changes.</summary>
+    public ChangeSignal Changes { get; } = changes;
+
+    public DatabaseSlot Database { get; } = new(changes);
+
+    public ImmutableArray<LocalInstance> Instances => _instances;
+
+    /// <summary>The requests that wait for an instance.</summary>
+    public int Waiting => _waiting;
+
+    public int Failures => _failures;
+
+    public void CountFailure() => Interlocked.Increment(ref _failures);
+
+    public void Add(LocalInstance instance) => ImmutableInterlocked.Update(ref _instances, all => all.Add(instance));
+
+    public void Remove(LocalInstance instance)
+        => ImmutableInterlocked.Update(ref _instances, all => all.Remove(instance));
+
+    public int CountWaiting(int change) => Interlocked.Add(ref _waiting, change);
+
+    /// <returns>False if another request is waking the app.</returns>
+    public bool TryBeginWake() => !Interlocked.Exchange(ref _isWaking, true);
+
+    public void EndWake() => Volatile.Write(ref _isWaking, false);
+}

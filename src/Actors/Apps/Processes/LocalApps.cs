@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ports;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The process apps as this node runs them. It outlives the restarts of their actors. Thread-safe.</summary>
+[Secret]
+sealed class LocalApps(ActorSystem system, AppPorts ports, AppMembers members)
+{
+    readonly ConcurrentDictionary<long, LocalApp> _apps = [];
+    readonly Lock _admission = new();
+
+    /// <summary>This member's name.</summary>
+    public string Node => members.NameOf(members.Self);
+
+    public IEnumerable<LocalApp> All => _apps.Values.OrderBy(app => app.Serial);
+
+    public IEnumerable<LocalInstance> Instances => All.SelectMany(app => app.Instances);
+
+    /// <summary>For the node's health: an app that keeps failing here, or that no member can run; otherwise null.
+    /// </summary>
+    public string? Problem => (
+        from app in All
+        let plan = app.Current?.Plan
+        from instance in plan?.Instances ?? []
+        where instance.Member is null ? !plan.Members().Any()
+            : instance.Member == members.Self && InstanceBackoff.IsCrashLoop(instance.Status)
+        select $"{instance.Name} of the app {app.Name} " + (instance.Member is null ? "has no member" : "keeps failing")
+    ).FirstOrDefault();
+
+    public LocalApp Of(DeployedApp app) => Of(app.Name, app.Serial);
+
+    public LocalApp Of(string name, long serial) => _apps.GetValueOrDefault(serial)
+        ?? _apps.GetOrAdd(serial, new LocalApp(name, serial, ports.Directory, new(system)));
+
+    /// <summary>Forgets removed apps.</summary>
+    /// <param name="newestSerial">Later apps stay: they can be used before the directory has them.</param>
+    public void Prune(long newestSerial)
+    {
+        foreach (var (serial, app) in _apps)
+        {
+            if (serial <= newestSerial && app.Current is null)
+                _apps.TryRemove(serial, out _);
+        }
+    }
+
+    /// <returns>Why the node has no room for the instance; null if it now counts against the limit.</returns>
+    public string? Admit(LocalInstance instance, long memoryBytes)
+    {
+        lock (_admission)
+        {
+            // A full node must still be able to replace what it runs.
+            var isReplacement = instance.App.Instances.Any(one => one.IsAdmitted && one.Name == instance.Name);
+            if (!isReplacement && Instances.Count(one => one.IsAdmitted) >= ProcessRules.InstancesPerNodeMax)
+                return $"it runs {ProcessRules.InstancesPerNodeMax} instances; scale apps down, or set process.idle";
+            if (!isReplacement && ports.Processes!.Value.FreeMemory() < memoryBytes)
+                return $"less than {memoryBytes >> 20} MiB of memory is free; lower limits.memory, or stop other apps";
+            instance.IsAdmitted = true;
+            return null;
+        }
+    }
+}

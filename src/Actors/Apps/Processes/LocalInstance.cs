@@ -1,0 +1,73 @@
+using System.Collections.Concurrent;
+using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The state of an instance on its member. Its lifecycle writes it, and any thread may read it.</summary>
+/// <param name="onStatus">Is called after each change of <see cref="Status"/>.</param>
+[Secret]
+sealed class LocalInstance(LocalApp app, AppInstance assigned, string node, Action onStatus)
+{
+    const int OutputLinesMax = 50, LineCharsMax = 1_000;
+
+    readonly ConcurrentQueue<string> _output = [];
+
+    public LocalApp App => app;
+
+    /// <summary>As it was when its actor started.</summary>
+    public AppInstance Assigned => assigned;
+
+    public string Name => assigned.Name;
+
+    public string Node => node;
+
+    /// <summary>Identifies it in table calls.</summary>
+    public ProcessRequest Caller => ProcessRequest.Of(app.Name, assigned, node);
+
+    public ProcessPlan? Plan => app.Current?.Plan;
+
+    /// <summary>As it is in the plan now; null once it is no longer assigned to this member.</summary>
+    public AppInstance? Planned => Plan?.Find(assigned.Id) is { } one && one.Member == assigned.Member ? one : null;
+
+    public InstanceGoal Goal => Console?.IsAbandoned == true ? InstanceGoal.Stop : Planned?.Goal ?? InstanceGoal.Stop;
+
+    public bool IsCandidate => Plan?.IsCandidate(assigned) == true;
+
+    public bool IsAdmitted { get; set; }
+
+    public InstanceStatus Status
+    {
+        get => field ?? InstanceStatus.Pending with { Restarts = assigned.Status.Restarts };
+        set
+        {
+            if (value == field)
+                return;
+            field = value;
+            onStatus();
+        }
+    }
+
+    /// <summary>Null while no process runs.</summary>
+    public IInstanceLink? Link { get; set; }
+
+    /// <summary>Null unless it is a web instance that has become ready.</summary>
+    public WebEndpoint? Endpoint { get; set; }
+
+    /// <summary>Null unless it is a one-off command.</summary>
+    public OneOffConsole? Console { get; init; }
+
+    /// <summary>The latest failure of a database session that it opened.</summary>
+    public DatabaseLost? Lost { get; set; }
+
+    public IReadOnlyList<string> LastOutput => [.. _output];
+
+    public void Enter(InstanceState state) => Status = Status with { State = state, IsIdle = false };
+
+    public void KeepOutput(string line)
+    {
+        _output.Enqueue(line.Length > LineCharsMax ? line[..LineCharsMax] + "..." : line);
+        if (_output.Count > OutputLinesMax)
+            _output.TryDequeue(out _);
+    }
+}

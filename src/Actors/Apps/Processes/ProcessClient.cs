@@ -1,0 +1,75 @@
+using System.Text.Json;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Reaches the instances of an app on any member.</summary>
+sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, AppPeerChannel channel) : IAppProcesses
+{
+    static readonly TimeSpan MeasureMax = TimeSpan.FromSeconds(2), AnswerMax = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan Recheck = TimeSpan.FromSeconds(1);
+
+    public async Task<IReadOnlyList<InstanceInfo>> ListAsync(DeployedApp app) => await Task.WhenAll(
+        from instance in app.Plan?.Instances.OrderBy(one => !one.IsWeb).ThenBy(one => one.Type, StringComparer.Ordinal)
+            .ThenBy(one => one.Number).ToList() ?? []
+        select DescribeAsync(app, instance));
+
+    public async Task<ProcessExit> RunAsync(
+        string app, IReadOnlyList<string> command, bool isExclusive, ProcessConsole console, CancellationToken cancel)
+    {
+        var ticket = ProcessCalls.Read<OneOffTicket>(
+            await scope.AskTableAsync(ProcessCalls.AddOneOff(app, isExclusive), cancel));
+        var (local, id) = (apps.Of(app, ticket.Serial), ticket.Instance.Id);
+        (DeployedApp App, Bytes32 Member)? placed = null;
+        try
+        {
+            while (!await local.Changes.UntilAsync(() => (placed = FindPrepared(local, ticket)) is not null, Recheck))
+                cancel.ThrowIfCancellationRequested();
+            return await new OneOffClient(id, Ask).RunAsync(command, console, cancel);
+        }
+        finally
+        {
+            if (placed is null || await Ask(new(id, InstanceOperation.Leave)) is null)
+                await scope.AskTableAsync(ProcessCalls.StopOneOff(app, id), CancellationToken.None);
+        }
+
+        Task<InstanceResponse?> Ask(InstanceRequest request)
+            => AskAsync(placed!.Value.App, placed.Value.Member, request, AnswerMax);
+    }
+
+    /// <summary>Until it is prepared, its member may still decline it.</summary>
+    static (DeployedApp, Bytes32)? FindPrepared(LocalApp local, OneOffTicket ticket)
+    {
+        var app = local.Current ?? throw new Refusal(Refusal.Unavailable, "this node does not have the app; try again");
+        if (app.Revision < ticket.Revision)
+            return null;
+        var instance = app.Plan!.Find(ticket.Instance.Id) ?? throw new Refusal(Refusal.Unavailable,
+            $"the command did not start. {InstancePlacement.Problem(app.Plan, ticket.Instance.Generation)}");
+        return instance is { Member: { } member, State: not InstanceState.Pending } ? (app, member) : null;
+    }
+
+    async Task<InstanceInfo> DescribeAsync(DeployedApp app, AppInstance instance)
+    {
+        if (instance.Member is not { } member)
+            return new(instance, null, null, InstancePlacement.Problem(app.Plan!, instance.Generation));
+        if (!members.IsConnected(member))
+            return new(instance, members.NameOf(member), null, "its member is unreachable");
+        var response = await AskAsync(app, member, new(instance.Id, InstanceOperation.Measure), MeasureMax);
+        return new(instance, members.NameOf(member), response?.Usage, instance.Status.Error);
+    }
+
+    async Task<InstanceResponse?> AskAsync(DeployedApp app, Bytes32 member, InstanceRequest request, TimeSpan timeout)
+    {
+        // The id of the instance identifies it, whichever revision the member has reached.
+        var message = new AppPeerMessage
+        {
+            Actor = new(app.Name, app.Serial, Revision: 0, ToAppChild.Processes),
+            Payload = ProcessJson.Default.Encode(request),
+        };
+        return await channel.AskAsync(member, message, timeout) is { } response
+            ? JsonSerializer.Deserialize(response.Payload.Span, ProcessJson.Default.InstanceResponse) : null;
+    }
+}

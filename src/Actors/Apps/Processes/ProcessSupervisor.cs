@@ -1,0 +1,68 @@
+using System.Text.Json;
+using Akka.Actor;
+using QuilActors.Actors.Comms;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>/user/os/apps/NAME/app-processes: has a child for each instance that the plan assigns to this member, and
+/// keeps it until its processes have ended.</summary>
+sealed class ProcessSupervisor : Keeper, IInspectable
+{
+    readonly AppScope _scope;
+    readonly LocalApps _apps;
+    readonly LocalApp _app;
+
+    /// <summary>By the id of the instance.</summary>
+    readonly SortedDictionary<long, string> _children = [];
+
+    ProcessSupervisor(AppScope scope, LocalApps apps, LocalApp app)
+    {
+        (_scope, _apps, _app) = (scope, apps, app);
+        Receive<AppChanged>(changed =>
+        {
+            foreach (var child in _children.Values)
+                Find(child)?.Tell(changed);
+            Update();
+        });
+        Receive<InstanceActor.Ended>(ended =>
+        {
+            if (_children.Remove(ended.Id, out var child))
+                Release(child);
+            Update();
+        });
+        Receive<PeerRequest>(peer =>
+        {
+            var request = JsonSerializer.Deserialize(peer.Payload.Span, ProcessJson.Default.InstanceRequest)!;
+            if (_children.TryGetValue(request.Id, out var name) && Find(name) is { } child)
+                child.Forward(new InstanceActor.Asked(request));
+            else
+                Sender.Tell(new NotRunning());
+        });
+    }
+
+    public static Props Props(AppScope scope, LocalApps apps, DeployedApp app)
+        => NodeProps.Of(() => new ProcessSupervisor(scope, apps, apps.Of(app)));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["instances here"] = _children.Count,
+        ["asleep"] = _app.Current?.Plan?.IsAsleep,
+        ["rollout"] = _app.Current?.Plan?.Rollout?.Step,
+        ["waiting requests"] = _app.Waiting,
+    };
+
+    protected override void PreStart() => Update();
+
+    void Update()
+    {
+        foreach (var instance in _app.Current?.Plan?.Instances.Where(one => one.Member == _scope.Self) ?? [])
+        {
+            if (_children.TryAdd(instance.Id, $"{instance.Name}-{instance.Id}"))
+                Keep(_children[instance.Id], () => InstanceActor.Props(_scope, _apps, _app, instance));
+        }
+        _app.Changes.Notify();
+    }
+}

@@ -1,0 +1,63 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Counts the open requests of a web process. Thread-safe.</summary>
+sealed class WebEndpoint(IInstanceLink link, int version, ChangeSignal changes)
+{
+    readonly Lock _lock = new();
+    TimeSpan _lastUse = changes.Now;
+    volatile int _open;
+    volatile bool _isClosed;
+
+    public int OpenRequests => _open;
+
+    public bool IsOpen => !_isClosed && !link.Process.Exited.IsCompleted;
+
+    public TimeSpan IdleTime
+    {
+        get
+        {
+            lock (_lock)
+                return _open > 0 ? TimeSpan.Zero : changes.Now - _lastUse;
+        }
+    }
+
+    public IInstanceUse? TryEnter()
+    {
+        lock (_lock)
+        {
+            if (!IsOpen)
+                return null;
+            _open++;
+        }
+        return new Use(this, link, version);
+    }
+
+    /// <summary>Takes no further request, and waits for the open ones.</summary>
+    public Task DrainAsync(TimeSpan timeout)
+    {
+        lock (_lock)
+            _isClosed = true;
+        return changes.UntilAsync(() => _open == 0, timeout);
+    }
+
+    void Leave()
+    {
+        lock (_lock)
+            (_open, _lastUse) = (_open - 1, changes.Now);
+        if (_isClosed && _open == 0)
+            changes.Notify();
+    }
+
+    sealed class Use(WebEndpoint endpoint, IInstanceLink link, int version) : IInstanceUse
+    {
+        WebEndpoint? _endpoint = endpoint;
+
+        public IInstanceLink Link => link;
+
+        public int Version => version;
+
+        public void Dispose() => Interlocked.Exchange(ref _endpoint, null)?.Leave();
+    }
+}

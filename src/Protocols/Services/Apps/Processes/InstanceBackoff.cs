@@ -1,0 +1,24 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Counts an instance's failures in a row, and doubles the pause before each restart.</summary>
+sealed class InstanceBackoff
+{
+    /// <summary>An instance that has been ready for this long has recovered.</summary>
+    public static readonly TimeSpan SteadyAfter = TimeSpan.FromSeconds(30);
+
+    const string CrashLoop = "CrashLoop";
+    const int CrashLoopFailures = 3, PauseSecondsMax = 30;
+
+    int _failures;
+
+    public TimeSpan Pause => TimeSpan.FromSeconds(Math.Clamp(Math.Pow(2, _failures - 1), 1, PauseSecondsMax));
+
+    public static bool IsCrashLoop(InstanceStatus status)
+        => status.Error?.StartsWith(CrashLoop, StringComparison.Ordinal) == true;
+
+    /// <returns>The error to report.</returns>
+    public string OnFailure(string error) => ++_failures < CrashLoopFailures ? error
+        : $"{CrashLoop}: {_failures} failures in a row, the last with {error}";
+
+    public void Reset() => _failures = 0;
+}

@@ -1,0 +1,41 @@
+using System.Text;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Chooses the member for an instance by rendezvous hashing. Only a member knows its runtimes and free memory,
+/// so one that cannot run the instance declines it, and the next in the order is asked.</summary>
+static class InstancePlacement
+{
+    static readonly TaggedHash Rank = new("qa/process/placement");
+
+    /// <returns>Null if no member can take it now.</returns>
+    public static Bytes32? Choose(string app, ProcessPlan plan, AppInstance instance, TableMembers members)
+    {
+        var declined = plan.Declines.Where(one => one.Generation == instance.Generation.Id).Select(one => one.Member);
+        if (instance.SharesDatabase)
+            return plan.Routable().FirstOrDefault()?.Member is { } home && !declined.Contains(home) ? home : null;
+
+        // No member gets more than an even share, so the instances are spread again when a lost member returns.
+        var siblings = plan.Instances.FindAll(one
+            => one.Generation == instance.Generation && one.Type == instance.Type && one.Goal != InstanceGoal.Stop);
+        var name = Encoding.UTF8.GetBytes($"{app}/{instance.Type}");
+        return (
+            from member in members.Reachable.Except(declined)
+            let load = siblings.Count(one => one.Member == member)
+            where instance.IsOneOff || load * members.Count < siblings.Count
+            let hasFiles = (instance.IsWeb || instance.IsOneOff) && plan.LastMembers.Contains(member)
+            orderby load, hasFiles descending, Rank.Of([.. member.ToArray(), .. name])
+            select (Bytes32?)member).FirstOrDefault();
+    }
+
+    /// <summary>Why an instance of this generation has no member.</summary>
+    public static string Problem(ProcessPlan plan, Generation generation)
+    {
+        var reasons = plan.Declines.Where(one => one.Generation == generation.Id)
+            .OrderBy(one => one.Node, StringComparer.Ordinal).GroupBy(one => one.Reason, one => one.Node)
+            .Select(nodes => $"{string.Join(", ", nodes)}: {nodes.Key}").ToList();
+        return reasons.Count == 0 ? "NoMember: it waits for a member that is unreachable; see `quil status`"
+            : $"NoMember: no reachable member can take it. {string.Join(". ", reasons)}";
+    }
+}

@@ -1,0 +1,26 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>All but the first are for a one-off command.</summary>
+enum InstanceOperation { Measure, Begin, WriteInput, CloseInput, ReadOutput, ReadError, Leave }
+
+/// <summary>A request from another member to an instance.</summary>
+sealed record InstanceRequest(long Id, InstanceOperation Operation)
+{
+    public IReadOnlyList<string>? Command { get; init; }
+
+    public byte[]? Data { get; init; }
+}
+
+sealed record InstanceResponse
+{
+    public byte[]? Data { get; init; }
+
+    /// <summary>The input is buffered, but the command has not read it yet. Write nothing but empty data meanwhile.
+    /// </summary>
+    public bool IsFull { get; init; }
+
+    public SandboxUsage? Usage { get; init; }
+
+    /// <summary>Comes with the end of each output stream.</summary>
+    public ProcessExit? Exit { get; init; }
+}

@@ -1,0 +1,61 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The command, files and environment of an app's sandboxes.</summary>
+static class InstanceSpecs
+{
+    const string DatabasePath = ProcessSpec.DataPath + "/app.db";
+
+    /// <param name="type">Any process type but that of one-off commands.</param>
+    public static IReadOnlyList<string> CommandOf(AppProcess process, string type) => type switch
+    {
+        AppProcess.WebType when process is { Web: null, Image: { } image } => [.. image.Entrypoint, .. image.Cmd],
+        AppProcess.WebType => ProcessSpec.Shell(process.Web!),
+        AppProcess.ReleaseType => ProcessSpec.Shell(process.Release!),
+        _ => ProcessSpec.Shell(process.Workers[type]),
+    };
+
+    /// <param name="node">The name of the member that runs it.</param>
+    public static ProcessSpec Of(DeployedApp app, IReadOnlyList<string> command, Account account, string node)
+    {
+        var process = app.Manifest.Process!;
+        return new([.. process.Archives.Select(archive => archive.Sha256)], command)
+        {
+            MountPoint = process.Image is null ? ProcessSpec.AppPath : ProcessSpec.ImageRoot,
+            WorkingDirectory = process.Image?.WorkingDirectory,
+            Environment = EnvironmentOf(app, process, account, node),
+            Limits = new() { MemoryBytes = app.Manifest.Limits.MemoryBytes },
+            Outbound = app.Manifest.Outbound,
+        };
+    }
+
+    /// <summary>Later sources override earlier ones. An image may change conventions, but not where things are.
+    /// </summary>
+    static Dictionary<string, string> EnvironmentOf(DeployedApp app, AppProcess process, Account account, string node)
+    {
+        var variables = new Dictionary<string, string> { ["NODE_ENV"] = "production", ["PYTHONUNBUFFERED"] = "1" };
+        if (process.Image is { } image)
+            Add(image.Environment);
+        Add(AppAwsVariables.Of(account, app));
+        variables["ASPNETCORE_URLS"] = $"http://127.0.0.1:{process.Port}";
+        variables["QUIL_NODE"] = node;
+        variables["QUIL_VERSION"] = $"{app.Version}";
+        if (process.HasDatabase)
+        {
+            variables["DATABASE_PATH"] = DatabasePath;
+            variables["DATABASE_URL"] = $"sqlite:///{DatabasePath}";
+        }
+        Add(process.Defaults);
+        Add(app.Manifest.Vars);
+        Add(app.Secrets);
+        variables["PORT"] = $"{process.Port}";
+        return variables;
+
+        void Add(IReadOnlyDictionary<string, string> source)
+        {
+            foreach (var (name, value) in source)
+                variables[name] = value;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using QuilActors.Protocols.Services.Leases;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>A member holds all its instances under one lease, so renewals do not grow with the number of apps. A member
+/// without instances has no lease and writes nothing. The lease only decides when instances move: databases are
+/// protected by the fencing tokens of <see cref="AppLeases"/>.</summary>
+static class MemberLeases
+{
+    public const string Alarm = "app-member", Prefix = "app-member/";
+
+    public static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(2);
+
+    const string AppsPrefix = "app-placement/";
+    const int Seconds = 10, RecheckMs = 1_000;
+
+    /// <summary>Extra time for a member that still answers the leader, and so is only slow or starting.</summary>
+    const int GraceMs = 20_000;
+
+    /// <summary>Records which members have instances of an app, and begins their leases.</summary>
+    public static void Track(TableTransaction tx, long serial, ProcessPlan before, ProcessPlan after)
+    {
+        foreach (var member in before.Members().Except(after.Members()))
+            tx.Remove(AppsOf(member) + TableTransaction.Sorted(serial));
+        foreach (var member in after.Members().Except(before.Members()))
+        {
+            if (tx.Rows[Prefix + member] is null)
+                tx.SetAlarm(tx.Now + (Seconds * 1_000), Alarm, $"{member}");
+            if (!HasInstances(tx, member))
+                Grant(tx, member);
+            tx.PutIndex(AppsOf(member) + TableTransaction.Sorted(serial));
+        }
+    }
+
+    public static void Renew(TableTransaction tx, Bytes32 member)
+    {
+        if (HasInstances(tx, member))
+            Grant(tx, member);
+    }
+
+    /// <summary>Handles the member's alarm, which stays set for as long as it has a lease.</summary>
+    /// <returns>If the lease has expired, the serial of the next app whose instances must move.</returns>
+    public static long? NextExpired(TableTransaction tx, Bytes32 member)
+    {
+        if (tx.Rows.Under(AppsOf(member)).FirstOrDefault() is not { } app)
+        {
+            tx.Remove(Prefix + member);
+            return null;
+        }
+        var left = tx.Get<LeaseGrant>(Prefix + member)!.MillisecondsLeft(tx);
+        // More than the full time is left only in a restored account, whose terms have started over.
+        var isHeld = left <= Seconds * 1_000 && left > (tx.Members.Reachable.Contains(member) ? -GraceMs : 0);
+        tx.SetAlarm(tx.Now + (isHeld ? Math.Max(left, RecheckMs) : 0), Alarm, $"{member}");
+        return isHeld ? null : TableTransaction.NumberAt(app.Key, ^12);
+    }
+
+    static void Grant(TableTransaction tx, Bytes32 member) => tx.Put(Prefix + member,
+        new LeaseGrant(Owner: "", Token: 0, Seconds, tx.LeaderClock.Term, tx.LeaderClock.Elapsed, Due: 0));
+
+    static bool HasInstances(TableTransaction tx, Bytes32 member) => tx.Rows.CountUnder(AppsOf(member)) > 0;
+
+    static string AppsOf(Bytes32 member) => $"{AppsPrefix}{member}/";
+}

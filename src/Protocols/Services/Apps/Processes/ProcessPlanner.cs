@@ -1,0 +1,129 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>What the planner knows besides the plan.</summary>
+/// <param name="Live">The settings of the plan's live generation, if it has one.</param>
+/// <param name="Next">The settings of its rollout, if it has one.</param>
+sealed record PlanInputs(
+    string App, bool IsDisabled, AppProcess? Live, AppProcess? Next, TableMembers Members, long Now, Func<long> NewId);
+
+/// <summary>Reconciles a plan after any change: it adds, places, starts and retires instances, and advances the
+/// rollout. It depends only on the plan, so a new leader continues where the old one stopped.</summary>
+sealed class ProcessPlanner
+{
+    readonly PlanInputs _inputs;
+    ProcessPlan _plan;
+
+    ProcessPlanner(ProcessPlan plan, PlanInputs inputs) => (_plan, _inputs) = (plan, inputs);
+
+    /// <summary>Whether the live generation makes way for an exclusive command or for the database's next owner.
+    /// </summary>
+    bool IsSuspended => _plan.Instances.Exists(one => one.IsExclusive) || _plan is
+    {
+        Live.HasDatabase: true, Rollout: { Generation.HasDatabase: true, Step: > RolloutStep.Preparing },
+    };
+
+    public static ProcessPlan Reconcile(ProcessPlan plan, PlanInputs inputs)
+        => new ProcessPlanner(plan, inputs).Reconcile();
+
+    ProcessPlan Reconcile()
+    {
+        // A rollout asks each member once, so that it ends if all decline.
+        _plan = _plan with
+        {
+            Declines = _plan.Declines.RemoveAll(one
+                => one.Until <= _inputs.Now && one.Generation != _plan.Rollout?.Generation.Id),
+            IsAsleep = _plan.IsAsleep || IsIdle(),
+        };
+        ProcessPlan before;
+        do
+        {
+            before = _plan;
+            Resize();
+            Place();
+            _plan = RolloutRules.Advance(_plan);
+            Start();
+        }
+        while (_plan != before);
+        return _plan.Routable().Any()
+            ? _plan with { LastMembers = [.. _plan.Routable().Select(one => one.Member!.Value).Distinct()] } : _plan;
+    }
+
+    bool IsIdle() => _plan.Rollout is null && _plan.Routable().Any() && _plan.Instances.TrueForAll(one
+        => one.Goal == InstanceGoal.Stop || (one.IsWeb && (one.Member is null || one.Status.IsIdle)));
+
+    IEnumerable<Slot> WantedSlots()
+    {
+        if (_plan is { Live: { } live, IsAsleep: false } && !_inputs.IsDisabled && !IsSuspended)
+        {
+            foreach (var type in _inputs.Live!.Types())
+            {
+                for (var number = 1; number <= ProcessRules.CountOf(type, _plan, _inputs.Live); number++)
+                    yield return new(live, type, number);
+            }
+        }
+        if (_plan.Rollout is not { } rollout)
+            yield break;
+        // One instance must show that the version starts, even if none is to run afterwards.
+        var first = _inputs.Next!.Types().First();
+        var count = ProcessRules.CountOf(first, RolloutRules.Switch(_plan, _inputs.Live, _inputs.Next), _inputs.Next);
+        for (var number = 1; number <= Math.Max(1, count); number++)
+            yield return new(rollout.Generation, first, number);
+    }
+
+    void Resize()
+    {
+        var open = WantedSlots().ToList();
+        foreach (var instance in _plan.Instances.Where(one => one.Goal != InstanceGoal.Stop))
+        {
+            var hasLostDatabase = instance is { SharesDatabase: true, Member: not null }
+                && !_plan.Routable().Any(web => web.Member == instance.Member && web.Generation == instance.Generation);
+            var isWanted = !hasLostDatabase && (instance.IsOneOff ? !_inputs.IsDisabled
+                : open.Remove(new(instance.Generation, instance.Type, instance.Number)));
+            if (!isWanted)
+                _plan = _plan.Retire(instance);
+        }
+        foreach (var (generation, type, number) in open)
+            _plan = _plan.With(new AppInstance(_inputs.NewId(), generation, type, number) { Since = _inputs.Now });
+    }
+
+    void Place()
+    {
+        foreach (var instance in _plan.Instances.Where(one => one.Member is null).OrderBy(one => one.IsOneOff))
+        {
+            if (InstancePlacement.Choose(_inputs.App, _plan, instance, _inputs.Members) is { } member)
+                _plan = _plan.With(instance with { Member = member });
+            else if (instance.IsOneOff && !(instance.SharesDatabase && _plan.Instances.Exists(IsNextPrimary)))
+                _plan = _plan.Without(instance);
+        }
+
+        bool IsNextPrimary(AppInstance one)
+            => one is { IsWeb: true, Goal: InstanceGoal.Prepare, Member: not null } && one.Generation == _plan.Live;
+    }
+
+    void Start()
+    {
+        foreach (var instance in _plan.Instances.Where(one => one is { Goal: InstanceGoal.Prepare, Member: not null }))
+        {
+            if (MayStart(instance))
+                _plan = _plan.With(instance with { Goal = InstanceGoal.Run });
+        }
+    }
+
+    bool MayStart(AppInstance instance)
+    {
+        var started = _plan.Instances.Where(one => one.Goal != InstanceGoal.Prepare);
+        if (instance.IsExclusive)
+            return !started.Any();
+        if (instance.OwnsDatabase && started.Any(one => one.Generation.HasDatabase))
+            return false;
+        if (_plan.IsCandidate(instance))
+        {
+            return _plan.Rollout!.Step == RolloutStep.Starting
+                || (_plan.Rollout.Step == RolloutStep.Releasing && instance == _plan.FirstCandidate());
+        }
+        // A worker waits for the one that it replaces.
+        return instance.IsWeb || started.All(one => one.Name != instance.Name);
+    }
+
+    readonly record struct Slot(Generation Generation, string Type, int Number);
+}

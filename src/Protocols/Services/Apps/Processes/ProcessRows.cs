@@ -1,0 +1,47 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>An app's plan, and the outcomes of its latest rollouts.</summary>
+static class ProcessRows
+{
+    /// <summary>Tries again to place the instances that have no member.</summary>
+    public const string PlacementAlarm = "app-placement";
+
+    const int OutcomesMax = 5, PlacementRetryMs = 5_000;
+
+    public static string PlanKey(long serial) => AppRows.RegistryPrefix(serial) + "plan";
+
+    public static ProcessPlan? Plan(TableTransaction tx, long serial) => tx.Get<ProcessPlan>(PlanKey(serial));
+
+    /// <summary>Stores a plan with the leases and the alarm that follow from it.</summary>
+    /// <returns>Whether it has changed.</returns>
+    public static bool Save(TableTransaction tx, long serial, ProcessPlan plan)
+    {
+        // The time is rounded, so that an app has at most one such alarm.
+        if (plan.Instances.Exists(one => one.Member is null))
+        {
+            tx.SetAlarm(
+                ((tx.Now / PlacementRetryMs) + 1) * PlacementRetryMs, PlacementAlarm, TableTransaction.Sorted(serial));
+        }
+        var bytes = ProcessJson.Default.Encode(plan);
+        if (bytes.AsSpan().SequenceEqual(tx.Rows[PlanKey(serial)]))
+            return false;
+        var before = Plan(tx, serial) ?? new();
+        MemberLeases.Track(tx, serial, before, plan);
+        if (before.Primary() is { } old && (old.Id, old.Member) != (plan.Primary()?.Id, plan.Primary()?.Member))
+            AppLeases.Revoke(tx, serial);
+        tx.PutBytes(PlanKey(serial), bytes);
+        return true;
+    }
+
+    public static RolloutProgress? Outcome(TableTransaction tx, long serial, long rollout)
+        => tx.Get<RolloutProgress>(OutcomePrefix(serial) + TableTransaction.Sorted(rollout));
+
+    public static void AddOutcome(TableTransaction tx, long serial, RolloutProgress outcome)
+    {
+        tx.Put(OutcomePrefix(serial) + TableTransaction.Sorted(outcome.Id), outcome);
+        foreach (var row in tx.Rows.Under(OutcomePrefix(serial)).SkipLast(OutcomesMax))
+            tx.Remove(row.Key);
+    }
+
+    static string OutcomePrefix(long serial) => AppRows.RegistryPrefix(serial) + "rollout/";
+}

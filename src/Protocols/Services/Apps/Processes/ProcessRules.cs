@@ -1,0 +1,86 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The limits of process apps, and who may deploy them.</summary>
+static class ProcessRules
+{
+    public const int Level = ChainLevel.Safety;
+
+    public const int InstancesPerNodeMax = 64, InstancesPerAppMax = 64, OneOffsMax = 8, WaitingRequestsMax = 1_024;
+
+    /// <summary>A running instance is restarted after this many failed health checks in a row.</summary>
+    public const int FailedChecksMax = 3;
+
+    public static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60), ReleaseMax = TimeSpan.FromMinutes(15);
+
+    public static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long open requests may delay a stop. The short time applies if new requests wait meanwhile:
+    /// with a database, or after a failure.</summary>
+    public static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(30), ShortDrainMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>From SIGTERM to SIGKILL.</summary>
+    public static readonly TimeSpan TerminateMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>Processes share the node's kernel, so only an administrator may choose their code.</summary>
+    public static void RequireMayDeploy(TableTransaction tx)
+    {
+        tx.RequireLevel(Level, "code that runs as a process");
+        // The star alone would also match a statement with NotAction.
+        if (tx.User != Call.Root && !(Allows("*") && Allows("iam:PutUserPolicy")))
+        {
+            throw new Refusal(Refusal.Denied, "only administrators may deploy code that runs as a process; "
+                + "use the root key, or a user with the policy AdministratorAccess");
+        }
+
+        bool Allows(string action) => Delegation.AllowsAll(tx.RequesterOf(tx.User), action, "*");
+    }
+
+    /// <summary>Validates the arguments of <c>quil app scale</c>, and records them.</summary>
+    public static ProcessPlan Scale(ProcessPlan plan, AppProcess process, IReadOnlyDictionary<string, int> counts)
+    {
+        foreach (var (type, count) in counts)
+        {
+            if (!process.Types().Contains(type))
+                throw Input.Wrong($"the process type {AppPaths.Quote(type)}", string.Join(" or ", process.Types()));
+            if (count is < 0 or > InstancesPerAppMax)
+                throw Input.Wrong($"the count of {type}", $"0 to {InstancesPerAppMax}");
+            if (process.HasDatabase && type == AppProcess.WebType && count > 1)
+                throw Input.Wrong("the count of web", "0 or 1, because one instance holds the app's database");
+        }
+        plan = plan with { Scale = plan.Scale.SetItems(counts), IsAsleep = false, Declines = [] };
+        return process.Types().Sum(type => CountOf(type, plan, process)) <= InstancesPerAppMax ? plan
+            : throw new Refusal(Refusal.OverLimit, $"an app may have at most {InstancesPerAppMax} instances");
+    }
+
+    /// <summary>Why waiting for an instance is pointless; null if one may soon be ready.</summary>
+    public static string? Outage(DeployedApp app)
+    {
+        if (app is not { IsDisabled: false, Plan: { } plan, Manifest.Process: { HasWeb: true } process })
+            return "the app is disabled, or has no web process";
+        if (plan.Rollout is not null)
+            return null;
+        if (plan.Live is not { } live)
+            return "no version of the app has started; deploy it again";
+        if (CountOf(AppProcess.WebType, plan, process) == 0)
+            return $"the app is scaled to 0; run `quil app scale {app.Name} web=1`";
+        var web = plan.Instances.FindAll(one => one.IsWeb && one.Goal != InstanceGoal.Stop);
+        return web.Count == 0 || !web.TrueForAll(IsDown) ? null
+            : web[0].Status.Error ?? InstancePlacement.Problem(plan, live);
+
+        static bool IsDown(AppInstance one)
+            => one.Member is null || (one.State == InstanceState.Crashed && InstanceBackoff.IsCrashLoop(one.Status));
+    }
+
+    /// <summary>The number of instances of a type while the app runs.</summary>
+    public static int CountOf(string type, ProcessPlan plan, AppProcess process)
+    {
+        var web = plan.Scale.GetValueOrDefault(AppProcess.WebType, process.Instances ?? 1);
+        if (type == AppProcess.WebType)
+            return process.HasDatabase ? Math.Min(web, 1) : web;
+        return process.HasDatabase && web == 0 ? 0 : plan.Scale.GetValueOrDefault(type, 1);
+    }
+}

@@ -1,0 +1,46 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The state machine of a rollout. Its first candidate runs the release command, and asks for the switch.
+/// </summary>
+static class RolloutRules
+{
+    /// <summary>Takes the next step if the current one is complete.</summary>
+    public static ProcessPlan Advance(ProcessPlan plan)
+    {
+        if (plan.Rollout is not { } rollout || plan.FirstCandidate() is not { } first)
+            return plan;
+        var step = rollout.Step switch
+        {
+            RolloutStep.Preparing when plan.Candidates().All(one => one.State == InstanceState.Prepared)
+                => RolloutStep.Stopping,
+            RolloutStep.Stopping when !first.OwnsDatabase
+                || plan.Instances.TrueForAll(one => one == first || !one.Generation.HasDatabase)
+                => rollout.RunsRelease ? RolloutStep.Releasing : RolloutStep.Starting,
+            RolloutStep.Releasing when first.State is InstanceState.Starting or InstanceState.Ready
+                => RolloutStep.Starting,
+            _ => rollout.Step,
+        };
+        return step == rollout.Step ? plan : plan with { Rollout = rollout with { Step = step } };
+    }
+
+    /// <summary>Whether the rollout depends on this instance's run of the release command. A migration of the database
+    /// exists only on that instance's disk until the switch.</summary>
+    public static bool OwesRelease(ProcessPlan plan, AppInstance instance)
+        => plan.Rollout is { RunsRelease: true } rollout && plan.IsCandidate(instance)
+            && instance.Goal == InstanceGoal.Run && (rollout.Step == RolloutStep.Releasing || instance.OwnsDatabase);
+
+    /// <summary>Whether this candidate, being ready, may complete the rollout.</summary>
+    public static bool MaySwitch(ProcessPlan plan, long candidate) => plan.FirstCandidate()?.Id == candidate
+        && plan.Candidates().All(one
+            => one.Goal == InstanceGoal.Run && (one.Id == candidate || one.State == InstanceState.Ready));
+
+    /// <summary>Makes the rollout's generation live. A changed <c>process.instances</c> replaces the scale.</summary>
+    public static ProcessPlan Switch(ProcessPlan plan, AppProcess? old, AppProcess next) => plan with
+    {
+        Live = plan.Rollout!.Generation,
+        Rollout = null,
+        IsAsleep = false,
+        Scale = plan.Scale.RemoveRange(plan.Scale.Keys.Where(type => !next.Types().Contains(type)
+            || (type == AppProcess.WebType && old is not null && old.Instances != next.Instances))),
+    };
+}

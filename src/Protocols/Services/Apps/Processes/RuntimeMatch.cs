@@ -1,0 +1,49 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Decides whether a machine can run what another one built.</summary>
+static class RuntimeMatch
+{
+    const string Remedy = "install it there, or deploy with --image";
+
+    /// <returns>What the machine lacks, with the remedy; null if it matches.</returns>
+    public static string? Problem(AppProcess process, ProcessSupport machine)
+    {
+        if (machine.Problem is not null)
+            return machine.Problem;
+        if (process.Image is not null && !machine.IsIsolated)
+            return "an image needs the sandbox, which quil.apps.sandbox switches off";
+        if ((process.Image?.Platform ?? process.Platform) is { } platform && platform != machine.Platform)
+            return $"the app is built for {platform}; build it for {machine.Platform}, or deploy such an --image";
+        return process.Runtimes.Select(built => Problem(built, machine.Find(built.Name), process.Platform is not null))
+            .FirstOrDefault(problem => problem is not null);
+    }
+
+    static string? Problem(InstalledRuntime built, InstalledRuntime? found, bool hasNativeFiles)
+    {
+        if (found is null)
+            return $"{$"{built.Name} {built.Version}".TrimEnd()} is not on the node's PATH; {Remedy}";
+        var (wanted, present) = (ReleaseOf(built.Version), ReleaseOf(found.Version));
+        var isCompatible = built.Version.Length == 0 || built.Name switch
+        {
+            // A virtual environment belongs to one minor version, and a native addon to one major version.
+            InstalledRuntime.Python => present == wanted,
+            InstalledRuntime.Node when hasNativeFiles => present.Major == wanted.Major,
+            InstalledRuntime.Dotnet when built.Packages.Count > 0 => true,
+            _ => present.Major >= wanted.Major,
+        };
+        if (!isCompatible)
+            return $"the app needs {built.Name} {built.Version}, but the node has {found.Version}; {Remedy}";
+        return built.Packages.FirstOrDefault(one => !found.Packages.Select(PackageOf).Contains(PackageOf(one)))
+            is { } missing ? $"the {built.Name} package {missing} is missing; {Remedy}" : null;
+    }
+
+    /// <summary>Patch versions are ignored, so that a security update of a machine does not stop its apps.</summary>
+    static (int Major, int Minor) ReleaseOf(string version)
+    {
+        var numbers = version.Split('.').Select(part => int.TryParse(part, out var number) ? number : 0).ToList();
+        return (numbers[0], numbers.ElementAtOrDefault(1));
+    }
+
+    static (string Name, (int, int) Release) PackageOf(string package)
+        => package.Split("==") is [var name, var version] ? (name, ReleaseOf(version)) : (package, default);
+}

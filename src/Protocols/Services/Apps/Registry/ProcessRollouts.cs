@@ -1,0 +1,166 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Changes an app's plan together with its versions and secrets. The plan travels in the app's feed, so every
+/// node sees both change at once.</summary>
+sealed class ProcessRollouts(TableTransaction tx, long serial)
+{
+    const string PinHolder = "rollout";
+
+    static readonly TimeSpan TurnWaitMax = TimeSpan.FromSeconds(20);
+
+    public AppRow App => AppRows.Require(tx, serial);
+
+    /// <summary>A change takes effect with <see cref="Commit"/>.</summary>
+    public ProcessPlan Plan { get; set; } = ProcessRows.Plan(tx, serial) ?? new();
+
+    /// <summary>Long polls on this are woken by each change of the plan.</summary>
+    public string Topic => ProcessRows.PlanKey(serial);
+
+    /// <summary>Call this when the database's log is replaced. The primary is fenced, and the app restarts on the log.
+    /// </summary>
+    public static void Reload(TableTransaction tx, AppRow app)
+    {
+        var rollouts = new ProcessRollouts(tx, app.Serial);
+        rollouts.RequireSettled();
+        AppLeases.Revoke(tx, app.Serial);
+        if (rollouts.Plan.Primary() is not { } primary)
+            return;
+        rollouts.Plan = rollouts.Plan.Retire(primary);
+        rollouts.Commit();
+    }
+
+    /// <summary>Makes the call wait for a rollout or exclusive command, and refuses it if that takes long.</summary>
+    public void RequireSettled()
+    {
+        if (Plan.Rollout is null && !Plan.Instances.Exists(one => one.IsExclusive))
+            return;
+        tx.Waits = (Topic + "/turn", TurnWaitMax);
+        var what = Plan.Rollout is { } rollout ? $"rolling out version {rollout.Generation.Version}"
+            : "running an exclusive command";
+        throw new Refusal(AppCalls.Conflict,
+            $"'{App.Name}' is still {what}; wait for that, or end it with `quil app disable {App.Name}`");
+    }
+
+    /// <summary>Makes a version live: at once, or by a rollout if it runs as processes.</summary>
+    /// <param name="app">With the version counted, if that is new. It need not be stored yet.</param>
+    /// <param name="deploy">Null for a rollback.</param>
+    public AppUpdate Activate(AppRow app, AppVersionRow version, AppManifest manifest, DeployOptions? deploy)
+    {
+        if (manifest.Process is not null || manifest.IsProcessFunction)
+            ProcessRules.RequireMayDeploy(tx);
+        RequireSettled();
+        var change = new VersionSwitch(tx, app);
+        if (manifest.Process is not { } process)
+            return StopProcesses(change.Activate(version, manifest));
+
+        // With no working version to protect, the app exists at once, so that it can get secrets and show its log.
+        var isFirst = app.Version == 0 || (Plan.Live is null && AppRows.Manifest(tx, app).Process is not null);
+        var update = isFirst ? change.Activate(version with { Previous = 0 }, manifest)
+            : change.Stage(version, manifest);
+        foreach (var worker in deploy is { IsBranch: true } ? process.Workers.Keys : [])
+            Plan = Plan with { Scale = Plan.Scale.SetItem(worker, 0) };
+        return Begin(update, deploy is null ? tx.NextNumber() : version.ManifestId, deploy is { IsBranch: false });
+    }
+
+    /// <summary>Replaces the instances. If none has ever started, it repeats the deploy.</summary>
+    /// <param name="secrets">They replace the app's secrets if the new instances start.</param>
+    public AppUpdate Restart(Dictionary<string, string>? secrets = null)
+    {
+        RequireSettled();
+        if (secrets is not null)
+            AppSecrets.Stage(tx, App, secrets);
+        return Begin(new(App, AppRows.Manifest(tx, App), []), tx.NextNumber(), isDeploy: Plan.Live is null);
+    }
+
+    /// <summary>Changes the secrets: by a rollout if the app has working instances, and otherwise at once.</summary>
+    public AppUpdate SetSecrets(Dictionary<string, string> secrets)
+    {
+        // A variable such as NODE_OPTIONS can choose the code.
+        if (AppRows.Manifest(tx, App).Process is not null)
+            ProcessRules.RequireMayDeploy(tx);
+        RequireSettled();
+        var serving = Plan.Instances.FindAll(one => one is { Goal: InstanceGoal.Run, IsOneOff: false });
+        if (!App.IsDisabled && (Plan.IsAsleep || serving.Exists(one => !InstanceBackoff.IsCrashLoop(one.Status))))
+            return Restart(secrets);
+        // An app that cannot start may need several changes before it can.
+        AppSecrets.Save(tx, App, secrets);
+        serving.ForEach(instance => Plan = Plan.Retire(instance));
+        Commit();
+        return new(AppFeed.Save(tx, App), AppRows.Manifest(tx, App), []);
+    }
+
+    public void Switch()
+    {
+        var next = Plan.Rollout!.Generation;
+        Plan = RolloutRules.Switch(Plan, ProcessOf(Plan.Live), ProcessOf(next)!);
+        AppSecrets.Unstage(tx, App, keeps: true);
+        if (next.Version != App.Version)
+        {
+            new VersionSwitch(tx, App)
+                .Activate(AppRows.Version(tx, serial, next.Version), AppRows.Manifest(tx, serial, next.Version));
+        }
+        AppRows.Unpin(tx, serial, next.Version, PinHolder);
+        ProcessRows.AddOutcome(tx, serial, new(next.Id, next.Version, Step: null));
+    }
+
+    /// <summary>Ends the rollout, if there is one. A version that never was live is dropped.</summary>
+    public void Fail(string error, IReadOnlyList<string>? output = null)
+    {
+        if (Plan.Rollout?.Generation is not var (id, number, _))
+            return;
+        AppSecrets.Unstage(tx, App, keeps: false);
+        AppRows.Unpin(tx, serial, number, PinHolder);
+        if (number != App.Version && AppRows.Version(tx, serial, number).ManifestId == id)
+        {
+            tx.Remove(AppRows.VersionKey(serial, number));
+            tx.Remove(AppRows.ManifestKey(id));
+        }
+        ProcessRows.AddOutcome(tx, serial, new(id, number, Step: null) { Error = error, Output = output ?? [] });
+        Plan = Plan with { Rollout = null };
+    }
+
+    /// <summary>Reconciles the plan, stores it and tells the nodes. A Wasm app gets no plan.</summary>
+    /// <param name="lost">A member that must get no instance, although it may answer the leader.</param>
+    public void Commit(Bytes32? lost = null)
+    {
+        if (Plan.Rollout is null && tx.Rows[ProcessRows.PlanKey(serial)] is null)
+            return;
+        var members = tx.Members with { Reachable = [.. tx.Members.Reachable.Where(one => one != lost)] };
+        var inputs = new PlanInputs(App.Name, App.IsDisabled, ProcessOf(Plan.Live),
+            ProcessOf(Plan.Rollout?.Generation), members, tx.Now, tx.NextNumber);
+        Plan = ProcessPlanner.Reconcile(Plan, inputs);
+        if (Plan.Rollout is { } rollout && Plan.FirstCandidate() is null)
+        {
+            Fail(InstancePlacement.Problem(Plan, rollout.Generation));
+            Plan = ProcessPlanner.Reconcile(Plan, inputs);
+        }
+        if (!ProcessRows.Save(tx, serial, Plan))
+            return;
+        AppFeed.Republish(tx, App);
+        tx.Wake(Topic);
+    }
+
+    AppUpdate Begin(AppUpdate update, long id, bool isDeploy)
+    {
+        var (version, process) = (update.App.Version, update.Manifest.Process!);
+        AppRows.Pin(tx, serial, version, PinHolder);
+        VersionRetention.Apply(tx, App);
+        var generation = new Generation(id, version, process.HasDatabase);
+        Plan = Plan with { Rollout = new(generation, RolloutStep.Preparing, isDeploy && process.Release is not null) };
+        Commit();
+        return update with { App = App with { Version = version }, Rollout = id };
+    }
+
+    AppUpdate StopProcesses(AppUpdate update)
+    {
+        Plan = Plan with { Live = null, IsAsleep = false };
+        Commit();
+        return update with { App = App };
+    }
+
+    AppProcess? ProcessOf(Generation? generation)
+        => generation is null ? null : AppRows.Manifest(tx, serial, generation.Version).Process;
+}

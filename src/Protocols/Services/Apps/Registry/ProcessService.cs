@@ -1,0 +1,193 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The table service of process apps. <see cref="ProcessCalls"/> lists its operations.</summary>
+sealed class ProcessService(TableTransaction tx, Input input)
+{
+    const int DeclineMs = 30_000;
+    const string ReleaseLost = "ReleaseInterrupted: the node that ran the release command was lost or restarted; "
+        + "deploy again";
+
+    static readonly TimeSpan ProgressWait = TimeSpan.FromSeconds(1);
+
+    readonly ProcessRequest _request = ProcessJson.Default.Decode<ProcessRequest>(input);
+
+    ProcessRollouts Rollouts => field ??= new(tx, AppRows.Require(tx, _request.App).Serial);
+
+    ProcessPlan Plan { get => Rollouts.Plan; set => Rollouts.Plan = value; }
+
+    AppRow App => Rollouts.App;
+
+    /// <summary>The instance that makes the call.</summary>
+    AppInstance Caller => Plan.Find(_request.Id) is { } one && one.Member == _request.Member ? one
+        : throw ProcessCalls.PlanChanged();
+
+    public static void OnPlacementAlarm(TableTransaction tx, string serial)
+    {
+        if (AppRows.Find(tx, TableTransaction.NumberAt(serial, 0)) is { } app)
+            new ProcessRollouts(tx, app.Serial).Commit();
+    }
+
+    public static void OnLeaseAlarm(TableTransaction tx, string key)
+    {
+        var member = new Bytes32(Convert.FromHexString(key));
+        if (MemberLeases.NextExpired(tx, member) is not { } serial)
+            return;
+        var rollouts = new ProcessRollouts(tx, serial);
+        foreach (var instance in rollouts.Plan.Instances.Where(one => one.Member == member))
+        {
+            if (RolloutRules.OwesRelease(rollouts.Plan, instance))
+                rollouts.Fail(ReleaseLost);
+            rollouts.Plan = rollouts.Plan.Without(instance);
+        }
+        rollouts.Commit(lost: member);
+    }
+
+    public JsonObject Run(string action) => action switch
+    {
+        nameof(ProcessCalls.Restart) => RegistryJson.ToNode(Restart()),
+        nameof(ProcessCalls.Scale) => RegistryJson.ToNode(Scale()),
+        nameof(ProcessCalls.GetRollout) => ProcessJson.Default.ToOutput(Progress() with { Revision = App.Revision }),
+        nameof(ProcessCalls.Cancel) => Cancel(),
+        nameof(ProcessCalls.Wake) => Commit(Plan with { IsAsleep = false }),
+        nameof(ProcessCalls.AddOneOff) => ProcessJson.Default.ToOutput(AddOneOff()),
+        nameof(ProcessCalls.StopOneOff) => Plan.Find(_request.Id) is { } one ? Commit(Plan.Retire(one)) : [],
+        nameof(ProcessCalls.Renew) => Renew(),
+        nameof(ProcessCalls.Report) => Report(Caller, _request.Status!),
+        nameof(ProcessCalls.GetApp) => GetApp(Caller),
+        nameof(ProcessCalls.Launch) => ProcessJson.Default.ToOutput(Launch(Caller)),
+        nameof(ProcessCalls.Switch) => Switch(Caller),
+        _ => throw Refusal.UnknownAction(action),
+    };
+
+    AppProcess RequireProcess() => AppRows.Manifest(tx, App).Process
+        ?? throw new Refusal(Refusal.Invalid, $"'{App.Name}' is not a process app, so it has no instances");
+
+    void RequireEnabled()
+    {
+        RequireProcess();
+        if (App.IsDisabled)
+            throw new Refusal(AppCalls.Conflict, $"the app is disabled; `quil app enable {App.Name}` starts it");
+    }
+
+    JsonObject Commit(ProcessPlan plan)
+    {
+        Plan = plan;
+        Rollouts.Commit();
+        return [];
+    }
+
+    AppUpdate Restart()
+    {
+        RequireEnabled();
+        return Rollouts.Restart();
+    }
+
+    AppUpdate Scale()
+    {
+        Rollouts.RequireSettled();
+        Commit(ProcessRules.Scale(Plan, RequireProcess(), _request.Counts!));
+        return new(App, AppRows.Manifest(tx, App), [.. Plan.Instances.Where(one => one.Member is null)
+            .Select(one => $"{one.Name} has no member yet; see `quil app ps {App.Name}`")]);
+    }
+
+    RolloutProgress Progress()
+    {
+        if (Plan.Rollout is not { } rollout || rollout.Generation.Id != _request.Id)
+        {
+            return ProcessRows.Outcome(tx, App.Serial, _request.Id) ?? throw new Refusal(AppRows.NoSuchVersion,
+                $"the outcome of rollout {_request.Id} is not kept; see `quil app show {App.Name}`");
+        }
+        if (rollout.Step == _request.Step)
+            tx.Waits = (Rollouts.Topic, ProgressWait);
+        return new(_request.Id, rollout.Generation.Version, rollout.Step);
+    }
+
+    JsonObject Cancel()
+    {
+        if (_request.Id == 0 || _request.Id == Plan.Rollout?.Generation.Id)
+            Rollouts.Fail("Cancelled: the rollout was cancelled");
+        return Commit(Plan);
+    }
+
+    OneOffTicket AddOneOff()
+    {
+        RequireEnabled();
+        Rollouts.RequireSettled();
+        var live = Plan.Live ?? throw new Refusal(AppCalls.Conflict,
+            $"no version of '{App.Name}' has started yet; see `quil app logs {App.Name}`, and deploy again");
+        var taken = Plan.Instances.Where(one => one.IsOneOff).Select(one => one.Number).ToList();
+        if (taken.Count >= (_request.IsExclusive ? 1 : ProcessRules.OneOffsMax))
+            throw new Refusal(AppCalls.Conflict, $"other commands must end first; see `quil app ps {App.Name}`");
+        var number = Enumerable.Range(1, ProcessRules.OneOffsMax).Except(taken).First();
+        var instance = new AppInstance(tx.NextNumber(), live, AppProcess.RunType, number)
+        {
+            IsExclusive = _request.IsExclusive,
+            Since = tx.Now,
+        };
+        if (instance.SharesDatabase && ProcessRules.CountOf(AppProcess.WebType, Plan, RequireProcess()) == 0)
+            throw new Refusal(AppCalls.Conflict, "no web instance holds the database; use --exclusive");
+        Commit(Plan.With(instance) with { IsAsleep = Plan.IsAsleep && !instance.SharesDatabase });
+        return new(App.Serial, App.Revision, instance);
+    }
+
+    JsonObject Renew()
+    {
+        MemberLeases.Renew(tx, _request.Member);
+        return [];
+    }
+
+    JsonObject Report(AppInstance instance, InstanceStatus status)
+    {
+        var hasEnded = status.State is InstanceState.Declined or InstanceState.Stopped;
+        if (status.State == InstanceState.Crashed ? Plan.IsCandidate(instance)
+            : hasEnded && RolloutRules.OwesRelease(Plan, instance))
+            Rollouts.Fail(status.Error ?? ReleaseLost, _request.Output);
+        if (status.State == InstanceState.Declined && instance.Goal != InstanceGoal.Stop)
+            return Decline(instance, status.Error!);
+        var since = status.State == instance.State ? instance.Since : tx.Now;
+        return Commit(hasEnded ? Plan.Without(instance) : Plan.With(instance with { Status = status, Since = since }));
+    }
+
+    JsonObject Decline(AppInstance instance, string reason)
+    {
+        var decline = new Decline(_request.Member, _request.Node!, instance.Generation.Id, reason, tx.Now + DeclineMs);
+        var others = Plan.Declines.RemoveAll(one
+            => one.Member == decline.Member && one.Generation == decline.Generation);
+        var unplaced = instance with { Member = null, Goal = InstanceGoal.Prepare, Status = InstanceStatus.Pending };
+        return Commit(Plan.With(unplaced) with { Declines = others.Add(decline) });
+    }
+
+    JsonObject GetApp(AppInstance instance) => instance.Goal == InstanceGoal.Stop ? throw ProcessCalls.PlanChanged()
+        : AppFeed.Write(
+            tx, App, instance.Generation.Version, Plan.IsCandidate(instance) ? AppSecrets.Staged(tx, App) : null);
+
+    LaunchPermit Launch(AppInstance instance)
+    {
+        if (instance.Goal != InstanceGoal.Run)
+            throw ProcessCalls.PlanChanged();
+        var runsRelease = RolloutRules.OwesRelease(Plan, instance);
+        if (runsRelease)
+        {
+            if (Plan.Rollout!.ReleaseClaim is { } claim && claim != _request.Claim)
+                throw new Refusal("ReleaseInterrupted", "its node restarted during the release command; deploy again");
+            Commit(Plan with { Rollout = Plan.Rollout with { ReleaseClaim = _request.Claim } });
+        }
+        return new(runsRelease, instance.OwnsDatabase ? AppLeases.Grant(tx, App.Serial) : 0);
+    }
+
+    JsonObject Switch(AppInstance instance)
+    {
+        if (instance.Generation == Plan.Live)
+            return [];
+        if (!RolloutRules.MaySwitch(Plan, instance.Id))
+            throw ProcessCalls.PlanChanged();
+        if (_request.Migration is { } migration)
+            throw Refusal.UnknownAction(nameof(migration));
+        Rollouts.Switch();
+        return Commit(Plan.With(instance with { Status = new(InstanceState.Ready), Since = tx.Now }));
+    }
+}

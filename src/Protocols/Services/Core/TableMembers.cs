@@ -1,0 +1,7 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services;
+
+/// <summary>The active members, as the table's leader sees them.</summary>
+/// <param name="Reachable">Those that have just answered the leader, including itself.</param>
+sealed record TableMembers(int Count, IReadOnlyList<Bytes32> Reachable);
