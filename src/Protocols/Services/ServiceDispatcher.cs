@@ -18,8 +18,12 @@ namespace QuilActors.Protocols.Services;
 /// <summary>Dispatches calls and alarms to the services that run on the service table.</summary>
 static class ServiceDispatcher
 {
-    public static Answer Respond(TableTransaction tx, Call call)
-        => call.Service == HubCalls.Service ? HubService.Run(tx, call) : Answer.Of(Run(tx, call));
+    public static Answer Respond(TableTransaction tx, Call call) => call.Service switch
+    {
+        HubCalls.Service => HubService.Run(tx, call),
+        DatabaseCalls.Service => DatabaseLog.Run(tx, call),
+        _ => Answer.Of(Run(tx, call)),
+    };
 
     public static JsonObject Run(TableTransaction tx, Call call)
     {
@@ -115,5 +119,5 @@ sealed partial class RowJson : JsonSerializerContext
         ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
-        ?? FunctionJson.Default.GetTypeInfo(type)!;
+        ?? DatabaseJson.Default.GetTypeInfo(type) ?? FunctionJson.Default.GetTypeInfo(type)!;
 }

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Os.Services;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 enum DatabaseFault
@@ -24,7 +26,44 @@ enum DatabaseFault
 /// <summary>A failure of an app's database. The message names the cause and the remedy.</summary>
 sealed class DatabaseException(DatabaseFault fault, string message) : IOException(message)
 {
+    /// <summary>ENOSPC and EDQUOT.</summary>
+    const int NoSpaceLeft = 28, OverDiskQuota = 122;
+
     public DatabaseFault Fault => fault;
+
+    public static DatabaseException From(Exception cause) => cause switch
+    {
+        DatabaseException named => named,
+        Refusal { Code: AppLeases.Fenced or DatabaseRows.NoSuchDatabase } => new(DatabaseFault.Fenced, cause.Message),
+        Refusal { Code: Refusal.OverLimit or "InsufficientStorage" or "QuotaExceeded" } => NoSpace(cause.Message),
+        IOException { HResult: NoSpaceLeft or OverDiskQuota } => DiskFull(),
+        _ => Unavailable(cause.Message),
+    };
+
+    public static DatabaseException Unavailable(string cause)
+        => new(DatabaseFault.Unavailable, $"the database is unavailable: {cause}");
+
+    public static DatabaseException WrittenDirectly() => Unreplicable(
+        "the file was changed without SQLite's write-ahead log; use a native driver in WAL mode, and copy over the "
+        + "file only in the release command");
+
+    public static DatabaseException Damaged(string cause) => new(DatabaseFault.Damaged,
+        $"the database's history is damaged: {cause}; go back with `quil app db restore`, or import a copy");
+
+    public static DatabaseException Unreplicable(string causeAndRemedy)
+        => new(DatabaseFault.Unreplicable, $"the database cannot be replicated: {causeAndRemedy}");
+
+    public static DatabaseException TooLarge(long bytes, long limit) => new(DatabaseFault.TooLarge,
+        $"the database would have {bytes} bytes, over its limit of {limit >> 20} MiB, so the write was refused; "
+        + "delete rows, or keep large values in a bucket");
+
+    public static DatabaseException DiskFull() => NoSpace("the node's disk is full, so free some of it");
+
+    /// <summary>An exception collects a stack trace, so concurrent callers must not share one.</summary>
+    public DatabaseException Copy() => new(fault, Message);
+
+    static DatabaseException NoSpace(string cause) => new(DatabaseFault.NoSpace,
+        $"there is no space for the database: {cause}; all acknowledged writes are kept");
 }
 
 /// <summary>Tells a session's owner that it has failed and its gate is shut. The owner kills the app's processes, and

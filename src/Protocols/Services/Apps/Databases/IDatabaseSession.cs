@@ -14,8 +14,8 @@ interface IDatabaseSession : IDisposable
 
     DatabaseStatus Status { get; }
 
-    /// <summary>Fences all earlier sessions and makes the file equal to the log. It creates the database if there is
-    /// none. No process of the app may be running on this node. The session is then detached.</summary>
+    /// <summary>Makes the file equal to the log, and creates the database if there is none. No process of the app may
+    /// be running on this node. The session is then detached.</summary>
     Task OpenAsync();
 
     /// <summary>Replicates what changed while detached, and from then on every commit.</summary>
@@ -48,4 +48,11 @@ sealed record DatabaseStatus(DatabasePhase Phase, long Sequence, long Bytes, lon
 {
     /// <summary>Why the session ended, or a warning; null if all is well.</summary>
     public string? Problem { get; init; }
+
+    public long Rounds { get; init; }
+
+    public double RoundSeconds { get; init; }
+
+    public DatabaseStatus AfterRound(TimeSpan took)
+        => this with { Rounds = Rounds + 1, RoundSeconds = RoundSeconds + took.TotalSeconds };
 }

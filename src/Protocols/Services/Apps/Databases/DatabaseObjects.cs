@@ -1,0 +1,17 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The keys of databases' objects in <see cref="AppNames.Bucket"/>: db/ID/KIND/SEQUENCE/TOKEN-NONCE/INDEX.
+/// No two uploads share a key, and a key tells which rows can refer to it.</summary>
+static class DatabaseObjects
+{
+    public const string Prefix = "db/";
+
+    /// <summary>The kinds. A segment is filed under its last sequence.</summary>
+    public const string Batch = "batch", Segment = "segment", Snapshot = "snapshot";
+
+    public static string PrefixOf(long id) => $"{Prefix}{TableTransaction.Sorted(id)}/";
+
+    public static string Upload(long id, string kind, long sequence, long token, ReadOnlySpan<byte> nonce)
+        => $"{PrefixOf(id)}{kind}/{TableTransaction.Sorted(sequence)}/{TableTransaction.Sorted(token)}-"
+            + $"{Convert.ToHexStringLower(nonce)}/";
+}

@@ -1,0 +1,98 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Identifies the content of a database file. The default value is an empty file.</summary>
+/// <param name="Checksum">See <see cref="PageHashes"/>.</param>
+readonly record struct DatabaseImage(int PageSize, int PageCount, ulong Checksum)
+{
+    public long Bytes => (long)PageSize * PageCount;
+}
+
+/// <summary>A point in a database's history.</summary>
+/// <param name="Time">The agreed time in milliseconds since 1970. It never falls as the sequence rises.</param>
+sealed record DatabasePosition(long Sequence, long Time, DatabaseImage Image);
+
+/// <summary>Numbered objects, each with one <see cref="PageChunk"/>.</summary>
+/// <param name="Bytes">Their size as stored.</param>
+sealed record ChunkObjects(string Prefix, int Count, long Bytes)
+{
+    public static ChunkObjects None { get; } = new("", 0, 0);
+
+    public IEnumerable<string> Keys() => Enumerable.Range(0, Count).Select(KeyOf);
+
+    public string KeyOf(int index) => $"{Prefix}{index:x4}";
+}
+
+/// <param name="Id">Never used for another database.</param>
+/// <param name="Token">The fencing token of the last primary. Uploads under lower ones can no longer commit.</param>
+/// <param name="ReplayCost">The work to replay the whole log, in bytes.</param>
+sealed record DatabaseRow(string App, long Id, DatabasePosition Head, long Token = 0, long ReplayCost = 0);
+
+/// <summary>A whole database. One without a batch of its sequence replaces the content, as an import does.</summary>
+/// <param name="ReplayCost">That of the database at this position.</param>
+sealed record SnapshotRow(DatabasePosition Position, ChunkObjects Objects, long ReplayCost = 0);
+
+/// <summary>An object with batches. Only those from <paramref name="First"/> to <paramref name="Last"/> count, so a
+/// branch can share the beginning of a segment.</summary>
+/// <param name="Origin">The id of the database that wrote it, and the objects of its large batches.</param>
+sealed record SegmentRow(string Key, long Origin, long First, long Last, long LastTime, long Bytes);
+
+/// <summary>The rows of databases. A history consists of snapshots, and of batches: the older ones in segments, the
+/// newest in rows. Keys end with the last sequence that their row covers.</summary>
+static class DatabaseRows
+{
+    public const string Prefix = "app-db/", AllBatches = "app-db-batch/";
+    public const string AllSnapshots = "app-db-snapshot/", AllSegments = "app-db-segment/";
+
+    /// <summary>An error code.</summary>
+    public const string NoSuchDatabase = "NoSuchDatabase";
+
+    public static DatabaseRow? Find(TableTransaction tx, string app) => tx.Get<DatabaseRow>(Prefix + app);
+
+    public static DatabaseRow Require(TableTransaction tx, string app) => Find(tx, app)
+        ?? throw new Refusal(NoSuchDatabase, $"the app '{app}' has no database; deploy it with --database");
+
+    public static void Save(TableTransaction tx, DatabaseRow database) => tx.Put(Prefix + database.App, database);
+
+    /// <summary>Begins a history with the snapshot of an empty file.</summary>
+    public static DatabaseRow Create(TableTransaction tx, string app)
+    {
+        tx.RequireLevel(ChainLevel.Safety, "an app's database");
+        var database = new DatabaseRow(app, tx.NextNumber(), new(0, tx.Now, default));
+        tx.Put(SnapshotKey(database.Id, 0), new SnapshotRow(database.Head, ChunkObjects.None));
+        Save(tx, database);
+        return database;
+    }
+
+    /// <summary>Gives a database new content and keeps its history. The caller must revoke the lease.</summary>
+    public static DatabaseRow Replace(
+        TableTransaction tx, DatabaseRow database, DatabaseImage image, ChunkObjects objects)
+    {
+        var head = Next(tx, database, image);
+        tx.Put(SnapshotKey(database.Id, head.Sequence), new SnapshotRow(head, objects, database.ReplayCost));
+        Save(tx, database = database with { Head = head });
+        return database;
+    }
+
+    public static DatabasePosition Next(TableTransaction tx, DatabaseRow database, DatabaseImage image)
+        => new(database.Head.Sequence + 1, Math.Max(tx.Now, database.Head.Time), image);
+
+    /// <summary>The newest snapshot at or before the target; null if the history does not reach back so far.</summary>
+    public static SnapshotRow? SnapshotFor(TableTransaction tx, long id, RestoreTarget target)
+        => tx.Rows.Under(SnapshotPrefix(id)).Reverse().Select(tx.Read<SnapshotRow>)
+            .FirstOrDefault(snapshot => target.Includes(snapshot.Position));
+
+    public static string BatchPrefix(long id) => $"{AllBatches}{TableTransaction.Sorted(id)}/";
+
+    public static string SegmentPrefix(long id) => $"{AllSegments}{TableTransaction.Sorted(id)}/";
+
+    public static string SnapshotPrefix(long id) => $"{AllSnapshots}{TableTransaction.Sorted(id)}/";
+
+    public static string BatchKey(long id, long sequence) => BatchPrefix(id) + TableTransaction.Sorted(sequence);
+
+    public static string SegmentKey(long id, long last) => SegmentPrefix(id) + TableTransaction.Sorted(last);
+
+    public static string SnapshotKey(long id, long sequence) => SnapshotPrefix(id) + TableTransaction.Sorted(sequence);
+}

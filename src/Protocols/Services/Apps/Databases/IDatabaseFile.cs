@@ -1,0 +1,78 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Pages on their way from a file to the log.</summary>
+interface IPageReader
+{
+    /// <summary>The file with these pages. Its checksum is final when nothing is left.</summary>
+    DatabaseImage Image { get; }
+
+    /// <summary>How many were read so far.</summary>
+    int Pages { get; }
+
+    bool HasMore { get; }
+
+    /// <returns>A <see cref="PageChunk"/>; empty if there were no further pages.</returns>
+    Task<byte[]> ReadAsync();
+}
+
+/// <summary>A file that is being restored. It begins empty.</summary>
+interface IPageWriter : IDisposable
+{
+    /// <summary>Computed from what was written.</summary>
+    DatabaseImage Image { get; }
+
+    /// <summary>Gives the file the size of the image, and writes the pages.</summary>
+    /// <param name="chunk">A <see cref="PageChunk"/>, or empty.</param>
+    Task WriteAsync(DatabaseImage image, ReadOnlyMemory<byte> chunk);
+}
+
+enum CheckpointMode
+{
+    WhenDue,
+    Now,
+
+    /// <summary>A snapshot is reading the file.</summary>
+    Never,
+}
+
+/// <summary>The primary's copy of a database, which the app's processes write. Call one method at a time, and read
+/// the changes to their end before the next call. Failures are a <see cref="DatabaseException"/>.</summary>
+interface IDatabaseFile : IDisposable
+{
+    string Folder { get; }
+
+    /// <summary>The size of the committed frames that await a checkpoint.</summary>
+    long WalBytes { get; }
+
+    /// <summary>Empties the folder, but keeps the database if it has exactly this content.</summary>
+    Task<bool> TryReuseAsync(DatabaseImage image);
+
+    IPageWriter BeginRestore();
+
+    /// <summary>Begins to follow commits. The next changes include those that were made while detached.</summary>
+    Task AttachAsync();
+
+    /// <summary>Everything that was committed before this call and has not been read yet.</summary>
+    /// <returns>Null if there is nothing.</returns>
+    Task<IPageReader?> ReadChangesAsync(CheckpointMode checkpoint);
+
+    /// <summary>All pages as of the last changes. They can be read alongside later ones, until the next checkpoint.
+    /// </summary>
+    /// <returns>Null unless the last changes were checkpointed.</returns>
+    IPageReader? ReadSnapshot();
+
+    void Detach();
+}
+
+/// <summary>This node's copies of databases. They are only a cache of the logs. Thread-safe.</summary>
+interface IDatabaseFiles
+{
+    /// <summary>The limit for each database.</summary>
+    long BytesMax { get; }
+
+    /// <summary>Closes the app's previous file, if it is still open.</summary>
+    IDatabaseFile Open(long serial);
+
+    /// <summary>Deletes the copies of the apps whose serials match.</summary>
+    Task DeleteAsync(Func<long, bool> isRemoved);
+}

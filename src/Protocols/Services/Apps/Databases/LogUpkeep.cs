@@ -1,0 +1,59 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Decides when a primary moves batch rows into a segment, and when it stores a snapshot. Times are monotonic.
+/// </summary>
+sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
+{
+    static readonly TimeSpan SegmentRetry = TimeSpan.FromSeconds(5), SnapshotRetry = TimeSpan.FromMinutes(1);
+
+    long _rowBytes = plan.RowBytes, _snapshotCost = plan.Snapshot.ReplayCost;
+    TimeSpan? _segmentDue = plan.RowBytes > 0 ? opened : null;
+    TimeSpan _snapshotAllowed;
+    string? _segmentProblem, _snapshotProblem;
+    bool _isStoringSegment;
+
+    public bool IsStoringSnapshot { get; private set; }
+
+    public bool HasRows => _segmentDue is not null || _isStoringSegment;
+
+    public string? Problem => _segmentProblem ?? _snapshotProblem;
+
+    public void OnAppended(PageBatch batch, TimeSpan now)
+    {
+        _rowBytes += batch.Inline.Length;
+        _segmentDue ??= now + DatabaseLimits.SegmentAge;
+    }
+
+    public bool TryBeginSegment(TimeSpan now)
+    {
+        if (_isStoringSegment || !(_rowBytes >= DatabaseLimits.SegmentBytes || _segmentDue <= now))
+            return false;
+        (_rowBytes, _segmentDue) = (0, null);
+        return _isStoringSegment = true;
+    }
+
+    public void EndSegment(string? failure, TimeSpan now)
+    {
+        _isStoringSegment = false;
+        _segmentProblem = failure is null ? null : $"recent commits cannot be moved to the object store: {failure}";
+        if (failure is not null)
+            _segmentDue = now + SegmentRetry;
+    }
+
+    /// <summary>A restore then never costs much more than twice the database.</summary>
+    public bool IsSnapshotDue(DatabaseRow database, TimeSpan now) => !IsStoringSnapshot && now >= _snapshotAllowed
+        && database.ReplayCost - _snapshotCost > DatabaseLimits.ReplayCostMin + (database.Head.Image.Bytes / 4 * 5);
+
+    public void BeginSnapshot() => IsStoringSnapshot = true;
+
+    /// <param name="database">As it was when the snapshot began.</param>
+    public void EndSnapshot(DatabaseRow database, string? failure, TimeSpan now)
+    {
+        IsStoringSnapshot = false;
+        _snapshotProblem = failure is null ? null : $"a snapshot could not be stored: {failure}";
+        if (failure is null)
+            _snapshotCost = database.ReplayCost;
+        else
+            _snapshotAllowed = now + SnapshotRetry;
+    }
+}

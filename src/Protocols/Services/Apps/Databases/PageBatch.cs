@@ -1,0 +1,56 @@
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>An entry of a database's log: the newest content of each page that some commits changed.</summary>
+/// <param name="Position">The state after it.</param>
+/// <param name="Inline">A <see cref="PageChunk"/>; empty if the pages are in <paramref name="Objects"/>.</param>
+sealed record PageBatch(DatabasePosition Position, int Pages, byte[] Inline, ChunkObjects Objects)
+{
+    const byte Version = 1;
+    const int PrefixBytesMax = 256;
+
+    public long ReplayCost
+        => ((long)Pages * Position.Image.PageSize) + ((long)Objects.Count * DatabaseLimits.ObjectCost);
+
+    /// <summary>Reads a row or a segment, which is a concatenation of rows.</summary>
+    public static List<PageBatch> DecodeAll(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new CanonicalReader(bytes);
+        var batches = new List<PageBatch>();
+        while (reader is { Remaining: > 0, Failed: false })
+            batches.Add(Read(ref reader));
+        return reader.Complete ? batches : throw DatabaseException.Damaged("a stored batch cannot be decoded");
+    }
+
+    public static PageBatch Read(ref CanonicalReader reader)
+    {
+        reader.Version(Version);
+        var position = new DatabasePosition(
+            reader.I64(), reader.I64(), new(ReadCount(ref reader), ReadCount(ref reader), reader.U64()));
+        if (!DatabaseLimits.IsPageSize(position.Image.PageSize) || position.Image.Bytes > DatabaseLimits.BytesMax)
+            reader.Fail();
+        return new(position, ReadCount(ref reader), reader.Bytes(DatabaseLimits.InlineBytesMax).ToArray(),
+            new(reader.Text(PrefixBytesMax), ReadCount(ref reader), reader.I64()));
+    }
+
+    public byte[] Encode() => Fields.Join(Write);
+
+    public void Write(CanonicalWriter writer)
+    {
+        writer.U8(Version);
+        writer.I64(Position.Sequence);
+        writer.I64(Position.Time);
+        writer.Count(Position.Image.PageSize);
+        writer.Count(Position.Image.PageCount);
+        writer.U64(Position.Image.Checksum);
+        writer.Count(Pages);
+        writer.Bytes(Inline);
+        writer.Text(Objects.Prefix);
+        writer.Count(Objects.Count);
+        writer.I64(Objects.Bytes);
+    }
+
+    static int ReadCount(ref CanonicalReader reader) => int.CreateSaturating(reader.U32());
+}
