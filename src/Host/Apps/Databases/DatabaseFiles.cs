@@ -1,0 +1,75 @@
+using System.Globalization;
+using QuilActors.Crypto.Files;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Host.Apps;
+
+/// <summary>Keeps each app's copy in a folder that is named by its serial.</summary>
+sealed class DatabaseFiles(string root) : IDatabaseFiles
+{
+    const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    readonly Dictionary<long, (WeakReference<DatabaseFile> File, Lock FolderLock)> _opened = [];
+
+    public long BytesMax { get; init; } = DatabaseLimits.BytesMax;
+
+    /// <summary>The free disk space beyond the node's reserve.</summary>
+    public Func<long> SpareBytes { get; init; } = static () => int.MaxValue;
+
+    /// <summary>How long attaching waits for the app's locks.</summary>
+    public TimeSpan LockWait { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The pause after a checkpoint that a long transaction prevented.</summary>
+    public TimeSpan CheckpointPause { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Follows no links, and ignores the permissions that the app has set. The app must have ended.</summary>
+    public static void Empty(string folder, string? except = null)
+    {
+        if (OperatingSystem.IsLinux())
+            File.SetUnixFileMode(folder, OwnerOnly);
+        foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos().Where(one => one.Name != except))
+        {
+            if (entry is DirectoryInfo { LinkTarget: null })
+                Empty(entry.FullName);
+            entry.Delete();
+        }
+    }
+
+    public IDatabaseFile Open(long serial)
+    {
+        var folder = Path.Combine(CreateRoot(), serial.ToString(CultureInfo.InvariantCulture));
+        lock (_opened)
+        {
+            if (_opened.TryGetValue(serial, out var previous) && previous.File.TryGetTarget(out var open))
+                open.Dispose();
+            var folderLock = previous.FolderLock ?? new();
+            var file = new DatabaseFile(folder, this, folderLock);
+            _opened[serial] = (new(file), folderLock);
+            return file;
+        }
+    }
+
+    public Task DeleteAsync(Func<long, bool> isRemoved) => Task.Run(() =>
+    {
+        foreach (var folder in Directory.Exists(root) ? Directory.GetDirectories(root) : [])
+        {
+            if (!long.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var serial)
+                || !isRemoved(serial))
+                continue;
+            lock (_opened)
+                _opened.Remove(serial);
+            Empty(folder);
+            Directory.Delete(folder);
+        }
+    });
+
+    /// <returns>Its path without links, so that SQLite can refuse any that it finds.</returns>
+    string CreateRoot()
+    {
+        if (!OperatingSystem.IsLinux())
+            throw new PlatformNotSupportedException("the databases of apps need Linux");
+        Directory.CreateDirectory(root, OwnerOnly);
+        using var handle = NativeFiles.OpenUnlocked(root);
+        return new FileInfo($"/proc/self/fd/{handle.DangerousGetHandle()}").LinkTarget!;
+    }
+}
