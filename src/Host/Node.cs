@@ -126,7 +126,8 @@ public sealed class Node : IAsyncDisposable
         var prover = VdfProverActor.Props(vdf, VdfSetup.Prover(settings.Vdf, disk, vdfMetrics));
         // After the runner has stopped, which ends the calls of apps.
         _cleanups.Push(() => NodeTasks.StopAsync(_system, output.Info));
-        var apps = new NodeApps(settings, line => _system!.Log.Warning("{0}", line));
+        var apps = new NodeApps(
+            settings, () => DiskUsage.SpareOf(settings.Node.Data), line => _system!.Log.Warning("{0}", line));
         _cleanups.Push(apps.DisposeAsync);
         var ports = new NodePorts
         {

@@ -40,6 +40,8 @@ sealed class AppRuntime
         {
             AppMetrics.Register(meter, Activity);
             ProcessMetrics.Register(meter, LocalApps);
+            if (ports.Databases is { } databases)
+                DatabaseMetrics.Register(meter, databases);
         }
     }
 

@@ -54,7 +54,8 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node)
                 sender.Tell(new NotRunning());
                 return true;
             case GetAppsHealth:
-                sender.Tell(new AppsHealth(Problem(), _runtime?.LocalApps.Problem));
+                sender.Tell(new AppsHealth(
+                    Problem(), _runtime?.LocalApps.Problem ?? node.Ports.Apps?.Databases?.Problem));
                 return true;
             case ConfirmNoApps:
                 Background.Pipe(() => HasNoAppsAsync(context.Child("services")), sender, failure: _ => false);

@@ -14,6 +14,9 @@ sealed class AppsSupervisor : Keeper, IInspectable
 {
     static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>By then the processes of a removed app have ended.</summary>
+    static readonly TimeSpan DeletionDelay = TimeSpan.FromSeconds(30);
+
     readonly AppRuntime _runtime;
     readonly AppDirectory _directory;
 
@@ -28,6 +31,7 @@ sealed class AppsSupervisor : Keeper, IInspectable
         (_runtime, _directory) = (runtime, runtime.Scope.Ports.Directory);
         Receive<Retry>(_ => Poll());
         Receive<Polled>(OnPolled);
+        Receive<DeleteDatabaseCopies>(_ => DeleteCopiesOfRemovedApps());
         Receive<LoadEnded>(ended =>
         {
             if (_loading.GetValueOrDefault(ended.App.Name) == ended.App)
@@ -88,12 +92,21 @@ sealed class AppsSupervisor : Keeper, IInspectable
             _loading.Remove(app.Name);
             Release(app.Name);
         }
+        if (changes.Names is not null || !_directory.IsComplete)
+            Timers.StartSingleTimer(nameof(DeleteDatabaseCopies), new DeleteDatabaseCopies(), DeletionDelay);
         _revision = changes.Revision;
         if (changes.HasMore)
             return;
         _directory.IsComplete = true;
         _runtime.Activity.Prune(_newestSerial);
         _runtime.LocalApps.Prune(_newestSerial);
+    }
+
+    void DeleteCopiesOfRemovedApps()
+    {
+        if (!_directory.IsComplete || _runtime.Scope.Ports.Databases is not { Files: var files })
+            return;
+        Background.Run(() => files.DeleteAsync(serial => _directory.All().All(app => app.Serial != serial)));
     }
 
     void Update(DeployedApp app)
@@ -138,6 +151,8 @@ sealed class AppsSupervisor : Keeper, IInspectable
     }
 
     sealed record Retry;
+
+    sealed record DeleteDatabaseCopies;
 
     [Secret]
     sealed record LoadEnded(DeployedApp App) : IDeadLetterSuppression;

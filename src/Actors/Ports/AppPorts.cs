@@ -21,6 +21,8 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     public Lazy<ProcessPorts>? Processes { get; init; }
 
     public Meter? Meter { get; init; }
+
+    public DatabasePorts? Databases { get; init; }
 }
 
 /// <summary>What a node needs to run the instances of process apps.</summary>

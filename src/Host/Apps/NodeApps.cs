@@ -16,7 +16,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly NodeSettings _settings;
     readonly Lazy<IGuestRunner> _runner;
 
-    public NodeApps(NodeSettings settings, Action<string> warn)
+    public NodeApps(NodeSettings settings, Func<long> spareBytes, Action<string> warn)
     {
         _settings = settings;
         _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
@@ -27,6 +27,10 @@ sealed class NodeApps : IAsyncDisposable
             Slots = settings.Apps.Slots,
             JobSlots = Math.Max(1, Environment.ProcessorCount / 2),
             Meter = _meter,
+            Databases = new(new DatabaseFiles(FolderOf("databases")) { SpareBytes = spareBytes })
+            {
+                IsGated = settings.Apps.HasOutputGate,
+            },
         };
     }
 

@@ -10,6 +10,8 @@ sealed record AppsSettings(IPEndPoint? Listen, string? Domain, IReadOnlyList<Out
 {
     /// <summary>The distance from the gateway's port to the default port for apps.</summary>
     public const int PortOffset = 6;
+
+    public bool HasOutputGate { get; init; } = true;
 }
 
 /// <summary>Reads <c>quil.apps</c>.</summary>
@@ -19,7 +21,10 @@ static class AppsReader
     {
         var settings = new AppsSettings(Listen(c, node, problems), Domain(c, problems), Outbound(c, problems),
             new SlotLimits(c.Int("calls", atLeast: 2, atMost: 1_024), c.Int("calls-per-app", atLeast: 1, atMost: 1_024),
-                c.Bytes("memory", atLeast: 256 << 20)));
+                c.Bytes("memory", atLeast: 256 << 20)))
+        {
+            HasOutputGate = c.Bool("output-gate"),
+        };
         c.Done();
         return settings;
     }

@@ -41,7 +41,7 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
             Report();
         });
         Receive<StartDatabase>(start
-            => Sender.Tell(new Status.Failure(new NotSupportedException("this node has no databases"))));
+            => Sender.Tell(DatabaseActor.Start(Context, scope, app.Name, app.Serial, start.Token)));
         Receive<DatabaseLost>(lost =>
         {
             _instance.Lost = lost;

@@ -1,0 +1,310 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ports;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Services.Apps;
+using static QuilActors.Actors.Apps.DatabaseSession;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The primary's side of an app's database, for one fencing token. It runs one step at a time: a replication
+/// round, or a call of its <see cref="DatabaseSession"/>. Segments and snapshots are stored alongside. It never
+/// restarts: after any failure, only a restore from the log is known to be right.</summary>
+sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
+{
+    const string Name = "database";
+
+    /// <summary>How long detaching waits for the last segment. The rows are safe without it.</summary>
+    static readonly TimeSpan LastSegmentWait = TimeSpan.FromSeconds(2);
+
+    readonly AppScope _scope;
+    readonly DatabasePorts _ports;
+    readonly DatabaseLease _lease;
+    readonly DatabaseSession _session;
+    readonly CancellationToken _stopping = ActorWork.OfThisTurn!.Stopping;
+    readonly DatabaseStore _store;
+    readonly LogWriter _writer;
+    IDatabaseFile _file = null!;
+    DatabaseRow _database = null!;
+    LogUpkeep _upkeep = null!;
+    CancellationTokenSource? _snapshot;
+    DatabasePhase _phase;
+    Step? _wanted;
+    TimeSpan? _busySince;
+    bool _isPollDue;
+
+    DatabaseActor(AppScope scope, DatabaseLease lease, DatabaseSession session)
+    {
+        (_scope, _ports, _lease, _session) = (scope, scope.Ports.Databases!, lease, session);
+        _store = new(scope.Os, scope.Ports.Objects, _stopping);
+        _writer = new(_store, lease, scope.RandomBytes);
+        On<StepWanted>(wanted => _wanted = wanted.Step);
+        On<RoundWanted>(static _ => { });
+        On<Tick>(_ => OnTick());
+        On<Opened>(OnOpened);
+        On<RoundEnded>(OnRoundEnded);
+        On<StepEnded>(OnStepEnded);
+        On<SegmentEnded>(ended => _upkeep.EndSegment(ended.Failure, Now));
+        On<SnapshotEnded>(OnSnapshotEnded);
+        Receive<Status.Failure>(failure => Fail(failure.Cause));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    TimeSpan Now => _scope.System.Scheduler.MonotonicClock;
+
+    /// <summary>Starts a session as a child. The parent receives <see cref="DatabaseLost"/> if it fails.</summary>
+    public static IDatabaseSession Start(IActorContext parent, AppScope scope, string app, long serial, long token)
+    {
+        var session = new DatabaseSession(scope.System, scope.Ports.Databases!.IsGated);
+        session.Actor = parent.ActorOf(NodeProps.Of(() => new DatabaseActor(scope, new(app, serial, token), session)),
+            parent.Child(Name).IsNobody() ? Name : $"{Name}-{token}");
+        return session;
+    }
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["phase"] = $"{_phase}".ToLowerInvariant(),
+        ["token"] = _lease.Token,
+        ["position"] = _session.Status.Sequence,
+        ["bytes"] = _session.Status.Bytes,
+        ["wal bytes"] = _session.Status.WalBytes,
+        ["rounds"] = _session.Status.Rounds,
+        ["storing a snapshot"] = _snapshot is not null,
+        ["problem"] = _session.Status.Problem,
+    };
+
+    protected override void PreStart()
+    {
+        _ports.Sessions[_lease.App] = _session;
+        Timers.StartPeriodicTimer(nameof(Tick), new Tick(), DatabaseLimits.Poll);
+    }
+
+    protected override void PreRestart(Exception reason, object message)
+    {
+        Fail(reason);
+        base.PreRestart(reason, message);
+    }
+
+    protected override void PostStop()
+    {
+        _session.Dispose();
+        _ports.Sessions.TryRemove(new(_lease.App, _session));
+        _file?.Dispose();
+    }
+
+    void On<T>(Action<T> handle) => Receive<T>(message =>
+    {
+        try
+        {
+            handle(message);
+            if (_busySince is null && _session.Status.Phase != DatabasePhase.Ended)
+                BeginNext();
+        }
+        catch (Exception fault)
+        {
+            Fail(fault);
+        }
+    });
+
+    void BeginNext()
+    {
+        if (_wanted is { } step)
+        {
+            (_wanted, _busySince) = (null, Now);
+            Begin(step);
+        }
+        else if (_phase is DatabasePhase.Detached or DatabasePhase.Replicating
+            && (_isPollDue || _session.Gate.HasWaiters))
+        {
+            (_isPollDue, _busySince) = (false, Now);
+            var checkpoint = _snapshot is not null ? CheckpointMode.Never
+                : _upkeep.IsSnapshotDue(_database, Now) ? CheckpointMode.Now : CheckpointMode.WhenDue;
+            Background.Pipe(() => RoundAsync(_session.Gate.BeginRound(), checkpoint), Self);
+        }
+    }
+
+    void Begin(Step step)
+    {
+        if (step == Step.Open)
+        {
+            _file = _ports.Files.Open(_lease.Serial);
+            _session.Folder = _file.Folder;
+            Background.Pipe(OpenAsync, Self);
+            return;
+        }
+        _snapshot?.Cancel();
+        Background.Pipe(() => (step, _phase) switch
+        {
+            (Step.Attach, DatabasePhase.Detached) => AttachAsync(),
+            (Step.Stage, DatabasePhase.Detached) => StageAsync(),
+            (Step.Resume, DatabasePhase.Staged) => ResumeAsync(),
+            (Step.Detach, DatabasePhase.Replicating) => DetachAsync(_upkeep.HasRows),
+            (Step.Detach, DatabasePhase.Detached) => Task.FromResult(new StepEnded(_phase, _database, null)),
+            _ => throw new InvalidOperationException($"{step} is not possible in the phase {_phase}"),
+        }, Self);
+    }
+
+    // The steps read the file, the database and the phase, which change only between steps.
+    async Task<Opened> OpenAsync()
+    {
+        var plan = await _store.CallAsync<RestorePlan>(DatabaseCalls.Open(_lease));
+        if (!await _file.TryReuseAsync(plan.Database.Head.Image))
+        {
+            using var writer = _file.BeginRestore();
+            await DatabaseRestore.RunAsync(_store, plan, new(), writer);
+        }
+        return new(plan);
+    }
+
+    async Task<RoundEnded> RoundAsync(bool mustConfirm, CheckpointMode checkpoint)
+    {
+        var batch = _phase == DatabasePhase.Detached ? null : await PrepareAsync(checkpoint);
+        return new(mustConfirm || batch is not null ? await _writer.AppendAsync(_database, batch) : null, batch);
+    }
+
+    async Task<StepEnded> AttachAsync()
+    {
+        var batch = (await StageAsync()).Batch;
+        return new(DatabasePhase.Replicating, await _writer.AppendAsync(_database, batch), batch);
+    }
+
+    async Task<StepEnded> StageAsync()
+    {
+        await _file.AttachAsync();
+        var batch = await PrepareAsync(CheckpointMode.WhenDue);
+        return new(DatabasePhase.Staged, _database with { Head = batch?.Position ?? _database.Head }, batch);
+    }
+
+    async Task<StepEnded> ResumeAsync()
+        => new(DatabasePhase.Replicating, await _writer.AppendAsync(_database, null), null);
+
+    async Task<StepEnded> DetachAsync(bool hasRows)
+    {
+        var batch = await PrepareAsync(CheckpointMode.Never);
+        var database = await _writer.AppendAsync(_database, batch);
+        _file.Detach();
+        // The rows of a sleeping app would stay in every member's memory.
+        if (hasRows || batch is not null)
+            await Task.WhenAny(StoreSegmentsAsync(database), _scope.System.Delay(LastSegmentWait));
+        return new(DatabasePhase.Detached, database, batch);
+    }
+
+    async Task<PageBatch?> PrepareAsync(CheckpointMode checkpoint)
+        => await _writer.PrepareAsync(_database, await _file.ReadChangesAsync(checkpoint));
+
+    async Task<SegmentEnded> StoreSegmentsAsync(DatabaseRow database)
+    {
+        try
+        {
+            await BackgroundWriter(_stopping).StoreSegmentsAsync(database);
+            return new(Failure: null);
+        }
+        catch (Exception fault)
+        {
+            return new(fault.Message);
+        }
+    }
+
+    /// <summary>Its progress does not count for that of the rounds.</summary>
+    LogWriter BackgroundWriter(CancellationToken cancel)
+        => new(new(_scope.Os, _scope.Ports.Objects, cancel), _lease, _scope.RandomBytes);
+
+    void OnTick()
+    {
+        if (_store.StalledFor > DatabaseLimits.StallMax)
+            throw DatabaseException.Unavailable($"no majority answered for {DatabaseLimits.StallMax.TotalSeconds} s");
+        _isPollDue = _phase == DatabasePhase.Replicating;
+        if (_isPollDue && _upkeep.TryBeginSegment(Now))
+            Background.Pipe(() => StoreSegmentsAsync(_database), Self);
+    }
+
+    void OnOpened(Opened opened)
+    {
+        _upkeep = new(opened.Plan, Now);
+        OnStepEnded(new(DatabasePhase.Detached, opened.Plan.Database, null));
+    }
+
+    void OnStepEnded(StepEnded ended)
+    {
+        _phase = ended.Phase;
+        Advance(ended.Database, ended.Batch);
+        _session.CompleteCall(_phase == DatabasePhase.Staged ? new DatabaseRound(_lease, ended.Batch).Encode() : []);
+    }
+
+    void OnRoundEnded(RoundEnded ended)
+    {
+        if (ended.Confirmed is not null)
+            _session.Status = _session.Status.AfterRound(Now - _busySince!.Value);
+        Advance(ended.Confirmed ?? _database, ended.Batch);
+        _session.Gate.EndRound();
+        if (_phase != DatabasePhase.Replicating)
+            return;
+        // A snapshot prevents checkpoints, so it gives way before the write-ahead log reaches its limit.
+        if (_file.WalBytes > _ports.Files.BytesMax / 2)
+            _snapshot?.Cancel();
+        if (_upkeep.IsSnapshotDue(_database, Now) && _file.ReadSnapshot() is { } pages)
+            BeginSnapshot(_database, pages);
+    }
+
+    void Advance(DatabaseRow database, PageBatch? batch)
+    {
+        (_database, _busySince) = (database, null);
+        if (batch is not null)
+            _upkeep.OnAppended(batch, Now);
+        _session.Status = _session.Status with
+        {
+            Phase = _phase,
+            Sequence = database.Head.Sequence,
+            Bytes = database.Head.Image.Bytes,
+            WalBytes = _file.WalBytes,
+            Problem = !_ports.IsGated ? "the output gate is off, so acknowledged writes can be lost"
+                : DatabaseLimits.SizeWarning(database.Head.Image.Bytes, _file.WalBytes, _ports.Files.BytesMax)
+                    ?? _upkeep.Problem,
+        };
+    }
+
+    void BeginSnapshot(DatabaseRow database, IPageReader pages)
+    {
+        _upkeep.BeginSnapshot();
+        _snapshot = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
+        Background.Pipe(() => BackgroundWriter(_snapshot.Token).StoreSnapshotAsync(database, pages), Self,
+            success: () => new SnapshotEnded(database, null), failure: fault => new SnapshotEnded(database, fault));
+    }
+
+    void OnSnapshotEnded(SnapshotEnded ended)
+    {
+        using var snapshot = _snapshot!;
+        _snapshot = null;
+        if (ended.Fault is DatabaseException fault && !snapshot.IsCancellationRequested)
+            Fail(fault);
+        _upkeep.EndSnapshot(ended.Database, ended.Fault?.Message, Now);
+    }
+
+    void Fail(Exception fault)
+    {
+        var cause = DatabaseException.From(fault);
+        if (!_session.TryEnd(cause))
+            return;
+        _ports.Failures.AddOrUpdate(cause.Fault, 1, static (_, count) => count + 1);
+        if (cause.Fault != DatabaseFault.Fenced)
+            Context.GetLogger().Warning("app {0}: {1}", _lease.App, cause.Message);
+        Context.Parent.Tell(new DatabaseLost(_session, cause.Fault, cause.Message));
+    }
+
+    sealed record Tick : IDeadLetterSuppression;
+
+    sealed record Opened(RestorePlan Plan) : IDeadLetterSuppression;
+
+    /// <param name="Confirmed">Null if the round had neither changes nor output.</param>
+    [Secret]
+    sealed record RoundEnded(DatabaseRow? Confirmed, PageBatch? Batch) : IDeadLetterSuppression;
+
+    [Secret]
+    sealed record StepEnded(DatabasePhase Phase, DatabaseRow Database, PageBatch? Batch) : IDeadLetterSuppression;
+
+    sealed record SegmentEnded(string? Failure) : IDeadLetterSuppression;
+
+    sealed record SnapshotEnded(DatabaseRow Database, Exception? Fault) : IDeadLetterSuppression;
+}

@@ -1,0 +1,80 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Rebuilds a database from a snapshot and the batches after it, and verifies the checksum after each. It
+/// needs no lease, and the primary may go on writing.</summary>
+sealed class DatabaseRestore
+{
+    readonly DatabaseStore _store;
+    readonly IPageWriter _file;
+    readonly RestoreTarget _target;
+    DatabasePosition _position;
+    bool _isPastTarget;
+
+    DatabaseRestore(DatabaseStore store, RestorePlan plan, RestoreTarget target, IPageWriter file)
+    {
+        (_store, _file, _position) = (store, file, plan.Snapshot.Position);
+        _target = target with { Sequence = Math.Min(target.Sequence ?? long.MaxValue, plan.Database.Head.Sequence) };
+    }
+
+    bool IsDone => _isPastTarget || _position.Sequence == _target.Sequence;
+
+    /// <returns>The position that the file has reached.</returns>
+    public static async Task<DatabasePosition> RunAsync(
+        DatabaseStore store, string app, RestoreTarget target, IPageWriter file)
+        => await RunAsync(store, await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, target)), target, file);
+
+    public static async Task<DatabasePosition> RunAsync(
+        DatabaseStore store, RestorePlan plan, RestoreTarget target, IPageWriter file)
+    {
+        var restore = new DatabaseRestore(store, plan, target, file);
+        await restore.WriteAsync(plan.Snapshot.Position, [], plan.Snapshot.Objects);
+        while (!restore.IsDone)
+        {
+            var before = restore._position.Sequence;
+            await restore.ReplayAsync(await store.CallAsync<LogPage>(DatabaseCalls.Read(plan.Database.Id, before)));
+            if (!restore.IsDone && restore._position.Sequence == before)
+                await restore.EndAtGapAsync(plan.Database);
+        }
+        return restore._position;
+    }
+
+    async Task ReplayAsync(LogPage page)
+    {
+        await _store.DownloadAsync(page.Segments.TakeWhile(_ => !IsDone), static segment => segment.Key,
+            (segment, content) => ReplayAsync(content, segment.Last));
+        await ReplayAsync(page.Batches, long.MaxValue);
+    }
+
+    async Task ReplayAsync(ReadOnlyMemory<byte> batches, long last)
+    {
+        foreach (var batch in PageBatch.DecodeAll(batches.Span))
+        {
+            if (batch.Position.Sequence != _position.Sequence + 1 || batch.Position.Sequence > last)
+                continue;
+            _isPastTarget = !_target.Includes(batch.Position);
+            if (!_isPastTarget)
+                await WriteAsync(batch.Position, batch.Inline, batch.Objects);
+        }
+    }
+
+    /// <summary>A sequence may lack its batch only if the content was replaced there, after the target.</summary>
+    async Task EndAtGapAsync(DatabaseRow database)
+    {
+        var next = _position.Sequence + 1;
+        var plan = await _store.CallAsync<RestorePlan>(DatabaseCalls.Locate(database.App, new(next)));
+        _isPastTarget = plan.Database.Id == database.Id && !_target.Includes(plan.Snapshot.Position);
+        if (!_isPastTarget)
+            throw DatabaseException.Damaged($"batch {next} is missing");
+    }
+
+    async Task WriteAsync(DatabasePosition position, byte[] inline, ChunkObjects objects)
+    {
+        await _file.WriteAsync(position.Image, inline);
+        await _store.DownloadAsync(
+            objects.Keys(), static key => key, (_, chunk) => _file.WriteAsync(position.Image, chunk));
+        _position = _file.Image == position.Image ? position
+            : throw DatabaseException.Damaged($"the pages at position {position.Sequence} do not match their checksum");
+    }
+}

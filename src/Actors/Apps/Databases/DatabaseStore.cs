@@ -1,0 +1,128 @@
+using Akka.Actor;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Access to the rows and objects of databases. It repeats requests after transient failures, and transfers a
+/// few objects at a time, so its memory use is fixed. Failures are a <see cref="Refusal"/> or a
+/// <see cref="DatabaseException"/>. Thread-safe.</summary>
+/// <param name="os">/user/os.</param>
+sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken cancel)
+{
+    const int TransfersMax = 3;
+
+    static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    readonly ActorSystem _system = Asking.SystemOf(os)!;
+    readonly TableClient _table = new(os);
+    readonly Lock _gate = new();
+    TimeSpan _progressed;
+    int _pending;
+
+    /// <summary>How long requests have been pending without any of them finishing.</summary>
+    public TimeSpan StalledFor
+    {
+        get
+        {
+            lock (_gate)
+                return _pending == 0 ? TimeSpan.Zero : Now - _progressed;
+        }
+    }
+
+    TimeSpan Now => _system.Scheduler.MonotonicClock;
+
+    /// <param name="call">One of <see cref="DatabaseCalls"/>.</param>
+    public Task<T> CallAsync<T>(Call call)
+        => RetryAsync(async () => DatabaseJson.Default.Decode<T>(await _table.AskAsync(call, cancel)));
+
+    public Task PutAsync(string key, ReadOnlyMemory<byte> content) => RetryAsync(
+        () => objects.PutAsync(IAppObjects.Root, AppNames.Bucket, key, content, onlyIfAbsent: false, cancel));
+
+    /// <summary>Stores the remaining pages of a reader.</summary>
+    /// <param name="prefix">From <see cref="DatabaseObjects.Upload"/>.</param>
+    /// <param name="first">A chunk that the caller has already read.</param>
+    public async Task<ChunkObjects> UploadAsync(string prefix, IPageReader pages, byte[]? first = null)
+    {
+        var (stored, running) = (new ChunkObjects(prefix, 0, 0), new Queue<Task>());
+        try
+        {
+            for (var chunk = first ?? await pages.ReadAsync(); chunk.Length > 0; chunk = await pages.ReadAsync())
+            {
+                running.Enqueue(PutAsync(stored.KeyOf(stored.Count), chunk));
+                stored = new(prefix, stored.Count + 1, stored.Bytes + chunk.Length);
+                if (running.Count == TransfersMax)
+                    await running.Dequeue();
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(running);
+        }
+        return stored;
+    }
+
+    /// <summary>Passes on the contents of objects in order, while the next ones are being fetched.</summary>
+    public async Task DownloadAsync<T>(
+        IEnumerable<T> items, Func<T, string> keyOf, Func<T, ReadOnlyMemory<byte>, Task> consume)
+    {
+        var running = new Queue<(T Item, Task<ReadOnlyMemory<byte>> Content)>();
+        try
+        {
+            foreach (var item in items)
+            {
+                running.Enqueue((item, GetAsync(keyOf(item))));
+                if (running.Count == TransfersMax)
+                    await ConsumeNextAsync();
+            }
+            while (running.Count > 0)
+                await ConsumeNextAsync();
+        }
+        finally
+        {
+            await Task.WhenAll(running.Select(static one => one.Content));
+        }
+
+        async Task ConsumeNextAsync()
+        {
+            var (item, content) = running.Dequeue();
+            await consume(item, await content);
+        }
+    }
+
+    async Task<ReadOnlyMemory<byte>> GetAsync(string key)
+    {
+        var found = await RetryAsync(
+            () => objects.GetAsync(IAppObjects.Root, AppNames.Bucket, key, DatabaseLimits.ObjectBytesMax, cancel));
+        return found?.Content ?? throw DatabaseException.Damaged($"the object {AppNames.Bucket}/{key} is missing");
+    }
+
+    async Task<T> RetryAsync<T>(Func<Task<T>> request)
+    {
+        lock (_gate)
+            _progressed = _pending++ == 0 ? Now : _progressed;
+        try
+        {
+            while (true)
+            {
+                cancel.ThrowIfCancellationRequested();
+                try
+                {
+                    return await request();
+                }
+                catch (Refusal refusal) when (
+                    refusal.Code == Refusal.Unavailable && StalledFor + (3 * Pause) < DatabaseLimits.StallMax)
+                {
+                    await _system.Delay(Pause);
+                }
+            }
+        }
+        finally
+        {
+            lock (_gate)
+                (_pending, _progressed) = (_pending - 1, Now);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>A primary's writes to its log. It has no state, so they can run concurrently.</summary>
+sealed class LogWriter(DatabaseStore store, DatabaseLease lease, Func<int, byte[]> randomBytes)
+{
+    /// <summary>Their rows are removed in one transaction.</summary>
+    const int SegmentBatches = 8_192;
+    const int NonceBytes = 8;
+
+    /// <summary>Makes the next batch, and stores its pages as objects unless they fit into its row.</summary>
+    /// <returns>Null if nothing has changed.</returns>
+    public async Task<PageBatch?> PrepareAsync(DatabaseRow database, IPageReader? changes)
+    {
+        if (changes is null)
+            return null;
+        var (sequence, inline, objects) = (database.Head.Sequence + 1, await changes.ReadAsync(), ChunkObjects.None);
+        if (changes.HasMore || inline.Length > DatabaseLimits.InlineBytesMax)
+        {
+            objects = await store.UploadAsync(NewPrefix(database, DatabaseObjects.Batch, sequence), changes, inline);
+            inline = [];
+        }
+        return changes.Pages == 0 && changes.Image == database.Head.Image ? null
+            : new(new(sequence, 0, changes.Image), changes.Pages, inline, objects);
+    }
+
+    /// <summary>Appends the batch, if any. A majority then has confirmed the lease and the end of the log.</summary>
+    public async Task<DatabaseRow> AppendAsync(DatabaseRow database, PageBatch? batch)
+    {
+        var call = DatabaseCalls.Append(new(lease, batch));
+        DatabaseRow confirmed;
+        try
+        {
+            confirmed = await store.CallAsync<DatabaseRow>(call);
+        }
+        catch (Refusal full) when (full.Code == Refusal.OverLimit)
+        {
+            await StoreSegmentsAsync(database);
+            confirmed = await store.CallAsync<DatabaseRow>(call);
+        }
+        var expected = (batch?.Position ?? database.Head) with { Time = confirmed.Head.Time };
+        return confirmed.Head == expected ? confirmed : throw new DatabaseException(DatabaseFault.Fenced,
+            $"the database's log is at position {confirmed.Head.Sequence}, and differs from this node's copy");
+    }
+
+    /// <summary>Moves the batch rows into segments, at least up to the database's head.</summary>
+    public async Task StoreSegmentsAsync(DatabaseRow database)
+    {
+        while (true)
+        {
+            using var content = new MemoryStream();
+            if (await ReadRowsAsync(database, content) is not [var first, ..] positions
+                || first.Sequence > database.Head.Sequence)
+                return;
+            var last = positions[^1];
+            var key = NewPrefix(database, DatabaseObjects.Segment, last.Sequence) + "0000";
+            await store.PutAsync(key, content.GetBuffer().AsMemory(0, (int)content.Length));
+            await store.CallAsync<DatabaseRow>(DatabaseCalls.AddSegment(
+                lease, new(key, database.Id, first.Sequence, last.Sequence, last.Time, content.Length)));
+        }
+    }
+
+    /// <param name="pages">The whole database at its head.</param>
+    public async Task StoreSnapshotAsync(DatabaseRow database, IPageReader pages)
+    {
+        var prefix = NewPrefix(database, DatabaseObjects.Snapshot, database.Head.Sequence);
+        var snapshot = new SnapshotRow(database.Head, await store.UploadAsync(prefix, pages), database.ReplayCost);
+        if (pages.Image != database.Head.Image)
+            throw DatabaseException.WrittenDirectly();
+        await store.CallAsync<DatabaseRow>(DatabaseCalls.AddSnapshot(lease, snapshot));
+    }
+
+    /// <summary>Reads the oldest rows, as many as make one segment.</summary>
+    async Task<List<DatabasePosition>> ReadRowsAsync(DatabaseRow database, MemoryStream content)
+    {
+        var positions = new List<DatabasePosition>();
+        for (var after = 0L; after < database.Head.Sequence; after = positions[^1].Sequence)
+        {
+            var page = await store.CallAsync<LogPage>(DatabaseCalls.Read(database.Id, after, rowsOnly: true));
+            await content.WriteAsync(page.Batches);
+            positions.AddRange(PageBatch.DecodeAll(page.Batches).Select(static batch => batch.Position));
+            if (page.Batches.Length == 0 || positions.Count >= SegmentBatches
+                || content.Length > DatabaseLimits.SegmentBytes * 3 / 2)
+                break;
+        }
+        return positions;
+    }
+
+    string NewPrefix(DatabaseRow database, string kind, long sequence)
+        => DatabaseObjects.Upload(database.Id, kind, sequence, lease.Token, randomBytes(NonceBytes));
+}
