@@ -186,7 +186,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
         if (!RolloutRules.MaySwitch(Plan, instance.Id))
             throw ProcessCalls.PlanChanged();
         if (_request.Migration is { } migration)
-            throw Refusal.UnknownAction(nameof(migration));
+            DatabaseLog.Commit(tx, migration);
         Rollouts.Switch();
         return Commit(Plan.With(instance with { Status = new(InstanceState.Ready), Since = tx.Now }));
     }
