@@ -4,8 +4,10 @@ namespace QuilActors.Cli.Apps;
 static class AppCommand
 {
     public static Command Build(CliContext context) => Verb.Group("app", "Create, deploy and inspect apps",
-        NewVerb.Build(context), DevVerb.Build(context), ChangeVerbs.Deploy(context), LogsVerb.Build(context),
+        NewVerb.Build(context), DevVerb.Build(context), DeployVerb.Build(context), LogsVerb.Build(context),
         ChangeVerbs.Rollback(context), StatusVerbs.List(context), StatusVerbs.Show(context), InvokeVerb.Build(context),
+        InstanceVerbs.List(context), InstanceVerbs.Scale(context), InstanceVerbs.Restart(context),
+        RunVerb.Build(context),
         ChangeVerbs.Switch(context, "disable", AppRoutes.Disable, "Stop serving an app and pause its triggers"),
         ChangeVerbs.Switch(context, "enable", AppRoutes.Enable, "Resume a disabled app"),
         ChangeVerbs.Remove(context), SecretCommand.Build(context), AppActorCommand.Build(context),

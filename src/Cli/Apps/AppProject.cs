@@ -5,7 +5,7 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
 
-/// <summary>An app's folder on the developer's machine, with its app.conf.</summary>
+/// <summary>The folder of a Wasm app or a site on the developer's machine, with its app.conf.</summary>
 /// <param name="Folder">An absolute path.</param>
 /// <param name="Conf">The bytes that were parsed. They are uploaded even if the file has changed since.</param>
 /// <param name="Build">A shell command, or null.</param>
@@ -15,7 +15,7 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
         => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, Directory.GetCurrentDirectory()));
 
     /// <summary>The path of app.conf, given that path or its folder.</summary>
-    public static string FindConf(string path) => NamedFile.Require(
+    static string FindConf(string path) => NamedFile.Require(
         Path.GetFileName(path) == AppConf.FileName ? path : Path.Combine(path == "." ? "" : path, AppConf.FileName),
         "name the app's folder, or create one with `quil app new NAME`");
 
@@ -37,5 +37,22 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
         {
             throw new CliException(ExitCode.Usage, "NoFile", $"{file} cannot be read: {e.Message}");
         }
+    }
+
+    /// <summary>Such an app takes all its settings from app.conf, so flags may only repeat them.</summary>
+    public AppProject Accepting(DeployFlags flags)
+    {
+        const string AsProcess = "remove `main` from app.conf, and add a `process` section";
+        (string Flag, string Hint)? conflict = flags switch
+        {
+            { Image: not null } => ("--image", "run the command in another folder"),
+            { HasDatabase: true } => ("--database", AsProcess),
+            { Name: { } name } when name != Manifest.Name => ("--name", $"set `name = {name}` in app.conf"),
+            { IsPublic: true } when !Manifest.Http.IsPublic => ("--public", "set `http.public = true` in app.conf"),
+            { IsPublic: false } when Manifest.Http.IsPublic => ("--private", "set `http.public = false` in app.conf"),
+            _ => null,
+        };
+        return conflict is not var (flag, hint) ? this : throw new CliException(ExitCode.Usage, "Usage",
+            $"{flag} is for process apps, but the app.conf in {Folder} describes a Wasm app or a site", hint);
     }
 }

@@ -10,15 +10,28 @@ static class ChangeClient
         return await admin.UploadAsync(AppRoutes.Deploy, body, cancel);
     }
 
-    public static void ReportVersion(CliContext context, ParseResult parsed, AppChangeView change)
+    /// <summary>Waits for the rollout of a change that was requested with <see cref="AppRoutes.Detach"/>.</summary>
+    public static async Task<AppChangeView> FollowAsync(
+        CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel)
     {
+        if (change.Rollout is not { } rollout)
+            return change;
+        var result = await new RolloutFollower(context, parsed, admin, change.Name, rollout).FollowAsync(cancel);
+        return result with { Notes = [.. change.Notes, .. result.Notes] };
+    }
+
+    public static async Task ReportVersionAsync(
+        CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel)
+    {
+        var remedy = change.Rollout is null ? "app.conf has `http.public = true`" : "you deploy with --public";
+        change = await FollowAsync(context, parsed, admin, change, cancel);
         Report(context, parsed, change, $"{change.Name}, version {change.Version},", change.Url);
         if (change.IsDisabled)
             context.Say(parsed, $"the app is disabled; resume it with `quil app enable {change.Name}`");
         else if (change.Url is null)
             context.Say(parsed, "this node has no HTTP port for apps; see the setting quil.apps.listen");
         else if (!change.IsPublic)
-            context.Say(parsed, "HTTP requests must be signed, unless app.conf has `http.public = true`");
+            context.Say(parsed, $"HTTP requests must be signed, unless {remedy}");
     }
 
     public static void Report(

@@ -1,26 +1,8 @@
 namespace QuilActors.Cli.Apps;
 
-/// <summary><c>quil app deploy|rollback|disable|enable|rm</c>.</summary>
+/// <summary><c>quil app rollback|disable|enable|rm</c>.</summary>
 static class ChangeVerbs
 {
-    public static Argument<string> FolderArgument()
-        => new("folder") { Description = "the folder that contains app.conf", DefaultValueFactory = _ => "." };
-
-    public static Command Deploy(CliContext context)
-    {
-        var folder = FolderArgument();
-        var noBuild = new Option<bool>("--no-build") { Description = "skip the build command of app.conf" };
-        return Verb.Ask(context, "deploy", "Build an app and make it the live version",
-            async (parsed, admin, _, cancel) =>
-            {
-                var project = AppProject.Load(parsed.GetValue(folder)!);
-                if (!parsed.GetValue(noBuild))
-                    await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
-                await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
-                ChangeClient.ReportVersion(context, parsed, await ChangeClient.DeployAsync(admin, zip, cancel));
-            }, folder, noBuild);
-    }
-
     public static Command Rollback(CliContext context)
     {
         var app = new AppArgument();
@@ -30,8 +12,8 @@ static class ChangeVerbs
             async (parsed, admin, _, cancel) =>
             {
                 var route = app.Route(parsed, AppRoutes.Rollback).With(AppRoutes.Version, parsed.GetValue(version));
-                var change = await admin.CallAsync(route, cancel);
-                ChangeClient.ReportVersion(context, parsed, change);
+                var change = await admin.CallAsync(route.With(AppRoutes.Detach, true), cancel);
+                await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
             }, app, version);
     }
 
@@ -49,7 +31,7 @@ static class ChangeVerbs
     public static Command Remove(CliContext context)
     {
         var app = new AppArgument();
-        var withData = new Option<bool>("--with-data") { Description = "also delete the state of its actors" };
+        var withData = new Option<bool>("--with-data") { Description = "also delete its database and actors' state" };
         return Verb.Ask(context, "rm", "Delete an app with its versions and secrets",
             async (parsed, admin, _, cancel) =>
             {

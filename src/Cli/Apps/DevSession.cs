@@ -5,12 +5,13 @@ namespace QuilActors.Cli.Apps;
 
 /// <summary>Deploys an app after each edit and prints its log. A failed deploy is reported, and the session continues.
 /// </summary>
-/// <param name="conf">The path of app.conf.</param>
-sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, AdminClient admin, string conf)
+/// <param name="path">The app's folder, or its app.conf.</param>
+sealed class DevSession(
+    CliContext context, ParseResult parsed, ChildNode node, AdminClient admin, string path, DeployFlags flags)
 {
     static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    readonly ProjectWatcher _watcher = new(Path.GetDirectoryName(AppProject.FullPath(conf))!);
+    readonly ProjectWatcher _watcher = new(ProcessProject.FolderOf(path));
     AppLogReader? _log;
 
     /// <summary>The hash of the last zip file, if its deploy succeeded.</summary>
@@ -54,8 +55,15 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
     {
         try
         {
-            var project = AppProject.Load(conf);
-            _watcher.Manifest = project.Manifest;
+            // The node listens only on loopback, and a browser cannot sign its requests.
+            if (ProcessProject.Load(path, flags with { IsPublic = true }) is { } process)
+            {
+                (_deployed, _watcher.Ignored) = ([], process.Ignored());
+                await ReportAsync(await new ProcessDeploy(context, parsed, admin, process).BeginAsync(cancel), cancel);
+                return;
+            }
+            var project = AppProject.Load(path).Accepting(flags);
+            (_watcher.Manifest, _watcher.Ignored) = (project.Manifest, null);
             if (project.Build is not null)
                 await BuildAsync(project, cancel);
             await UploadAsync(project, cancel);
@@ -88,7 +96,12 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
             return;
         var change = await ChangeClient.DeployAsync(admin, zip, cancel);
         _deployed = hash;
-        ChangeClient.ReportVersion(context, parsed, change);
+        await ReportAsync(change, cancel);
+    }
+
+    async Task ReportAsync(AppChangeView change, CancellationToken cancel)
+    {
+        await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
         if (_log?.App == change.Name)
             return;
         var oldName = _log?.App;

@@ -13,30 +13,46 @@ static class DevVerb
 
     public static Command Build(CliContext context)
     {
-        var folder = ChangeVerbs.FolderArgument();
+        var (folder, name) = (DeployVerb.FolderArgument(), DeployVerb.NameOption());
+        var database = DeployVerb.DatabaseOption();
         var basePort = NumberOption.Of(
             "--base-port", "gateway port of the node; apps use this plus 6", 1_300, 65_000, DefaultBasePort);
         var sets = ConfigOptions.SetOption("one setting of the node");
         return Verb.Plain("dev", "Run an app on a temporary node; redeploy on change", async (parsed, cancel) =>
         {
-            var conf = AppProject.FindConf(parsed.GetValue(folder)!);
+            var path = parsed.GetValue(folder)!;
+            var flags = new DeployFlags(parsed.GetValue(name), HasDatabase: parsed.GetValue(database));
+            RequireApp(path, flags);
             var attempts = parsed.GetResult(basePort) is { Implicit: false } ? 1 : PortAttempts;
             var home = Directory.CreateTempSubdirectory("quil-").FullName;
             try
             {
                 var layout = FreeLayout(home, parsed.GetValue(basePort), attempts);
                 DevnetSetup.Prepare(layout);
-                using var node = new ChildNode(layout.Nodes[0], allowWrite: false, parsed.GetValue(sets));
+                using var node = new ChildNode(
+                    layout.Nodes[0], allowWrite: false, Devnet.WithProcesses(parsed.GetValue(sets)));
                 context.Say(parsed, "starting a temporary node; Ctrl-C stops it and deletes its data\n"
                     + $"other commands reach it with --home {home}");
-                await RunAsync(context, parsed, node, conf, cancel);
+                await RunAsync(context, parsed, node, path, flags, cancel);
                 return ExitCode.Ok;
             }
             finally
             {
                 Directory.Delete(home, recursive: true);
             }
-        }, folder, basePort, sets);
+        }, folder, name, database, basePort, sets);
+    }
+
+    static void RequireApp(string path, DeployFlags flags)
+    {
+        try
+        {
+            ProcessProject.Load(path, flags);
+        }
+        catch (CliException e) when (e.Code == "Settings")
+        {
+            // The session reports this, and waits for the correction.
+        }
     }
 
     static DevnetLayout FreeLayout(string home, int basePort, int attempts)
@@ -47,7 +63,8 @@ static class DevVerb
                 "choose others with --base-port N");
 
     static async Task RunAsync(
-        CliContext context, ParseResult parsed, ChildNode node, string conf, CancellationToken cancel)
+        CliContext context, ParseResult parsed, ChildNode node, string path, DeployFlags flags,
+        CancellationToken cancel)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
@@ -60,7 +77,7 @@ static class DevVerb
         node.TryStart();
         try
         {
-            await new DevSession(context, parsed, node, admin, conf).RunAsync(stop.Token);
+            await new DevSession(context, parsed, node, admin, path, flags).RunAsync(stop.Token);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

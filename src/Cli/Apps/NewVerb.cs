@@ -32,8 +32,9 @@ static partial class NewVerb
             await CopyAsync(name, folder, sample, cancel);
             var print = context.Printer(parsed);
             var quoted = given.Contains(' ', StringComparison.Ordinal) ? $"\"{given}\"" : given;
+            var flags = File.Exists(Path.Combine(folder, AppConf.FileName)) ? "" : " --public";
             if (print.IsTable)
-                context.Say(parsed, $"created {given}; deploy it with `quil app deploy {quoted}`");
+                context.Say(parsed, $"created {given}; deploy it with `quil app deploy {quoted}{flags}`");
             else
                 print.Document(new JsonObject { ["name"] = name, ["folder"] = folder, ["sample"] = sample });
             return ExitCode.Ok;
@@ -67,6 +68,8 @@ static partial class NewVerb
                 await content.CopyToAsync(copy, cancel);
             }
             var conf = Path.Combine(folder, AppConf.FileName);
+            if (!File.Exists(conf))
+                return;
             var text = NameValue().Replace(await File.ReadAllTextAsync(conf, cancel), $"\"{name}\"", 1);
             await File.WriteAllTextAsync(conf, text, cancel);
         }

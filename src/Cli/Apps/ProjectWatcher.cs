@@ -22,6 +22,18 @@ sealed class ProjectWatcher(string folder)
     /// <summary>From the last valid app.conf.</summary>
     public AppManifest? Manifest { get; set; }
 
+    /// <summary>What a process app leaves out. Setting it takes the files as they are now for deployed.</summary>
+    public IgnoreRules? Ignored
+    {
+        get;
+        set
+        {
+            field = value;
+            if (value is not null)
+                _handled = _polled = Scan();
+        }
+    }
+
     /// <summary>True once for each change, when the files have stayed the same between two polls.</summary>
     public bool Poll()
     {
@@ -59,7 +71,9 @@ sealed class ProjectWatcher(string folder)
     {
         try
         {
-            return [.. new ProjectFiles(folder, Manifest).List(IsReadable)
+            return [.. new ProjectFiles(folder, Manifest)
+                .List(path => Ignored?.Omits(path, isFolder: true) != true && IsReadable(path))
+                .Where(one => Ignored?.Omits(one.Path, isFolder: false) != true)
                 .Where(static one => Path.GetExtension(one.Path) != ".log" && one.File.Exists)
                 .Select(static one => new Stamp(one.Path, one.File.Length, one.File.LastWriteTimeUtc))];
         }

@@ -25,8 +25,10 @@ static class SecretCommand
                 throw new CliException(ExitCode.Usage, "Usage", $"give one name of {ManifestRules.Identifier}",
                     "a secret's value comes from standard input");
             using var value = new StringContent(isSet ? await ReadValueAsync(context, cancel) : "");
-            var route = app.Route(parsed, isSet ? AppRoutes.SetSecret : AppRoutes.DeleteSecret);
-            var change = await admin.UploadAsync(route.With(AppRoutes.Secret, secret), value, cancel);
+            var route = app.Route(parsed, isSet ? AppRoutes.SetSecret : AppRoutes.DeleteSecret)
+                .With(AppRoutes.Secret, secret).With(AppRoutes.Detach, true);
+            var change = await admin.UploadAsync(route, value, cancel);
+            change = await ChangeClient.FollowAsync(context, parsed, admin, change, cancel);
             ChangeClient.Report(context, parsed, change, $"{secret} is {(isSet ? "set" : "deleted")}");
         }
 

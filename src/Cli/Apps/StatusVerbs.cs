@@ -18,6 +18,7 @@ static class StatusVerbs
                 new("NODES", app => $"{app.Nodes.Count(node => node.State == AppNodeView.Current)}/{app.Nodes.Count}"),
                 new("CALLS", app => $"{app.Nodes.Sum(node => node.Calls)}", Right: true),
                 new("ERRORS", app => $"{app.Nodes.Sum(node => node.Errors.Values.Sum())}", Right: true),
+                new("INSTANCES", app => app.Formation is { } formation ? Describe(formation) : ""),
                 new("URL", app => app.Url ?? ""));
             if (apps.Count == 0 && print.IsTable)
                 context.Say(parsed, "no apps yet; try `quil app new hello && quil app deploy hello`");
@@ -39,12 +40,24 @@ static class StatusVerbs
 
     static string State(AppView app) => app.IsDisabled ? "disabled" : app.IsPublic ? "public" : "private";
 
+    static string Describe(AppFormationView formation)
+        => formation.Wanted == 0 ? formation.State : $"{formation.Ready}/{formation.Wanted} {formation.State}";
+
+    static (string Name, string Value)[] ProcessFields(AppProcessView process) =>
+    [
+        .. process.Commands.Select(static pair => ("command", $"{pair.Key}: {pair.Value}")),
+        ("needs", string.Join(", ", process.Requirements)), ("archives", Units.Bytes(process.ArchiveBytes)),
+        ("health", process.Health ?? ""),
+        ("sleeps after", process.IdleSeconds is { } idle ? Units.Duration(TimeSpan.FromSeconds(idle)) : ""),
+    ];
+
     static (string Name, string Value)[] Fields(AppDetailView detail)
     {
         var (app, settings, limits) = (detail.App, detail.Settings, detail.Settings.Limits);
         return
         [
             ("app", app.Name), ("version", $"{app.Version}"), ("state", State(app)), ("url", app.Url ?? ""),
+            ("engine", settings.Engine ?? ""), .. settings.Process is { } process ? ProcessFields(process) : [],
             ("hosts", string.Join(", ", settings.Hosts)), ("main", settings.Main ?? ""), ("site", settings.Site ?? ""),
             ("routes", string.Join(", ", settings.Routes)),
             .. settings.Vars.Select(static pair => ("variable", $"{pair.Key} = {pair.Value}")),
@@ -52,11 +65,13 @@ static class StatusVerbs
             .. settings.Bindings.Select(static one => ("binding",
                 $"{one.Name}: {one.Kind} {WithPrefix(one.Target, one.Prefix)}{(one.CanWrite ? ", writable" : "")}")),
             .. settings.Triggers.Select(static one => ("trigger",
-                $"{one.Kind} {WithPrefix(one.Source, one.Prefix)}{(one.IsDisabled ? ", disabled" : "")}")),
+                $"{one.Kind} {WithPrefix(one.Source, one.Prefix)}{(one.Path is null ? "" : $" to {one.Path}")}"
+                    + (one.IsDisabled ? ", disabled" : ""))),
             ("outbound", string.Join(", ", settings.Outbound)), ("receipts", settings.HasReceipts ? "on" : ""),
-            ("engine", settings.Engine ?? ""), ("runtime", $"{settings.Runtime}"),
-            ("limits", string.Create(CultureInfo.InvariantCulture,
-                $"{limits.Fuel:N0} fuel, {Units.Bytes(limits.MemoryBytes)}, {limits.Seconds} s")),
+            ("runtime", $"{settings.Runtime}"),
+            ("limits", settings.Process is not null ? $"{Units.Bytes(limits.MemoryBytes)} per instance"
+                : string.Create(CultureInfo.InvariantCulture,
+                    $"{limits.Fuel:N0} fuel, {Units.Bytes(limits.MemoryBytes)}, {limits.Seconds} s")),
             ("dead letters", detail.DeadLetters == 0 ? "0"
                 : $"{detail.DeadLetters}; see `quil queue peek {detail.DeadLetterQueue}`"),
         ];
@@ -66,6 +81,11 @@ static class StatusVerbs
 
     static void PrintTables(CliContext context, Printer print, AppDetailView detail)
     {
+        if (detail.Instances is { } instances)
+        {
+            context.Print("");
+            InstanceVerbs.Print(context, print, instances);
+        }
         context.Print("");
         print.Table(detail.App.Nodes, new("NODE", node => node.Node), new("STATE", node => node.State),
             new("VERSION", node => $"{node.Version}", Right: true),
@@ -73,7 +93,8 @@ static class StatusVerbs
             new("CALLS", node => node.Version is null ? "" : $"{node.Calls}", Right: true),
             new("ERRORS", node => string.Join(", ", node.Errors.Select(error => $"{error.Value} {error.Key}"))));
         context.Print("");
+        var live = detail.App.Formation?.State == "failed" ? 0 : detail.App.Version;
         print.Table(detail.Versions, new("VERSION", one => $"{one.Version}"), new("DEPLOYED", one => one.Deployed),
-            new("BY", one => one.User), new("LIVE", one => one.Version == detail.App.Version ? "yes" : ""));
+            new("BY", one => one.User), new("LIVE", one => one.Version == live ? "yes" : ""));
     }
 }

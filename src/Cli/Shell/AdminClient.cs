@@ -119,10 +119,13 @@ sealed class AdminClient : IDisposable
     }
 
     /// <summary>A stream of JSON lines, each as it comes, until the node ends it.</summary>
+    public IAsyncEnumerable<T> LinesAsync<T>(LinesRoute<T> route, CancellationToken cancel)
+        => LinesAsync(route, null, cancel);
+
     public async IAsyncEnumerable<T> LinesAsync<T>(
-        LinesRoute<T> route, [EnumeratorCancellation] CancellationToken cancel)
+        LinesRoute<T> route, HttpContent? body, [EnumeratorCancellation] CancellationToken cancel)
     {
-        using var answer = await SendAsync(route, null, cancel);
+        using var answer = await SendAsync(route, body, cancel);
         var type = route.Line;
         using var reader = new StreamReader(await answer.Content.ReadAsStreamAsync(cancel));
         while (true)

@@ -24,7 +24,7 @@ sealed class Devnet(
     public DevnetLayout Layout { get; } = layout;
 
     public IReadOnlyList<ChildNode> Nodes { get; } = [.. layout.Nodes
-        .Select(n => new ChildNode(n, allowWrite, sets))];
+        .Select(n => new ChildNode(n, allowWrite, WithProcesses(sets)))];
 
     public IReadOnlyList<ChildNode> Holders { get; } = [.. (holders ?? [])
         .Select(holder => new ChildNode(holder, allowWrite: false, sets) { IsHolder = !holder.HasGateway })];
@@ -34,6 +34,9 @@ sealed class Devnet(
     /// <summary>How long a restart waits. By then the node responds, has exited, or is replaying a long
     /// journal.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>A developer's own nodes run process apps, unless a later setting says otherwise.</summary>
+    public static string[] WithProcesses(IReadOnlyList<string>? sets) => [.. sets ?? []];
 
     /// <exception cref="SetupException">A port of the layout is taken.</exception>
     public static void RequireFreePorts(DevnetLayout layout)

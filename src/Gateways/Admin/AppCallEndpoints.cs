@@ -22,16 +22,9 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
         AppCallRoutes.Invoke.Handle(context, InvokeAsync),
     ];
 
-    async Task<DeployedApp> FindAsync(HttpContext http, AppPlatform apps)
-    {
-        var name = AppRequests.Name(http);
-        return apps.Client.Directory.Find(name)
-            ?? AppCalls.ReadApp(await context.Services!.AskAsync(AppCalls.Get(name), http.RequestAborted));
-    }
-
     async Task<AppLogPageView> LogsAsync(HttpContext http, AppPlatform apps)
     {
-        var query = new AppLogQuery((await FindAsync(http, apps)).Name)
+        var query = new AppLogQuery((await AppRequests.FindAsync(context, http, apps)).Name)
         {
             Since = http.OptionalNumber(AppCallRoutes.Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             CallId = http.OptionalText(AppCallRoutes.Call) is { } id ? CallRules.ParseId(id) : null,
@@ -44,7 +37,7 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppInvocationView> InvokeAsync(HttpContext http, AppPlatform apps)
     {
-        var app = await FindAsync(http, apps);
+        var app = await AppRequests.FindAsync(context, http, apps);
         if (app.IsDisabled)
             throw new Refusal("AppDisabled", $"the app {app.Name} is disabled");
         if (app.Manifest.Main is null)

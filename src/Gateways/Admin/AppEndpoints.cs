@@ -37,7 +37,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     {
         var page = AppCalls.ReadPage(await AskAsync(http, AppCalls.List(http.OptionalText(AppRoutes.Cursor))));
         var members = page.Apps.Count == 0 ? [] : await apps.Client.StatusAsync(null, http.RequestAborted);
-        var items = page.Apps.Select(one => AppViews.Of(one.App, one.Manifest, apps.UrlOf(one.App.Name), members));
+        var items = page.Apps.Select(one => AppViews.Of(one.App, one.Manifest, apps, members));
         return new AppPageView([.. items], page.Next);
     }
 
@@ -45,16 +45,15 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     {
         var name = AppRequests.Name(http);
         var app = AppCalls.ReadDescription(await AskAsync(http, AppCalls.Describe(name)));
-        return AppViews.DetailOf(app, apps.UrlOf(name), await apps.Client.StatusAsync(name, http.RequestAborted));
+        var detail = AppViews.DetailOf(app, apps, await apps.Client.StatusAsync(name, http.RequestAborted));
+        return app.Manifest.Process is null ? detail : detail with
+        {
+            Instances = await AppProcessViews.ListAsync(apps, await AppRequests.FindAsync(context, http, apps)),
+        };
     }
 
     AdminHandler Change(AdminRoute<AppChangeView> route, Func<HttpContext, AppPlatform, Task<AppUpdate>> change)
-        => route.Handle(context, async (http, apps) =>
-        {
-            var update = await change(http, apps);
-            return await ReplyAsync(update, apps.UrlOf(update.App.Name),
-                () => apps.Client.WaitForAsync(update.App.Name, update.App.Revision, http.RequestAborted));
-        });
+        => new AppChangeReplies(context).Handle(route, change);
 
     static Task<AppUpdate> RollbackAsync(HttpContext http, AppPlatform apps)
     {
@@ -80,23 +79,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     {
         var withData = http.Flag(AppRoutes.WithData);
         var update = await apps.Deployer.RemoveAsync(Root, AppRequests.Name(http), withData, http.RequestAborted);
-        return await ReplyAsync(update, url: null,
+        return await AppChangeReplies.ReplyAsync(update, url: null,
             () => apps.Client.WaitForRemovalAsync(update.App.Name, update.App.Serial, http.RequestAborted));
-    }
-
-    static async Task<AppChangeView> ReplyAsync(AppUpdate update, string? url, Func<Task<AppRollout>> wait)
-    {
-        var (app, notes, rollout) = (update.App, update.Notes, new AppRollout([], []));
-        try
-        {
-            rollout = await wait();
-        }
-        catch (Refusal)
-        {
-            // An error response would make the client repeat a change that is already committed.
-            notes = [.. notes, "the change is stored, but this node cannot tell yet which nodes have applied it"];
-        }
-        return new AppChangeView(app.Name, app.Version, app.IsDisabled, update.Manifest.Http.IsPublic, url,
-            rollout.Serving, rollout.Pending, notes);
     }
 }

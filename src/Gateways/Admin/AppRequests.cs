@@ -11,11 +11,17 @@ static class AppRequests
     /// <summary>A route whose handler gets the app platform and may throw a <see cref="Refusal"/>.</summary>
     public static AdminHandler Handle<T>(
         this AdminRoute<T> route, AdminContext context, Func<HttpContext, AppPlatform, Task<T>> handle)
-        => route.Handle(async http =>
+        => route.HandleRaw(context, async (http, apps)
+            => await AdminReply.JsonAsync(http, await handle(http, apps), route.Response, route.Statuses[0]));
+
+    /// <summary>Like <see cref="Handle"/>, for a handler that writes the response itself.</summary>
+    public static AdminHandler HandleRaw(
+        this AdminRoute route, AdminContext context, Func<HttpContext, AppPlatform, Task> handle)
+        => route.HandleRaw(async http =>
         {
             try
             {
-                return await handle(http, context.Apps ?? throw AdminException.NotFound("this node does not run apps"));
+                await handle(http, context.Apps ?? throw AdminException.NotFound("this node does not run apps"));
             }
             catch (Refusal refusal)
             {
@@ -25,6 +31,15 @@ static class AppRequests
 
     /// <summary>The route parameter <c>{app}</c>.</summary>
     public static string Name(HttpContext http) => http.PathValue(AppRoutes.App).ToLowerInvariant();
+
+    /// <summary>The app of the route. It needs no quorum if this node knows the app.</summary>
+    public static async Task<DeployedApp> FindAsync(AdminContext context, HttpContext http, AppPlatform apps)
+        => apps.Client.Directory.Find(Name(http))
+            ?? AppCalls.ReadApp(await context.Services!.AskAsync(AppCalls.Get(Name(http)), http.RequestAborted));
+
+    public static async Task<DeployedApp> FindProcessAppAsync(AdminContext context, HttpContext http, AppPlatform apps)
+        => await FindAsync(context, http, apps) is { Manifest.Process: not null } app
+            ? app : throw AdminException.BadRequest($"{Name(http)} is not a process app, so it has no instances");
 
     static AdminException ErrorOf(Refusal refusal)
     {

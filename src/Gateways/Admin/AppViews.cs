@@ -1,3 +1,4 @@
+using QuilActors.Gateways.Apps;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -6,12 +7,17 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Converts the registry's rows and the members' reports to the JSON of the admin API.</summary>
 static class AppViews
 {
-    public static AppView Of(AppRow app, AppManifest manifest, string? url, IReadOnlyList<MemberApps> members) => new(
-        app.Name, app.Version, app.IsDisabled, manifest.Http.IsPublic, url,
-        [.. members.Select(member => NodeOf(app, member))]);
+    public static AppView Of(AppRow app, AppManifest manifest, AppPlatform apps, IReadOnlyList<MemberApps> members)
+        => new(app.Name, app.Version, app.IsDisabled, manifest.Http.IsPublic, apps.UrlOf(app.Name),
+            [.. members.Select(member => NodeOf(app, member))])
+        {
+            Formation = manifest.Process is not null && apps.Client.Directory.Find(app.Name)?.Plan is { } plan
+                ? AppProcessViews.FormationOf(plan) : null,
+        };
 
-    public static AppDetailView DetailOf(AppDescription app, string? url, IReadOnlyList<MemberApps> members) => new(
-        Of(app.App, app.Manifest, url, members), SettingsOf(app.Manifest),
+    public static AppDetailView DetailOf(
+        AppDescription app, AppPlatform apps, IReadOnlyList<MemberApps> members) => new(
+        Of(app.App, app.Manifest, apps, members), SettingsOf(app.Manifest),
         [.. app.Versions.Reverse().Select(static version => new AppVersionView(version.Number,
             Instant.FromUnixMilliseconds(version.Created), version.DeployedBy is "" ? "root" : version.DeployedBy))],
         app.Secrets, app.DeadLetters, AppNames.DeadLetterQueue(app.App.Name));
@@ -39,7 +45,8 @@ static class AppViews
         [.. manifest.Bindings.Select(static one
             => new AppBindingView(one.Name, $"{one.Kind}".ToLowerInvariant(), one.Target, one.Prefix, one.CanWrite))],
         [.. manifest.Triggers.Select(static one
-            => new AppTriggerView($"{one.Kind}".ToLowerInvariant(), one.Source, one.Prefix, one.IsDisabled))],
+            => new AppTriggerView($"{one.Kind}".ToLowerInvariant(), one.Source, one.Prefix, one.IsDisabled, one.Path))],
         manifest.Outbound, new(manifest.Limits.Fuel, manifest.Limits.MemoryBytes, manifest.Limits.Time.TotalSeconds),
-        manifest.HasReceipts, manifest.IsWasm ? manifest.Runtime ?? AppRuntimes.First : null, manifest.EngineName);
+        manifest.HasReceipts, manifest.IsWasm ? manifest.Runtime ?? AppRuntimes.First : null, manifest.EngineName,
+        manifest.Process is { } process ? AppProcessViews.SettingsOf(process) : null);
 }

@@ -58,6 +58,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         node.Services, node.Files, Files, Runner, conf => ParseConf(conf, null), TempFolder, node.Time,
         node.Logs.CreateLogger<AppDeployer>()));
 
+    public ProcessDeployer ProcessDeployer
+        => field ?? Create(ref field, () => new ProcessDeployer(node.Services, Files, Deployer, ParseConf, TempFolder));
+
     public IAppObjects Objects => field ?? Create(ref field, () => new AppObjects(Access));
 
     public IAppBindings Bindings => field

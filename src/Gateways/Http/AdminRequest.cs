@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace QuilActors.Gateways.Http;
 
@@ -8,17 +9,22 @@ static class AdminRequest
 {
     /// <summary>Deserializes the body; null if it is not valid JSON of the declared type.</summary>
     /// <exception cref="AdminException">It is larger than the route allows.</exception>
-    public static async Task<T?> ReadAsync<T, TResponse>(this AdminRoute<T, TResponse> route, HttpContext http)
+    public static Task<T?> ReadAsync<T, TResponse>(this AdminRoute<T, TResponse> route, HttpContext http)
+        where T : class
+        => ReadJsonAsync(http.Request.Body, route.Request, route.RequestBytesMax, http.RequestAborted);
+
+    /// <inheritdoc cref="ReadAsync"/>
+    public static async Task<T?> ReadJsonAsync<T>(
+        Stream json, JsonTypeInfo<T> type, int bytesMax, CancellationToken cancel)
         where T : class
     {
-        var body = new byte[route.RequestBytesMax + 1];
-        var length = await http.Request.Body.ReadAtLeastAsync(
-            body, body.Length, throwOnEndOfStream: false, http.RequestAborted);
-        if (length > route.RequestBytesMax)
-            throw AdminException.BadRequest($"the body has more than {route.RequestBytesMax} bytes");
+        var body = new byte[bytesMax + 1];
+        var length = await json.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, cancel);
+        if (length > bytesMax)
+            throw AdminException.BadRequest($"the body has more than {bytesMax} bytes");
         try
         {
-            return JsonSerializer.Deserialize(body.AsSpan(0, length), route.Request);
+            return JsonSerializer.Deserialize(body.AsSpan(0, length), type);
         }
         catch (BadAddressException bad)
         {

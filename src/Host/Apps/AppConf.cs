@@ -37,6 +37,16 @@ static class AppConf
             : (manifest, build);
     }
 
+    /// <summary>A file with <c>main</c>, or with <c>site</c> and no <c>process</c>, is no process app's.</summary>
+    public static bool DescribesProcess(byte[] bytes, string source)
+        => Peek(bytes, source) is var root && !root.Has("main") && (root.Has("process") || !root.Has("site"));
+
+    /// <summary>The name as it is written, which may be invalid; null if there is none.</summary>
+    public static string? NameIn(byte[] bytes, string source)
+        => Peek(bytes, source).TextOrNull("name")?.Trim().ToLowerInvariant();
+
+    static HoconReader Peek(byte[] bytes, string source) => new(Load(bytes, source), new SettingsProblems());
+
     static HoconObject Load(byte[] bytes, string source)
     {
         if (bytes.Length > BytesMax)

@@ -23,6 +23,7 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
         Set(root, "name", _app with { Name = name.Trim().ToLowerInvariant() });
         ReadSection("site", ReadSite);
         Set(root, "main", _app with { Main = PathOf(root, "main") ?? defaults?.Main });
+        ReadSection("process", ReadProcess);
         ReadSection("http", ReadHttp);
         ReadSection("limits", ReadLimits);
         foreach (var (variable, value) in Entries("vars", root.TextEntries))
@@ -46,6 +47,9 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
     {
         if (ViolationOf(_app) is not { } violation)
             return;
+        // A Procfile or a flag is at fault, not this file.
+        if (defaults?.Process is not null && ViolationOf(defaults with { Name = "app" }) == violation)
+            throw new Refusal(Refusal.Invalid, violation);
         var (section, key, _) = _steps.First(step => ViolationOf(step.After) == violation);
         section.Reject(violation, key);
     }
@@ -95,6 +99,29 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             Set(section, null, _app with { Site = site });
     }
 
+    void ReadProcess(HoconReader section)
+    {
+        void Change(HoconReader at, string key, Func<AppProcess, AppProcess> change)
+        {
+            if (!at.Has(key))
+                return;
+            if (_app.Process is { } process)
+                Set(at, key, _app with { Process = change(process) });
+            else
+                at.Reject("is for process apps, which have no `main` and are built by `quil app deploy`", key);
+        }
+
+        string? UnlessOff(string key) => section.TextOrNull(key)?.Trim() is not "off" and var text ? text : null;
+
+        Change(section, "web", process => process with { Web = UnlessOff("web") });
+        Change(section, "release", process => process with { Release = UnlessOff("release") });
+        Change(section, "health", process => process with { Health = UnlessOff("health") });
+        Change(section, "instances", process => process with { Instances = section.IntOrNull("instances") });
+        Change(section, "idle",
+            process => process with { Idle = UnlessOff("idle") is null ? null : section.DurationOrNull("idle") });
+        Change(root, "database", process => process with { HasDatabase = root.Bool("database") });
+    }
+
     void ReadHttp(HoconReader section)
     {
         void SetHttp(string key, AppHttp http) => Set(section, key, _app with { Http = http });
@@ -135,7 +162,11 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
     {
         var (kind, source) = KindOf<TriggerKind>(section);
         var trigger = new AppTrigger(kind, source, PrefixOf(section, kind == TriggerKind.Bucket || source == ""));
-        trigger = trigger with { BatchSize = section.IntOrNull("batch-size") ?? trigger.BatchSize };
+        trigger = trigger with
+        {
+            BatchSize = section.IntOrNull("batch-size") ?? trigger.BatchSize,
+            Path = section.TextOrNull("path")?.Trim(),
+        };
         Set(section, null, _app with { Triggers = [.. _app.Triggers, trigger] });
         if (kind == TriggerKind.Schedule)
             CheckSchedule(section, source);

@@ -8,7 +8,11 @@ namespace QuilActors.Protocols.Admin;
 /// <param name="IsPublic">Whether HTTP requests need no signature.</param>
 /// <param name="Nodes">All members of the network.</param>
 sealed record AppView(
-    string Name, int Version, bool IsDisabled, bool IsPublic, string? Url, IReadOnlyList<AppNodeView> Nodes);
+    string Name, int Version, bool IsDisabled, bool IsPublic, string? Url, IReadOnlyList<AppNodeView> Nodes)
+{
+    /// <summary>Only for a process app.</summary>
+    public AppFormationView? Formation { get; init; }
+}
 
 /// <summary>An app on one member. The counters restart with the node.</summary>
 /// <param name="State">current, outdated (it has not applied the last change) or unreachable.</param>
@@ -32,7 +36,11 @@ sealed record AppPageView(IReadOnlyList<AppView> Items, string? Next);
 /// <param name="DeadLetters">The number of messages in the app's dead-letter queue.</param>
 sealed record AppDetailView(
     AppView App, AppSettingsView Settings, IReadOnlyList<AppVersionView> Versions, IReadOnlyList<string> Secrets,
-    int DeadLetters, string DeadLetterQueue);
+    int DeadLetters, string DeadLetterQueue)
+{
+    /// <summary>Only for a process app.</summary>
+    public AppInstancesView? Instances { get; init; }
+}
 
 /// <summary>The settings of an app's live version.</summary>
 /// <param name="Site">A folder, or fs://BUCKET/PREFIX.</param>
@@ -42,13 +50,14 @@ sealed record AppSettingsView(
     string? Main, string? Site, IReadOnlyList<string> Hosts, IReadOnlyList<string> Routes,
     IReadOnlyDictionary<string, string> Vars, IReadOnlyList<AppBindingView> Bindings,
     IReadOnlyList<AppTriggerView> Triggers, IReadOnlyList<string> Outbound, AppLimitsView Limits, bool HasReceipts,
-    int? Runtime = null, string? Engine = null);
+    int? Runtime = null, string? Engine = null, AppProcessView? Process = null);
 
 /// <param name="Kind">bucket, queue, topic, graph, key or actor.</param>
 sealed record AppBindingView(string Name, string Kind, string Target, string Prefix, bool CanWrite);
 
 /// <param name="Kind">queue, schedule, bucket or topic.</param>
-sealed record AppTriggerView(string Kind, string Source, string Prefix, bool IsDisabled);
+/// <param name="Path">Where a process app receives the events.</param>
+sealed record AppTriggerView(string Kind, string Source, string Prefix, bool IsDisabled, string? Path = null);
 
 /// <summary>The resources that one call may use.</summary>
 sealed record AppLimitsView(long Fuel, long MemoryBytes, double Seconds);
@@ -62,7 +71,11 @@ sealed record AppVersionView(int Version, Instant Deployed, string User);
 /// <param name="Notes">Messages for the user, such as which queues were created.</param>
 sealed record AppChangeView(
     string Name, int Version, bool IsDisabled, bool IsPublic, string? Url, IReadOnlyList<string> Nodes,
-    IReadOnlyList<string> PendingNodes, IReadOnlyList<string> Notes);
+    IReadOnlyList<string> PendingNodes, IReadOnlyList<string> Notes)
+{
+    /// <summary>Only with `detach`: the change takes effect when this rollout succeeds.</summary>
+    public long? Rollout { get; init; }
+}
 
 /// <param name="Time">When the call ended.</param>
 /// <param name="CallId">Empty for a line that belongs to no call.</param>
@@ -95,4 +108,9 @@ sealed record AppInvocationView(
 [JsonSerializable(typeof(AppChangeView))]
 [JsonSerializable(typeof(AppLogPageView))]
 [JsonSerializable(typeof(AppInvocationView))]
+[JsonSerializable(typeof(AppCheckView))]
+[JsonSerializable(typeof(AppRolloutView))]
+[JsonSerializable(typeof(AppScaleRequest))]
+[JsonSerializable(typeof(AppRunRequest))]
+[JsonSerializable(typeof(AppRunEvent))]
 sealed partial class AppViewJson : JsonSerializerContext;

@@ -14,6 +14,9 @@ static class AppRoutes
     public static readonly NumberParameter Version = new(
         "version", "Default: the version that the live one replaced.", Min: 1, Max: int.MaxValue);
 
+    public static readonly FlagParameter Detach = new(
+        "detach", "For a process app, responds with `rollout` instead of waiting for the new instances.");
+
     public static readonly RouteParameter Secret = new("name", "The secret's name.");
 
     public static readonly AdminRoute<AppPageView> List = new("GET apps", "List apps", AppViewJson.Default)
@@ -37,7 +40,7 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppChangeView> Rollback = new(
         "POST apps/{app}/rollback", "Make another version live", AppViewJson.Default)
-    { Commands = "quil app rollback", Parameters = [App, Version], IsLongRunning = true };
+    { Commands = "quil app rollback", Parameters = [App, Version, Detach], IsLongRunning = true };
 
     public static readonly AdminRoute<AppChangeView> Disable = new(
         "POST apps/{app}/disable", "Stop serving an app and pause its triggers", AppViewJson.Default)
@@ -49,9 +52,14 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppChangeView> SetSecret = new(
         "PUT apps/{app}/secrets/{name}", "Set a secret", AppViewJson.Default)
-    { Commands = "quil app secret set", Parameters = [App, Secret], Accepts = ["text/plain"], IsLongRunning = true };
+    {
+        Commands = "quil app secret set",
+        Parameters = [App, Secret, Detach],
+        Accepts = ["text/plain"],
+        IsLongRunning = true,
+    };
 
     public static readonly AdminRoute<AppChangeView> DeleteSecret = new(
         "DELETE apps/{app}/secrets/{name}", "Delete a secret", AppViewJson.Default)
-    { Commands = "quil app secret rm", Parameters = [App, Secret], IsLongRunning = true };
+    { Commands = "quil app secret rm", Parameters = [App, Secret, Detach], IsLongRunning = true };
 }

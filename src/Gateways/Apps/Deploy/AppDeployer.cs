@@ -2,6 +2,7 @@ using Akka.Actor;
 using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -37,20 +38,46 @@ sealed class AppDeployer(
     /// <param name="archive">The source of the manifest's files; null if it keeps those of the live version.</param>
     public Task<AppUpdate> DeployAsync(
         Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
-        => GuardAsync(async () =>
+        => DeployAsync(user, manifest, archive, options, static () => Task.CompletedTask, cancel);
+
+    /// <param name="storeArchives">Stores those of a process app's archives that are missing.</param>
+    public Task<AppUpdate> DeployAsync(
+        Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, Func<Task> storeArchives,
+        CancellationToken cancel) => GuardAsync(async () =>
         {
-            ManifestRules.Check(manifest);
-            AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));
+            if (manifest.Process is { Archives: [] })
+                throw new Refusal(Refusal.Invalid, "a process app needs a build; deploy it with `quil app deploy`");
+            await CheckAsync(user, manifest, options, cancel);
             await _deploys.WaitAsync(cancel);
             try
             {
-                return await CommitAsync(user, await PrepareAsync(user, manifest, archive, options, cancel), cancel);
+                var plan = await PrepareAsync(user, manifest, archive, options, cancel);
+                return await CommitAsync(user, plan, storeArchives, cancel);
             }
             finally
             {
                 _deploys.Release();
             }
         });
+
+    /// <summary>Checks the settings and the user's rights.</summary>
+    public async Task CheckAsync(Signer user, AppManifest manifest, DeployOptions options, CancellationToken cancel)
+    {
+        ManifestRules.Check(manifest);
+        // An older leader of the table would drop the processes instead of refusing them.
+        if (manifest.Process is not null)
+            await services.RequireLevelAsync(ChainLevel.Safety, "a process app", cancel);
+        AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));
+    }
+
+    /// <summary>The app after a rollout has succeeded, with its bucket triggers in effect.</summary>
+    public async Task<AppUpdate> CompleteAsync(string name, RolloutProgress rollout, CancellationToken cancel)
+    {
+        var now = AppCalls.ReadDescription(await services.AskAsync(AppCalls.Describe(name), cancel));
+        var app = now.App with { Version = rollout.Version, Revision = rollout.Revision };
+        var hasBuckets = now.Manifest.Triggers.Any(static trigger => trigger.Kind == TriggerKind.Bucket);
+        return await FinishAsync(new(app, now.Manifest, []) { AffectsBuckets = hasBuckets }, [], cancel);
+    }
 
     /// <param name="version">Null for the one that the live version replaced.</param>
     public Task<AppUpdate> RollbackAsync(Signer user, string name, int? version, CancellationToken cancel)
@@ -159,7 +186,7 @@ sealed class AppDeployer(
             ManifestRules.CheckExports(program.Manifest, exports);
     }
 
-    async Task<AppUpdate> CommitAsync(Signer user, Plan plan, CancellationToken cancel)
+    async Task<AppUpdate> CommitAsync(Signer user, Plan plan, Func<Task> storeArchives, CancellationToken cancel)
     {
         await ReservedBucket.EnsureAsync(files, services.Account, cancel);
         var lease = AppCalls.Read<UploadLease>(
@@ -167,6 +194,9 @@ sealed class AppDeployer(
         try
         {
             await appFiles.StoreAsync(lease, plan.Contents, cancel);
+            await storeArchives();
+            if (await appFiles.MissingAsync(plan.Archives, cancel) is [var absent, ..])
+                throw new Refusal(AppCalls.Conflict, $"{absent.Path} was neither uploaded nor stored; deploy again");
             var notes = await _buckets.CreateAsync(plan.MissingBuckets, cancel);
             if (plan.Note is { } note)
                 notes.Add(note);
@@ -196,11 +226,14 @@ sealed class AppDeployer(
         AppManifest Manifest, DeployOptions Options, List<AppContent> Contents, List<string> MissingBuckets,
         string? Note)
     {
-        /// <summary>A file that is not uploaded must belong to the live version. That version must stay live until
-        /// the switch, or the file could be deleted in between.</summary>
+        /// <summary>These are looked up under the upload lease, so they may come from any version or app.</summary>
+        public IReadOnlyList<AppFile> Archives => Manifest.Process?.Archives ?? [];
+
+        /// <summary>Any other file that is not uploaded must belong to the live version. That version must stay live
+        /// until the switch, or the file could be deleted in between.</summary>
         public Plan Inheriting(DeployedApp? live)
         {
-            var inherited = Manifest.Files().Except(Contents.Select(content => content.File)).ToList();
+            var inherited = Manifest.Files().Except(Contents.Select(content => content.File)).Except(Archives).ToList();
             if (inherited.Count == 0)
                 return this;
             return live is not null && !inherited.Except(live.Manifest.Files()).Any()

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using QuilActors.Gateways.Files;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -57,6 +58,33 @@ sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time
             await DeleteAsync(batch, cancel);
         await ForEachAsync(contents.DistinctBy(content => content.File.Sha256), StoreAsync, cancel);
     }
+
+    /// <summary>Stores a file from a client, unless it exists. Call it under the same lease, after the other files.
+    /// </summary>
+    /// <exception cref="Refusal">The content has another size or hash. Nothing is stored.</exception>
+    public async Task ReceiveAsync(AppFile file, Stream content, CancellationToken cancel)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var left = file.Size;
+        if (!await ExistsAsync(file, cancel))
+            await PutAsync(file, ReadAsync, cancel);
+
+        async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken token)
+        {
+            var count = await content.ReadAsync(buffer, token);
+            hash.AppendData(buffer.Span[..count]);
+            left -= count;
+            var isValid = count > 0 ? left >= 0
+                : left == 0 && Convert.ToHexStringLower(hash.GetCurrentHash()) == file.Sha256;
+            return isValid ? count : throw new Refusal(
+                Refusal.Invalid, $"{AppPaths.Quote(file.Path)} does not have the size and hash that the build states");
+        }
+    }
+
+    /// <summary>Without an upload lease, a sweep may delete further ones at any time.</summary>
+    public async Task<List<AppFile>> MissingAsync(IEnumerable<AppFile> wanted, CancellationToken cancel)
+        => await wanted.ToAsyncEnumerable().Where(async (file, token) => !await ExistsAsync(file, token))
+            .ToListAsync(cancel);
 
     /// <summary>The hashes and ETags of up to 1,000 files, in order. An empty list marks the end.</summary>
     public async Task<List<KeyValuePair<string, string>>> ListAsync(string afterSha256, CancellationToken cancel)
@@ -119,15 +147,23 @@ sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time
         }
     }
 
+    async Task<bool> ExistsAsync(AppFile file, CancellationToken cancel)
+        => await HeadAsync(file.Sha256, isEventual: false, cancel) is not null;
+
     async Task StoreAsync(AppContent content, CancellationToken cancel)
     {
-        if (await HeadAsync(content.File.Sha256, isEventual: false, cancel) is not null)
+        if (await ExistsAsync(content.File, cancel))
             return;
         await using var stream = content.Open();
+        await PutAsync(content.File, stream.ReadAsync, cancel);
+    }
+
+    async Task PutAsync(AppFile file, ReadBody read, CancellationToken cancel)
+    {
         var begin = new BeginUpload(
-            AppNames.Bucket, KeyOf(content.File.Sha256), "application/octet-stream", FilesLimits.NoNotes);
+            AppNames.Bucket, KeyOf(file.Sha256), "application/octet-stream", FilesLimits.NoNotes);
         // With a random ETag, the delayed deletion of an earlier copy cannot match this one.
-        await _writer.PutAsync(begin, stream.ReadAsync, () => new(RandomNumberGenerator.GetBytes(16)), cancel);
+        await _writer.PutAsync(begin, read, () => new(RandomNumberGenerator.GetBytes(16)), cancel);
     }
 
     async Task DeleteAsync(KeyValuePair<string, string> file, CancellationToken cancel)

@@ -46,6 +46,10 @@ sealed record AppProcess
 
     public bool HasDatabase { get; init; }
 
+    /// <summary>The choice of <c>--public</c> or <c>--private</c>, which later deploys keep; null for neither.
+    /// </summary>
+    public bool? PublicFlag { get; init; }
+
     public bool HasWeb => Web is not null || Image is not null;
 
     public int Port => Image?.Port ?? DefaultPort;

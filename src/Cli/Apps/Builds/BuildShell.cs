@@ -1,0 +1,81 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Runs the commands of a build in one folder.</summary>
+/// <param name="say">Receives each command and its output, one line at a time.</param>
+sealed partial class BuildShell(string folder, Action<string> say)
+{
+    /// <summary>The error code of a command that failed.</summary>
+    public const string Failed = "BuildFailed";
+
+    /// <summary>The exit code of a POSIX shell for a missing program.</summary>
+    const int CommandNotFound = 127;
+
+    /// <summary>A command may leave a compiler server behind, which keeps the pipe open.</summary>
+    static readonly TimeSpan LastOutputWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>Changes to the developer's environment. Null removes a variable.</summary>
+    public Dictionary<string, string?> Variables { get; } = new() { ["NO_COLOR"] = "1" };
+
+    [GeneratedRegex(@"\e\[[0-9;?]*[A-Za-z]")]
+    private static partial Regex TerminalCodes { get; }
+
+    /// <summary>Makes text one word of a POSIX shell.</summary>
+    public static string Quote(string word)
+        => word.Length > 0 && word.All(static c => char.IsAsciiLetterOrDigit(c) || "_-./=:,@+".Contains(c)) ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    public void Say(string line) => say(line);
+
+    /// <param name="onLine">Also receives the output.</param>
+    /// <exception cref="CliException">The command failed.</exception>
+    public async Task RunAsync(string command, CancellationToken cancel, Action<string>? onLine = null)
+    {
+        say($"$ {command}");
+        using var process = Process.Start(StartInfo(command))!;
+        process.StandardInput.Close();
+        using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var output = ReadAsync(process.StandardOutput, say + onLine, reading.Token);
+        try
+        {
+            await process.WaitForExitAsync(cancel);
+            reading.CancelAfter(LastOutputWait);
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill(entireProcessTree: true);
+            await process.WaitForExitAsync(CancellationToken.None);
+            throw;
+        }
+        finally
+        {
+            await output.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        cancel.ThrowIfCancellationRequested();
+        if (process.ExitCode != 0)
+            throw new CliException(ExitCode.Failed, Failed,
+                $"the build command failed with exit code {process.ExitCode}; nothing was deployed",
+                process.ExitCode == CommandNotFound ? $"install the programs that `{command}` needs" : null);
+    }
+
+    static async Task ReadAsync(StreamReader output, Action<string> onLine, CancellationToken cancel)
+    {
+        while (await output.ReadLineAsync(cancel) is { } line)
+            onLine(TerminalCodes.Replace(line, ""));
+    }
+
+    ProcessStartInfo StartInfo(string command)
+    {
+        // Both streams share one pipe, which keeps their lines in order.
+        var start = OperatingSystem.IsWindows()
+            ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"({command}) 2>&1\"")
+            : new ProcessStartInfo("/bin/sh", ["-c", "exec /bin/sh -c \"$0\" 2>&1", command]);
+        start.WorkingDirectory = folder;
+        start.RedirectStandardInput = start.RedirectStandardOutput = true;
+        foreach (var (name, value) in Variables)
+            start.Environment[name] = value;
+        return start;
+    }
+}

@@ -1,0 +1,55 @@
+using System.Text.RegularExpressions;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Go modules with a program at their root or below cmd.</summary>
+sealed partial class GoToolchain(SourceFolder source) : Toolchain
+{
+    const string Root = ".";
+
+    public override bool Matches => source.Has("go.mod");
+
+    /// <summary>The last element of the module's path, without a major version.</summary>
+    [GeneratedRegex("""^\s*module\s+"?(\S*?/)??(?<name>[^\s/"]+)(/v\d+)?"?(\s|$)""", RegexOptions.Multiline)]
+    private static partial Regex Module { get; }
+
+    [GeneratedRegex(@"^package main\b", RegexOptions.Multiline)]
+    private static partial Regex MainPackage { get; }
+
+    public override StartCommand? FindCommand()
+    {
+        var packages = FindPackages();
+        if ((packages is [var only] ? only : packages.Find(static one => one == Root)) is not { } package)
+            return null;
+        var name = NameOf(package);
+        return new(BuildShell.Quote(source.Has($"bin/{name}") ? $"bin/{name}" : $"./{name}"), name);
+    }
+
+    public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
+    {
+        var packages = FindPackages();
+        shell.Variables["GOOS"] = "linux";
+        var targets = string.Join(' ', packages.Select(BuildShell.Quote).DefaultIfEmpty("./..."));
+        await shell.RunAsync($"go build -trimpath -o bin/ {targets}", cancel);
+        // Procfiles name the program as bin/NAME or as ./NAME, where a stale one may lie.
+        foreach (var name in packages.Select(NameOf).Where(name => !Directory.Exists(source.PathOf(name))))
+        {
+            File.Delete(source.PathOf(name));
+            File.CreateSymbolicLink(source.PathOf(name), $"bin/{name}");
+        }
+    }
+
+    List<string> FindPackages() =>
+    [
+        .. source.Find("*.go", depth: 2)
+            .Where(file => file.Split('/') is [_] or ["cmd", ..] && IsProgram(source.Read(file)))
+            .Select(static file => file.LastIndexOf('/') is > 0 and var end ? $"./{file[..end]}" : Root).Distinct(),
+    ];
+
+    static bool IsProgram(string code) => MainPackage.IsMatch(code)
+        && code.Contains("func main(", StringComparison.Ordinal)
+        && !code.Contains("//go:build ignore", StringComparison.Ordinal);
+
+    string NameOf(string package)
+        => package == Root ? Module.Match(source.Read("go.mod")).Groups["name"].Value : Path.GetFileName(package);
+}

@@ -1,0 +1,138 @@
+using System.Text.RegularExpressions;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Builds a project in a temporary copy, and packs the result. The developer's folder is only read.</summary>
+/// <param name="say">Receives the build's log.</param>
+sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, Action<string> say)
+{
+    /// <summary>Only the build needs these. The first can hold a registry's token.</summary>
+    static readonly IgnoreRules BuildOnly = new(["/.npmrc", "/node_modules/.cache/", "/.next/cache/", "/.next/trace*"]);
+
+    [GeneratedRegex(@"[\w.-]+")]
+    private static partial Regex Word { get; }
+
+    /// <param name="hasDatabase">Also true if an earlier deploy asked for one.</param>
+    /// <returns>The paths of its archives are names within the build folder.</returns>
+    public async Task<ProcessBuild> BuildAsync(bool hasDatabase, CancellationToken cancel)
+    {
+        try
+        {
+            return project.Draft with
+            {
+                Process = project.Flags.Image is { } image
+                    ? PackImage(image, cancel) : await BuildSourceAsync(hasDatabase, cancel),
+            };
+        }
+        catch (Refusal invalid)
+        {
+            throw new CliException(ExitCode.Usage, invalid.Code, invalid.Message);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCode.Failed, "NoFile", $"cannot build {project.Draft.Name}: {e.Message}",
+                $"check the permissions of its files, and the free space in {Path.GetTempPath()} (TMPDIR)");
+        }
+    }
+
+    AppProcess PackImage(string path, CancellationToken cancel)
+    {
+        if (project.Build is not null && !project.Flags.SkipsBuild)
+            say("an image is deployed as it is, so the build command of app.conf does not run");
+        say($"reading the image {path}");
+        ImageConfig? image = null;
+        var archive = TarPacker.Compress(
+            folder.PathOf("image.tar.gz"), tar => image = ImageReader.Flatten(path, tar, cancel));
+        return project.Draft.Process with { Web = null, Image = image, Archives = [archive] };
+    }
+
+    async Task<AppProcess> BuildSourceAsync(bool hasDatabase, CancellationToken cancel)
+    {
+        CopySource(cancel);
+        var toolchains = Toolchain.All(folder.Copy);
+        var matching = Array.FindAll(toolchains, static one => one.Matches);
+        if (!project.Flags.SkipsBuild)
+            await RunStepsAsync(matching, hasDatabase, cancel);
+        foreach (var toolchain in toolchains)
+            toolchain.Relocate((project.Flags.SkipsBuild ? project.Source : folder.Copy).Root, hasDatabase, say);
+
+        var process = WithCommands(matching, hasDatabase);
+        var needed = Needed(toolchains, process);
+        var defaults = needed.SelectMany(static one => one.Defaults).ToDictionary();
+        if (hasDatabase && matching.OfType<NodeToolchain>().Any())
+            defaults["DATABASE_URL"] = $"file:{ProcessSpec.DataPath}/app.db";
+        var local = needed.Count == 0 ? [] : (await MachineRuntimes.FindAsync(cancel)).Installed;
+        var runtimes = needed.ConvertAll(toolchain => toolchain.Requirement(
+            local.FirstOrDefault(one => one.Name == toolchain.Runtime) ?? new(toolchain.Runtime!, "", [])));
+        return Pack(process with { Defaults = defaults, Runtimes = runtimes }, toolchains, cancel);
+    }
+
+    void CopySource(CancellationToken cancel)
+    {
+        var (source, rules) = (project.Source, project.Ignored());
+        if (source.Has(".env") && rules.Omits(".env", isFolder: false))
+            say($".env is not deployed; set its values with `quil app secret set {project.Draft.Name} NAME`");
+        folder.CopyFrom(source, rules, say, cancel);
+    }
+
+    async Task RunStepsAsync(Toolchain[] toolchains, bool hasDatabase, CancellationToken cancel)
+    {
+        var shell = new BuildShell(folder.Copy.Root, say);
+        // Some builds load the app's settings, which then need a database, but must not reach the real one.
+        if (hasDatabase)
+        {
+            var scratch = shell.Variables["DATABASE_PATH"] = folder.PathOf("scratch.db");
+            shell.Variables["DATABASE_URL"] = (toolchains is [NodeToolchain, ..] ? "file:" : "sqlite:///") + scratch;
+        }
+        foreach (var (name, value) in project.Manifest.Vars.Where(static one => one.Key is not ("PATH" or "HOME")))
+            shell.Variables[name] = value;
+        if (!string.IsNullOrWhiteSpace(project.Build))
+            await shell.RunAsync(project.Build, cancel);
+        foreach (var toolchain in project.Build is null ? toolchains : [])
+            await toolchain.BuildAsync(shell, cancel);
+    }
+
+    /// <summary>A derived command is derived again, since it may name the build's output.</summary>
+    AppProcess WithCommands(Toolchain[] toolchains, bool hasDatabase)
+    {
+        var process = project.Manifest.Process!;
+        if (!project.IsDetected || ProcessProject.Detect(toolchains) is not { } command)
+            return process;
+        say($"web: {command.Web}");
+        if (command.Note is { } note)
+            say(note);
+        var migration = hasDatabase ? command.Migration : null;
+        return process with { Web = command.Web, Release = process.Release ?? migration };
+    }
+
+    /// <summary>The toolchains whose runtimes the app needs. Beside another language, a package.json often serves
+    /// only to build assets.</summary>
+    static List<Toolchain> Needed(Toolchain[] toolchains, AppProcess process)
+    {
+        var words = Word.Matches(string.Join(' ', [process.Web, process.Release, .. process.Workers.Values]))
+            .Select(static word => word.Value).ToHashSet();
+        var isMixed = toolchains.Count(static one => one.Matches) > 1;
+        return [.. toolchains.Where(one => one.Runtime is not null
+            && (words.Overlaps(one.Programs) || one.Matches && !(isMixed && one is NodeToolchain)))];
+    }
+
+    AppProcess Pack(AppProcess process, Toolchain[] toolchains, CancellationToken cancel)
+    {
+        var entries = TarPacker.WithinLimits(folder.Copy.Walk(static one => BuildOnly.Omits(one.Path, one.IsFolder)))
+            .GroupBy(static entry => entry.Path.Split('/')[0])
+            .ToLookup(top => Array.Exists(toolchains, toolchain => toolchain.IsDependency(top.Key)));
+        var (dependencies, own) = (entries[true].SelectMany(top => top), entries[false].SelectMany(top => top));
+        List<AppFile> archives = dependencies.Any() ? [Pack(dependencies, "dependencies")] : [];
+        return process with
+        {
+            Archives = [.. archives, Pack(own, "app")],
+            Platform = NativeFiles.PlatformOf(own, dependencies, MachineRuntimes.Platform),
+        };
+
+        AppFile Pack(IEnumerable<TreeEntry> part, string name)
+            => TarPacker.Pack(folder.Copy, part, folder.PathOf($"{name}.tar.gz"), cancel);
+    }
+}

@@ -1,0 +1,133 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using QuilActors.Hocon;
+using QuilActors.Host.Apps;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>What the command line says about a deploy.</summary>
+/// <param name="Image">The path of a container image, which takes the place of the folder's code.</param>
+sealed record DeployFlags(
+    string? Name = null, bool? IsPublic = null, bool HasDatabase = false, string? Image = null,
+    bool SkipsBuild = false);
+
+/// <summary>A process app on the developer's machine.</summary>
+/// <param name="Draft">The build as far as it is known beforehand, without archives.</param>
+/// <param name="Manifest">The draft with its app.conf, as for a new app.</param>
+/// <param name="Build">The command that replaces the toolchains' steps, or null.</param>
+/// <param name="IsDetected">Whether a toolchain supplies the web command.</param>
+sealed partial record ProcessProject(
+    SourceFolder Source, DeployFlags Flags, ProcessBuild Draft, AppManifest Manifest, string? Build, bool IsDetected)
+{
+    /// <summary>Keeps a manifest valid until its web command is known.</summary>
+    const string Undecided = "true # undecided";
+
+    [GeneratedRegex("[a-z0-9]+")]
+    private static partial Regex Word { get; }
+
+    /// <summary>The absolute path of an app's folder, given that folder or its app.conf.</summary>
+    public static string FolderOf(string path)
+    {
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, Directory.GetCurrentDirectory()));
+        return Directory.Exists(full) ? full
+            : File.Exists(full) && Path.GetFileName(full) == AppConf.FileName ? Path.GetDirectoryName(full)!
+            : throw new CliException(ExitCode.NotFound, "NoFile", $"there is no folder {full}", File.Exists(full)
+                ? "name the app's folder, or a container image with --image"
+                : "name the app's folder, or create one with `quil app new NAME`");
+    }
+
+    /// <summary>Turns a name such as <c>My_Café 2</c> into <c>my-cafe-2</c>; null if nothing is left of it.</summary>
+    public static string? NameFrom(string folderName)
+    {
+        var plain = string.Concat(folderName.Normalize(NormalizationForm.FormD).ToLowerInvariant()
+            .Where(static c => char.GetUnicodeCategory(c) != UnicodeCategory.NonSpacingMark));
+        var name = string.Join('-', Word.Matches(plain).Select(static word => word.Value));
+        return name.Length == 0 ? null : name[..Math.Min(name.Length, AppNames.CharsMax)].TrimEnd('-');
+    }
+
+    public static StartCommand? Detect(IEnumerable<Toolchain> toolchains) => toolchains
+        .Select(static one => one.Matches ? one.FindCommand() : null).FirstOrDefault(static one => one is not null);
+
+    /// <returns>Null if its app.conf describes a Wasm app or a site.</returns>
+    /// <exception cref="CliException">The folder has no app, or its settings are invalid.</exception>
+    public static ProcessProject? Load(string path, DeployFlags flags)
+    {
+        var source = new SourceFolder(FolderOf(path));
+        var file = Path.GetFileName(path) == AppConf.FileName ? path
+            : Path.Combine(path == "." ? "" : path, AppConf.FileName);
+        try
+        {
+            var conf = source.Has(AppConf.FileName) ? new HoconOptions().ReadFile(file) : null;
+            return conf is null || AppConf.DescribesProcess(conf, file) ? Load(source, flags, conf, file) : null;
+        }
+        catch (Refusal invalid)
+        {
+            throw new CliException(ExitCode.Usage, "Settings", invalid.Message);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCode.Usage, "NoFile", $"{source.Root} cannot be read: {e.Message}");
+        }
+    }
+
+    /// <summary>What the copy leaves out. Without a build, it needs the dependencies that are installed.</summary>
+    public IgnoreRules Ignored() => new(
+    [
+        ".git", ".env*", ".quil/",
+        .. Flags.SkipsBuild ? [] : Toolchain.All(Source).SelectMany(static toolchain => toolchain.Leftovers),
+        .. Source.Read(IgnoreRules.FileName).Split('\r', '\n'),
+    ]);
+
+    static ProcessProject Load(SourceFolder source, DeployFlags flags, byte[]? conf, string file)
+    {
+        var process = flags.Image is null ? Procfile.Read(source) : new();
+        process = process with { PublicFlag = flags.IsPublic, HasDatabase = flags.HasDatabase };
+        var name = flags.Name ?? AppConf.NameIn(conf ?? [], file) ?? DefaultName(source, flags);
+        var draft = new ProcessBuild(name, process with { Web = process.Web ?? Undecided }) { Conf = conf };
+        string? build = null;
+        var manifest = draft.Resolve(live: null, Parse);
+        if (flags.HasDatabase && !manifest.Process!.HasDatabase)
+            throw new Refusal(Refusal.Invalid, $"--database contradicts `database = off` in {file}; remove either");
+        if (manifest.Process!.Web != Undecided || flags.Image is not null)
+            return new(source, flags, draft, manifest, build, IsDetected: false);
+
+        var web = FindWeb(source, [.. process.Workers.Values]);
+        draft = draft with { Process = draft.Process with { Web = web } };
+        return new(source, flags, draft, draft.Resolve(live: null, Parse), build, IsDetected: web is not null);
+
+        AppManifest Parse(byte[] bytes, AppManifest defaults)
+        {
+            (var parsed, build) = AppConf.Read(bytes, file, defaults);
+            return parsed;
+        }
+    }
+
+    static string DefaultName(SourceFolder source, DeployFlags flags)
+        => (flags.Image is null ? NameFrom(Path.GetFileName(source.Root)) : null)
+            ?? throw new CliException(ExitCode.Usage, "Usage", $"{flags.Image ?? source.Root} gives the app no name",
+                "choose one with --name, as in --name my-shop");
+
+    /// <returns>Null for an app that has only workers.</returns>
+    static string? FindWeb(SourceFolder source, List<string> workers)
+    {
+        if (Detect(Toolchain.All(source)) is { } command)
+            return command.Programs.Any(IsWorker) ? null : command.Web;
+        if (workers.Count > 0)
+            return null;
+        var example = source.Has("package.json") ? Procfile.Example
+            : source.Find("*.py") is [var script, ..] ? $"web: python3 {BuildShell.Quote(script)}"
+            : "web: ./server --port $PORT";
+        var other = source.Has("Dockerfile") ? "deploy the output of `docker save` with --image"
+            : source.Has("index.html") ? "for static files, write an app.conf with `name` and `site.folder`"
+            : "create an app with `quil app new NAME`";
+        var hasConf = source.Has(AppConf.FileName);
+        throw new CliException(hasConf ? ExitCode.Usage : ExitCode.NotFound, hasConf ? "Settings" : "NoFile",
+            $"found no command that starts the app in {source.Root}"
+                + (hasConf ? $"; {AppConf.FileName} has none of main, site and process.web" : ""),
+            $"add a {Procfile.FileName} with a line such as `{example}`, or {other}");
+
+        bool IsWorker(string program) => workers.Exists(worker => worker.EndsWith(program, StringComparison.Ordinal));
+    }
+}

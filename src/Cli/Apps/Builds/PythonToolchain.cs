@@ -1,0 +1,153 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Projects with a requirements.txt, and Django projects.</summary>
+sealed partial class PythonToolchain(SourceFolder source) : Toolchain
+{
+    const string Requirements = "requirements.txt", Venv = ".venv", Manage = "manage.py", DjangoFile = "db.sqlite3";
+
+    const string DevelopmentServer = "this is the framework's development server; for production, add a Procfile with "
+        + "a line such as `web: gunicorn ";
+
+    /// <summary>A system package's own script, such as gunicorn, would not see the virtual environment.</summary>
+    const string ScriptWriter = """
+        import importlib.metadata, pathlib, sys
+        for package in sys.argv[1:]:
+            for entry in importlib.metadata.distribution(package).entry_points:
+                script = pathlib.Path(sys.executable).with_name(entry.name)
+                if entry.group == "console_scripts" and not script.exists():
+                    script.write_text(f"#!{sys.executable}\nimport importlib, sys\nif __name__ == '__main__':\n"
+                                      f"    sys.exit(importlib.import_module('{entry.module}').{entry.attr}())\n")
+                    script.chmod(0o755)
+        """;
+
+    /// <summary>The requirements that the system satisfied.</summary>
+    readonly SortedSet<string> _systemPackages = new(StringComparer.Ordinal);
+
+    public override bool Matches => source.Has(Requirements) || IsDjango;
+
+    public override string Runtime => InstalledRuntime.Python;
+
+    public override string[] Programs => ["python", "python3", "gunicorn", "uvicorn", "flask"];
+
+    /// <summary>Includes virtual environments of any name.</summary>
+    public override IEnumerable<string> Leftovers =>
+    [
+        Venv, "__pycache__/",
+        .. source.Find("pyvenv.cfg", depth: 1).Select(static file => $"/{Path.GetDirectoryName(file)}/"),
+    ];
+
+    bool IsDjango => source.Read(Manage).Contains("django", StringComparison.Ordinal);
+
+    [GeneratedRegex(@"^Requirement already satisfied: (?<name>[\w.-]+)\S* in (?!.*\.venv/)")]
+    private static partial Regex SystemPackage { get; }
+
+    [GeneratedRegex(@"(?<![a-z])port\b|8080", RegexOptions.IgnoreCase)]
+    private static partial Regex PortSetting { get; }
+
+    [GeneratedRegex(@"^\s*STATIC_ROOT\s*=", RegexOptions.Multiline)]
+    private static partial Regex StaticRoot { get; }
+
+    public override StartCommand? FindCommand()
+    {
+        if (Array.Find(["app.py", "main.py"], source.Has) is { } file)
+        {
+            // Left to itself, Flask would listen on port 5000, or not at all.
+            var (code, module) = (source.Read(file), Path.GetFileNameWithoutExtension(file));
+            return !code.Contains("Flask(", StringComparison.Ordinal) || PortSetting.IsMatch(code)
+                ? new($"python3 {file}", file)
+                : new($"python3 -m flask --app {module} run --port $PORT", file)
+                { Note = $"{DevelopmentServer}{module}:app`" };
+        }
+        return !IsDjango ? null : new($"python3 {Manage} runserver --noreload --insecure $PORT")
+        {
+            Migration = $"python3 {Manage} migrate --noinput",
+            Note = $"{DevelopmentServer}PROJECT.wsgi`",
+        };
+    }
+
+    public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
+    {
+        // Nodes have none of the developer's personal packages.
+        (shell.Variables["PYTHONNOUSERSITE"], shell.Variables["PYTHONPATH"]) = ("1", null);
+        // With this, compiled modules record the hash of their source instead of its time.
+        shell.Variables["SOURCE_DATE_EPOCH"] = "946684800";
+        shell.Variables["PYTHONDONTWRITEBYTECODE"] = shell.Variables["PIP_DISABLE_PIP_VERSION_CHECK"] = "1";
+        await shell.RunAsync($"python3 -m venv --system-site-packages {Venv}", cancel);
+        var wanted = source.Has(Requirements) ? $"-r {Requirements}" : "django";
+        await shell.RunAsync($"{Venv}/bin/python -m pip install {wanted}", cancel, line =>
+        {
+            if (SystemPackage.Match(line) is { Success: true } match)
+                _systemPackages.Add(match.Groups["name"].Value);
+        });
+        if (_systemPackages.Count > 0)
+        {
+            await File.WriteAllTextAsync(source.PathOf("../add_scripts.py"), ScriptWriter, cancel);
+            await shell.RunAsync($"{Venv}/bin/python ../add_scripts.py {string.Join(' ', _systemPackages)}", cancel);
+        }
+        if (IsDjango && StaticRoot.IsMatch(DjangoSettings()))
+            await CollectStaticAsync(shell, cancel);
+    }
+
+    public override void Relocate(string builtAt, bool hasDatabase, Action<string> say)
+    {
+        if (new DirectoryInfo(source.PathOf(Venv)) is { Exists: true, LinkTarget: null } venv)
+        {
+            foreach (var entry in new SourceFolder(venv.FullName).Walk(static _ => false).Where(MayNameFolder))
+                ReplacePath(entry.Info.FullName, builtAt);
+        }
+        if (!IsDjango || !DjangoSettings().Contains(DjangoFile, StringComparison.Ordinal))
+            return;
+        if (!hasDatabase)
+        {
+            say($"changes to {DjangoFile} are lost at each restart; to keep them, deploy with --database");
+            return;
+        }
+        say($"{DjangoFile} becomes a link to the app's database"
+            + (source.Has(DjangoFile) ? "; to copy your local data there, use `quil app db import`" : ""));
+        File.Delete(source.PathOf(DjangoFile));
+        File.CreateSymbolicLink(source.PathOf(DjangoFile), $"{ProcessSpec.DataPath}/app.db");
+    }
+
+    public override bool IsDependency(string name) => name == Venv;
+
+    public override InstalledRuntime Requirement(InstalledRuntime local)
+    {
+        var used = _systemPackages.Select(static name => name.ToLowerInvariant().Replace('_', '-').Replace('.', '-'));
+        return local with { Packages = [.. local.Packages.IntersectBy(used, static one => one.Split("==")[0])] };
+    }
+
+    /// <summary>Scripts, and the pointers to packages that were installed with <c>-e</c>.</summary>
+    static bool MayNameFolder(TreeEntry entry) => entry.Length is > 0 and < 1 << 20
+        && (entry.Path.Split('/') is ["bin", _] or ["pyvenv.cfg"] || entry.Info.Extension is ".pth" or ".egg-link"
+            || entry.Info.Name.StartsWith("__editable__", StringComparison.Ordinal));
+
+    static void ReplacePath(string file, string builtAt)
+    {
+        // Latin-1 keeps every byte as it is.
+        var (text, path) = (Encoding.Latin1.GetString(File.ReadAllBytes(file)),
+            Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(builtAt)));
+        if (text.Contains(path, StringComparison.Ordinal) && !text.Contains('\0', StringComparison.Ordinal))
+            File.WriteAllText(file, text.Replace(path, ProcessSpec.AppPath, StringComparison.Ordinal), Encoding.Latin1);
+    }
+
+    /// <summary>The settings may need secrets, which a build does not get.</summary>
+    static async Task CollectStaticAsync(BuildShell shell, CancellationToken cancel)
+    {
+        try
+        {
+            await shell.RunAsync($"{Venv}/bin/python {Manage} collectstatic --noinput", cancel);
+        }
+        catch (CliException)
+        {
+            shell.Say("continuing without collected static files; if the app needs them, run collectstatic in its "
+                + "web command");
+        }
+    }
+
+    string DjangoSettings() => string.Join('\n', source.Find("*.py", depth: 2)
+        .Where(static file => file.Contains("settings", StringComparison.Ordinal)).Select(source.Read));
+}

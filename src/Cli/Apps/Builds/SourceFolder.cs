@@ -1,0 +1,57 @@
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Reads the files by which a project is recognized. Paths are relative to the folder.</summary>
+sealed record SourceFolder(string Root)
+{
+    public string PathOf(string path) => Path.Combine(Root, path);
+
+    public bool Has(string file) => File.Exists(PathOf(file));
+
+    /// <summary>Decodes UTF-8, or what a byte order mark names. A missing file is empty.</summary>
+    public string Read(string file) => Has(file) ? File.ReadAllText(PathOf(file)) : "";
+
+    /// <summary>The files whose names match in any case, in order. Hidden entries are skipped.</summary>
+    /// <param name="depth">How many levels of subfolders to search.</param>
+    public List<string> Find(string pattern, int depth = 0)
+    {
+        var options = new EnumerationOptions
+        {
+            MatchCasing = MatchCasing.CaseInsensitive,
+            RecurseSubdirectories = depth > 0,
+            MaxRecursionDepth = depth,
+        };
+        return [.. Directory.EnumerateFiles(Root, pattern, options)
+            .Select(file => Path.GetRelativePath(Root, file).Replace(Path.DirectorySeparatorChar, '/'))
+            .Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Lists files, links and folders in a stable order, each folder before its contents. It follows no link.
+    /// </summary>
+    /// <param name="omits">An omitted folder is not entered.</param>
+    public IEnumerable<TreeEntry> Walk(Func<TreeEntry, bool> omits) => Walk("", omits);
+
+    /// <summary>A link's target in a form that stays valid when the folder moves; null if it lies outside.</summary>
+    public string? RelativeTarget(TreeEntry link)
+    {
+        var parent = Path.GetDirectoryName(link.Info.FullName)!;
+        var target = Path.GetFullPath(link.LinkTarget!, parent);
+        return Path.GetRelativePath(Root, target).Split(Path.DirectorySeparatorChar)[0] == ".." ? null
+            : Path.IsPathRooted(link.LinkTarget) ? Path.GetRelativePath(parent, target) : link.LinkTarget;
+    }
+
+    IEnumerable<TreeEntry> Walk(string prefix, Func<TreeEntry, bool> omits)
+        => new DirectoryInfo(PathOf(prefix)).GetFileSystemInfos().OrderBy(info => info.Name, StringComparer.Ordinal)
+            .Select(info => new TreeEntry(prefix + info.Name, info)).Where(entry => !omits(entry))
+            .SelectMany(entry => entry.IsFolder ? Walk($"{entry.Path}/", omits).Prepend(entry) : [entry]);
+}
+
+/// <param name="Path">Relative, with forward slashes.</param>
+sealed record TreeEntry(string Path, FileSystemInfo Info)
+{
+    public string? LinkTarget { get; } = Info.LinkTarget;
+
+    public bool IsFolder => Info is DirectoryInfo && LinkTarget is null;
+
+    /// <summary>Also 0 for named pipes and sockets, which must not be opened.</summary>
+    public long Length => Info is FileInfo file && LinkTarget is null ? file.Length : 0;
+}

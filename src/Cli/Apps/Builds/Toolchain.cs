@@ -1,0 +1,55 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>What the command line knows about the projects of one language, as a buildpack does. An instance looks at
+/// one folder: the developer's, or the copy that it builds.</summary>
+abstract class Toolchain
+{
+    /// <summary>Whether the folder has a project of this language.</summary>
+    public abstract bool Matches { get; }
+
+    /// <summary>The name of the <see cref="InstalledRuntime"/> that nodes need; null for native programs.</summary>
+    public virtual string? Runtime => null;
+
+    /// <summary>A command that names one of these needs the runtime.</summary>
+    public virtual string[] Programs => [];
+
+    /// <summary>Ignore patterns for the output of the developer's own builds.</summary>
+    public virtual IEnumerable<string> Leftovers => [];
+
+    /// <summary>See <see cref="AppProcess.Defaults"/>.</summary>
+    public virtual Dictionary<string, string> Defaults => [];
+
+    /// <summary>In the order in which they are asked for a command, and built.</summary>
+    public static Toolchain[] All(SourceFolder source) =>
+        [new NodeToolchain(source), new DotnetToolchain(source), new GoToolchain(source), new PythonToolchain(source)];
+
+    /// <returns>Null if the project does not tell how to start it.</returns>
+    public abstract StartCommand? FindCommand();
+
+    public abstract Task BuildAsync(BuildShell shell, CancellationToken cancel);
+
+    /// <summary>Adapts the copy to the sandbox. It also runs if the app has replaced or skipped the build.</summary>
+    /// <param name="builtAt">The folder in which the dependencies were installed.</param>
+    public virtual void Relocate(string builtAt, bool hasDatabase, Action<string> say)
+    {
+    }
+
+    /// <summary>Whether an entry at the top of the built copy belongs in the archive of dependencies.</summary>
+    public virtual bool IsDependency(string name) => false;
+
+    /// <summary>What the built copy needs of the runtime that built it.</summary>
+    public virtual InstalledRuntime Requirement(InstalledRuntime local) => local with { Packages = [] };
+}
+
+/// <summary>A web command that was derived from a project's files.</summary>
+/// <param name="Programs">A worker whose command ends in one of these runs the same program, which is then no server.
+/// </param>
+sealed record StartCommand(string Web, params string[] Programs)
+{
+    /// <summary>The release command, if the app has a database.</summary>
+    public string? Migration { get; init; }
+
+    public string? Note { get; init; }
+}

@@ -1,0 +1,81 @@
+using System.Net.Http.Json;
+using System.Text;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary><c>quil app run</c>: connects the standard streams to a command in a new sandbox, and ends with its exit
+/// code.</summary>
+sealed class RunVerb(CliContext context, AdminClient admin, string app)
+{
+    readonly bool _isConsole = ReferenceEquals(context.Output, Console.Out);
+
+    public static Command Build(CliContext context)
+    {
+        var app = new AppArgument();
+        var command = new Argument<string[]>("command")
+        { Description = "after --: a program with its arguments, or one shell line", Arity = ArgumentArity.OneOrMore };
+        var exclusive = new Option<bool>("--exclusive") { Description = "stop the app, to lock its database" };
+        return Verb.Plain("run", "Run a command with a process app's files and settings", async (parsed, cancel) =>
+        {
+            var words = parsed.GetValue(command)!;
+            if (words[0] is "" or ['-', ..])
+                throw new CliException(ExitCode.Usage, "Usage", $"'{words[0]}' is neither an option nor a program",
+                    "write the command after --, as in `quil app run shop -- ls -l`");
+            // A plain word needs no shell, which an image may lack.
+            if (words is [var line] && BuildShell.Quote(line) != line)
+                words = ProcessSpec.Shell(line);
+            using var admin = context.Admin(parsed);
+            return await new RunVerb(context, admin, parsed.GetValue(app)!)
+                .RunAsync(new(words, parsed.GetValue(exclusive), HasInput: true), cancel);
+        }, app, command, exclusive);
+    }
+
+    async Task<int> RunAsync(AppRunRequest request, CancellationToken cancel)
+    {
+        using var body = JsonContent.Create(request, AppViewJson.Default.AppRunRequest);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var input = Task.CompletedTask;
+        try
+        {
+            await foreach (var item in admin.LinesAsync(AppProcessRoutes.Run.With(AppRoutes.App, app), body, cancel))
+            {
+                if (item.Run is { } id)
+                    input = SendInputAsync(id, ended.Token);
+                Write(item.Stdout, context.Output, Console.OpenStandardOutput);
+                Write(item.Stderr, context.Error, Console.OpenStandardError);
+                if (item.Error is { } error)
+                    throw new CliException(Math.Max(item.ExitCode ?? 0, ExitCode.Failed), "RunFailed", error);
+                if (item.ExitCode is { } exit)
+                    return exit;
+            }
+            throw new CliException(ExitCode.Unavailable, "Broken", "the node stopped before the command ended");
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            // The command need not have read its input.
+            await input.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    async Task SendInputAsync(string id, CancellationToken cancel)
+    {
+        using HttpContent input = _isConsole ? new PushContent(Console.OpenStandardInput)
+            : new StringContent(await context.Input.ReadToEndAsync(cancel));
+        await admin.DoAsync(
+            AppProcessRoutes.SendInput.With(AppRoutes.App, app).With(AppProcessRoutes.RunId, id), input, cancel);
+    }
+
+    /// <summary>The console gets the bytes unchanged, since the output may be a file.</summary>
+    void Write(byte[]? bytes, TextWriter writer, Func<Stream> openConsole)
+    {
+        if (bytes is null)
+            return;
+        using var console = _isConsole ? openConsole() : null;
+        if (console is null)
+            writer.Write(Encoding.UTF8.GetString(bytes));
+        else
+            console.Write(bytes);
+    }
+}

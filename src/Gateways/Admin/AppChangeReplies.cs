@@ -1,0 +1,67 @@
+using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Responds to a change of an app once the members have applied it.</summary>
+sealed class AppChangeReplies(AdminContext context)
+{
+    public AdminHandler Handle(AdminRoute<AppChangeView> route, Func<HttpContext, AppPlatform, Task<AppUpdate>> change)
+        => route.Handle(context, async (http, apps) =>
+        {
+            var update = await change(http, apps);
+            if (update.Rollout is not { } rollout)
+                return await WhenServedAsync(apps, update, http.RequestAborted);
+            if (http.Flag(AppRoutes.Detach))
+                return ViewOf(update, apps.UrlOf(update.App.Name), new([], [])) with { Rollout = rollout };
+            var result = await FinishAsync(apps, update.App.Name, rollout, http.RequestAborted);
+            return result with { Notes = [.. update.Notes, .. result.Notes] };
+        });
+
+    /// <param name="known">The step that the caller has seen.</param>
+    public async Task<AppRolloutView> ProgressAsync(
+        AppPlatform apps, string name, long rollout, string? known, CancellationToken cancel)
+    {
+        RolloutStep? step = Enum.TryParse<RolloutStep>(known, ignoreCase: true, out var parsed) ? parsed : null;
+        var progress = ProcessCalls.ReadProgress(
+            await context.Services!.AskAsync(ProcessCalls.GetRollout(name, rollout, step), cancel));
+        var result = progress is { Step: null, Error: null }
+            ? await WhenServedAsync(apps, await apps.Deployer.CompleteAsync(name, progress, cancel), cancel) : null;
+        return new(
+            progress.Version, progress.Step?.ToString().ToLowerInvariant(), progress.Error, progress.Output, result);
+    }
+
+    public static async Task<AppChangeView> ReplyAsync(AppUpdate update, string? url, Func<Task<AppRollout>> wait)
+    {
+        try
+        {
+            return ViewOf(update, url, await wait());
+        }
+        catch (Refusal)
+        {
+            // An error response would make the client repeat a change that is already committed.
+            const string Note = "the change is stored, but this node cannot tell yet which nodes have applied it";
+            return ViewOf(update with { Notes = [.. update.Notes, Note] }, url, new([], []));
+        }
+    }
+
+    static Task<AppChangeView> WhenServedAsync(AppPlatform apps, AppUpdate update, CancellationToken cancel)
+        => ReplyAsync(update, apps.UrlOf(update.App.Name),
+            () => apps.Client.WaitForAsync(update.App.Name, update.App.Revision, cancel));
+
+    static AppChangeView ViewOf(AppUpdate update, string? url, AppRollout nodes) => new(
+        update.App.Name, update.App.Version, update.App.IsDisabled, update.Manifest.Http.IsPublic, url,
+        nodes.Serving, nodes.Pending, update.Notes);
+
+    async Task<AppChangeView> FinishAsync(AppPlatform apps, string name, long rollout, CancellationToken cancel)
+    {
+        AppRolloutView? progress = null;
+        do
+            progress = await ProgressAsync(apps, name, rollout, progress?.Step, cancel);
+        while (progress.Step is not null);
+        return progress.Result ?? throw new AdminException(
+            409, AdminErrors.Conflict, string.Join('\n', [progress.Error, .. progress.Output]));
+    }
+}

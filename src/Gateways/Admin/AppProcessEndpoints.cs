@@ -1,0 +1,109 @@
+using System.Globalization;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Net.Http.Headers;
+using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Routes that deploy process apps, and list, restart and scale their instances.</summary>
+sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
+{
+    const int BoundaryCharsMax = 70, PartBufferBytes = 64 << 10;
+
+    readonly AppChangeReplies _changes = new(context);
+
+    public string Name => "app-process";
+
+    public IReadOnlyList<AdminHandler> Handlers =>
+    [
+        AppProcessRoutes.Check.Handle(context, CheckAsync),
+        _changes.Handle(AppProcessRoutes.Deploy, DeployAsync),
+        AppProcessRoutes.GetRollout.Handle(context, ProgressAsync),
+        AppProcessRoutes.CancelRollout.Handle(context, CancelAsync),
+        AppProcessRoutes.ListInstances.Handle(context, ListAsync),
+        _changes.Handle(AppProcessRoutes.Restart, RestartAsync),
+        _changes.Handle(AppProcessRoutes.Scale, ScaleAsync),
+    ];
+
+    static Signer Root => Signer.Root("");
+
+    static long RolloutOf(HttpContext http)
+        => long.TryParse(http.PathValue(AppProcessRoutes.Rollout), CultureInfo.InvariantCulture, out var id) && id > 0
+            ? id : throw AdminException.BadRequest("a rollout is a positive number");
+
+    static async Task<AppManifest> ReadBuildAsync(HttpContext http, AppPlatform apps, Stream json)
+    {
+        var build = await AdminRequest.ReadJsonAsync(
+            json, AppProcessRoutes.Check.Request, AppProcessRoutes.RequestBytesMax, http.RequestAborted);
+        return build is { Name: not null, Process: not null }
+            ? await apps.ProcessDeployer.ResolveAsync(build, http.RequestAborted)
+            : throw AdminException.BadRequest("a build is a JSON object with name and process");
+    }
+
+    static async Task<AppCheckView> CheckAsync(HttpContext http, AppPlatform apps)
+    {
+        var manifest = await ReadBuildAsync(http, apps, http.Request.Body);
+        var missing = await apps.ProcessDeployer.CheckAsync(Root, manifest, http.RequestAborted);
+        return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase);
+    }
+
+    static async Task<AppUpdate> DeployAsync(HttpContext http, AppPlatform apps)
+    {
+        var malformed = AdminException.BadRequest("the body must be multipart/form-data that begins with `build`");
+        var boundary = HeaderUtilities.RemoveQuotes(http.Request.GetTypedHeaders().ContentType?.Boundary ?? "");
+        if (boundary.Length is 0 or > BoundaryCharsMax)
+            throw malformed;
+        var parts = new MultipartReader(boundary.Value!, http.Request.Body, PartBufferBytes);
+        try
+        {
+            var manifest = await NextAsync() is { Name: AppProcessRoutes.BuildPart } first
+                ? await ReadBuildAsync(http, apps, first.Content) : throw malformed;
+            return await apps.ProcessDeployer.DeployAsync(Root, manifest, NextAsync, http.RequestAborted);
+        }
+        catch (Refusal)
+        {
+            // A client that is still sending would see a broken connection instead of the cause.
+            await http.Request.Body.DrainAsync(http.RequestAborted);
+            throw;
+        }
+
+        async Task<UploadPart?> NextAsync()
+        {
+            try
+            {
+                return await parts.ReadNextSectionAsync(http.RequestAborted) is { } part
+                    ? new($"{part.GetContentDispositionHeader()?.Name}".Trim('"'), part.Body) : null;
+            }
+            catch (Exception fault) when (fault is IOException or InvalidDataException)
+            {
+                throw malformed;
+            }
+        }
+    }
+
+    Task<Answer> AskAsync(HttpContext http, Call call) => context.Services!.AskAsync(call, http.RequestAborted);
+
+    Task<AppRolloutView> ProgressAsync(HttpContext http, AppPlatform apps) => _changes.ProgressAsync(
+        apps, AppRequests.Name(http), RolloutOf(http), http.OptionalText(AppProcessRoutes.Step), http.RequestAborted);
+
+    async Task<AppRolloutView> CancelAsync(HttpContext http, AppPlatform apps)
+    {
+        AppCalls.Open(await AskAsync(http, ProcessCalls.Cancel(AppRequests.Name(http), RolloutOf(http))));
+        return await ProgressAsync(http, apps);
+    }
+
+    async Task<AppInstancesView> ListAsync(HttpContext http, AppPlatform apps)
+        => await AppProcessViews.ListAsync(apps, await AppRequests.FindProcessAppAsync(context, http, apps));
+
+    async Task<AppUpdate> RestartAsync(HttpContext http, AppPlatform apps)
+        => AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Restart(AppRequests.Name(http))));
+
+    async Task<AppUpdate> ScaleAsync(HttpContext http, AppPlatform apps)
+        => await AppProcessRoutes.Scale.ReadAsync(http) is { Counts: { Count: > 0 } counts }
+            ? AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Scale(AppRequests.Name(http), counts)))
+            : throw AdminException.BadRequest("""the body must be like {"counts":{"web":3}}""");
+}

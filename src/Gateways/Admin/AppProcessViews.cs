@@ -1,0 +1,60 @@
+using QuilActors.Actors.Apps;
+using QuilActors.Gateways.Apps;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Converts the settings and the plan of a process app to the JSON of the admin API.</summary>
+static class AppProcessViews
+{
+    public static AppProcessView SettingsOf(AppProcess process)
+    {
+        var commands = new Dictionary<string, string>();
+        if ((process.Web ?? CommandOf(process.Image)) is { } web)
+            commands[AppProcess.WebType] = web;
+        if (process.Release is { } release)
+            commands[AppProcess.ReleaseType] = release;
+        var requirements = process.Runtimes.Select(static one => $"{one.Name} {one.Version}".TrimEnd())
+            .Append(process.Image?.Platform ?? process.Platform).OfType<string>();
+        return new(commands.Concat(process.Workers).ToDictionary(), [.. requirements], process.Health,
+            process.Idle?.TotalSeconds, process.HasDatabase, process.Archives.Sum(static one => one.Size));
+    }
+
+    public static AppFormationView FormationOf(ProcessPlan plan)
+    {
+        var wanted = plan.Instances.FindAll(
+            one => one is { Goal: not InstanceGoal.Stop, IsOneOff: false } && one.Generation == plan.Live);
+        var ready = wanted.Count(static one => one.State == InstanceState.Ready);
+        var state = plan switch
+        {
+            { Rollout: not null } => "deploying",
+            { Live: null } => "failed",
+            { IsAsleep: true } => "asleep",
+            _ when wanted.IsEmpty => "stopped",
+            _ => ready == wanted.Count ? "running" : ready == 0 ? "down" : "degraded",
+        };
+        return new(state, ready, wanted.Count);
+    }
+
+    public static async Task<AppInstancesView> ListAsync(AppPlatform apps, DeployedApp app)
+    {
+        var instances = (await (await apps.Client.ProcessesAsync()).ListAsync(app))
+            .OrderBy(static one => one.Instance.IsWeb ? "" : one.Instance.Type, StringComparer.Ordinal)
+            .ThenBy(static one => (one.Instance.Number, one.Instance.Id));
+        return new(FormationOf(app.Plan ?? new()), [.. instances.Select(ViewOf)]);
+    }
+
+    static string? CommandOf(ImageConfig? image)
+        => image is null ? null : string.Join(' ', image.Entrypoint.Concat(image.Cmd));
+
+    static AppInstanceView ViewOf(InstanceInfo info)
+    {
+        var instance = info.Instance;
+        var state = instance is { Goal: InstanceGoal.Stop, State: not InstanceState.Stopped } ? "stopping"
+            : $"{instance.State}".ToLowerInvariant();
+        return new(instance.Name, instance.Generation.Version, info.Node, state,
+            Instant.FromUnixMilliseconds(instance.Since), instance.Status.Restarts, info.Usage?.MemoryBytes,
+            info.Usage?.ProcessorTime.TotalSeconds, info.Problem);
+    }
+}

@@ -1,0 +1,70 @@
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>A part of a request, which can be read once.</summary>
+sealed record UploadPart(string Name, Stream Content);
+
+/// <summary>Deploys the builds of process apps through <see cref="AppDeployer"/>. Archives stream into the object
+/// store under the deploy's upload lease, so those of a failed deploy are swept like any unused file. Thread-safe.
+/// </summary>
+sealed class ProcessDeployer(
+    ServicesClient services, AppFiles files, AppDeployer deployer, Func<byte[], AppManifest, AppManifest> parseConf,
+    string tempFolder)
+{
+    const int ArchivesMax = 8;
+
+    /// <summary>The manifest that a deploy of this build would have now.</summary>
+    public async Task<AppManifest> ResolveAsync(ProcessBuild build, CancellationToken cancel)
+    {
+        CheckArchives(build.Process.Archives);
+        var found = await services.AskAsync(AppCalls.Get(build.Name), cancel);
+        var live = found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found).Manifest;
+        return build.Resolve(live, parseConf);
+    }
+
+    /// <summary>Tries a deploy without changing anything, and returns the archives that it would need.</summary>
+    public async Task<List<AppFile>> CheckAsync(Signer user, AppManifest manifest, CancellationToken cancel)
+    {
+        await deployer.CheckAsync(user, manifest, new(), cancel);
+        return await files.MissingAsync(manifest.Process!.Archives, cancel);
+    }
+
+    /// <param name="next">Yields the site if the manifest has one, then archives by hash, and then null.</param>
+    public async Task<AppUpdate> DeployAsync(
+        Signer user, AppManifest manifest, Func<Task<UploadPart?>> next, CancellationToken cancel)
+    {
+        using var site = manifest.Site?.Folder is null ? null
+            : await next() is { Name: AppProcessRoutes.SitePart } zip
+                ? await AppArchive.ReadAsync(zip.Content, tempFolder, cancel)
+                : throw Input.Wrong("the second part", "the zip file `site`, because the app has site.folder");
+        return await deployer.DeployAsync(user, manifest, site, new(), StoreArchivesAsync, cancel);
+
+        async Task StoreArchivesAsync()
+        {
+            while (await next() is { } part)
+            {
+                var archive = manifest.Process!.Archives.FirstOrDefault(one => one.Sha256 == part.Name)
+                    ?? throw Input.Wrong($"the part {AppPaths.Quote(part.Name)}", "named by an archive's SHA-256");
+                await files.ReceiveAsync(archive, part.Content, cancel);
+            }
+        }
+    }
+
+    static void CheckArchives(IReadOnlyList<AppFile> archives)
+    {
+        if (archives.Count > ArchivesMax || !archives.All(IsValid)
+            || archives.Sum(static one => one.Size) > IProcessSandbox.BytesMax)
+        {
+            throw Input.Wrong("process.archives", $"up to {ArchivesMax} files of {IProcessSandbox.BytesMax >> 30} GiB "
+                + "in total, each with a path, its size and its SHA-256 in lower-case hexadecimal");
+        }
+
+        static bool IsValid(AppFile file)
+            => file is { Path: not null, Sha256.Length: 64, Size: > 0 and <= IProcessSandbox.BytesMax }
+                && file.Sha256.All(char.IsAsciiHexDigitLower);
+    }
+}

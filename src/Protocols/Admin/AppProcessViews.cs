@@ -1,0 +1,71 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Admin;
+
+/// <summary>The settings of a process app.</summary>
+/// <param name="Commands">By process type.</param>
+/// <param name="Requirements">The runtimes and the platform that a node needs for it.</param>
+/// <param name="IdleSeconds">How long it runs without a request; absent if it never sleeps.</param>
+/// <param name="ArchiveBytes">The compressed size of its files.</param>
+sealed record AppProcessView(
+    IReadOnlyDictionary<string, string> Commands, IReadOnlyList<string> Requirements, string? Health,
+    double? IdleSeconds, bool HasDatabase, long ArchiveBytes);
+
+/// <summary>A summary of a process app's instances.</summary>
+/// <param name="State">running, degraded (some instances are not ready), down, asleep, stopped, deploying, or failed
+/// if no deploy has succeeded yet.</param>
+sealed record AppFormationView(string State, int Ready, int Wanted);
+
+/// <summary>The instances of a process app.</summary>
+sealed record AppInstancesView(AppFormationView Formation, IReadOnlyList<AppInstanceView> Items);
+
+/// <summary>One sandbox of a process app.</summary>
+/// <param name="Name">Its type and number, such as web.1.</param>
+/// <param name="Node">Absent while no member can take it.</param>
+/// <param name="State">pending, prepared, releasing, starting, ready, crashed, declined, stopping or stopped.</param>
+/// <param name="Since">When the state last changed.</param>
+/// <param name="Problem">Its latest failure, or why no member can take it.</param>
+sealed record AppInstanceView(
+    string Name, int Version, string? Node, string State, Instant Since, int Restarts, long? MemoryBytes,
+    double? ProcessorSeconds, string? Problem);
+
+/// <summary>What a deploy of a build would need.</summary>
+/// <param name="Missing">The SHA-256 of each archive that must be uploaded.</param>
+/// <param name="HasDatabase">Whether the new version would have a database.</param>
+sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase);
+
+/// <summary>The progress of a change that replaces an app's instances.</summary>
+/// <param name="Step">preparing, stopping, releasing or starting; absent once it has ended.</param>
+/// <param name="Error">Why it failed.</param>
+/// <param name="Output">The last lines of the process that failed.</param>
+/// <param name="Result">The app, once the change has succeeded.</param>
+sealed record AppRolloutView(
+    int Version, string? Step, string? Error, IReadOnlyList<string> Output, AppChangeView? Result);
+
+/// <param name="Counts">The number of instances by process type.</param>
+sealed record AppScaleRequest(IReadOnlyDictionary<string, int> Counts);
+
+/// <summary>A one-off command.</summary>
+/// <param name="Command">The program and its arguments.</param>
+/// <param name="IsExclusive">Stops the app meanwhile, so that the command may lock its database.</param>
+/// <param name="HasInput">Whether the client will send standard input.</param>
+sealed record AppRunRequest(IReadOnlyList<string> Command, bool IsExclusive = false, bool HasInput = false);
+
+/// <summary>An event of a one-off command.</summary>
+sealed record AppRunEvent
+{
+    /// <summary>In the first event: the id for sending standard input.</summary>
+    public string? Run { get; init; }
+
+    /// <summary>Bytes of standard output.</summary>
+    public byte[]? Stdout { get; init; }
+
+    /// <summary>Bytes of standard error.</summary>
+    public byte[]? Stderr { get; init; }
+
+    /// <summary>In the last event, if the command was started.</summary>
+    public int? ExitCode { get; init; }
+
+    /// <summary>In the last event, unless the command ended by itself.</summary>
+    public string? Error { get; init; }
+}

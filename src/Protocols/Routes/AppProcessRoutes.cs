@@ -1,0 +1,83 @@
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>The routes for apps that run as ordinary processes.</summary>
+static class AppProcessRoutes
+{
+    /// <summary>The names of the parts of <see cref="Deploy"/>.</summary>
+    public const string BuildPart = "build", SitePart = "site";
+
+    public const int RequestBytesMax = 512 << 10;
+
+    public static readonly RouteParameter Rollout = new("rollout", "`rollout` of a change.");
+    public static readonly RouteParameter Step = new("step", "Waits up to a second while the rollout is at this step.");
+    public static readonly RouteParameter RunId = new("run", "`run` of the command's first event.");
+
+    public static readonly AdminRoute<ProcessBuild, AppCheckView> Check = new(
+        "POST app-builds/check", "Check a build of a process app", AppViewJson.Default, ProcessBuildJson.Default)
+    {
+        Commands = "quil app deploy",
+        RequestBytesMax = RequestBytesMax,
+        RequiredFields = ["name", "process"],
+        IsLongRunning = true,
+        Remark = "It changes nothing. The list of archives may still be empty.",
+    };
+
+    public static readonly AdminRoute<AppChangeView> Deploy = new(
+        "POST app-builds", "Deploy a build of a process app", AppViewJson.Default)
+    {
+        Commands = "quil app deploy",
+        Parameters = [AppRoutes.Detach],
+        Accepts = ["multipart/form-data"],
+        IsLongRunning = true,
+        Remark = "The first part, `build`, is the body of a check. An app with `site.folder` sends that folder next, "
+            + "as the zip file `site`. Each missing archive follows, named by its SHA-256.",
+    };
+
+    public static readonly AdminRoute<AppRolloutView> GetRollout = new(
+        "GET apps/{app}/rollouts/{rollout}", "Get the progress of a rollout", AppViewJson.Default)
+    { Commands = "quil app deploy", Parameters = [AppRoutes.App, Rollout, Step], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppRolloutView> CancelRollout = new(
+        "DELETE apps/{app}/rollouts/{rollout}", "Cancel a rollout, unless it has ended", AppViewJson.Default)
+    { Commands = "quil app deploy", Parameters = [AppRoutes.App, Rollout] };
+
+    public static readonly AdminRoute<AppInstancesView> ListInstances = new(
+        "GET apps/{app}/instances", "List the instances of a process app", AppViewJson.Default)
+    { Commands = "quil app ps", Parameters = [AppRoutes.App] };
+
+    public static readonly AdminRoute<AppChangeView> Restart = new(
+        "POST apps/{app}/restart", "Replace the instances of a process app", AppViewJson.Default)
+    { Commands = "quil app restart", Parameters = [AppRoutes.App, AppRoutes.Detach], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppScaleRequest, AppChangeView> Scale = new(
+        "POST apps/{app}/scale", "Set the number of instances", AppViewJson.Default)
+    {
+        Commands = "quil app scale",
+        Parameters = [AppRoutes.App],
+        RequiredFields = ["counts"],
+        IsLongRunning = true,
+        Remark = "The response does not wait for new instances to become ready.",
+    };
+
+    public static readonly LinesRoute<AppRunEvent> Run = new(
+        "POST apps/{app}/runs", "Run a one-off command", AppViewJson.Default)
+    {
+        Commands = "quil app run",
+        Parameters = [AppRoutes.App],
+        Accepts = [RouteBody.Json<AppRunRequest>() with { RequiredFields = ["command"] }],
+        Remark = "Closing the connection stops the command.",
+    };
+
+    public static readonly AdminRoute SendInput = new(
+        "PUT apps/{app}/runs/{run}/input", "Stream the standard input of a one-off command")
+    {
+        Commands = "quil app run",
+        Parameters = [AppRoutes.App, RunId],
+        Accepts = ["application/octet-stream"],
+        Statuses = [204],
+        IsLongRunning = true,
+    };
+}

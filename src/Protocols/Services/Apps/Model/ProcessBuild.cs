@@ -1,0 +1,42 @@
+using System.Text.Json.Serialization;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>A process app as a client has built it.</summary>
+/// <param name="Name">Overrides the name in app.conf.</param>
+/// <param name="Process">Its commands and archives. Those keys that app.conf has take precedence.</param>
+sealed record ProcessBuild(string Name, AppProcess Process)
+{
+    /// <summary>The content of app.conf, if there is one.</summary>
+    public byte[]? Conf { get; init; }
+
+    /// <summary>Combines the build, its app.conf and the flags of earlier deploys.</summary>
+    /// <param name="live">Null for a new app.</param>
+    /// <param name="parse">Reads app.conf, with a manifest that supplies absent values.</param>
+    public AppManifest Resolve(AppManifest? live, Func<byte[], AppManifest, AppManifest> parse)
+    {
+        var flag = Process.PublicFlag ?? live?.Process?.PublicFlag;
+        var manifest = parse(Conf ?? [], new()
+        {
+            Name = Name,
+            Http = AppHttp.Private with { IsPublic = flag ?? false },
+            Limits = AppLimits.Default with { MemoryBytes = AppProcess.DefaultMemoryBytes },
+            Process = Process with
+            {
+                PublicFlag = flag,
+                HasDatabase = Process.HasDatabase || live?.Process?.HasDatabase == true,
+            },
+        });
+        // Where an earlier flag and app.conf disagree, the app is private.
+        var isPublic = Process.PublicFlag ?? (flag != false && manifest.Http.IsPublic);
+        return manifest with { Name = Name, Http = manifest.Http with { IsPublic = isPublic } };
+    }
+}
+
+/// <summary>The JSON of a build, with the conventions of the admin API.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, IgnoreReadOnlyProperties = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(ProcessBuild))]
+sealed partial class ProcessBuildJson : JsonSerializerContext;
