@@ -88,11 +88,13 @@ public sealed class AppProjectTests : IDisposable
     [Fact]
     public async Task Every_sample_gives_a_valid_app_with_the_new_name()
     {
-        Assert.Equal("actor c gallery go hono job js rust site ts", string.Join(' ', NewVerb.SampleNames));
+        Assert.Equal("actor c gallery go hono job js node rust site sqlite ts", string.Join(' ', NewVerb.SampleNames));
         foreach (var sample in NewVerb.SampleNames)
         {
             Assert.Equal(ExitCode.Ok, await NewAsync($"My-{sample}/", sample));
-            Assert.Equal($"my-{sample}", AppProject.Load(Path.Combine(_parent, $"My-{sample}")).Manifest.Name);
+            var folder = Path.Combine(_parent, $"My-{sample}");
+            var manifest = ProcessProject.Load(folder, new())?.Manifest ?? AppProject.Load(folder).Manifest;
+            Assert.Equal($"my-{sample}", manifest.Name);
         }
     }
 

@@ -27,6 +27,16 @@ sealed class TestApp(RunningNetwork network, string name) : IAsyncDisposable
         return app;
     }
 
+    /// <summary>Deploys a public process app that consists of one Node.js module.</summary>
+    /// <param name="settings">More lines of app.conf.</param>
+    public static async Task<TestApp> DeployServerAsync(
+        RunningNetwork network, string name, string script, string settings = "")
+    {
+        var app = new TestApp(network, name).WriteServer(script, settings);
+        await app.DeployAsync();
+        return app;
+    }
+
     /// <summary>Runs <c>quil app new</c>, without deploying.</summary>
     public static async Task<TestApp> FromSampleAsync(RunningNetwork network, string name, string sample)
     {
@@ -37,6 +47,9 @@ sealed class TestApp(RunningNetwork network, string name) : IAsyncDisposable
 
     public TestApp WriteScript(string script, string settings = "")
         => Configure($"main = index.js\n{settings}").Write("index.js", script);
+
+    public TestApp WriteServer(string script, string settings = "")
+        => Configure($"process.web = node server.mjs\n{settings}").Write("server.mjs", script);
 
     /// <summary>Writes an app.conf with the app's name, public access and these lines.</summary>
     public TestApp Configure(string settings) => Write("app.conf", $"name = {name}\nhttp.public = true\n{settings}\n");
@@ -66,6 +79,14 @@ sealed class TestApp(RunningNetwork network, string name) : IAsyncDisposable
     /// <param name="verb">One or more words, such as <c>actor ls</c>.</param>
     public async Task<JsonNode> CommandAsync(string verb, params string[] arguments)
         => JsonNode.Parse(await network.MustAsync(["app", .. verb.Split(' '), name, .. arguments, "-o", "json"]))!;
+
+    /// <summary>The indexes of the nodes that have a ready web instance.</summary>
+    public async Task<int[]> WebNodesAsync(int node = 0) =>
+    [
+        .. from instance in (await CommandAsync("ps", "--node", network.Layout.Nodes[node].Name))["items"]!.AsArray()
+           where $"{instance["name"]}".StartsWith("web.", StringComparison.Ordinal) && $"{instance["state"]}" == "ready"
+           select network.Layout.Nodes.Index().Single(one => one.Item.Name == $"{instance["node"]}").Index,
+    ];
 
     public async Task SetSecretAsync(string secret, string value)
     {

@@ -1,0 +1,111 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using QuilActors.Cli.Apps;
+using QuilActors.Cli.Shell;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+public sealed class ProcessBuilderTests : ProjectFolderTest
+{
+    readonly List<string> _log = [];
+    readonly Dictionary<string, TarEntry> _packed = [];
+
+    [Fact]
+    public async Task The_build_runs_in_a_copy_without_private_files()
+    {
+        Write(".git/config", ".env", "lib/.env.local", ".env.production", "node_modules/old.js", ".venv/a", ".npmrc",
+            "env/pyvenv.cfg", "lib/a.log", "lib/ü b.js|1", ".quilignore|\uFEFF*.log\r\n!.env.production\r\n");
+        await BuildAsync("test -f .npmrc && touch $NAME", "vars.NAME = built");
+        Assert.Equal([".env.production", ".quilignore", "app.conf", "built", "lib", "lib/ü b.js"], _packed.Keys);
+        Assert.False(File.Exists(Path.Combine(Folder, "built")));
+        Assert.Contains(_log, line => line.Contains("quil app secret set"));
+    }
+
+    [Fact]
+    public async Task Only_the_archive_whose_files_changed_gets_another_hash()
+    {
+        const string Install = "mkdir node_modules && pwd > node_modules/path";
+        Write("a.js|1");
+        var first = (await BuildAsync(Install)).Archives;
+        File.SetLastWriteTimeUtc(Path.Combine(Folder, "a.js"), DateTime.UnixEpoch.AddYears(30));
+        Assert.Equal(first, (await BuildAsync(Install)).Archives);
+        Write("a.js|2");
+        Assert.Equal("dependencies.tar.gz", first.Intersect((await BuildAsync(Install)).Archives).Single().Path);
+    }
+
+    [Fact]
+    public async Task Modes_and_links_are_kept_and_paths_move_to_the_sandbox()
+    {
+        Write("data/a|1");
+        File.CreateSymbolicLink(Path.Combine(Folder, "absolute"), Path.Combine(Folder, "data"));
+        File.CreateSymbolicLink(Path.Combine(Folder, "outside"), "../elsewhere");
+        await BuildAsync("mkfifo pipe; mkdir -p .venv/bin; cd .venv/bin; echo \\\"#!$PWD/python\\\" > a; chmod 750 a");
+        Assert.Equal(("data", "../elsewhere"), (_packed["absolute"].LinkName, _packed["outside"].LinkName));
+        Assert.Contains("outside", Assert.Single(_log, line => line.Contains("leads out")));
+        Assert.Equal((UnixFileMode)0b111_101_000, _packed[".venv/bin/a"].Mode);
+        using var script = new StreamReader(_packed[".venv/bin/a"].DataStream!);
+        Assert.Equal("#!/app/.venv/bin/python\n", await script.ReadToEndAsync());
+    }
+
+    [Fact]
+    public async Task A_failed_build_leaves_its_plain_output_and_no_files()
+    {
+        await Assert.ThrowsAsync<CliException>(() => BuildAsync(@"printf '\\033[31mred\\033[0m\\n' >&2; pwd; exit 3"));
+        Assert.Equal("red", _log[^2]);
+        Assert.False(Directory.Exists(Path.GetDirectoryName(_log[^1])));
+    }
+
+    [Fact]
+    public async Task A_native_program_ties_the_version_to_its_platform()
+    {
+        byte[] arm = [0x7F, .. "ELF"u8, .. new byte[14], 0xB7, 0];
+        Write("runtimes/linux-arm64/a.so", arm);
+        Assert.Null((await BuildAsync("")).Platform);
+        Write("server", arm);
+        Assert.Equal("linux-arm64", (await BuildAsync("")).Platform);
+    }
+
+    [Fact]
+    public async Task A_folder_over_the_limit_is_not_copied()
+    {
+        await using (var sparse = File.Create(Path.Combine(Folder, "film.mp4")))
+            sparse.SetLength(IProcessSandbox.BytesMax + 1);
+        Assert.Contains("film.mp4", (await Assert.ThrowsAsync<CliException>(() => BuildAsync("true"))).Message);
+        Assert.Empty(_log);
+    }
+
+    [Theory]
+    [InlineData("*.log", "a/b.log", "a.log.txt")]
+    [InlineData("/tmp", "tmp", "a/tmp")]
+    [InlineData("./tmp", "tmp", "a/tmp")]
+    [InlineData("tmp/", "a/tmp/", "a/tmp")]
+    [InlineData("docs/*.md", "docs/a.md", "docs/a/b.md")]
+    [InlineData("a/**/b", "a/x/y/b", "a/xb")]
+    [InlineData("a/**", "a/x/y", "a/")]
+    [InlineData("*.py[cod]", "a.pyc", "a.pyx")]
+    [InlineData("[!a]?", "bc", "ac")]
+    [InlineData(@"\[id\]+(", "[id]+(", "i+(")]
+    [InlineData("*.db\n!seed.db", "a.db", "seed.db")]
+    public void Ignore_patterns_are_those_of_Git(string patterns, string omitted, string kept)
+    {
+        bool Omits(string path) => new IgnoreRules(patterns.Split('\n')).Omits(path.TrimEnd('/'), path[^1] == '/');
+        Assert.Equal((true, false), (Omits(omitted), Omits(kept)));
+    }
+
+    async Task<AppProcess> BuildAsync(string command, string settings = "")
+    {
+        Write($"app.conf|process.web = ./server\nbuild = \"{command}\"\n{settings}");
+        var project = Load();
+        using var folder = new BuildFolder(project.Draft.Name);
+        var build = await new ProcessBuilder(project, folder, _log.Add).BuildAsync(hasDatabase: false, default);
+        foreach (var archive in build.Process.Archives)
+        {
+            await using var tar = new TarReader(
+                new GZipStream(File.OpenRead(folder.PathOf(archive.Path)), CompressionMode.Decompress));
+            while (await tar.GetNextEntryAsync(copyData: true) is { } entry)
+                _packed[entry.Name] = entry;
+        }
+        return build.Process;
+    }
+}
