@@ -26,6 +26,7 @@ sealed class DeployRig : IGuestRunner, IAsyncDisposable
         Files = new(client, new(4, time), time);
         Sweeper = new(services, Files, time, log);
         Deployer = new(services, client, Files, this, _ => throw new NotSupportedException(), "", time, log);
+        Processes = new(services, Files, Deployer, (_, defaults) => defaults, "");
 
         // As the table's client does.
         Answer Send(Call call) => Reply(call, Ask(call)) is var answer
@@ -39,6 +40,8 @@ sealed class DeployRig : IGuestRunner, IAsyncDisposable
     public AppFileSweeper Sweeper { get; }
 
     public AppDeployer Deployer { get; }
+
+    public ProcessDeployer Processes { get; }
 
     public int Level { get; set; } = ChainLevel.Highest;
 
