@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using QuilActors.Gateways.Apps;
 using QuilActors.Host.Net;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Host.Apps;
 

@@ -6,15 +6,6 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
 
-/// <summary>Name resolution and TCP connections for outbound requests.</summary>
-interface IOutboundNetwork
-{
-    Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel);
-
-    /// <summary>Connects to one of the addresses.</summary>
-    Task<Stream> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancel);
-}
-
 /// <summary>Performs guests' <c>fetch</c>. It resolves a name once and connects to the addresses that it has checked,
 /// which prevents DNS rebinding. Thread-safe.</summary>
 sealed class OutboundClient(OutboundRules rules, IOutboundNetwork network) : IDisposable

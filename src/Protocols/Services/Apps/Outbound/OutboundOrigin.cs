@@ -8,7 +8,8 @@ namespace QuilActors.Protocols.Services.Apps;
 sealed record OutboundOrigin(string Scheme, string Host, int Port)
 {
     /// <summary>The valid forms, for error messages.</summary>
-    public const string Forms = "an origin such as https://api.example or https://*.example:8443, or *";
+    public const string Forms
+        = "an origin such as https://api.example, https://*.example:8443 or tcp://db.example:5432, or *";
 
     static readonly OutboundOrigin Any = new("", "*", 0);
 
@@ -23,17 +24,19 @@ sealed record OutboundOrigin(string Scheme, string Host, int Port)
             return Any;
         var plain = text.Replace("://*.", "://", StringComparison.Ordinal);
         if (!Uri.TryCreate(plain, UriKind.Absolute, out var url) || url is not { PathAndQuery: "/", Fragment: "" }
-            || Of(url) is not { } origin)
+            || Of(url, allowsTcp: true) is not { } origin)
             return null;
         return plain == text ? origin : origin.Address is null ? origin with { Host = "*." + origin.Host } : null;
     }
 
     /// <summary>Null unless the URL is HTTP or HTTPS, has a valid host, and contains no user name.</summary>
-    public static OutboundOrigin? Of(Uri url)
+    /// <param name="allowsTcp">Whether it may also be <c>tcp://HOST:PORT</c>.</param>
+    public static OutboundOrigin? Of(Uri url, bool allowsTcp = false)
     {
         try
         {
-            return url is { Scheme: "http" or "https", UserInfo: "", Port: > 0 }
+            return url is { UserInfo: "", Port: > 0 }
+                && (url.Scheme, allowsTcp) is ("http" or "https", _) or ("tcp", true)
                 ? new(url.Scheme, url.IdnHost.TrimEnd('.').ToLowerInvariant(), url.Port)
                 : null;
         }
@@ -46,6 +49,10 @@ sealed record OutboundOrigin(string Scheme, string Host, int Port)
     public bool Covers(OutboundOrigin target) => this == Any || this == target
         || (Host is ['*', .. var suffix] && (Scheme, Port) == (target.Scheme, target.Port)
             && target.Host.EndsWith(suffix, StringComparison.Ordinal));
+
+    /// <summary>The ports of a host that this entry opens to a process. For <c>*</c> they are those of the web.
+    /// </summary>
+    public int[] PortsOf(string host) => this == Any ? [80, 443] : Covers(this with { Host = host }) ? [Port] : [];
 
     public override string ToString() => this == Any ? Host
         : $"{Scheme}://{(Host.Contains(':') ? $"[{Host}]" : Host)}"

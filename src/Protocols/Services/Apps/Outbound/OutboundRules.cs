@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="allowed">The operator's list.</param>
 sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
 {
-    const string Setting = "quil.apps.outbound";
+    public const string Setting = "quil.apps.outbound";
 
     static readonly IPNetwork GlobalIpv6 = IPNetwork.Parse("2000::/3"), Nat64 = IPNetwork.Parse("64:ff9b::/96");
 
@@ -21,6 +21,13 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
         "192.0.0.0/24", "192.0.2.0/24", "192.88.99.0/24", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
         "2001::/23", "2001:db8::/32", "2002::/16", "3fff::/20", "168.63.129.16/32",
     ], IPNetwork.Parse);
+
+    /// <summary>Recognizes the node's own admin API, which no list can allow.</summary>
+    public Func<IPAddress, int, bool> IsAdminPort { get; init; } = (_, _) => false;
+
+    /// <summary>The parts of an app's entry that the operator allows.</summary>
+    public IEnumerable<OutboundOrigin> Narrow(OutboundOrigin ofApp)
+        => allowed.Where(ofApp.Covers).Concat(allowed.Any(entry => entry.Covers(ofApp)) ? [ofApp] : []);
 
     /// <param name="ofApp">The app's list.</param>
     /// <exception cref="Refusal">The URL is invalid, or one of the two lists lacks its origin.</exception>
@@ -40,10 +47,15 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
     /// <summary>The addresses of a host to which the node may connect.</summary>
     /// <exception cref="Refusal">There is none. The message does not reveal what the name resolves to.</exception>
     public IPAddress[] RequireAddresses(string host, int port, IEnumerable<IPAddress> found)
-        => found.Select(IpReach.Plain).Where(address => Allows(address, port)).ToArray() is { Length: > 0 } usable
+    {
+        var plain = found.Select(IpReach.Plain).ToList();
+        if (plain.Exists(address => IsAdminPort(address, port)))
+            throw new Refusal(Refusal.Denied, $"{host}:{port} is the node's admin port, which no app may reach");
+        return plain.Where(address => Allows(address, port)).ToArray() is { Length: > 0 } usable
             ? usable
             : throw new Refusal(Refusal.Denied, $"{host} has no public address; the node's operator must add its IP "
                 + $"address and port to {Setting}, as in \"http://ADDRESS:{port}\"");
+    }
 
     bool Allows(IPAddress address, int port)
         => IsPublic(address) || allowed.Any(entry => entry.Port == port && address.Equals(entry.Address));

@@ -1,0 +1,69 @@
+using System.Net;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>A host that a sandbox may reach, and the address that stands for it inside.</summary>
+sealed record OutboundRoute(string Host, IPAddress Address, IReadOnlyList<int> Ports);
+
+/// <summary>Assigns addresses inside one sandbox to the hosts that both the app's and the operator's list allow.
+/// </summary>
+sealed class OutboundNames
+{
+    /// <summary>Beyond this many names, the least recently resolved one loses its address.</summary>
+    public const int NamesMax = 256;
+
+    public static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.53");
+
+    readonly OrderedDictionary<string, OutboundRoute> _routes = [];
+    readonly OutboundOrigin[] _wanted, _allowed;
+    int _assigned;
+
+    public OutboundNames(OutboundRules rules, IReadOnlyList<string> ofApp)
+    {
+        _wanted = [.. ofApp.Select(OutboundOrigin.Parse).OfType<OutboundOrigin>()];
+        _allowed = [.. _wanted.SelectMany(rules.Narrow)];
+        Refusals = [.. _wanted.Where(entry => !rules.Narrow(entry).Any()).Select(NeedsOperator)];
+    }
+
+    /// <summary>A message for each of the app's entries that the operator does not allow.</summary>
+    public IReadOnlyList<string> Refusals { get; }
+
+    /// <summary>The hosts for which programs do not ask DNS. They keep their own addresses.</summary>
+    public IEnumerable<OutboundRoute> Fixed =>
+        from entry in _allowed
+        let address = entry.Host == "localhost" ? IPAddress.Loopback : entry.Address
+        where address is not null && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
+        group entry.Port by address into ports
+        select new OutboundRoute($"{ports.Key}", ports.Key, [.. ports.Distinct()]);
+
+    /// <summary>What the loopback interface needs besides its own. glibc looks up no IPv4 addresses on a machine that
+    /// has only 127.0.0.1, so this includes the resolver's.</summary>
+    public IEnumerable<IPAddress> InterfaceAddresses
+        => Fixed.Select(route => route.Address).Where(address => !IPAddress.IsLoopback(address)).Prepend(Resolver);
+
+    /// <summary>Null if the name is not allowed.</summary>
+    /// <param name="forgotten">A name whose address is no longer valid.</param>
+    public OutboundRoute? Resolve(string name, out string? forgotten)
+    {
+        forgotten = null;
+        if (_routes.Remove(name, out var known))
+            return _routes[name] = known;
+        int[] ports = [.. _allowed.SelectMany(entry => entry.PortsOf(name)).Distinct()];
+        if (ports.Length == 0 || IPAddress.TryParse(name, out _))
+            return null;
+        if (_routes.Count == NamesMax)
+            _routes.Remove(forgotten = _routes.GetAt(0).Key);
+        // Counting through 127.64.0.0/10 keeps an address that a program has cached from leading to another host.
+        var number = ++_assigned;
+        var address = new IPAddress([127, (byte)(64 | ((number >> 16) & 63)), (byte)(number >> 8), (byte)number]);
+        return _routes[name] = new(name, address, ports);
+    }
+
+    public string WhyNot(string name) => _wanted.FirstOrDefault(entry => entry.PortsOf(name).Length > 0) is { } wanted
+        ? NeedsOperator(wanted.Port == 0 ? new("https", name, 443) : wanted with { Host = name })
+        : $"connections to {name} are not allowed; app.conf needs outbound = [\"https://{name}\"] or "
+            + $"[\"tcp://{name}:PORT\"], which {OutboundRules.Setting} must allow too";
+
+    static string NeedsOperator(OutboundOrigin entry) => $"connections to {entry} are not allowed; "
+        + $"the node's operator must add \"{entry}\" to {OutboundRules.Setting}";
+}
