@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>The entry point of the runner and compiler processes.</summary>
+/// <summary>The entry point of the runner, compiler and broker processes.</summary>
 static class SandboxProgram
 {
     static int Main(string[] arguments)
@@ -19,6 +19,7 @@ static class SandboxProgram
                 [ChildProcess.RunVerb, var cacheFolder] => RunnerServer.Run(cacheFolder),
                 [ChildProcess.CompileVerb, var options, var isUserCode]
                     => Compiler.Run(Enum.Parse<EngineOptions>(options), bool.Parse(isUserCode)),
+                [ChildProcess.BrokerVerb] when OperatingSystem.IsLinux() => BrokerServer.Run(),
                 _ => Fail("only a node of the same version can start it; restart the node after an upgrade"),
             };
         }

@@ -1,5 +1,6 @@
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Sandbox;
 
@@ -24,6 +25,32 @@ static class MachineChecks
         return JavaScriptFiles.IsAvailable
             ? Finding.Good(check, "runs JavaScript and WASI programs")
             : Finding.Warning(check, "built without npm, so it cannot run JavaScript", JavaScriptFiles.Remedy);
+    }
+
+    /// <summary>Starts a real sandbox, as the user who runs the command.</summary>
+    public static async Task<Finding> ProcessesAsync(CancellationToken cancel)
+    {
+        if (!OperatingSystem.IsLinux())
+            return Processes(await NoSandbox.NeedsLinux.SupportAsync(cancel));
+        var folder = Path.Combine(Path.GetTempPath(), $"quil-doctor-{Guid.NewGuid():N}");
+        try
+        {
+            await using var sandbox = new ProcessSandbox(new(folder));
+            return Processes(await sandbox.SupportAsync(cancel));
+        }
+        finally
+        {
+            FileTree.Delete(folder);
+        }
+    }
+
+    static Finding Processes(ProcessSupport support)
+    {
+        const string check = "process apps";
+        if (support.Problem?.Split("; ", 2) is [var cause, .. var remedy])
+            return Finding.Warning(check, cause, remedy.FirstOrDefault("fix this, or use only Wasm apps"));
+        var runtimes = support.Runtimes.Select(runtime => $"{runtime.Name} {runtime.Version}").DefaultIfEmpty("none");
+        return Finding.Good(check, $"bubblewrap works; runtimes: {string.Join(", ", runtimes)}");
     }
 
     static Finding Sodium()

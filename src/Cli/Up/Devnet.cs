@@ -36,7 +36,7 @@ sealed class Devnet(
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>A developer's own nodes run process apps, unless a later setting says otherwise.</summary>
-    public static string[] WithProcesses(IReadOnlyList<string>? sets) => [.. sets ?? []];
+    public static string[] WithProcesses(IReadOnlyList<string>? sets) => ["quil.apps.processes=on", .. sets ?? []];
 
     /// <exception cref="SetupException">A port of the layout is taken.</exception>
     public static void RequireFreePorts(DevnetLayout layout)

@@ -21,6 +21,9 @@ sealed class NodeApps : IAsyncDisposable
         _settings = settings;
         _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
             async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn));
+        Sandbox = NodeSandbox.Create(settings, FolderOf("processes"));
+        if (settings.Apps.Processes is { IsIsolated: false })
+            warn("quil.apps.sandbox is off, so process apps can read this node's keys and reach any address");
         var deferred = new DeferredPorts(_runner, _platform.Task);
         Ports = new AppPorts(deferred, deferred, deferred)
         {
@@ -35,6 +38,8 @@ sealed class NodeApps : IAsyncDisposable
     }
 
     public AppPorts Ports { get; }
+
+    public IProcessSandbox Sandbox { get; }
 
     /// <summary>Creates the platform, which the caller disposes of.</summary>
     public AppPlatform Connect(NodeServices node)
@@ -56,6 +61,8 @@ sealed class NodeApps : IAsyncDisposable
         _platform.TrySetCanceled();
         if (_runner is { IsValueCreated: true, Value: IAsyncDisposable runner })
             await runner.DisposeAsync();
+        if (Sandbox is IAsyncDisposable sandbox)
+            await sandbox.DisposeAsync();
         _meter.Dispose();
     }
 

@@ -11,8 +11,13 @@ sealed record AppsSettings(IPEndPoint? Listen, string? Domain, IReadOnlyList<Out
     /// <summary>The distance from the gateway's port to the default port for apps.</summary>
     public const int PortOffset = 6;
 
+    /// <summary>Null if the node runs no process apps.</summary>
+    public ProcessSettings? Processes { get; init; }
+
     public bool HasOutputGate { get; init; } = true;
 }
+
+sealed record ProcessSettings(bool IsIsolated, string? Cgroup, long DiskBytes);
 
 /// <summary>Reads <c>quil.apps</c>.</summary>
 static class AppsReader
@@ -25,6 +30,9 @@ static class AppsReader
         {
             HasOutputGate = c.Bool("output-gate"),
         };
+        var processes = new ProcessSettings(
+            c.Bool("sandbox"), c.PathOrNull("cgroup"), c.Bytes("disk", atLeast: 16 << 20, atMost: 1L << 50));
+        settings = settings with { Processes = c.Bool("processes") ? processes : null };
         c.Done();
         return settings;
     }

@@ -8,13 +8,25 @@ namespace QuilActors.Sandbox;
 static class ChildProcess
 {
     /// <summary>The number is the version of the protocol, since quil may be upgraded under a running node.</summary>
-    public const string RunVerb = "run/1", CompileVerb = "compile/1";
+    public const string RunVerb = "run/1", CompileVerb = "compile/1", BrokerVerb = "broker/1";
 
     // Other variables may hold the node's keys.
     static readonly string[] InheritedVariables = ["TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH"];
 
     /// <exception cref="Refusal">The process could not be created.</exception>
     public static Process Start(params string[] arguments)
+    {
+        try
+        {
+            return Process.Start(Describe(arguments))!;
+        }
+        catch (Win32Exception fault)
+        {
+            throw new Refusal(Refusal.Unavailable, $"the app runner did not start: {fault.Message}");
+        }
+    }
+
+    public static ProcessStartInfo Describe(params string[] arguments)
     {
         var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
         // Only the main program's list of dependencies is published, and it locates the native libraries.
@@ -29,14 +41,7 @@ static class ChildProcess
         foreach (var name in start.Environment.Keys.Except(InheritedVariables).ToArray())
             start.Environment.Remove(name);
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
-        try
-        {
-            return Process.Start(start)!;
-        }
-        catch (Win32Exception fault)
-        {
-            throw new Refusal(Refusal.Unavailable, $"the app runner did not start: {fault.Message}");
-        }
+        return start;
     }
 
     /// <summary>In the child: blocks until the parent closes the pipe or ends.</summary>

@@ -57,10 +57,10 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
 sealed record ProcessConsole(Stream Input, Stream Output, Stream Error);
 
 /// <summary>A sandbox that exceeds one of these is killed.</summary>
-/// <param name="DiskBytes">For all files that it writes. <see cref="DatabaseBytes"/> is added if it has a data folder.
-/// </param>
+/// <param name="DiskBytes">For all files that it writes; null for the node's setting. <see cref="DatabaseBytes"/> is
+/// added if it has a data folder.</param>
 /// <param name="Threads">The threads of all its processes.</param>
-sealed record ProcessLimits(long MemoryBytes = 512 << 20, long DiskBytes = 1 << 30, int Threads = 1_024)
+sealed record ProcessLimits(long MemoryBytes = 512 << 20, long? DiskBytes = null, int Threads = 1_024)
 {
     /// <summary>Room for the largest database, its WAL and the copy that <c>VACUUM</c> makes.</summary>
     public const long DatabaseBytes = 6L << 30;

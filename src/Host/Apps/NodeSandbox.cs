@@ -1,0 +1,43 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using QuilActors.Host.Settings;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
+
+namespace QuilActors.Host.Apps;
+
+/// <summary>Configures the sandbox of process apps, and tells it what of the node they must not reach.</summary>
+static class NodeSandbox
+{
+    public static IProcessSandbox Create(NodeSettings node, string folder)
+    {
+        if (!OperatingSystem.IsLinux())
+            return NoSandbox.NeedsLinux;
+        if (node.Apps.Processes is not { } processes)
+            return NoSandbox.SwitchedOff;
+        var settings = new SandboxSettings(folder)
+        {
+            IsIsolated = processes.IsIsolated,
+            Cgroup = processes.Cgroup,
+            DiskBytes = processes.DiskBytes,
+            PrivateFolders = [node.Node.Data, .. PrivateFiles(node).Select(Path.GetDirectoryName).OfType<string>()],
+        };
+        var rules = new OutboundRules(node.Apps.Outbound)
+        {
+            IsAdminPort = (address, port) => port == node.Admin.Listen.Port && IsThisMachine(address),
+        };
+        return new ProcessSandbox(settings, new(rules, new OutboundSockets()));
+    }
+
+    /// <summary>The genesis file is no secret, but its folder also holds the other nodes of <c>quil up</c>.</summary>
+    static string?[] PrivateFiles(NodeSettings node) =>
+    [
+        node.Node.KeyFile, node.Node.ClusterKeyFile, node.Node.AccessKeyFile, node.Node.GenesisFile, node.Admin.Socket,
+        node.Admin.TokenFile, node.PassphraseFile, node.Journal.Postgres.PasswordFile, node.Gateway.Tls?.KeyFile,
+    ];
+
+    static bool IsThisMachine(IPAddress address)
+        => IPAddress.IsLoopback(address) || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)
+            || NetworkInterface.GetAllNetworkInterfaces()
+                .SelectMany(one => one.GetIPProperties().UnicastAddresses).Any(own => own.Address.Equals(address));
+}

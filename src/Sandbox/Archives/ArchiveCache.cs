@@ -1,0 +1,179 @@
+using System.Runtime.Versioning;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>A node's unpacked archives, each in a folder named by its hash. Thread-safe.</summary>
+/// <remarks>Syncing thousands of files would be slow, so they are trusted only until the machine restarts.</remarks>
+[SupportedOSPlatform("linux")]
+sealed class ArchiveCache : IDisposable
+{
+    public const long IdleBytesMax = 4L << 30;
+
+    /// <summary>An unused archive is kept at least for the first time, and at most for the second.</summary>
+    public static readonly TimeSpan IdleMin = TimeSpan.FromMinutes(20), IdleMax = TimeSpan.FromDays(7);
+
+    readonly Dictionary<string, Cached> _archives = [];
+    readonly SemaphoreSlim _unpacking = new(2);
+    readonly string _folder;
+    readonly int? _owner;
+    readonly TimeProvider _time;
+
+    /// <summary>Blocks while it deletes what cannot be trusted.</summary>
+    public ArchiveCache(string root, int? owner, TimeProvider time)
+    {
+        var boot = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+        (_folder, _owner, _time) = (Path.Join(root, $"{boot}-{owner ?? 0}"), owner, time);
+        Directory.CreateDirectory(_folder);
+        foreach (var other in Directory.GetDirectories(root).Where(path => path != _folder))
+            FileTree.Delete(other);
+        foreach (var path in Directory.GetDirectories(_folder))
+        {
+            if (Path.GetFileName(path) is var name && IsHash(name))
+                _archives[name] = new(time.GetTimestamp());
+            else
+                FileTree.Delete(path);
+        }
+    }
+
+    public string PathOf(string hash) => IsHash(hash) ? Path.Join(_folder, hash)
+        : throw new Refusal(IProcessSandbox.InvalidArchive, $"'{hash}' is not a SHA-256 hash");
+
+    /// <inheritdoc cref="IProcessSandbox.UnpackAsync"/>
+    public async Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+    {
+        var target = PathOf(archive.Sha256);
+        using var pin = Hold(archive.Sha256);
+        await pin.Turn.WaitAsync(cancel);
+        try
+        {
+            if (!Directory.Exists(target))
+                await DownloadAsync(archive, source, target, cancel);
+        }
+        catch (InvalidDataException fault)
+        {
+            throw new Refusal(IProcessSandbox.InvalidArchive, $"cannot unpack {archive.Path}: {fault.Message}");
+        }
+        catch (Exception fault) when (FileTree.IsFileError(fault))
+        {
+            throw new Refusal(Refusal.Unavailable, $"cannot unpack {archive.Path}: {fault.Message}");
+        }
+        finally
+        {
+            pin.Turn.Release();
+        }
+    }
+
+    /// <summary>Keeps an unpacked archive from eviction until the result is disposed.</summary>
+    public IDisposable Use(string hash)
+    {
+        lock (_archives)
+        {
+            return Directory.Exists(PathOf(hash)) ? Hold(hash)
+                : throw new Refusal(Refusal.Unavailable, $"the archive {hash} is not unpacked on this node");
+        }
+    }
+
+    /// <summary>Deletes unused archives, the least recently used first. It blocks.</summary>
+    public void Evict()
+    {
+        List<KeyValuePair<string, Cached>> idle;
+        lock (_archives)
+            idle = [.. _archives.Where(pair => IsIdle(pair.Value, IdleMin)).OrderByDescending(pair => pair.Value.Used)];
+        var room = FileTree.FreeBytes(_folder) < IProcessSandbox.BytesMax ? 0 : IdleBytesMax;
+        foreach (var (hash, archive) in idle)
+        {
+            room -= archive.Bytes ??= FileTree.Size(PathOf(hash));
+            var trash = TemporaryPath();
+            lock (_archives)
+            {
+                if (_archives.GetValueOrDefault(hash) != archive || !IsIdle(archive, room < 0 ? IdleMin : IdleMax))
+                    continue;
+                if (Directory.Exists(PathOf(hash)))
+                    Directory.Move(PathOf(hash), trash);
+                _archives.Remove(hash);
+            }
+            FileTree.Delete(trash);
+        }
+    }
+
+    public void Dispose() => _unpacking.Dispose();
+
+    static bool IsHash(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower);
+
+    bool IsIdle(Cached archive, TimeSpan time) => archive.Users == 0 && _time.GetElapsedTime(archive.Used) >= time;
+
+    string TemporaryPath() => Path.Join(_folder, $"temporary-{Guid.NewGuid():N}");
+
+    Pin Hold(string hash)
+    {
+        lock (_archives)
+        {
+            var archive = _archives[hash] = _archives.GetValueOrDefault(hash) ?? new(_time.GetTimestamp());
+            archive.Users++;
+            return new(this, archive);
+        }
+    }
+
+    async Task DownloadAsync(AppFile archive, IAppArchives source, string target, CancellationToken cancel)
+    {
+        var temporary = TemporaryPath();
+        await _unpacking.WaitAsync(cancel);
+        try
+        {
+            Directory.CreateDirectory(temporary);
+            await Blocking.RunAsync(Evict);
+            RequireSpace(archive.Size);
+            // It is stored first, so that nothing is parsed before its hash is verified.
+            await using var file = File.Create(Path.Join(temporary, "archive"));
+            await source.ReadAsync(archive, content => content.CopyToAsync(file, cancel), cancel);
+            await Blocking.RunAsync(() => Extract(file, Path.Join(temporary, "files"), cancel));
+            Directory.Move(Path.Join(temporary, "files"), target);
+        }
+        finally
+        {
+            _unpacking.Release();
+            await Blocking.RunAsync(() => FileTree.Delete(temporary));
+        }
+    }
+
+    void Extract(FileStream archive, string folder, CancellationToken cancel)
+    {
+        var tree = new TreeWriter(folder, _owner);
+        foreach (var entry in ArchiveEntry.ReadAll(archive))
+        {
+            cancel.ThrowIfCancellationRequested();
+            ArchiveEntry.RequireWithinLimits(1, entry.Length);
+            RequireSpace(entry.Length);
+            tree.Add(entry);
+        }
+    }
+
+    void RequireSpace(long bytes)
+    {
+        if (FileTree.FreeBytes(_folder) - bytes < FileTree.ReservedBytes)
+            throw new IOException("the node's disk is nearly full; free some space there");
+    }
+
+    sealed class Cached(long used)
+    {
+        public SemaphoreSlim Turn { get; } = new(1);
+
+        public long Used { get; set; } = used;
+
+        public int Users { get; set; }
+
+        public long? Bytes { get; set; }
+    }
+
+    sealed class Pin(ArchiveCache cache, Cached archive) : IDisposable
+    {
+        /// <summary>Held while the archive is unpacked.</summary>
+        public SemaphoreSlim Turn => archive.Turn;
+
+        public void Dispose()
+        {
+            lock (cache._archives)
+                (archive.Users, archive.Used) = (archive.Users - 1, cache._time.GetTimestamp());
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Microsoft.Win32.SafeHandles;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+enum BrokerVerb : byte
+{
+    /// <summary>The only message on the broker's own channel. It passes the channel of a new sandbox, a file with its
+    /// <see cref="LaunchPlan"/>, and its three standard streams.</summary>
+    Open,
+
+    // The node's requests. Each gets a Reply, in order: with a socket, or with the id of the process group.
+    TcpSocket,
+    Tcp6Socket,
+    UdpSocket,
+    Start,
+
+    // From the node, without a reply.
+    Terminate,
+    Kill,
+
+    // From the broker. Exit is a sandbox's last message, also if it never started.
+    Reply,
+    Usage,
+    Exit,
+}
+
+sealed record BrokerMessage(BrokerVerb Verb, byte[] Body, SafeFileHandle[] Handles)
+{
+    public T Read<T>() => BrokerChannel.Decode<T>(Body);
+}
+
+/// <summary>One end of a connection between node and broker. Any thread may send, and one receives.</summary>
+sealed class BrokerChannel(SafeFileHandle socket) : IDisposable
+{
+    readonly byte[] _buffer = new byte[16 << 10];
+
+    public static byte[] Encode<T>(T body) => JsonSerializer.SerializeToUtf8Bytes(body, typeof(T), BrokerJson.Default);
+
+    public static T Decode<T>(byte[] body) => (T)JsonSerializer.Deserialize(body, typeof(T), BrokerJson.Default)!;
+
+    /// <summary>Does nothing if the connection has ended, which the receiving thread notices.</summary>
+    public void Send(BrokerVerb verb, byte[]? body = null, params ReadOnlySpan<SafeHandle> handles)
+    {
+        const int brokenPipe = 32, connectionReset = 104;
+        try
+        {
+            Descriptors.Send(socket, [(byte)verb, .. body ?? []], handles);
+        }
+        catch (Exception fault) when (fault is ObjectDisposedException or { HResult: brokenPipe or connectionReset })
+        {
+        }
+    }
+
+    /// <summary>Blocks for each message, until the other end is closed.</summary>
+    public IEnumerable<BrokerMessage> Receive()
+    {
+        while (Descriptors.Receive(socket, _buffer, out var handles) is > 0 and var length)
+            yield return new((BrokerVerb)_buffer[0], _buffer[1..length], handles);
+    }
+
+    public void Dispose() => socket.Dispose();
+}
+
+[JsonSerializable(typeof(LaunchPlan))]
+[JsonSerializable(typeof(ProcessExit))]
+[JsonSerializable(typeof(SandboxUsage))]
+sealed partial class BrokerJson : JsonSerializerContext;

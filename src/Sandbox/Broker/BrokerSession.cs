@@ -1,0 +1,149 @@
+using System.Runtime.Versioning;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The broker's side of one sandbox. Its thread is inside the sandbox's network namespace.</summary>
+/// <remarks>The command leads a process group that includes the first process of bubblewrap's PID namespace. Killing
+/// that group therefore kills all descendants, and the group is empty only after they are gone.</remarks>
+[SupportedOSPlatform("linux")]
+sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[] streams)
+{
+    static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
+
+    // Zero before the start and after the end.
+    volatile int _group;
+    volatile bool _isStopping;
+
+    /// <param name="handles">Those of <see cref="BrokerVerb.Open"/>.</param>
+    public static void Run(SafeFileHandle[] handles)
+    {
+        using var node = new BrokerChannel(handles[0]);
+        var plan = new byte[RandomAccess.GetLength(handles[1])];
+        using (handles[1])
+            RandomAccess.Read(handles[1], plan, 0);
+        new BrokerSession(node, BrokerChannel.Decode<LaunchPlan>(plan), handles[2..]).Run();
+    }
+
+    void Run()
+    {
+        try
+        {
+            SandboxMounts.Prepare(plan, streams);
+            foreach (var request in node.Receive())
+                Handle(request.Verb);
+        }
+        catch (Exception fault) when (FileTree.IsFileError(fault))
+        {
+            Report(new(ExitCause.SandboxLost, 1, $"has no sandbox: {fault.Message}"));
+            // Closing a channel with unread requests would discard the report.
+            _ = node.Receive().Count();
+        }
+        Kill();
+        CloseStreams();
+    }
+
+    void Handle(BrokerVerb verb)
+    {
+        switch (verb)
+        {
+            case BrokerVerb.Start:
+                Start();
+                break;
+            case BrokerVerb.Terminate or BrokerVerb.Kill:
+                Stop(isGraceful: verb == BrokerVerb.Terminate);
+                break;
+            default:
+                SendSocket(isIpv6: verb == BrokerVerb.Tcp6Socket, isDatagram: verb == BrokerVerb.UdpSocket);
+                break;
+        }
+    }
+
+    void SendSocket(bool isIpv6, bool isDatagram)
+    {
+        try
+        {
+            using var socket = Descriptors.IpSocket(isIpv6, isDatagram);
+            node.Send(BrokerVerb.Reply, null, socket);
+        }
+        catch (IOException)
+        {
+            node.Send(BrokerVerb.Reply);
+        }
+    }
+
+    void Start()
+    {
+        using var hidden = Descriptors.MemoryFile(
+            Encoding.UTF8.GetBytes(string.Concat(plan.HiddenArguments.Select(argument => argument + '\0'))));
+        var limits = new LimitWatch(plan, usage => node.Send(BrokerVerb.Usage, BrokerChannel.Encode(usage)));
+        var group = _group = NativeProcesses.Spawn(plan.Command, plan.Environment, [.. streams, hidden]);
+        CloseStreams();
+        node.Send(BrokerVerb.Reply, BrokerChannel.Encode(group));
+        new Thread(() => Supervise(group, limits)) { Name = "sandbox exit" }.Start();
+    }
+
+    void Stop(bool isGraceful)
+    {
+        _isStopping = true;
+        if (!streams[0].IsClosed)
+            Report(new(ExitCause.Stopped, 1, "was stopped before its start"));
+        if (_group is not (> 0 and var group))
+            return;
+        // Shells and npm do not pass signals on. Bubblewrap's two processes are not the app's.
+        var members = ProcessTable.Read().Of(group)
+            .Where(one => !plan.IsIsolated || (one.Id != group && one.Parent != group)).ToList();
+        Action<int> signal = isGraceful ? NativeProcesses.Terminate : NativeProcesses.Kill;
+        members.ForEach(member => signal(member.Id));
+        if (!isGraceful || members.Count == 0)
+            Kill();
+    }
+
+    void Kill()
+    {
+        if (_group is > 0 and var group)
+            NativeProcesses.Kill(-group);
+    }
+
+    void Supervise(int group, LimitWatch limits)
+    {
+        using var ended = new ManualResetEventSlim();
+        var watcher = new Thread(() => Watch(group, limits, ended)) { Name = "sandbox limits" };
+        watcher.Start();
+        var code = NativeProcesses.Wait(group) ?? 1;
+        var wasStopped = _isStopping;
+        // After SIGTERM, a server may go on with its shutdown although its shell has ended.
+        if (!wasStopped)
+        {
+            // It may have failed because the kernel refused it a process or a write.
+            if (code != 0)
+                limits.CheckNow(group);
+            Kill();
+        }
+        while (NativeProcesses.Wait(-group) is not null)
+            continue;
+        _group = 0;
+        ended.Set();
+        Report(limits.Violation is { } violation ? violation with { Code = code }
+            : wasStopped ? new(ExitCause.Stopped, code, "was stopped")
+            : new(ExitCause.Exited, code, $"exited with code {code}"));
+        watcher.Join();
+    }
+
+    void Watch(int group, LimitWatch limits, ManualResetEventSlim ended)
+    {
+        while (limits.Violation is null && !ended.Wait(WatchInterval))
+            limits.CheckIfDue(group);
+        Kill();
+    }
+
+    void Report(ProcessExit exit)
+    {
+        CloseStreams();
+        node.Send(BrokerVerb.Exit, BrokerChannel.Encode(exit));
+    }
+
+    void CloseStreams() => Array.ForEach(streams, stream => stream.Dispose());
+}

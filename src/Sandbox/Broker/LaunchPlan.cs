@@ -1,0 +1,55 @@
+namespace QuilActors.Sandbox;
+
+/// <summary>Everything that the broker does for one sandbox. The node decides it all.</summary>
+sealed record LaunchPlan
+{
+    /// <summary>Where the sandbox's folder is also mounted, since bubblewrap may have no right to its real path.
+    /// </summary>
+    public const string Stage = "/dev/shm";
+
+    /// <summary>Subfolders: the layers as the app sees them, its changes to them, and overlayfs's own.</summary>
+    public const string Merged = "merged", Changes = "changes", Work = "work";
+
+    /// <summary>The subfolder for the app's <c>/dev/shm</c>.</summary>
+    public const string SharedMemory = "shm";
+
+    /// <summary>The sandbox's own folder, to which other paths may be relative.</summary>
+    public required string Folder { get; init; }
+
+    /// <summary>If false, there are no namespaces or mounts, and the layers are copied to <see cref="Changes"/>.
+    /// </summary>
+    public required bool IsIsolated { get; init; }
+
+    /// <summary>The lowest comes first.</summary>
+    public required string[] Layers { get; init; }
+
+    /// <summary>The sources of bind mounts, by target.</summary>
+    public Dictionary<string, string> Binds { get; init; } = [];
+
+    /// <summary>Further addresses of the loopback interface.</summary>
+    public string[] Addresses { get; init; } = [];
+
+    public required string[] Command { get; init; }
+
+    public string[] Environment { get; init; } = [];
+
+    /// <summary>Passed as descriptor 3, because they contain secrets and every user can read a command line.</summary>
+    public string[] HiddenArguments { get; init; } = [];
+
+    /// <summary>The folders that count towards <see cref="DiskBytes"/>.</summary>
+    public required string[] Writable { get; init; }
+
+    public required long MemoryBytes { get; init; }
+
+    public required long DiskBytes { get; init; }
+
+    public required int Threads { get; init; }
+
+    public ProcessExit Exceeded(ExitCause limit, int code) => new(limit, code, limit switch
+    {
+        ExitCause.MemoryLimit => $"exceeded its memory limit of {MemoryBytes >> 20} MiB; raise limits.memory",
+        ExitCause.DiskLimit => $"exceeded its disk limit of {DiskBytes >> 20} MiB; keep large files in a bucket, "
+            + "or raise quil.apps.disk",
+        _ => $"exceeded its limit of {Threads} processes and threads; start fewer of them",
+    });
+}

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Measures one sandbox against its limits. Create it before the command starts. Thread-safe.</summary>
+sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
+{
+    // A fall in free space by this much causes a measurement at once, since a disk can fill within a second.
+    const long SuddenBytes = 64 << 20;
+
+    // A sandbox that has written less is not blamed for a full disk.
+    const long HarmlessBytes = 16 << 20;
+
+    // Measuring many files takes at most one part in this many of a processor.
+    const int RestFactor = 50;
+
+    static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    readonly Lock _turn = new();
+    readonly Stopwatch _clock = Stopwatch.StartNew();
+    readonly long _initialBytes = plan.Writable.Sum(FileTree.Size);
+    TimeSpan _due, _diskDue;
+    long _freeBytes, _diskBytes;
+
+    /// <summary>The first limit that was exceeded.</summary>
+    public ProcessExit? Violation { get; private set; }
+
+    public void CheckIfDue(int group)
+    {
+        lock (_turn)
+        {
+            var isFilling = _freeBytes - FreeBytes() > SuddenBytes;
+            if (isFilling || _clock.Elapsed >= _due)
+                Violation ??= Check(ProcessTable.Recent().Of(group), isFilling || _clock.Elapsed >= _diskDue);
+        }
+    }
+
+    public void CheckNow(int group)
+    {
+        lock (_turn)
+            Violation ??= Check(ProcessTable.Read().Of(group), includesDisk: true);
+    }
+
+    ProcessExit? Check(List<ProcessTable.Entry> members, bool includesDisk)
+    {
+        _due = _clock.Elapsed + Interval;
+        var earlierBytes = _diskBytes;
+        if (includesDisk)
+            MeasureDisk(members);
+        var memory = members.Sum(one => one.ResidentBytes());
+        if (memory > plan.MemoryBytes)
+            memory = members.Sum(one => one.ProportionalBytes());
+        var threads = members.Sum(one => one.Threads);
+        report(new(memory, _diskBytes, threads, new(members.Sum(one => one.ProcessorTime.Ticks))));
+
+        return threads > plan.Threads ? plan.Exceeded(ExitCause.ProcessLimit, 1)
+            : memory > plan.MemoryBytes ? plan.Exceeded(ExitCause.MemoryLimit, 1)
+            : _diskBytes > plan.DiskBytes ? plan.Exceeded(ExitCause.DiskLimit, 1)
+            : _freeBytes < FileTree.ReservedBytes && _diskBytes > Math.Max(earlierBytes, HarmlessBytes)
+                ? new(ExitCause.DiskLimit, 1, $"kept writing while the node's disk had less than "
+                    + $"{FileTree.ReservedBytes >> 20} MiB free; free some space there")
+            : null;
+    }
+
+    void MeasureDisk(List<ProcessTable.Entry> members)
+    {
+        var began = _clock.Elapsed;
+        _freeBytes = FreeBytes();
+        _diskBytes = Math.Max(0, plan.Writable.Sum(FileTree.Size) - _initialBytes)
+            + members.SelectMany(one => one.DeletedFiles()).DistinctBy(file => file.Inode).Sum(file => file.Bytes);
+        _diskDue = began + (_clock.Elapsed - began) * RestFactor;
+    }
+
+    long FreeBytes()
+    {
+        try
+        {
+            return FileTree.FreeBytes(plan.Writable[0]);
+        }
+        catch (Exception fault) when (FileTree.IsFileError(fault))
+        {
+            // The sandbox has ended, and the node has deleted its folder.
+            return _freeBytes;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Sets up the namespaces from which bubblewrap starts. Their mounts are invisible to the rest of the machine,
+/// and end with the sandbox.</summary>
+[SupportedOSPlatform("linux")]
+static class SandboxMounts
+{
+    const string SharedMemoryOptions = "size=64m,nr_inodes=16k,mode=1777";
+
+    /// <param name="streams">The sandbox's standard streams, for error messages.</param>
+    public static void Prepare(LaunchPlan plan, SafeHandle[] streams)
+    {
+        if (!plan.IsIsolated)
+        {
+            CopyLayers(plan, streams);
+            return;
+        }
+        ThreadNamespaces.Enter();
+        foreach (var (alias, address) in plan.Addresses.Index())
+            ThreadNamespaces.AddLoopbackAddress(IPAddress.Parse(address), alias);
+        // Relative paths need no escaping in the options of a mount.
+        Directory.SetCurrentDirectory(plan.Folder);
+        if (!TryMountOverlay(plan))
+        {
+            CopyLayers(plan, streams);
+            ThreadNamespaces.Bind(LaunchPlan.Changes, LaunchPlan.Merged);
+        }
+        ThreadNamespaces.Mount("tmpfs", LaunchPlan.SharedMemory, SharedMemoryOptions);
+        foreach (var (target, source) in plan.Binds)
+            ThreadNamespaces.Bind(source, target);
+        ThreadNamespaces.Bind(".", LaunchPlan.Stage);
+        Directory.SetCurrentDirectory("/");
+    }
+
+    /// <summary>Some file systems, such as NFS and overlayfs itself, cannot hold an overlay's changes.</summary>
+    static bool TryMountOverlay(LaunchPlan plan)
+    {
+        try
+        {
+            // Without "volatile", each unmount would sync the node's whole disk.
+            ThreadNamespaces.Mount("overlay", LaunchPlan.Merged, $"lowerdir={string.Join(':', plan.Layers.Reverse())},"
+                + $"upperdir={LaunchPlan.Changes},workdir={LaunchPlan.Work},userxattr,volatile");
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+        // The kernel gives these no permissions, so the user could not delete or copy the folder of a killed node.
+        foreach (var path in Directory.GetFileSystemEntries(LaunchPlan.Work, "*", SearchOption.AllDirectories))
+            File.SetUnixFileMode(path, FileTree.OwnerOnly);
+        return true;
+    }
+
+    static void CopyLayers(LaunchPlan plan, SafeHandle[] streams)
+    {
+        foreach (var layer in plan.Layers)
+        {
+            string[] copy = ["/bin/cp", "-aT", "--remove-destination",
+                Path.Join(plan.Folder, layer), Path.Join(plan.Folder, LaunchPlan.Changes)];
+            if (NativeProcesses.Wait(NativeProcesses.Spawn(copy, [], streams)) != 0)
+                throw new IOException("cannot copy the app's files");
+        }
+    }
+}

@@ -1,0 +1,130 @@
+using System.Net;
+using System.Runtime.Versioning;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Decides what an isolated process sees and may do.</summary>
+[SupportedOSPlatform("linux")]
+sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, MachineRuntimes runtimes)
+{
+    // The kernel's limits are a little above ours, so that a measurement sees the excess and can name it.
+    const int SpareThreads = 32, SpareBytes = 1 << 20;
+
+    readonly Dictionary<string, string> _binds = [];
+    readonly List<string> _options =
+    [
+        "--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts", "--unshare-cgroup-try",
+        "--uid", SandboxFolder.UserId, "--gid", SandboxFolder.UserId, "--cap-drop", "ALL",
+        "--hostname", SandboxFolder.HostName, "--clearenv",
+    ];
+
+    ProcessSpec Spec => folder.Spec;
+
+    /// <param name="addresses">At which the node will listen inside the sandbox.</param>
+    public LaunchPlan Build(IEnumerable<IPAddress> addresses)
+    {
+        _options.AddRange(Spec.IsReadOnly ? "--ro-bind" : "--bind", Staged(LaunchPlan.Merged), Spec.MountPoint);
+        _options.AddRange("--proc", "/proc", "--dev", "/dev", "--bind", Staged(LaunchPlan.SharedMemory), "/dev/shm");
+        // Bubblewrap keeps /dev and its own root in memory, without a limit.
+        _options.AddRange("--remount-ro", "/dev");
+        AddData();
+        if (!Spec.IsImage)
+            AddMachine();
+        _options.AddRange("--chdir", Spec.WorkingDirectory ?? Spec.MountPoint);
+        foreach (var (name, value) in folder.Variables())
+            _options.AddRange("--setenv", name, value);
+        return new()
+        {
+            Folder = folder.Root,
+            IsIsolated = true,
+            Layers = folder.Layers,
+            Binds = _binds,
+            Addresses = [.. addresses.Select(address => address.ToString())],
+            Command = [.. DropRoot(), .. SetLimits(),
+                settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", "--", .. Spec.Command],
+            HiddenArguments = [.. _options],
+            Writable = [Staged(LaunchPlan.Changes), Staged(SandboxFolder.Temporary), Staged(SandboxFolder.Data)],
+            MemoryBytes = Spec.Limits.MemoryBytes,
+            DiskBytes = settings.DiskBytesFor(Spec),
+            Threads = Spec.Limits.Threads,
+        };
+    }
+
+    static string Staged(string subfolder) => $"{LaunchPlan.Stage}/{subfolder}";
+
+    string[] DropRoot() => settings.Owner is { } id
+        ? [settings.RequireProgram("setpriv"), $"--reuid={id}", $"--regid={id}", "--clear-groups"] : [];
+
+    /// <summary>The kernel counts processes per user namespace, so the limit is set inside a new one.</summary>
+    string[] SetLimits() =>
+    [
+        settings.RequireProgram("unshare"), "--user", "--map-root-user", settings.RequireProgram("prlimit"), "--core=0",
+        $"--nproc={Spec.Limits.Threads + SpareThreads}", $"--fsize={settings.DiskBytesFor(Spec) + SpareBytes}",
+    ];
+
+    void AddData()
+    {
+        if (Spec.DataFolder is not null || !Spec.IsImage)
+            _options.AddRange("--bind", Staged(SandboxFolder.Data), ProcessSpec.DataPath);
+        if (Spec.DataFolder is not { } data)
+            return;
+        _binds[SandboxFolder.Data] = Path.GetFullPath(data);
+        if (settings.Owner is not { } owner)
+            return;
+        // Not recursive, because a running process could replace a subfolder with a link meanwhile.
+        foreach (var path in Directory.EnumerateFileSystemEntries(data).Append(data))
+        {
+            try
+            {
+                Inodes.SetOwner(path, owner);
+            }
+            catch (IOException) when (!Path.Exists(path))
+            {
+                // Another process of the app has deleted it.
+            }
+        }
+    }
+
+    void AddMachine()
+    {
+        _options.AddRange("--bind", Staged(SandboxFolder.Temporary), "/tmp", "--symlink", "/tmp", "/var/tmp");
+        foreach (var path in SharedPaths.OfSystem())
+            Share(path, path);
+        foreach (var path in SharedPaths.Of(runtimes))
+            Share(Stage(path), path);
+        var generated = Path.Join(folder.Root, SandboxFolder.Generated);
+        foreach (var file in new DirectoryInfo(generated).EnumerateFiles("*", SearchOption.AllDirectories))
+        {
+            var path = file.FullName[generated.Length..];
+            _options.AddRange(file.LinkTarget is { } target
+                ? ["--symlink", target, path] : ["--ro-bind", Staged(SandboxFolder.Generated + path), path]);
+        }
+        _options.AddRange("--remount-ro", "/");
+    }
+
+    /// <summary>Makes a path reachable for bubblewrap, even if it is in root's home.</summary>
+    string Stage(string path)
+    {
+        var name = $"shared/{_binds.Count}";
+        if (Directory.Exists(path))
+            folder.Tree.AddDirectory(name);
+        else
+            folder.Tree.AddFile(name, "");
+        _binds[name] = path;
+        return Staged(name);
+    }
+
+    void Share(string source, string path)
+    {
+        _options.AddRange("--ro-bind", source, path);
+        var real = Inodes.RealPath(path) ?? path;
+        var inside = settings.PrivateFolders.Append(settings.Folder).Select(Inodes.RealPath).OfType<string>()
+            .Where(hidden => hidden != real && FileTree.Contains(real, hidden)).Distinct().ToList();
+        foreach (var outermost in inside.Where(one => inside.Count(other => FileTree.Contains(other, one)) == 1))
+        {
+            var covered = path + outermost[real.Length..];
+            _options.AddRange("--tmpfs", covered, "--remount-ro", covered);
+        }
+    }
+}

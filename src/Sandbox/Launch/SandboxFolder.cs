@@ -1,0 +1,128 @@
+using System.Runtime.Versioning;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Creates the folder of one sandbox, with the files that the node generates for it.</summary>
+[SupportedOSPlatform("linux")]
+sealed class SandboxFolder
+{
+    /// <summary>Subfolders: the app's temporary files and data, and generated files by their path in the sandbox.
+    /// </summary>
+    public const string Temporary = "tmp", Data = "data", Generated = "generated";
+
+    public const string HostName = "app", UserId = "1000";
+
+    /// <summary>The folder in the sandbox that has links to the runtimes.</summary>
+    public const string CommandsPath = "/run/quil/bin";
+
+    const string TopLayer = "top";
+    const int TextBytesMax = 1 << 20;
+
+    readonly string[] _archives;
+    readonly MachineRuntimes _runtimes;
+
+    /// <param name="archives">The folders of the spec's archives.</param>
+    public SandboxFolder(string root, ProcessSpec spec, string[] archives, MachineRuntimes runtimes, int? owner)
+    {
+        (Root, Spec, _archives, _runtimes, Tree) = (root, spec, archives, runtimes, new(root, owner));
+        string[] folders = [LaunchPlan.Merged, LaunchPlan.Changes, LaunchPlan.Work, LaunchPlan.SharedMemory,
+            TopLayer, Temporary, Data];
+        Array.ForEach(folders, Tree.AddDirectory);
+        foreach (var (path, content) in spec.Files)
+            Tree.AddFile(FilesFolder + path, content);
+        AddSystemFiles();
+        if (spec.IsImage)
+            AddMountPoints();
+        else
+            AddRuntimeLinks();
+    }
+
+    public string Root { get; }
+
+    public ProcessSpec Spec { get; }
+
+    public TreeWriter Tree { get; }
+
+    public string[] Layers => [.. _archives.Select(archive => Path.GetRelativePath(Root, archive)), TopLayer];
+
+    string FilesFolder => Spec.IsImage ? TopLayer : Generated;
+
+    /// <summary>The spec's variables and the sandbox's defaults.</summary>
+    public Dictionary<string, string> Variables()
+    {
+        string[] own = Spec.IsImage ? [] :
+        [
+            $"{Spec.MountPoint}/.venv/bin", $"{Spec.MountPoint}/node_modules/.bin", CommandsPath,
+            .. _runtimes.Locations.Select(one => Path.GetDirectoryName(one.Program)!)
+                .Except(Programs.Folders(Programs.SystemPath)),
+        ];
+        var variables = new Dictionary<string, string>(Spec.Environment);
+        variables.TryAdd("PATH", string.Join(':', own.Append(Programs.SystemPath)));
+        variables.TryAdd("HOME", Spec.IsImage || Spec.IsReadOnly ? "/tmp" : Spec.MountPoint);
+        variables.TryAdd("LANG", "C.UTF-8");
+        // npm would otherwise ask its registry at every start, and be refused.
+        variables.TryAdd("NPM_CONFIG_UPDATE_NOTIFIER", "false");
+        // That feature creates a sparse file that is larger than the limit on files.
+        variables.TryAdd("DOTNET_EnableWriteXorExecute", "0");
+        if (!Spec.IsImage && _runtimes.Find(InstalledRuntime.Dotnet) is { } dotnet)
+            variables.TryAdd("DOTNET_ROOT", Path.GetDirectoryName(dotnet.Program)!);
+        return variables;
+    }
+
+    /// <summary>For a sandbox without mounts: points the scripts of a virtual environment to its real path.</summary>
+    public void RelocateScripts(string mountPoint)
+    {
+        var scripts = _archives.Select(archive => $"{archive}/.venv/bin").Where(Directory.Exists)
+            .SelectMany(Directory.EnumerateFiles).Select(path => $".venv/bin/{Path.GetFileName(path)}");
+        foreach (var script in scripts)
+        {
+            if (ReadText(script) is ['#', '!', ..] text)
+                Tree.AddFile($"{TopLayer}/{script}", text.Replace($"{Spec.MountPoint}/.venv/", $"{mountPoint}/.venv/"));
+        }
+    }
+
+    void AddSystemFiles()
+    {
+        Add("passwd", Existing("passwd") + $"app:x:{UserId}:{UserId}::{Variables()["HOME"]}:/bin/sh");
+        Add("group", Existing("group") + $"app:x:{UserId}:");
+        Add("hosts", $"127.0.0.1 localhost {HostName}");
+        Add("resolv.conf", $"nameserver {OutboundNames.Resolver}");
+        Add("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns");
+
+        void Add(string name, string text) => Tree.AddFile($"{FilesFolder}/etc/{name}", text + '\n');
+
+        string Existing(string name) => Spec.IsImage && ReadText($"etc/{name}") is { } old ? old.TrimEnd() + '\n' : "";
+    }
+
+    /// <summary>They cover any links of these names, which bubblewrap would follow.</summary>
+    void AddMountPoints()
+    {
+        foreach (var name in (string[])["proc", "dev", "tmp", "data"])
+            Tree.AddDirectory($"{TopLayer}/{name}");
+    }
+
+    void AddRuntimeLinks()
+    {
+        foreach (var (name, program) in SharedPaths.Commands(_runtimes))
+            Tree.AddLink($"{Generated}{CommandsPath}/{name}", program);
+        // A virtual environment names the interpreter of the machine that built it.
+        if (_runtimes.Find(InstalledRuntime.Python) is not { } python || ReadText(".venv/pyvenv.cfg") is not { } built)
+            return;
+        var kept = built.Split('\n').Where(line => line.Split('=')[0].Trim() is not ("home" or "executable"));
+        Tree.AddFile($"{TopLayer}/.venv/pyvenv.cfg",
+            string.Join('\n', kept.Prepend($"home = {Path.GetDirectoryName(python.Program)}")));
+        foreach (var name in (string[])["python", "python3", Path.GetFileName(python.Program)])
+            Tree.AddLink($"{TopLayer}/.venv/bin/{name}", python.Program);
+    }
+
+    /// <summary>A small file of the archives; null if there is none, or its path has a link.</summary>
+    string? ReadText(string path)
+    {
+        return _archives.LastOrDefault(IsPlainIn) is { } found ? File.ReadAllText($"{found}/{path}") : null;
+
+        bool IsPlainIn(string archive)
+            => new FileInfo($"{archive}/{path}") is { Exists: true, Length: <= TextBytesMax }
+                && Inodes.RealPath($"{archive}/{path}") == $"{Inodes.RealPath(archive)}/{path}";
+    }
+}

@@ -1,0 +1,68 @@
+using System.IO.Pipes;
+using System.Runtime.InteropServices;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The node's side of one broker process. Thread-safe.</summary>
+sealed class BrokerProcess : IAsyncDisposable
+{
+    readonly BrokerChannel _channel;
+
+    public BrokerProcess(SandboxSettings settings)
+    {
+        var start = ChildProcess.Describe(ChildProcess.BrokerVerb);
+        string[] command = [.. Namespaces(settings), start.FileName, .. start.ArgumentList];
+        var (ours, theirs) = Descriptors.SocketPair();
+        var errors = new AnonymousPipeServerStream(PipeDirection.In);
+        using (theirs)
+        using (var sink = errors.ClientSafePipeHandle)
+        {
+            Id = NativeProcesses.Spawn(
+                command, start.Environment.Select(pair => $"{pair.Key}={pair.Value}"), theirs, sink, sink);
+        }
+        _channel = new(ours);
+        Ended = WaitAsync(errors);
+    }
+
+    /// <summary>The id of its process group.</summary>
+    public int Id { get; }
+
+    /// <summary>Completes with the reason.</summary>
+    public Task<string> Ended { get; }
+
+    /// <summary>Begins to set up a sandbox, and returns its channel.</summary>
+    public BrokerChannel Open(LaunchPlan plan, SafeHandle[] streams)
+    {
+        using var file = Descriptors.MemoryFile(BrokerChannel.Encode(plan));
+        var (ours, theirs) = Descriptors.SocketPair();
+        using (theirs)
+            _channel.Send(BrokerVerb.Open, null, [theirs, file, .. streams]);
+        return new(ours);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (!Ended.IsCompleted)
+            NativeProcesses.Kill(-Id);
+        await Ended;
+    }
+
+    /// <summary>The broker has a PID namespace, so the kernel kills every app when it ends. A shell is the first
+    /// process there, because in that place .NET would reap the children for which the broker waits.</summary>
+    static string[] Namespaces(SandboxSettings settings) => !settings.IsIsolated ? [] :
+    [
+        settings.RequireProgram("unshare"), .. Environment.IsPrivilegedProcess ? [] : (string[])["--map-root-user"],
+        "--pid", "--kill-child", "--mount-proc", .. ProcessSpec.Shell("\"$@\"; exit"), "quil-broker",
+    ];
+
+    async Task<string> WaitAsync(Stream errors)
+    {
+        using var reader = new StreamReader(errors);
+        var said = await reader.ReadLineAsync();
+        await errors.CopyToAsync(Stream.Null);
+        _channel.Dispose();
+        var code = await Blocking.RunAsync(() => NativeProcesses.Wait(Id));
+        return said ?? $"exit code {code}";
+    }
+}

@@ -1,0 +1,85 @@
+using System.Runtime.Versioning;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The folder, archives and cgroup of one sandbox, and the plan to start it. Creating and disposing it block.
+/// </summary>
+sealed class PreparedSandbox : IDisposable
+{
+    readonly string _id = $"{Guid.NewGuid():N}"[..12];
+    readonly List<IDisposable> _archives = [];
+    readonly SandboxSettings _settings;
+
+    [SupportedOSPlatform("linux")]
+    public PreparedSandbox(
+        SandboxSettings settings, ProcessSpec spec, ArchiveCache cache, MachineRuntimes runtimes, OutboundRules rules)
+    {
+        RequireValid(spec);
+        (_settings, Spec, Names, Ports) = (settings, spec, new(rules, spec.Outbound), new(settings.IsIsolated));
+        try
+        {
+            _archives.AddRange(spec.Archives.Select(cache.Use));
+            var folder = new SandboxFolder(Path.Join(ParentFolder(settings), _id), spec,
+                [.. spec.Archives.Distinct().Select(cache.PathOf)], runtimes, Owner);
+            var plan = settings.IsIsolated
+                ? new BubblewrapPlan(settings, folder, runtimes).Build(Names.InterfaceAddresses)
+                : new UnsandboxedPlan(settings, folder, port => Ports[port].Port).Build();
+            Plan = CgroupOf(settings, _id)?.Apply(plan) ?? plan;
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public ProcessSpec Spec { get; }
+
+    public LaunchPlan Plan { get; }
+
+    public OutboundNames Names { get; }
+
+    public PortMap Ports { get; }
+
+    public int? Owner => _settings.Owner;
+
+    public bool RanOutOfMemory => CgroupOf(_settings, _id) is { RanOutOfMemory: true };
+
+    /// <summary>Deletes what the sandboxes of a killed node have left.</summary>
+    public static void DeleteAll(SandboxSettings settings)
+    {
+        foreach (var folder in Directory.CreateDirectory(ParentFolder(settings)).GetDirectories())
+            Delete(settings, folder.Name);
+    }
+
+    public void Dispose()
+    {
+        _archives.ForEach(archive => archive.Dispose());
+        Delete(_settings, _id);
+    }
+
+    /// <summary>A null character would end a value early, and turn its rest into options of bubblewrap.</summary>
+    static void RequireValid(ProcessSpec spec)
+    {
+        if (spec.Command.Count == 0 || spec.Command.Append(spec.WorkingDirectory ?? "").Any(HasNull))
+            throw new Refusal(Refusal.Invalid, "the command is empty, or contains a null character");
+        foreach (var (name, value) in spec.Environment)
+        {
+            if (name == "" || name.Contains('=') || HasNull(name + value))
+                throw new Refusal(Refusal.Invalid, $"the variable '{name}' has an invalid name, or a null character");
+        }
+
+        static bool HasNull(string text) => text.Contains('\0');
+    }
+
+    static string ParentFolder(SandboxSettings settings) => Path.GetFullPath(Path.Join(settings.Folder, "running"));
+
+    static Cgroup? CgroupOf(SandboxSettings settings, string id)
+        => settings.Cgroup is { } parent ? new(parent, id) : null;
+
+    static void Delete(SandboxSettings settings, string id)
+    {
+        CgroupOf(settings, id)?.Delete();
+        FileTree.Delete(Path.Join(ParentFolder(settings), id));
+    }
+}

@@ -1,0 +1,169 @@
+using System.Runtime.Versioning;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Runs a node's process apps. It starts nothing and touches no file before its first use.</summary>
+/// <param name="outbound">Null if the sandboxes have no way out.</param>
+[SupportedOSPlatform("linux")]
+sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound = null)
+    : IProcessSandbox, IAsyncDisposable
+{
+    const string NamespaceRemedy = "it needs user namespaces: on Ubuntu, run `sysctl "
+        + "kernel.apparmor_restrict_unprivileged_userns=0`; in Docker, use --privileged; or set "
+        + "quil.apps.sandbox = off to run apps with all the rights of the node";
+
+    static readonly TimeSpan EvictionInterval = TimeSpan.FromMinutes(10), StopTimeMax = TimeSpan.FromSeconds(5);
+
+    readonly Lock _gate = new();
+    readonly List<SandboxedProcess> _processes = [];
+    Task<ArchiveCache>? _cache;
+    Task<MachineRuntimes>? _finding;
+    Task? _trial;
+    MachineRuntimes? _runtimes;
+    BrokerProcess? _broker;
+    Timer? _evictions;
+    bool _isDisposed;
+
+    /// <summary>The process group of the broker, once that has been started.</summary>
+    public int? BrokerId => _broker?.Id;
+
+    public async Task<ProcessSupport> SupportAsync(CancellationToken cancel)
+    {
+        var runtimes = await RuntimesAsync().WaitAsync(cancel);
+        var support = new ProcessSupport(null, MachineRuntimes.Platform, runtimes.Installed, settings.IsIsolated);
+        try
+        {
+            await Shared(ref _trial, TrialAsync).WaitAsync(cancel);
+            return support;
+        }
+        catch (Refusal refusal)
+        {
+            return support with { Problem = refusal.Message };
+        }
+    }
+
+    public async Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+        => await (await CacheAsync().WaitAsync(cancel)).UnpackAsync(archive, source, cancel);
+
+    public async Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel)
+    {
+        var process = await LaunchAsync(spec, cancel);
+        try
+        {
+            await process.Started.WaitAsync(cancel);
+            return process;
+        }
+        catch
+        {
+            await process.DisposeAsync();
+            throw;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        lock (_gate)
+            _isDisposed = true;
+        _processes.ForEach(process => process.Kill());
+        await Task.WhenAll(_processes.Select(process => process.Removed)).WaitAsync(StopTimeMax)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_evictions is not null)
+            await _evictions.DisposeAsync();
+        if (_broker is not null)
+            await _broker.DisposeAsync();
+    }
+
+    static async Task<T> SetUpAsync<T>(Func<T> work)
+    {
+        try
+        {
+            return await Blocking.RunAsync(work);
+        }
+        catch (Exception fault) when (FileTree.IsFileError(fault))
+        {
+            throw new Refusal(Refusal.Unavailable, $"cannot set up a sandbox: {fault.Message}");
+        }
+    }
+
+    static void Evict(ArchiveCache cache)
+    {
+        try
+        {
+            cache.Evict();
+        }
+        catch (Exception fault) when (FileTree.IsFileError(fault))
+        {
+            // The next deploy evicts too, and reports it.
+        }
+    }
+
+    /// <summary>One task serves all callers. After a failure, the next caller starts it again.</summary>
+    TTask Shared<TTask>(ref TTask? task, Func<TTask> start) where TTask : Task
+    {
+        lock (_gate)
+            return task is null or { IsFaulted: true } ? task = start() : task;
+    }
+
+    Task<MachineRuntimes> RuntimesAsync()
+    {
+        lock (_gate)
+        {
+            if (_runtimes is { IsCurrent: false })
+                (_runtimes, _finding) = (null, null);
+            return Shared(ref _finding, () => Task.Run(
+                async () => _runtimes = await MachineRuntimes.FindAsync(settings.SearchPath, CancellationToken.None)));
+        }
+    }
+
+    Task<ArchiveCache> CacheAsync() => Shared(ref _cache, () => SetUpAsync(() =>
+    {
+        Directory.CreateDirectory(settings.Folder, FileTree.OwnerOnly);
+        PreparedSandbox.DeleteAll(settings);
+        var cache = new ArchiveCache(Path.Join(settings.Folder, "archives"), settings.Owner, TimeProvider.System);
+        lock (_gate)
+            _evictions = _isDisposed ? null : new(_ => Evict(cache), null, EvictionInterval, EvictionInterval);
+        return cache;
+    }));
+
+    /// <summary>Kernels, containers and security modules forbid namespaces in many ways, so only a trial tells.
+    /// </summary>
+    async Task TrialAsync()
+    {
+        string? said = null;
+        var spec = new ProcessSpec([], ProcessSpec.Shell(":")) { OnOutput = line => said ??= line };
+        await using var process = await LaunchAsync(spec, CancellationToken.None);
+        if (await process.Exited is { IsSuccess: false } exit)
+        {
+            throw new Refusal(Refusal.Unavailable, $"the sandbox does not work: {said ?? $"a trial {exit.Message}"}"
+                + (settings.IsIsolated ? $"; {NamespaceRemedy}" : ""));
+        }
+    }
+
+    async Task<SandboxedProcess> LaunchAsync(ProcessSpec spec, CancellationToken cancel)
+    {
+        var (cache, runtimes) = (await CacheAsync().WaitAsync(cancel), await RuntimesAsync().WaitAsync(cancel));
+        return await SetUpAsync(() => Launch(new(settings, spec, cache, runtimes, outbound?.Rules ?? new([]))));
+    }
+
+    SandboxedProcess Launch(PreparedSandbox sandbox)
+    {
+        try
+        {
+            lock (_gate)
+            {
+                if (_isDisposed)
+                    throw new Refusal(Refusal.Unavailable, "the node is stopping");
+                if (_broker is null or { Ended.IsCompleted: true })
+                    _broker = new(settings);
+                _processes.RemoveAll(process => process.Removed.IsCompleted);
+                _processes.Add(new(_broker, sandbox, outbound));
+                return _processes[^1];
+            }
+        }
+        catch
+        {
+            sandbox.Dispose();
+            throw;
+        }
+    }
+}

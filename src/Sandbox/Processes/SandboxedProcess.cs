@@ -1,0 +1,136 @@
+using System.Net.Sockets;
+
+namespace QuilActors.Sandbox;
+
+/// <inheritdoc cref="ISandboxedProcess"/>
+sealed class SandboxedProcess : ISandboxedProcess
+{
+    static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
+
+    readonly Dictionary<int, Socket> _listeners = [];
+
+    // Not disposed, because a process may be killed again after its end. It has no timer to release.
+    readonly CancellationTokenSource _killed = new();
+    readonly PreparedSandbox _sandbox;
+    readonly StandardStreams _streams;
+    readonly BrokerClient _broker;
+    readonly OutboundRelay? _relay;
+
+    /// <summary>Starts the command, and takes over the prepared sandbox.</summary>
+    public SandboxedProcess(BrokerProcess broker, PreparedSandbox sandbox, OutboundAccess? outbound)
+    {
+        _sandbox = sandbox;
+        _streams = new(sandbox.Spec, sandbox.Owner);
+        _broker = new(broker, sandbox.Plan, _streams);
+        if (outbound is not null && sandbox.Plan.IsIsolated)
+            _relay = new(_broker, sandbox.Names, outbound, sandbox.Spec, _streams.Note);
+        Started = StartAsync();
+        Exited = WaitAsync();
+        Removed = RemoveAsync();
+    }
+
+    /// <summary>Fails with a <see cref="Refusal"/> if the sandbox could not be set up.</summary>
+    public Task Started { get; }
+
+    public Task<ProcessExit> Exited { get; }
+
+    /// <summary>Completes when its files are deleted too.</summary>
+    public Task Removed { get; }
+
+    public SandboxUsage Usage => _broker.Usage;
+
+    public async Task<Stream?> ConnectAsync(int port, CancellationToken cancel)
+    {
+        Socket? socket = null;
+        try
+        {
+            socket = await _broker.SocketAsync(BrokerVerb.TcpSocket, cancel);
+            await socket.ConnectAsync(_sandbox.Ports[port], cancel);
+            return StreamOf(socket);
+        }
+        catch (Exception fault) when (fault is SocketException or OperationCanceledException)
+        {
+            socket?.Dispose();
+            cancel.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    public async Task<Stream?> AcceptAsync(int port, CancellationToken cancel)
+    {
+        while (true)
+        {
+            try
+            {
+                return StreamOf(await _listeners[port].AcceptAsync(cancel));
+            }
+            catch (Exception fault) when (fault is SocketException or ObjectDisposedException)
+            {
+                if (_broker.Exited.IsCompleted)
+                    return null;
+                await Task.Delay(AcceptPause, cancel);
+            }
+        }
+    }
+
+    public void DrainOutput() => _streams.Drain();
+
+    public void Terminate() => _broker.Tell(BrokerVerb.Terminate);
+
+    public void Kill()
+    {
+        _killed.Cancel();
+        _broker.Tell(BrokerVerb.Kill);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Kill();
+        await Exited;
+    }
+
+    static NetworkStream StreamOf(Socket socket)
+    {
+        socket.NoDelay = true;
+        return new(socket, ownsSocket: true);
+    }
+
+    async Task StartAsync()
+    {
+        try
+        {
+            foreach (var port in _sandbox.Spec.Listeners)
+                _listeners[port] = await _broker.ListenAsync(_sandbox.Ports[port], _killed.Token);
+            if (_relay is not null)
+                await _relay.StartAsync(_killed.Token);
+            if (await _broker.TryStartAsync())
+                return;
+        }
+        catch (SocketException fault)
+        {
+            Kill();
+            if (await _broker.Exited is { Cause: ExitCause.Stopped })
+                throw new Refusal(Refusal.Unavailable, $"cannot listen inside the sandbox: {fault.Message}");
+        }
+        throw new Refusal(Refusal.Unavailable, $"the process {(await _broker.Exited).Message}");
+    }
+
+    async Task<ProcessExit> WaitAsync()
+    {
+        await Task.WhenAll(Started, _streams.RunAsync(_broker.Exited, _killed.Token))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var exit = await _broker.Exited;
+        _streams.Dispose();
+        foreach (var listener in _listeners.Values)
+            listener.Dispose();
+        return _sandbox.RanOutOfMemory ? _sandbox.Plan.Exceeded(ExitCause.MemoryLimit, exit.Code) : exit;
+    }
+
+    async Task RemoveAsync()
+    {
+        await Exited;
+        await Blocking.RunAsync(_sandbox.Dispose);
+        if (_relay is not null)
+            await _relay.DisposeAsync();
+    }
+}

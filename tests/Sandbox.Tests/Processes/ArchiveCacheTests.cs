@@ -1,0 +1,115 @@
+using System.IO.Compression;
+
+namespace QuilActors.Sandbox.Tests;
+
+public sealed class ArchiveCacheTests : IDisposable
+{
+    readonly string _folder = Directory.CreateTempSubdirectory("quil-archives-").FullName;
+    readonly Clock _clock = new();
+
+    ArchiveCache Cache => field ??= Open();
+
+    public void Dispose() => FileTree.Delete(_folder);
+
+    [LinuxFact]
+    public async Task Links_and_permissions_are_kept_but_not_the_set_user_bit_or_a_zero_time()
+    {
+        var root = await UnpackAsync(TestArchive.Tar("./", "./bin/a=1", "b => bin/a", "db -> /data/app.db").Gzip());
+        Assert.Equal("1", File.ReadAllText($"{root}/b"));
+        Assert.Equal("/data/app.db", new FileInfo($"{root}/db").LinkTarget);
+        Assert.Equal(ArchiveEntry.Executable, File.GetUnixFileMode($"{root}/bin/a"));
+        Assert.NotEqual(DateTime.UnixEpoch, File.GetLastWriteTimeUtc($"{root}/bin/a"));
+    }
+
+    [LinuxFact]
+    public async Task A_zip_has_links_and_may_come_from_Windows()
+    {
+        var bytes = new MemoryStream();
+        using (var zip = new ZipArchive(bytes, ZipArchiveMode.Create))
+        {
+            zip.CreateEntry(@"bin\start").ExternalAttributes = 0;
+            var link = zip.CreateEntry("bootstrap");
+            link.ExternalAttributes = 0xA1FF << 16;
+            using var target = link.Open();
+            target.Write("bin/start"u8);
+        }
+        var root = await UnpackAsync(new(bytes.ToArray()));
+        Assert.Equal("bin/start", new FileInfo($"{root}/bootstrap").LinkTarget);
+        Assert.Equal(ArchiveEntry.Executable, File.GetUnixFileMode($"{root}/bin/start"));
+    }
+
+    [LinuxFact]
+    public async Task An_invalid_archive_is_refused_and_writes_nothing()
+    {
+        var outside = $"{_folder}/outside";
+        File.WriteAllText(outside, "kept");
+        TestArchive[] invalid =
+        [
+            TestArchive.Tar("../../../../outside=x"),
+            TestArchive.Tar($"up -> {_folder}", "up/outside=x"),
+            TestArchive.Tar($"up -> {_folder}/new", "up/"),
+            TestArchive.Tar("up/", $"up -> {_folder}", "up/outside=x"),
+            TestArchive.Tar($"up -> {_folder}", "stolen => up/outside"),
+            TestArchive.Tar($". -> {_folder}"),
+            new(TestArchive.Tar("cut=" + new string('x', 2_000)).Bytes[..1_000]),
+            new([.. "no archive"u8]),
+        ];
+        foreach (var archive in invalid)
+        {
+            var refusal = await Assert.ThrowsAsync<Refusal>(() => UnpackAsync(archive));
+            Assert.True(refusal.Code == IProcessSandbox.InvalidArchive, refusal.Message);
+        }
+        Assert.Equal([outside], Directory.GetFiles(_folder, "*", SearchOption.AllDirectories));
+        await UnpackAsync(TestArchive.Tar($"replaced -> {outside}", "replaced=x"));
+        Assert.Equal("kept", File.ReadAllText(outside));
+    }
+
+    [LinuxFact]
+    public async Task An_archive_is_read_once_until_the_machine_restarts()
+    {
+        var archive = TestArchive.Tar("a=1");
+        var roots = await Task.WhenAll(UnpackAsync(archive), UnpackAsync(archive));
+        await Open().UnpackAsync(archive.File, archive, default);
+        Assert.Equal(1, archive.Reads);
+
+        Directory.Move(Path.GetDirectoryName(roots[0])!, $"{_folder}/cache/earlier-boot");
+        await Open().UnpackAsync(archive.File, archive, default);
+        Assert.Equal(2, archive.Reads);
+        Assert.Single(Directory.GetDirectories($"{_folder}/cache"));
+    }
+
+    [LinuxFact]
+    public async Task Only_unused_archives_are_evicted()
+    {
+        TestArchive used = TestArchive.Tar("a=1"), unused = TestArchive.Tar("a=2"), large = TestArchive.Tar("a=3");
+        string[] roots = [await UnpackAsync(used), await UnpackAsync(unused)];
+        using var running = Cache.Use(used.Hash);
+        _clock.Now += ArchiveCache.IdleMax;
+        roots = [.. roots, await UnpackAsync(large)];
+        using (var sparse = File.OpenWrite($"{roots[2]}/a"))
+            sparse.SetLength(ArchiveCache.IdleBytesMax + 1);
+        Cache.Evict();
+        Assert.Equal([true, false, true], roots.Select(Directory.Exists));
+
+        _clock.Now += ArchiveCache.IdleMin;
+        Cache.Evict();
+        Assert.Equal([true, false, false], roots.Select(Directory.Exists));
+    }
+
+    ArchiveCache Open() => new($"{_folder}/cache", owner: null, _clock);
+
+    async Task<string> UnpackAsync(TestArchive archive)
+    {
+        await Cache.UnpackAsync(archive.File, archive, default);
+        return Cache.PathOf(archive.Hash);
+    }
+
+    sealed class Clock : TimeProvider
+    {
+        public TimeSpan Now { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Now.Ticks;
+    }
+}

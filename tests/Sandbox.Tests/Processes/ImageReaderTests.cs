@@ -1,0 +1,121 @@
+using System.Text.Json;
+using QuilActors.Cli.Tests.Os;
+using QuilActors.Tests.Shared;
+using static QuilActors.Sandbox.Tests.TestArchive;
+
+namespace QuilActors.Sandbox.Tests;
+
+public sealed class ImageReaderTests : IDisposable
+{
+    readonly string _folder = Directory.CreateTempSubdirectory("quil-image-").FullName;
+
+    public void Dispose() => FileTree.Delete(_folder);
+
+    [Theory]
+    [InlineData("a=1,d/b=2,e=3", ".wh.a=,.wh.d=,x/.wh.y=", "e=3")]
+    [InlineData("d/old=1,d/sub/old=2", "d/sub/,d/sub/new=3,d/.wh..wh..opq=", "d/,d/sub/,d/sub/new=3")]
+    [InlineData("a=1", "a=2,.wh.a=", "a=2")]
+    [InlineData("a=1,d/b=2", "a/,d=3", "a/,d=3")]
+    [InlineData("a=1,b => a,c => a", "a=2", "a=2,b=1,c => b")]
+    [InlineData("lib -> /usr,usr/a=1", "lib/b=2,lib/.wh.a=", "lib -> /usr,usr/,usr/b=2")]
+    [InlineData("lib -> usr,usr/a=1", "lib/,lib/.wh..wh..opq=", "lib/,usr/,usr/a=1")]
+    [InlineData("up -> ../../..", "up/a=1", "a=1,up -> ../../..")]
+    public void A_layer_changes_those_below_it(string lower, string upper, string result)
+    {
+        WriteIndex(Image("amd64", Tar(lower.Split(',')), Tar(upper.Split(','))));
+        Assert.Equal(result.Split(','), Flatten(_folder).Files.List());
+    }
+
+    [Theory]
+    [InlineData("../a=1", "leaves its folder")]
+    [InlineData("loop -> loop,loop/a=1", "not a directory")]
+    [InlineData("a => missing", "names no file")]
+    public void An_invalid_layer_is_refused(string layer, string reason)
+    {
+        WriteIndex(Image("amd64", Tar(layer.Split(','))));
+        AssertRefused(reason);
+    }
+
+    [Fact]
+    public void Every_blob_is_verified()
+    {
+        WriteIndex(Image("amd64", Tar("a=1")));
+        var blobs = Directory.GetFiles($"{_folder}/blobs/sha256");
+        Assert.Equal(3, blobs.Length);
+        foreach (var blob in blobs)
+        {
+            var content = File.ReadAllBytes(blob);
+            File.AppendAllText(blob, " ");
+            AssertRefused("does not match its digest");
+            File.Delete(blob);
+            AssertRefused("is missing");
+            File.WriteAllBytes(blob, content);
+        }
+    }
+
+    [Fact]
+    public void Of_several_images_only_the_one_for_this_processor_is_taken()
+    {
+        AssertRefused("docker save");
+        object[] manifests = [Image("amd64", Tar("a=x64")), Image("arm64", Tar("a=arm64")), new { digest = "a:0" }];
+        WriteIndex(Json(new { manifests }));
+        Assert.Equal([$"a={MachineRuntimes.Platform.Split('-')[1]}"], Flatten(_folder).Files.List());
+        WriteIndex(Image("amd64", Tar("a=1")), Image("amd64", Tar("a=2")));
+        AssertRefused("holds 2 images");
+    }
+
+    [ClientFact("type umoci skopeo zstd"), Trait("speed", "slow")]
+    public async Task Every_format_of_skopeo_gives_the_files_that_umoci_unpacks()
+    {
+        await Tool.RunAsync("sh", "-ec", $$"""
+            cd {{_folder}}; umoci init --layout oci; umoci new --image oci:v
+            umoci unpack --rootless --image oci:v b
+            layer() { (cd b/rootfs; eval "$1"); umoci repack --refresh-bundle --image oci:v b; }
+            layer 'mkdir srv gone; echo 1 > srv/a; ln srv/a b; ln -s /srv/a c; touch gone/x é$(seq -s- 60)'
+            layer 'rm -r gone b; echo 2 > srv/d'
+            umoci config --image oci:v --config.entrypoint run --config.cmd 'a b' --config.env A=b=c \
+                --config.workingdir /srv --config.exposedports 3000/tcp --config.exposedports 53/udp
+            copy='skopeo --insecure-policy copy -q'
+            $copy oci:oci:v docker-archive:docker.tar:app:v; gzip -k docker.tar
+            $copy oci:oci:v oci-archive:oci.tar
+            $copy --dest-compress-format zstd docker-archive:docker.tar oci:zstd:v
+            """);
+        var (files, config) = Flatten($"{_folder}/oci");
+        Assert.Equal(("run", "a b", "b=c", "/srv", 3000), (config.Entrypoint.Single(), config.Cmd.Single(),
+            config.Environment["A"], config.WorkingDirectory, config.Port));
+        foreach (var name in (string[])["docker.tar", "docker.tar.gz", "oci.tar", "zstd"])
+            Assert.Equal(files.Hash, Flatten($"{_folder}/{name}").Files.Hash);
+        File.WriteAllBytes($"{_folder}/ours.tar", files.Bytes);
+        await Tool.RunAsync("sh", "-ec", $"cd {_folder}; umoci unpack --rootless --image oci:v theirs; "
+            + "mkdir ours; tar xf ours.tar -C ours; diff -r --no-dereference ours theirs/rootfs");
+    }
+
+    static (TestArchive Files, ImageConfig Config) Flatten(string source)
+    {
+        var tar = new MemoryStream();
+        var config = ImageReader.Flatten(source, tar, default);
+        return (new(tar.ToArray()), config);
+    }
+
+    void AssertRefused(string reason)
+        => Assert.Contains(reason, Assert.Throws<Refusal>(() => Flatten(_folder)).Message);
+
+    void WriteIndex(params object[] manifests)
+        => File.WriteAllText($"{_folder}/index.json", JsonSerializer.Serialize(new { manifests }));
+
+    object Image(string architecture, params TestArchive[] layers)
+    {
+        var rootfs = new { diff_ids = layers.Select(layer => $"sha256:{layer.Hash}") };
+        var config = Json(new { os = "linux", architecture, rootfs });
+        return Json(new { config, layers = layers.Select(layer => Blob(layer.Gzip())) });
+    }
+
+    object Json(object document) => Blob(new(JsonSerializer.SerializeToUtf8Bytes(document)));
+
+    object Blob(TestArchive content)
+    {
+        Directory.CreateDirectory($"{_folder}/blobs/sha256");
+        File.WriteAllBytes($"{_folder}/blobs/sha256/{content.Hash}", content.Bytes);
+        return new { digest = $"sha256:{content.Hash}" };
+    }
+}

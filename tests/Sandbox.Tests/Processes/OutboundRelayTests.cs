@@ -1,0 +1,91 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using static QuilActors.Sandbox.Tests.TestSandbox;
+
+namespace QuilActors.Sandbox.Tests;
+
+[Trait("speed", "slow")]
+public sealed class OutboundRelayTests
+{
+    // Sends its host's name, closes that direction, and prints the answer.
+    const string Client = """
+        import socket, sys
+        for host, port in (target.rsplit(":", 1) for target in sys.argv[1:]):
+            try:
+                with socket.create_connection((host, port)) as link:
+                    link.sendall(host.encode()); link.shutdown(socket.SHUT_WR); print(link.makefile().read())
+            except OSError:
+                print("failed", host)
+        """;
+
+    [SandboxFact]
+    public async Task Only_what_both_lists_allow_is_relayed_and_each_connection_is_wrapped()
+    {
+        string[] both = ["https://*.example", "tcp://127.0.0.9:443", "tcp://localhost:5432", "tcp://127.0.0.1:5432",
+            "tcp://private.test:1", "tcp://127.0.0.1:8601"];
+        var (network, wrapped) = (new EchoNetwork(), 0);
+        var rules = new OutboundRules([.. both.Select(entry => OutboundOrigin.Parse(entry)!)])
+        {
+            IsAdminPort = (_, port) => port == 8601,
+        };
+        await using var box = new TestSandbox { Outbound = new(rules, network) };
+        var spec = Shell("python3 client.py api.example:443 localhost:5432 api.example:80 other.test:443 "
+            + "wanted.test:443 private.test:1 127.0.0.1:8601");
+
+        var lines = await box.RunAsync(
+            spec with { Outbound = [.. both, "https://wanted.test"], WrapOutbound = Count },
+            TestArchive.Tar($"client.py={Client}"));
+
+        var byRefusal = lines.ToLookup(line => line.StartsWith("OutboundDenied: ", StringComparison.Ordinal));
+        Assert.Equal(["API.EXAMPLE", "LOCALHOST", "failed api.example", "failed other.test", "failed wanted.test",
+            "failed private.test", "failed 127.0.0.1"], byRefusal[false]);
+        Assert.Matches("other.test are not allowed; app.conf.*operator must add \"https://wanted.test\""
+            + ".*private.test has no public address.*admin port", string.Concat(byRefusal[true]));
+        Assert.Equal(["127.0.0.9:443", "127.0.0.1:5432"], network.Targets);
+        Assert.Equal(2, wrapped);
+
+        Stream Count(Stream stream)
+        {
+            Interlocked.Increment(ref wrapped);
+            return stream;
+        }
+    }
+
+    [SandboxFact]
+    public async Task An_allowed_address_exists_inside_the_sandbox()
+    {
+        const string entry = "tcp://192.0.2.5:5432";
+        var rules = new OutboundRules([OutboundOrigin.Parse(entry)!]);
+        await using var box = new TestSandbox { Outbound = new(rules, new EchoNetwork()) };
+        var spec = Shell("python3 -c 'import socket; socket.socket().bind((\"192.0.2.5\", 5432))' 2>&1 | tail -1");
+        Assert.Contains("already in use", Assert.Single(await box.RunAsync(spec with { Outbound = [entry] })));
+    }
+
+    /// <summary>Whatever the address, it connects to a local server that answers in upper case.</summary>
+    sealed class EchoNetwork : IOutboundNetwork
+    {
+        public ConcurrentQueue<string> Targets { get; } = [];
+
+        public Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel)
+            => Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.9")]);
+
+        public async Task<Stream> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancel)
+        {
+            Targets.Enqueue($"{addresses.Single()}:{port}");
+            using var server = new TcpListener(IPAddress.Loopback, 0);
+            server.Start();
+            var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await client.ConnectAsync(server.LocalEndpoint, cancel);
+            _ = AnswerAsync(await server.AcceptSocketAsync(cancel));
+            return new NetworkStream(client, ownsSocket: true);
+        }
+
+        static async Task AnswerAsync(Socket socket)
+        {
+            using var reader = new StreamReader(new NetworkStream(socket, ownsSocket: true));
+            await socket.SendAsync(Encoding.UTF8.GetBytes((await reader.ReadToEndAsync()).ToUpperInvariant()));
+        }
+    }
+}
