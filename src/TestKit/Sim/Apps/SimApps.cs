@@ -17,6 +17,8 @@ sealed class SimApps
     /// <summary>By the name of the app.</summary>
     public Dictionary<string, SimHandler> Handlers { get; } = [];
 
+    public SimProcesses Processes { get; } = new();
+
     public SlotLimits Slots { get; init; } = new();
 
     /// <summary>The virtual time before a handler starts.</summary>
@@ -40,6 +42,7 @@ sealed class SimApps
         return new(new SimGuestRunner(this, context.Node, context.System), new SimBindings(os, objects), objects)
         {
             Slots = Slots,
+            Processes = new(Processes.PortsOf(context, os)),
         };
     }
 }

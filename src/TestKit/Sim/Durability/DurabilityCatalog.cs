@@ -12,6 +12,8 @@ static class DurabilityCatalog
     public const int DeleteAfterSeconds = 20;
 
     const string Chat = "chat", AppActors = "actors", Triggers = "triggers", Jobs = "jobs";
+    const string ProcessRequests = "process-requests", ProcessChanges = "process-changes",
+        ProcessKills = "process-kills";
     const string NobodyIsKicked = "nobody-is-kicked";
 
     static readonly (string Kind, Action<ScenarioRun, WorkloadSettings> Add)[] Workloads =
@@ -36,6 +38,9 @@ static class DurabilityCatalog
         (Jobs, (run, settings) => run.Part(_ => new JobWorkload(Cluster.Of(run), Apps(run))).Add(settings)),
         ("redeploys", (run, settings) => Apps(run).AddRedeploys(settings)),
         ("bad-deploys", (run, settings) => Apps(run).AddBadDeploys(settings)),
+        (ProcessRequests, (run, settings) => Processes(run).AddRequests(settings)),
+        (ProcessChanges, (run, settings) => Processes(run).AddChanges(settings)),
+        (ProcessKills, (run, settings) => Processes(run).AddKills(settings)),
         ("crashes", Incident(incidents => incidents.CrashAsync())),
         ("partitions", Incident(incidents => incidents.PartitionAsync())),
         ("wiped-disks", Incident(incidents => incidents.WipeAsync())),
@@ -67,6 +72,7 @@ static class DurabilityCatalog
         ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder, RecordWorkloads.Survive,
         GraphWorkloads.SumKept, GraphWorkloads.BookedOnce, GraphWorkloads.Survive,
         AccountIncidents.Restorable, StaleCopy.Stops,
+        ProcessWorkload.ReleaseOnce, ProcessWorkload.NoFailedBuild, ProcessWorkload.NoFailedRequest,
     ];
 
     static readonly string[] HitNames =
@@ -79,6 +85,8 @@ static class DurabilityCatalog
         ActorWorkload.RanAgain, TriggerWorkload.MessageHandled, TriggerWorkload.UploadHandled, TriggerWorkload.Retried,
         JobWorkload.Succeeded, AppDeployments.Redeployed, MqttSessionWorkload.Delivered,
         AppDeployments.Redriven, AppDeployments.AlarmFailed,
+        ProcessWorkload.Served, ProcessWorkload.Woken, ProcessWorkload.Killed, ProcessWorkload.RolledOut,
+        ProcessWorkload.Rejected, ProcessWorkload.Interrupted,
         GraphWorkloads.Transferred, GraphWorkloads.Booked, GraphWorkloads.Refused, GraphClient.Retried,
         GraphClient.Overlaid,
         SimLsmStore.Flushed, SimLsmStore.Merged, SimLsmStore.Reopened,
@@ -123,7 +131,8 @@ static class DurabilityCatalog
                 HasServices = true,
                 Holders = MarketFaults.AreIn(run.Scenario) ? 0 : settings.Holders,
                 Talks = run.Scenario.Workload.Any(workload => workload.Kind == Chat),
-                Apps = run.Scenario.Workload.Any(one => one.Kind is AppActors or Triggers or Jobs) ? Code(run) : null,
+                Apps = run.Scenario.Workload.Any(one => one.Kind is AppActors or Triggers or Jobs
+                    or ProcessRequests or ProcessChanges or ProcessKills) ? Code(run) : null,
                 FlushBytes = 8 << 10,
                 Dials = int.MaxValue,
                 ShardBits = 1,
@@ -166,6 +175,9 @@ static class DurabilityCatalog
     static SimApps Code(ScenarioRun run) => run.Part(_ => new SimApps());
 
     static AppDeployments Apps(ScenarioRun run) => run.Part(_ => new AppDeployments(Cluster.Of(run), Code(run)));
+
+    static ProcessWorkload Processes(ScenarioRun run)
+        => run.Part(_ => new ProcessWorkload(Cluster.Of(run), Code(run).Processes));
 
     static ObjectWorkloads Objects(ScenarioRun run) => run.Part(_ => new ObjectWorkloads(Cluster.Of(run)));
 

@@ -1,0 +1,143 @@
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Apps;
+using QuilActors.Actors.Ports;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.TestKit.Sim.Apps;
+
+/// <summary>Stands in for a command of a process app, and returns its exit code.</summary>
+delegate Task<int> SimProgram(SimInstance process);
+
+/// <param name="Status">200, 502 if the request failed after it reached the app, or 503 if it never did.</param>
+/// <param name="Text">The response, or the cause of the failure.</param>
+sealed record SimResponse(int Status, string Text)
+{
+    public bool IsOk => Status == 200;
+}
+
+/// <summary>The sandboxes and the proxy of a simulated network. Placement, leases, rollouts, instances and routing are
+/// the production code.</summary>
+sealed class SimProcesses
+{
+    static readonly TimeSpan Hop = TimeSpan.FromMilliseconds(1), UnpackTime = TimeSpan.FromMilliseconds(100);
+
+    readonly Dictionary<SimNode, Machine> _machines = [];
+
+    /// <summary>By <see cref="SimInstance.Command"/>.</summary>
+    public Dictionary<string, SimProgram> Programs { get; } = [];
+
+    /// <summary>Every process so far, in the order of their starts.</summary>
+    public List<SimInstance> Started { get; } = [];
+
+    public IEnumerable<SimInstance> Running => Started.Where(process => process.IsRunning);
+
+    public Func<SimNode, ProcessSupport> SupportOf { get; set; } = _ => new(null, "linux-x64", []);
+
+    public long FreeMemory { get; set; } = long.MaxValue;
+
+    public ProcessPorts PortsOf(SimNodeContext context, Func<IActorRef> os)
+    {
+        var machine = _machines[context.Node] = new Machine(this, context, os);
+        return new(machine, machine, machine, () => FreeMemory);
+    }
+
+    /// <summary>Sends a request through a running node. The task never ends if that node dies.</summary>
+    public async Task<SimResponse> RequestAsync(SimNode node, string name, string request = "")
+    {
+        if (await _machines[node].ScopeAsync() is not { } scope || scope.Ports.Directory.Find(name) is not { } app)
+            return new(503, "the node does not know the app");
+        try
+        {
+            for (ProcessRoute? route = null; ;)
+            {
+                route = await scope.Router.RouteAsync(app, route, default);
+                if (await (route.Local is { } use ? ServeAsync(use, request)
+                    : ForwardAsync(_machines[node], route.Member, app, request)) is { } response)
+                    return response;
+            }
+        }
+        catch (Refusal refusal)
+        {
+            return new(503, refusal.Message);
+        }
+    }
+
+    static async Task<SimResponse?> ServeAsync(IInstanceUse use, string request)
+    {
+        using (use)
+        {
+            try
+            {
+                return use.Link is SimInstance { IsRunning: true } app
+                    ? new(200, await app.RespondAsync(request)) : null;
+            }
+            catch (IOException failure)
+            {
+                return new(502, failure.Message);
+            }
+        }
+    }
+
+    /// <returns>Null if the request did not reach the app.</returns>
+    async Task<SimResponse?> ForwardAsync(Machine from, Bytes32 member, DeployedApp app, string request)
+    {
+        await Asking.Delay(from.System, Hop);
+        var to = _machines.Values.FirstOrDefault(one => one.Key == member);
+        if (to is not { Node: { IsUp: true, Process: { } life } } || from.IsCutOff(to))
+            return null;
+        var answered = new TaskCompletionSource<SimResponse?>();
+        life.OnGone(() => Answer(new(502, $"{to.Node} has died")));
+        _ = ServeThereAsync();
+        return await answered.Task;
+
+        async Task ServeThereAsync()
+            => Answer((await to.ScopeAsync())?.Router.TryEnter(app) is { } use ? await ServeAsync(use, request) : null);
+
+        void Answer(SimResponse? response)
+        {
+            if (!answered.Task.IsCompleted)
+                from.System.Later(() => answered.TrySetResult(response));
+        }
+    }
+
+    /// <summary>The ports of one life of a node.</summary>
+    sealed class Machine(SimProcesses all, SimNodeContext context, Func<IActorRef> os)
+        : IProcessSandbox, IInstanceLinks, IAppArchives
+    {
+        public SimNode Node => context.Node;
+
+        public ActorSystem System { get; } = context.System;
+
+        /// <summary>The member's key, which is known once it has started a process.</summary>
+        public Bytes32? Key { get; private set; }
+
+        public bool IsCutOff(Machine other)
+            => context.World.Net.IsBlocked(Node, other.Node) || context.World.Net.IsBlocked(other.Node, Node);
+
+        public async Task<AppScope?> ScopeAsync()
+            => await Asking.Ask<object>(os(), new GetAppScope(), Deadlines.Files) as AppScope;
+
+        public Task<ProcessSupport> SupportAsync(CancellationToken cancel) => Task.FromResult(all.SupportOf(Node));
+
+        public Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+            => source.ReadAsync(archive, _ => Asking.Delay(System, UnpackTime), cancel);
+
+        public Task ReadAsync(AppFile file, Func<Stream, Task> read, CancellationToken cancel) => read(Stream.Null);
+
+        public async Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel)
+            => (await StartAsync(this, spec, AppProcess.DefaultPort, gate: null, cancel)).Process;
+
+        public async Task<IInstanceLink> StartAsync(
+            IProcessSandbox sandbox, ProcessSpec spec, int port, Func<Task>? gate, CancellationToken cancel)
+        {
+            Key ??= (await ScopeAsync())?.Self;
+            var process = new SimInstance(Node, System, spec, gate);
+            all.Started.Add(process);
+            _ = process.RunAsync(all.Programs[process.Command]);
+            return process;
+        }
+    }
+}
