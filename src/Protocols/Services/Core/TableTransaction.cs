@@ -71,9 +71,9 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     /// <summary>The leader's term, and the monotonic milliseconds since it was elected.</summary>
     public (long Term, long Elapsed) LeaderClock { get; init; }
 
-    public Func<TableMembers>? FindMembers { get; init; }
+    public Func<MemberReach>? FindMembers { get; init; }
 
-    public TableMembers Members => field ??= FindMembers?.Invoke() ?? new(0, []);
+    public MemberReach Members => field ??= FindMembers?.Invoke() ?? new(0, []);
 
     /// <summary>The chain level, which decides what may be written. Reading must not depend on it.</summary>
     public int Level { get; init; } = ChainLevel.Highest;

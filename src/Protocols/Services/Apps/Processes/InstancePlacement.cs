@@ -10,7 +10,7 @@ static class InstancePlacement
     static readonly TaggedHash Rank = new("qa/process/placement");
 
     /// <returns>Null if no member can take it now.</returns>
-    public static Bytes32? Choose(string app, ProcessPlan plan, AppInstance instance, TableMembers members)
+    public static Bytes32? Choose(string app, ProcessPlan plan, AppInstance instance, MemberReach members)
     {
         var declined = plan.Declines.Where(one => one.Generation == instance.Generation.Id).Select(one => one.Member);
         if (instance.SharesDatabase)

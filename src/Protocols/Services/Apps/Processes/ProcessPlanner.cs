@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="Live">The settings of the plan's live generation, if it has one.</param>
 /// <param name="Next">The settings of its rollout, if it has one.</param>
 sealed record PlanInputs(
-    string App, bool IsDisabled, AppProcess? Live, AppProcess? Next, TableMembers Members, long Now, Func<long> NewId);
+    string App, bool IsDisabled, AppProcess? Live, AppProcess? Next, MemberReach Members, long Now, Func<long> NewId);
 
 /// <summary>Reconciles a plan after any change: it adds, places, starts and retires instances, and advances the
 /// rollout. It depends only on the plan, so a new leader continues where the old one stopped.</summary>

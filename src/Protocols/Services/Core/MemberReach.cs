@@ -4,4 +4,4 @@ namespace QuilActors.Protocols.Services;
 
 /// <summary>The active members, as the table's leader sees them.</summary>
 /// <param name="Reachable">Those that have just answered the leader, including itself.</param>
-sealed record TableMembers(int Count, IReadOnlyList<Bytes32> Reachable);
+sealed record MemberReach(int Count, IReadOnlyList<Bytes32> Reachable);
