@@ -1,0 +1,45 @@
+using System.Buffers;
+using System.Text.Unicode;
+
+namespace QuilActors.Gateways.Http1;
+
+/// <summary>Sends the body of a request, each write at once.</summary>
+sealed class RequestStream(Stream connection, bool isChunked) : AsyncStream
+{
+    const int FramingBytesMax = 12;
+
+    /// <summary>Whether a write has failed.</summary>
+    public bool IsBroken { get; private set; }
+
+    public override bool CanRead => false;
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        => throw new NotSupportedException();
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        => buffer.IsEmpty ? default
+            : isChunked ? SendChunkAsync(buffer, cancellationToken) : SendAsync(buffer, cancellationToken);
+
+    public ValueTask EndAsync(CancellationToken cancel)
+        => isChunked && !IsBroken ? SendChunkAsync(default, cancel) : default;
+
+    async ValueTask SendChunkAsync(ReadOnlyMemory<byte> data, CancellationToken cancel)
+    {
+        using var chunk = MemoryPool<byte>.Shared.Rent(data.Length + FramingBytesMax);
+        Utf8.TryWrite(chunk.Memory.Span, $"{data.Length:x}\r\n{data.Span}\r\n", out var count);
+        await SendAsync(chunk.Memory[..count], cancel);
+    }
+
+    async ValueTask SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
+    {
+        try
+        {
+            await connection.WriteAsync(bytes, cancel);
+        }
+        catch
+        {
+            IsBroken = true;
+            throw;
+        }
+    }
+}
