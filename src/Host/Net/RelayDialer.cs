@@ -34,10 +34,15 @@ static class RelayDialer
     public static async Task<IPeerConnection> DialAsync(
         TcpTransport transport, Multiaddr relay, CancellationToken cancel)
     {
-        var outcome = new Outcome(cancel);
-        var attempt = transport.DialFor(relay.Peer == transport.Self ? transport.OwnRelay ?? relay : relay, outcome);
-        await using var stop = cancel.Register(() => transport.StopDial(attempt));
-        return await outcome.Connected.Task;
+        try
+        {
+            return await transport.DialAsync(
+                relay.Peer == transport.Self ? transport.OwnRelay ?? relay : relay, isDedicated: false, cancel);
+        }
+        catch (IOException failure)
+        {
+            throw new IOException($"cannot reach the relay: {failure.Message}", failure);
+        }
     }
 
     public static async Task<RelayMessage> AskAsync(RelayStream stream, RelayMessage request, CancellationToken cancel)
@@ -55,16 +60,5 @@ static class RelayDialer
     {
         await stream.Closed;
         link.Connection.Close("its circuit ended");
-    }
-
-    sealed class Outcome(CancellationToken cancel) : ITransportEvents
-    {
-        public TaskCompletionSource<IPeerConnection> Connected { get; }
-            = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public void OnConnection(IPeerConnection connection, long? attempt) => Connected.SetResult(connection);
-
-        public void OnDialFailed(long attempt, string reason) => Connected.SetException(new IOException(
-            $"cannot reach the relay: {(cancel.IsCancellationRequested ? "no connection in time" : reason)}"));
     }
 }

@@ -6,8 +6,9 @@ using QuilActors.Protocols.Transport;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>A hop or stop stream: one message each way, then the bytes of the circuit. It has one reader and one
-/// writer. Credit is returned only for bytes that were read, so the yamux window bounds its buffer. The sink's
+/// <summary>A libp2p stream that relays bytes: those of a circuit, after one message each way, or an app's. It has
+/// one reader and one writer.
+/// Credit is returned only for bytes that were read, so the yamux window bounds its buffer. The sink's
 /// callbacks hold the lock of the underlying connection, and therefore never run a waiter inline.</summary>
 sealed class RelayStream(IPeerStream stream) : Stream, IStreamSink, IWire
 {

@@ -36,15 +36,15 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
 
     internal TcpConnection(
         TcpTransport transport, IWire wire, long id, Multiaddr remoteAddress, PeerDirection direction,
-        PeerId? expected, ReadOnlySpan<byte> ephemeral)
+        PeerId? expected, ReadOnlySpan<byte> ephemeral, bool dedicated)
     {
         _transport = transport;
         _wire = wire;
         Id = id;
         RemoteAddress = remoteAddress;
         Direction = direction;
-        _core = new Connection(
-            direction == PeerDirection.Outbound, transport.Identity, ephemeral, expected, this, transport.Now);
+        _core = new Connection(direction == PeerDirection.Outbound, transport.Identity, ephemeral, expected, this,
+            transport.Now, dedicated);
     }
 
     public long Id { get; }
@@ -62,6 +62,9 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
     public long Heard => Volatile.Read(ref _heard);
 
     internal Lock Gate { get; } = new();
+
+    /// <inheritdoc cref="Connection.IsDedicated"/>
+    internal bool IsDedicated => _core.IsDedicated;
 
     public void Start(IPeerConnectionEvents events)
     {

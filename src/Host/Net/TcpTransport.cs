@@ -68,6 +68,10 @@ public sealed class TcpTransport : ITransport
     /// <summary>The local address of this node's relay server, if it has one.</summary>
     internal Multiaddr? OwnRelay { get; set; }
 
+    /// <summary>Takes the inbound connections that are <see cref="Connection.IsDedicated"/>; null refuses them.
+    /// </summary>
+    internal Action<IPeerConnection>? OnDedicated { get; set; }
+
     public void Start(ITransportEvents events)
     {
         Invariant.Require(_events is null, "a transport is started once");
@@ -139,12 +143,15 @@ public sealed class TcpTransport : ITransport
         StartDial(address, attempt, _events!);
     }
 
-    /// <summary>Dials for these callbacks. Returns the attempt, which is negative, unlike the node's own.</summary>
-    internal long DialFor(Multiaddr address, ITransportEvents events)
+    /// <summary>Dials a connection that the node's peer manager never sees.</summary>
+    /// <exception cref="IOException">The dial has failed, or was cancelled.</exception>
+    internal async Task<IPeerConnection> DialAsync(Multiaddr address, bool isDedicated, CancellationToken cancel)
     {
-        var attempt = -Interlocked.Increment(ref _lastId);
-        StartDial(address, attempt, events);
-        return attempt;
+        // Negative, unlike the node's own.
+        var (attempt, outcome) = (-Interlocked.Increment(ref _lastId), new DialOutcome(cancel));
+        StartDial(address, attempt, outcome, isDedicated);
+        await using var stop = cancel.Register(() => StopDial(attempt));
+        return await outcome.Connected.Task;
     }
 
     /// <summary>Takes an inbound circuit, whose handshake must prove the source that the relay named.</summary>
@@ -156,12 +163,12 @@ public sealed class TcpTransport : ITransport
         return true;
     }
 
-    void StartDial(Multiaddr address, long attempt, ITransportEvents events)
+    void StartDial(Multiaddr address, long attempt, ITransportEvents events, bool isDedicated = false)
     {
         var stop = new CancellationTokenSource();
         lock (_gate)
             _dials.Add(attempt, stop);
-        Track(() => DialAsync(address, attempt, stop, events));
+        Track(() => DialAsync(address, attempt, stop, events, isDedicated));
     }
 
     public void StopDial(long attempt)
@@ -233,7 +240,8 @@ public sealed class TcpTransport : ITransport
         events.OnInboundFailed(connection.RemoteAddress, "too many handshakes");
     }
 
-    async Task DialAsync(Multiaddr address, long attempt, CancellationTokenSource stop, ITransportEvents events)
+    async Task DialAsync(
+        Multiaddr address, long attempt, CancellationTokenSource stop, ITransportEvents events, bool isDedicated)
     {
         using var owned = stop;
         IWire wire;
@@ -254,7 +262,7 @@ public sealed class TcpTransport : ITransport
             events.OnDialFailed(attempt, e is OperationCanceledException ? "no connection in time" : e.Message);
             return;
         }
-        var connection = NewConnection(wire, remote, PeerDirection.Outbound, address.Peer);
+        var connection = NewConnection(wire, remote, PeerDirection.Outbound, address.Peer, isDedicated);
         await using var stopping = stop.Token.Register(() => connection.Close("another address was faster"));
         await RunAsync(connection, attempt, events);
     }
@@ -282,9 +290,11 @@ public sealed class TcpTransport : ITransport
             : throw new SocketException((int)SocketError.HostNotFound);
     }
 
-    TcpConnection NewConnection(IWire wire, Multiaddr remote, PeerDirection direction, PeerId? expected)
+    TcpConnection NewConnection(
+        IWire wire, Multiaddr remote, PeerDirection direction, PeerId? expected, bool isDedicated = false)
         => new(this, wire, Interlocked.Increment(ref _lastId), remote, direction, expected,
-            RandomNumberGenerator.GetBytes(X25519.KeyBytes));
+            RandomNumberGenerator.GetBytes(X25519.KeyBytes),
+            direction == PeerDirection.Outbound ? isDedicated : OnDedicated is not null);
 
     static Multiaddr AddressOf(IPEndPoint remote)
         => Multiaddr.Tcp(IpReach.Plain(remote.Address), (ushort)remote.Port);
@@ -301,7 +311,10 @@ public sealed class TcpTransport : ITransport
         {
             ready = true;
             Settle(attempt, connection);
-            events.OnConnection(connection, attempt);
+            if (attempt is null && connection.IsDedicated)
+                OnDedicated!(connection);
+            else
+                events.OnConnection(connection, attempt);
         });
         lock (_gate)
             _connections.Remove(connection);

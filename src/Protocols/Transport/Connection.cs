@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Transport;
 /// <see cref="OnTls"/>, and then exchanges plaintext with it. Neither it nor its streams are thread-safe.</summary>
 public sealed class Connection : IYamuxEvents, IDisposable
 {
-    const string NoiseId = "/noise", TlsId = "/tls/1.0.0";
+    const string NoiseId = "/noise", TlsId = "/tls/1.0.0", DedicatedPrefix = "/quilactors/dedicated";
 
     readonly ConnectionIdentity _identity;
     readonly PeerId? _expected;
@@ -33,6 +33,14 @@ public sealed class Connection : IYamuxEvents, IDisposable
     public Connection(
         bool dialler, ConnectionIdentity identity, ReadOnlySpan<byte> ephemeral, PeerId? expected,
         IConnectionEvents events, Instant now)
+        : this(dialler, identity, ephemeral, expected, events, now, dedicated: false)
+    {
+    }
+
+    /// <param name="dedicated">Whether a dialler asks for, or a listener accepts, <see cref="IsDedicated"/>.</param>
+    internal Connection(
+        bool dialler, ConnectionIdentity identity, ReadOnlySpan<byte> ephemeral, PeerId? expected,
+        IConnectionEvents events, Instant now, bool dedicated)
     {
         _dialler = dialler;
         _identity = identity;
@@ -42,6 +50,8 @@ public sealed class Connection : IYamuxEvents, IDisposable
         _upgradeDeadline = now + TransportLimits.UpgradeDeadline;
         _noise = new NoiseLink(dialler, identity, ephemeral);
         string[] security = [.. identity.Security.Select(p => p == SecurityProtocol.Tls ? TlsId : NoiseId)];
+        if (dedicated)
+            security = [.. security.Select(id => DedicatedPrefix + id), .. dialler ? [] : security];
         _negotiation = dialler ? Multistream.Propose(security) : Multistream.Answer(security.Contains);
         _negotiation.Start(_raw);
     }
@@ -81,6 +91,10 @@ public sealed class Connection : IYamuxEvents, IDisposable
     }
 
     internal IConnectionEvents Events { get; }
+
+    /// <summary>Whether it carries the traffic of apps, and is no part of the peer network. The dialler says so with a
+    /// prefix to the security protocol, so the listener knows it before any stream opens.</summary>
+    internal bool IsDedicated { get; private set; }
 
     /// <summary>Our protocols that the peer accepted when they were last proposed.</summary>
     internal HashSet<string> Accepted { get; } = [];
@@ -239,7 +253,9 @@ public sealed class Connection : IYamuxEvents, IDisposable
             Close(fault);
             return;
         }
-        State = _negotiation.Protocol == TlsId ? ConnectionState.Tls : ConnectionState.Handshake;
+        var protocol = _negotiation.Protocol!;
+        IsDedicated = protocol.StartsWith(DedicatedPrefix, StringComparison.Ordinal);
+        State = protocol is TlsId or DedicatedPrefix + TlsId ? ConnectionState.Tls : ConnectionState.Handshake;
         if (State == ConnectionState.Handshake && _dialler)
             AnswerHandshake();
     }
