@@ -197,7 +197,7 @@ public sealed class Node : IAsyncDisposable
             if (store.Actors.Database?.DurabilityWarning is { } warning)
                 system.Log.Warning("{0}", warning);
         }, cancel => new NodeGateways(settings, ports, _system!, actors!, cluster, _cleanups.Push)
-            .StartAsync(apps, HandoverOf(store, moved), _skipDrain.Token, cancel));
+            .StartAsync(apps, transport, HandoverOf(store, moved), _skipDrain.Token, cancel));
         _cleanups.Push(async () =>
         {
             await host.StopAsync(CancellationToken.None);

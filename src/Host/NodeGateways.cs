@@ -19,6 +19,7 @@ using QuilActors.Host.Apps;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Listeners;
 using QuilActors.Host.Logging;
+using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
@@ -36,16 +37,18 @@ sealed class NodeGateways(
 
     /// <param name="skipDrain">Cancelled when another machine may already lead.</param>
     public async Task<GatewayServer> StartAsync(
-        NodeApps apps, Handover? handover, CancellationToken skipDrain, CancellationToken cancel)
+        NodeApps apps, TcpTransport transport, Handover? handover, CancellationToken skipDrain,
+        CancellationToken cancel)
     {
         var meter = Own(new Meter("quil"));
         var metrics = Own(new MetricsText(m => m.Name.StartsWith("quil", StringComparison.Ordinal)));
         NodeMetrics.Register(meter, metrics, ports.Feed);
         Own(ActorMeters.Attach(system));
         var node = OpenServices(meter);
-        var platform = apps.Connect(node);
+        var platform = apps.Connect(node, transport);
         onStop(platform.DisposeAsync);
         var s3 = BuildS3(node, platform);
+        platform.ServeAws(s3.HandleAsync);
         var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
         GatewayTls?[] secured = [tls, cluster?.Tls];
         ports.Feed.Certificates = ()

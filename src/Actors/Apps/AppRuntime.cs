@@ -28,11 +28,15 @@ sealed class AppRuntime
             Self = node.Ports.Identity.PublicKey,
             RandomBytes = node.Ports.RandomBytes,
             Ports = ports,
-            Calls = new AppInvoker(system, runner, Activity, router, receipts, node.Ports.RandomBytes),
+            Calls = new AppInvoker(system, runner, Activity, router, receipts, node.Ports.RandomBytes)
+            {
+                Processes = ports.ProcessEvents,
+            },
             Peers = channel,
             Router = processRouter,
         };
         PeersProps = AppPeersActor.Props(node, members, channel);
+        MemberDirectory = channel;
         Members = new MemberQueries(system, members, channel);
         Processes = new ProcessClient(Scope, LocalApps, members, channel);
         Verifier = new ReceiptVerifier(Scope, receipts, members);
@@ -54,6 +58,8 @@ sealed class AppRuntime
     public IAppProcesses Processes { get; }
 
     public MemberQueries Members { get; }
+
+    public IMemberDirectory MemberDirectory { get; }
 
     public ReceiptVerifier Verifier { get; }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Ports;
 
@@ -19,6 +20,11 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
 
     /// <summary>Null on a node that runs no process apps.</summary>
     public Lazy<ProcessPorts>? Processes { get; init; }
+
+    public IProcessEvents? ProcessEvents { get; init; }
+
+    /// <summary>Opens a connection on which this node and a member forward requests.</summary>
+    public Func<Bytes32, Task>? DialMemberAsync { get; init; }
 
     public Meter? Meter { get; init; }
 

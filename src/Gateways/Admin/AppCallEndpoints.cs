@@ -40,11 +40,11 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
         var app = await AppRequests.FindAsync(context, http, apps);
         if (app.IsDisabled)
             throw new Refusal("AppDisabled", $"the app {app.Name} is disabled");
-        if (app.Manifest.Main is null)
+        if (app.Manifest is { Main: null, Process: null })
             throw AdminException.BadRequest($"the app {app.Name} is a static site and has no code to call");
         var body = await ServiceGateway.ReadAsync(http.Request, http.RequestAborted);
         var isHttp = (http.OptionalText(AppCallRoutes.Path) ?? http.OptionalText(AppCallRoutes.Method)) is not null
-            || await ServesOnlyHttpAsync(apps, app, http.RequestAborted);
+            || app.Manifest.Process is not null || await ServesOnlyHttpAsync(apps, app, http.RequestAborted);
         var call = await apps.Client.InvokeAsync(isHttp ? HttpCall(http, apps, app, body) : JsonCall(app, body));
         return new AppInvocationView(call.CallId, app.Version, $"{call.Outcome}", call.Detail,
             call.IsOk && isHttp ? new GuestResponse(call.Output, isHead: false).Status : null,

@@ -25,6 +25,7 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     readonly Lock _gate = new();
     readonly Stack<object> _created = new();
+    readonly TaskCompletionSource<RequestDelegate> _aws = new();
 
     /// <summary>Parses app.conf. Absent settings take their values from the manifest, if one is given.</summary>
     public required Func<byte[], AppManifest?, AppManifest> ParseConf { get; init; }
@@ -39,6 +40,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     public IReadOnlyList<OutboundOrigin> Outbound { get; init; } = [];
 
     public required IOutboundNetwork Network { get; init; }
+
+    public required OpenMemberStream OpenMemberStream { get; init; }
 
     /// <summary>The apps' port; null while it is not open.</summary>
     public int? Port { get; set; }
@@ -70,7 +73,26 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         new ServedApps(ports.Directory, Client.IsCompleteAsync, Client.InvokeAsync), new AppHosts(Domain),
         new PrivateAppGuard(node.Services, node.RootKeys, node.Time), new SiteServer(Sites),
         node.Logs.CreateLogger<AppGateway>())
-    { Metrics = node.Metrics, RecordAsync = Client.RecordAsync });
+    {
+        Metrics = node.Metrics,
+        RecordAsync = Client.RecordAsync,
+        ProxyAsync = (http, app, host) => Proxy.ServeAsync(http, app, host),
+        RecordProxied = Client.RecordProxied,
+    });
+
+    public IInstanceLinks Links => field ?? Create(ref field,
+        () => new InstanceLinks(async http => await (await _aws.Task)(http), TimeProvider.System, node.Logs));
+
+    public MemberHttp Members => field ?? Create(ref field,
+        () => new MemberHttp(OpenMemberStream, TimeProvider.System, node.Logs)
+            .Map(InstanceRequest.Service, http => Proxy.ServeMemberAsync(http)));
+
+    public IProcessEvents Events
+        => field ?? Create(ref field, () => new ProcessEvents(Instances, new AppHosts(Domain), TimeProvider.System));
+
+    ProcessNetwork Instances => new(ports.Directory, Client.RouterAsync, Members);
+
+    ProcessProxy Proxy => field ?? Create(ref field, () => new ProcessProxy(Instances, new AppHosts(Domain)));
 
     BlockBuffers Buffers => field ?? Create(ref field, () => new BlockBuffers(UploadBlocksMax, node.Time));
 
@@ -85,6 +107,10 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     /// <summary>An app's URL on this node, without a final slash; null if the node has no port for apps.</summary>
     public string? UrlOf(string name)
         => Port is { } port ? $"http://{new AppHosts(Domain).HostOf(name)}{(port == 80 ? "" : $":{port}")}" : null;
+
+    /// <summary>Supplies the AWS APIs for sandboxes. They come last, because Lambda's is built on this platform.
+    /// </summary>
+    public void ServeAws(RequestDelegate handle) => _aws.SetResult(handle);
 
     public async ValueTask DisposeAsync()
     {

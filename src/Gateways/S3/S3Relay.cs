@@ -3,6 +3,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
+using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -17,7 +18,11 @@ namespace QuilActors.Gateways.S3;
 /// <param name="Address">The other machine's address, as <c>http://host:port</c>.</param>
 /// <param name="Ended">Cancelled when the destination stops serving.</param>
 public sealed record S3Place(
-    Func<HttpContext, Task<bool>>? Here, HttpMessageInvoker? Client, string Address, CancellationToken Ended);
+    Func<HttpContext, Task<bool>>? Here, HttpMessageInvoker? Client, string Address, CancellationToken Ended)
+{
+    /// <summary>The client for requests to apps, which may stream in both directions at once.</summary>
+    internal HttpMessageInvoker? AppClient { get => field ?? Client; init; }
+}
 
 /// <summary>Marks a relayed request that arrived on the apps' port.</summary>
 sealed class AppRequestFeature;
@@ -158,7 +163,8 @@ public sealed class S3Relay(
     async Task<bool> TryAsync(HttpContext http, S3Place place, ClientBody body)
     {
         var (copy, config) = (new Copy(), IsForApp(http) ? _appConfig : _config);
-        var error = await forwarder.SendAsync(http, place.Address, place.Client!, config, copy, place.Ended);
+        var client = IsForApp(http) ? place.AppClient : place.Client;
+        var error = await forwarder.SendAsync(http, place.Address, client!, config, copy, place.Ended);
         if (http.RequestAborted.IsCancellationRequested || http.Response.HasStarted
             || (error == ForwarderError.None && !copy.WasNotThere))
             return true;
@@ -201,7 +207,7 @@ public sealed class S3Relay(
     }
 
     /// <summary>Keeps target and headers as they are.</summary>
-    sealed class Copy : HttpTransformer
+    sealed class Copy : StreamingTransformer
     {
         /// <summary>Headers that the forwarder would regenerate, but that a client may have signed.</summary>
         static readonly HashSet<string> _leftOut = new(

@@ -7,7 +7,7 @@ namespace QuilActors.Host.Apps;
 /// <summary>Forwards to implementations that do not exist when the actors start: the runner is created for the first
 /// app, and the platform is built on those actors.</summary>
 sealed class DeferredPorts(Lazy<IGuestRunner> runner, Task<AppPlatform> platform)
-    : IGuestRunner, IAppBindings, IAppObjects, IAppArchives
+    : IGuestRunner, IAppBindings, IAppObjects, IAppArchives, IInstanceLinks, IProcessEvents
 {
     public Task<GuestResult> RunAsync(GuestCall call, IGuestHost host) => runner.Value.RunAsync(call, host);
 
@@ -23,6 +23,14 @@ sealed class DeferredPorts(Lazy<IGuestRunner> runner, Task<AppPlatform> platform
 
     public async Task ReadAsync(AppFile file, Func<Stream, Task> read, CancellationToken cancel)
         => await (await platform).Archives.ReadAsync(file, read, cancel);
+
+    public async Task<IInstanceLink> StartAsync(
+        IProcessSandbox sandbox, ProcessSpec spec, int port, Func<Task>? gate, CancellationToken cancel)
+        => await (await platform).Links.StartAsync(sandbox, spec, port, gate, cancel);
+
+    public async Task<GuestResult> SendAsync(
+        DeployedApp app, GuestMessage message, TimeSpan timeout, CancellationToken cancel)
+        => await (await platform).Events.SendAsync(app, message, timeout, cancel);
 
     public async Task<AppObject?> GetAsync(
         Signer user, string bucket, string key, int bytesMax, CancellationToken cancel)

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Apps;
+using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
@@ -15,6 +16,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly Meter _meter = new("quil.apps");
     readonly NodeSettings _settings;
     readonly Lazy<IGuestRunner> _runner;
+    volatile MemberStreams? _streams;
 
     public NodeApps(NodeSettings settings, Func<long> spareBytes, Action<string> warn)
     {
@@ -29,6 +31,8 @@ sealed class NodeApps : IAsyncDisposable
         {
             Slots = settings.Apps.Slots,
             JobSlots = Math.Max(1, Environment.ProcessorCount / 2),
+            ProcessEvents = deferred,
+            DialMemberAsync = member => _streams?.DialAsync(member) ?? throw new IOException("the node is starting"),
             Meter = _meter,
             Databases = new(new DatabaseFiles(FolderOf("databases")) { SpareBytes = spareBytes })
             {
@@ -42,7 +46,7 @@ sealed class NodeApps : IAsyncDisposable
     public IProcessSandbox Sandbox { get; }
 
     /// <summary>Creates the platform, which the caller disposes of.</summary>
-    public AppPlatform Connect(NodeServices node)
+    public AppPlatform Connect(NodeServices node, TcpTransport transport)
     {
         var platform = new AppPlatform(node, Ports)
         {
@@ -51,7 +55,11 @@ sealed class NodeApps : IAsyncDisposable
             Domain = _settings.Apps.Domain,
             Outbound = _settings.Apps.Outbound,
             Network = new OutboundSockets(),
+            OpenMemberStream = (member, cancel) => _streams!.OpenAsync(member, cancel),
         };
+        _streams = new MemberStreams(transport, node.Services.Account, () => platform.Client.FindMembersAsync(),
+            (stream, cancel) => platform.Members.ServeAsync(stream, cancel));
+        transport.OnDedicated = _streams.Accept;
         _platform.SetResult(platform);
         return platform;
     }
@@ -59,6 +67,8 @@ sealed class NodeApps : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _platform.TrySetCanceled();
+        if (_streams is not null)
+            await _streams.DisposeAsync();
         if (_runner is { IsValueCreated: true, Value: IAsyncDisposable runner })
             await runner.DisposeAsync();
         if (Sandbox is IAsyncDisposable sandbox)

@@ -52,7 +52,8 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
             counters.Add(summary.OutcomeName, status);
             counters.Fuel += result.FuelUsed;
             counters.Time += call.Duration;
-            _runner.OnResult(result, now - call.Duration, now);
+            if (request.App.Manifest.Process is null)
+                _runner.OnResult(result, now - call.Duration, now);
         }
     }
 
@@ -61,7 +62,22 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         lock (_lock)
             CountersOf(response.App).Add(response.IsFailure ? response.Error : null, response.Status);
         if (response.IsFailure)
-            Log(response.App, $"{Cut(response.Label, LabelCharsMax)}: {response.Error}, status {response.Status}", "");
+        {
+            Log(response.App, $"{Cut(response.Label, LabelCharsMax)}: {response.Error}, status {response.Status}"
+                + (response.Cause is { } cause ? $": {cause}" : ""), "");
+        }
+    }
+
+    /// <summary>Counts a response of a process app as a call. The log is left to the app's own output.</summary>
+    public void RecordProxied(DeployedApp app, int status, TimeSpan duration)
+    {
+        var outcome = new CallSummary("", CallOutcome.Ok, "", duration, 0, 0, status).OutcomeName;
+        lock (_lock)
+        {
+            var counters = CountersOf(app);
+            counters.Add(outcome, status);
+            counters.Time += duration;
+        }
     }
 
     public List<(string App, int Status, long Count)> Responses()

@@ -14,6 +14,8 @@ sealed class AppInvoker(
 {
     readonly NetworkTime _time = NetworkTime.Of(system);
 
+    public IProcessEvents? Processes { get; init; }
+
     public Task<AppCallResult> InvokeAsync(InvokeApp request)
     {
         var response = new TaskCompletionSource<AppCallResult>();
@@ -22,19 +24,29 @@ sealed class AppInvoker(
     }
 
     public Task<IDisposable?> ReserveAsync(DeployedApp app, SlotPool pool)
-        => activity.Slots(pool).ReserveAsync(app.Name, app.Manifest.Limits.MemoryBytes);
+        => activity.Slots(pool).ReserveAsync(app.Name, MemoryOf(app, app.Manifest.Limits));
 
     public void Log(DeployedApp app, string text, string? callId = null) => activity.Log(app, text, callId ?? "");
+
+    /// <summary>An instance has its memory already, so a call to it needs only that of its messages.</summary>
+    static long MemoryOf(DeployedApp app, AppLimits limits)
+        => app.Manifest.Process is null ? limits.MemoryBytes : AppLimits.MessageBytesMax;
+
+    Task<GuestResult> SendToProcessAsync(InvokeApp request)
+        => Processes?.SendAsync(request.App, request.Event, request.Limits.Time, Background.OfNode(system).Stopping)
+            ?? Task.FromResult(new GuestResult(CallOutcome.Unavailable, "this node cannot reach process apps"));
 
     async Task RunAsync(InvokeApp request, TaskCompletionSource<AppCallResult> response)
     {
         var slots = activity.Slots(request.Pool);
-        var slot = request.Slot is null ? await slots.EnterAsync(request.App.Name, request.Limits.MemoryBytes) : null;
+        var slot = request.Slot is null
+            ? await slots.EnterAsync(request.App.Name, MemoryOf(request.App, request.Limits)) : null;
         var call = Begin(request, response);
         GuestResult result;
         try
         {
             result = (slot ?? request.Slot) is null ? CallRules.NoSlot(request.Pool, slots.Limits)
+                : request.App.Manifest.Process is not null ? await SendToProcessAsync(request)
                 : request.App.Manifest.HasReceipts ? await RunWithReceiptAsync(request.App, call)
                 : await runner.RunAsync(call.Guest, call);
             result = call.Check(result);

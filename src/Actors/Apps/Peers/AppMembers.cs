@@ -11,7 +11,11 @@ namespace QuilActors.Actors.Apps;
 /// <summary>A current or former member.</summary>
 /// <param name="IsCurrent">It has neither left nor been kicked.</param>
 /// <param name="IsConnected">It is this node, or a peer that responds.</param>
-sealed record AppMember(Bytes32 Key, string Name, bool IsActive, bool IsCurrent, bool IsConnected, bool RunsApps);
+sealed record AppMember(Bytes32 Key, string Name, bool IsActive, bool IsCurrent, bool IsConnected, bool RunsApps)
+{
+    /// <summary>Null for this node, or if it is not connected.</summary>
+    public PeerInfo? Peer { get; init; }
+}
 
 /// <summary>The members according to the chain and the peer network. Thread-safe.</summary>
 sealed class AppMembers(ServicesSettings node)
@@ -73,7 +77,8 @@ sealed class AppMembers(ServicesSettings node)
                let peer = peers.GetValueOrDefault(PeerId.FromEd25519(key.ToArray()))
                select new AppMember(key, NameOf(key), active.Contains(key), current.Contains(key),
                    key == Self || peer is not null,
-                   key == Self || peer?.Protocols.Contains(AppPeerMessage.ProtocolId) == true),
+                   key == Self || peer?.Protocols.Contains(AppPeerMessage.ProtocolId) == true)
+               { Peer = peer },
         ];
     }
 }

@@ -11,7 +11,8 @@ namespace QuilActors.Actors.Apps;
 /// <summary>Both ends of the request/response protocol between app runtimes. Messages are sealed with the cluster key,
 /// like those of the service table. Thread-safe.</summary>
 sealed class AppPeerChannel(
-    ActorSystem system, ServicesSettings node, IActorRef os, AppMembers members, AppActivity activity) : IAppPeers
+    ActorSystem system, ServicesSettings node, IActorRef os, AppMembers members, AppActivity activity)
+    : IAppPeers, IMemberDirectory
 {
     /// <summary>Apps get half of what may be in flight to a peer, so that they cannot stall replication.</summary>
     static readonly SlotLimits PerPeer = new(
@@ -23,6 +24,11 @@ sealed class AppPeerChannel(
 
     public IReadOnlyList<Bytes32> InReach => members.All.Where(static one => one.IsActive && one.RunsApps)
         .Select(static one => one.Key).DefaultIfEmpty(members.Self).ToArray();
+
+    public AppMember? Find(Bytes32 key) => members.All.FirstOrDefault(one => one.Key == key && one.IsCurrent);
+
+    public async Task<bool> AskToDialAsync(Bytes32 member, TimeSpan timeout)
+        => await AskAsync(member, new AppPeerMessage { DialBack = true }, timeout) is not null;
 
     public async Task<PeerResponse?> AskAsync(
         Bytes32 member, DeployedApp app, string className, ReadOnlyMemory<byte> payload, TimeSpan timeout)
@@ -54,7 +60,7 @@ sealed class AppPeerChannel(
     /// <returns>The message for the request's sender.</returns>
     public async Task<object> ServeAsync(RequestReceived received)
     {
-        if (received.From.Ed25519Key() is not { } key || !members.All.Any(one => one.Key == key && one.IsCurrent)
+        if (received.From.Ed25519Key() is not { } key || Find(key) is null
             || Open(received.Payload, received.From) is not { } request)
             return new RefuseRequest("not a valid request of a member");
         return await HandleAsync(key, request, NetLimits.ResponseDeadline) is { } response
@@ -98,6 +104,9 @@ sealed class AppPeerChannel(
                 var message = new ToAppChild(to.App, to.Serial, to.Class, new PeerRequest(from, request.Payload));
                 return await TryAskAsync(os, message, timeout) is PeerResponse response
                     ? new AppPeerMessage { Payload = response.Payload } : null;
+            case { DialBack: true } when node.Ports.Apps.DialMemberAsync is { } dial:
+                await dial(from);
+                return new AppPeerMessage();
             default:
                 return null;
         }

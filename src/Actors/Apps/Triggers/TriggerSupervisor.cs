@@ -52,13 +52,17 @@ sealed class TriggerSupervisor : Keeper
     async Task<IReadOnlyList<Settlement>> HandleAsync(ReceivedBatch received)
     {
         var batch = new TriggerBatch(received.Messages);
-        var call = await _scope.Calls.InvokeAsync(new InvokeApp(received.App, batch.ToEvent(_scope.Account))
+        var isProcess = received.App.Manifest.Process is not null;
+        if ((isProcess ? batch.ToPost(_scope.Account, received.App.Manifest) : batch.ToEvent(_scope.Account))
+            is not { } message)
+            return [.. received.Messages.Select(one => Settlement.Failed(one, "the app has no trigger for it"))];
+        var call = await _scope.Calls.InvokeAsync(new InvokeApp(received.App, message)
         {
             Label = batch.Label,
             Slot = received.Slot,
             Function = (received.Version.FunctionVersion, received.Version.Arn),
             Hops = received.Messages[0].Hops,
-            CheckOutput = output => batch.RetriesIn(output),
+            CheckOutput = isProcess ? TriggerBatch.RequireAcknowledged : output => batch.RetriesIn(output),
         });
         var settlements = batch.SettlementsFor(call.Result);
         if (call.IsOk && settlements.Count(one => one.Kind == SettlementKind.Failed) is > 0 and var failed)

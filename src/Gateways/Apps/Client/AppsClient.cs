@@ -43,6 +43,23 @@ sealed class AppsClient(IActorRef os, AppPorts ports)
         }
     }
 
+    /// <inheritdoc cref="AppActivity.RecordProxied"/>
+    public void RecordProxied(DeployedApp app, int status, TimeSpan duration)
+        => _runtime?.Activity.RecordProxied(app, status, duration);
+
+    /// <returns>Null on a node that has no apps, or is starting or stopping.</returns>
+    public async Task<IMemberDirectory?> FindMembersAsync()
+    {
+        try
+        {
+            return (await FindAsync(hasApp: false))?.MemberDirectory;
+        }
+        catch (Refusal)
+        {
+            return null;
+        }
+    }
+
     public async ValueTask<IProcessRouter> RouterAsync() => (_runtime ?? await StartAsync()).Scope.Router;
 
     public async Task<IAppProcesses> ProcessesAsync() => (await StartAsync()).Processes;

@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Diagnostics;
+using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using QuilActors.Actors.Apps;
@@ -14,7 +16,7 @@ sealed record ServedApps(
     AppDirectory Directory, Func<ValueTask<bool>> IsCompleteAsync, Func<InvokeApp, Task<AppCallResult>> InvokeAsync);
 
 /// <summary>Handles the requests on the apps' port: finds the app by host name, authenticates the client of a private
-/// app, and responds with a static file or with the output of the app's code.</summary>
+/// app, and responds with a static file, the output of the app's code or the response of its process.</summary>
 sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, SiteServer sites, ILogger log)
 {
     const int LabelCharsMax = 200;
@@ -28,11 +30,20 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
     /// <summary>Adds those requests to the counters of their app.</summary>
     public Func<DirectResponse, ValueTask> RecordAsync { get; init; } = static _ => default;
 
+    /// <summary>See <see cref="ProcessProxy.ServeAsync"/>.</summary>
+    public Func<HttpContext, DeployedApp, string, Task> ProxyAsync { get; init; }
+        = static (_, _, _) => throw AppHttpError.Unavailable("this node cannot reach process apps");
+
+    /// <summary>Counts a response of a process, by its status and duration.</summary>
+    public Action<DeployedApp, int, TimeSpan>? RecordProxied { get; init; }
+
     public async Task HandleAsync(HttpContext http)
     {
         var started = Stopwatch.GetTimestamp();
         var body = HttpEvent.HasBody(http.Request) ? ClientBody.Attach(http, ClientBody.SilenceMax) : null;
         DeployedApp? app = null;
+        AppHttpError? error = null;
+        var isProxied = false;
         try
         {
             // HttpRequest.Host would decode an international name, which manifests hold in ASCII.
@@ -42,7 +53,10 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
                 throw new AppHttpError(404, "NoSuchApp", "the function has no URL; call CreateFunctionUrlConfig");
             if (app.IsDisabled)
                 throw new AppHttpError(503, "AppDisabled", $"the app is disabled; see `quil app enable {app.Name}`");
-            await ServeAsync(http, app, host);
+            if (app.Manifest.Process is null || app.Manifest is { Process.HasWeb: false, Site: not null })
+                await ServeAsync(http, app, host);
+            else
+                isProxied = await ServeProcessAsync(http, app, host);
         }
         catch (Exception e) when (e is ConnectionResetException || http.RequestAborted.IsCancellationRequested)
         {
@@ -50,17 +64,21 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         }
         catch (Exception exception)
         {
-            await (AppHttpError.From(exception) ?? Report(http, exception)).SendAsync(http);
+            error = AppHttpError.From(exception) ?? Report(http, exception);
+            await error.SendAsync(http);
         }
         if (body is not null)
             await body.FinishAsync();
-        if (http.Response.Headers.ContainsKey(AppHttpError.CallHeader))
+        if (isProxied)
+            RecordProxied?.Invoke(app!, http.Response.StatusCode, Stopwatch.GetElapsedTime(started));
+        if (isProxied || http.Response.Headers.ContainsKey(AppHttpError.CallHeader))
             return;
         Count(http, Stopwatch.GetElapsedTime(started));
         if (app is not null && (http.Response.HasStarted || !http.RequestAborted.IsCancellationRequested))
         {
             await RecordAsync(new(app, $"{http.Request.Method} {http.Request.Path.Value}", http.Response.StatusCode,
-                http.Response.Headers[AppHttpError.CodeHeader]));
+                http.Response.Headers[AppHttpError.CodeHeader])
+            { Cause = error?.Cause });
         }
     }
 
@@ -102,6 +120,24 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         if (!isForSite || response is not { Status: 404, ContentLength: null or 0 }
             || !await sites.TryServeNotFoundAsync(http, app))
             await ResponseBody.SendAsync(http, response.Body);
+    }
+
+    /// <returns>Whether the process has responded, rather than the site or nobody.</returns>
+    async Task<bool> ServeProcessAsync(HttpContext http, DeployedApp app, string host)
+    {
+        var (request, response) = (http.Request, http.Response);
+        using var memory = app.Manifest.Http.IsPublic ? null : Bodies.Open(app.Serial);
+        if (memory is not null && await guard.ReadAsync(http, app, memory) is { } signed)
+            request.Body = PipeReader.Create(new ReadOnlySequence<byte>(signed.Body)).AsStream();
+        var path = request.Path.Value ?? "";
+        var isForSite = app.Manifest.Site is not null && request.Headers.SecWebSocketKey.Count == 0
+            && !SitePaths.IsForCode(app.Manifest, request.Method, path);
+        if (isForSite && await sites.TryServeAsync(http, app, path))
+            return false;
+        await ProxyAsync(http, app, host);
+        if (isForSite && response is { StatusCode: 404, HasStarted: false, ContentLength: null or 0 })
+            await sites.TryServeNotFoundAsync(http, app);
+        return response.HasStarted || !http.RequestAborted.IsCancellationRequested;
     }
 
     /// <returns>Null if the call failed, and the error has been sent.</returns>

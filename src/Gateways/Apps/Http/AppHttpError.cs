@@ -13,6 +13,9 @@ sealed class AppHttpError(int status, string code, string message) : Exception(m
     /// <summary>A header to send with it.</summary>
     public (string Name, string Value)? Header { get; init; }
 
+    /// <summary>For the app's log only.</summary>
+    public string? Cause { get; init; }
+
     public static AppHttpError Busy()
         => new(429, nameof(CallOutcome.TooManyRequests), "the app has too many requests in progress; try again");
 
@@ -35,6 +38,22 @@ sealed class AppHttpError(int status, string code, string message) : Exception(m
         return new(status, $"{outcome}", $"{what}; see `quil app logs {app} --call {callId}`")
         {
             Header = (CallHeader, callId),
+        };
+    }
+
+    public static AppHttpError Of(ProcessFailure failure, string app)
+    {
+        var what = failure.Outcome switch
+        {
+            CallOutcome.TooManyRequests => "too many requests are waiting for the app",
+            CallOutcome.Unavailable => "no instance of the app is ready",
+            CallOutcome.TimedOut => "the app did not respond in time",
+            CallOutcome.RunnerLost => "the connection to the app was lost, and the request may have had effects",
+            _ => "the app's response cannot be sent",
+        };
+        return new(CallRules.HttpStatusOf(failure.Outcome), $"{failure.Outcome}", $"{what}; see `quil app logs {app}`")
+        {
+            Cause = failure.Message,
         };
     }
 

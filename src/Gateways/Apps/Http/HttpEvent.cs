@@ -97,6 +97,6 @@ static class HttpEvent
         return length - start > AppLimits.MessageBytesMax ? throw TooLarge() : new(buffer.AsMemory(0, length));
     }
 
-    static AppHttpError TooLarge() => new(413, "RequestTooLarge",
-        $"a request body may have at most {AppLimits.MessageBytesMax >> 20} MiB; upload larger files through S3");
+    public static AppHttpError TooLarge(string remedy = "upload larger files through S3") => new(413, "RequestTooLarge",
+        $"a request body may have at most {AppLimits.MessageBytesMax >> 20} MiB; {remedy}");
 }

@@ -17,8 +17,9 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
 
     /// <summary>Returns the request as an event. The signature covers the body, but a body is read only for a key that
     /// has the permission, and after the signature check if the client has declared its hash.</summary>
+    /// <returns>Null if the body is left unread, because it is unsigned and can stream to a process.</returns>
     /// <exception cref="AppHttpError">The request is not allowed.</exception>
-    public async Task<GuestMessage> ReadAsync(HttpContext http, DeployedApp app, BodyBudget.Lease memory)
+    public async Task<GuestMessage?> ReadAsync(HttpContext http, DeployedApp app, BodyBudget.Lease memory)
     {
         var request = S3Request.Read(http, [], out var invalid) ?? throw new BadHttpRequestException(invalid!.Message);
         if (Authenticator.ClaimOf(request.Signed, request.Query) is not { Scope.Service: Service } claim)
@@ -31,6 +32,11 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
             ?? request.Query.GetValueOrDefault("X-Amz-Content-Sha256");
         if (declared is not null)
             CheckSignature(declared);
+        var isProcess = app.Manifest.Process is not null;
+        if (isProcess && declared == Unsigned)
+            return null;
+        if (isProcess && http.Request.ContentLength > AppLimits.MessageBytesMax)
+            throw HttpEvent.TooLarge($"to send more, sign the request with {HashHeader}: {Unsigned}");
         var message = await HttpEvent.ReadAsync(http, isPublic: false, memory);
         if (declared != Unsigned && Convert.ToHexStringLower(SHA256.HashData(message.Body.Span)) is var actual
             && actual != declared)

@@ -40,5 +40,5 @@ sealed record QueueSubscriber(string Name, string User, EventOrigin Origin)
         }
     }
 
-    string KeyOf(string filter) => $"{BrokerRows.Filters}{filter}\0&{Name} {Origin.Qualifier}";
+    string KeyOf(string filter) => $"{BrokerRows.Filters}{filter}\0&{Name} {Origin.Qualifier}{Origin.Path}";
 }

@@ -8,4 +8,7 @@ namespace QuilActors.Protocols.Services.Queues;
 sealed record EventOrigin(string Source, string? Qualifier = null, int BatchSize = 1, string? Subject = null)
 {
     public const string Bucket = "bucket", Topic = "topic", Schedule = "schedule", Invocation = "invocation";
+
+    /// <summary>Where it is posted, if its trigger is that of a process app.</summary>
+    public string? Path { get; init; }
 }

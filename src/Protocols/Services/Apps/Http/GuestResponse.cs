@@ -7,9 +7,6 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>A guest's HTTP response, reduced to what the node may send to a client.</summary>
 sealed class GuestResponse
 {
-    /// <summary>Only the node sets headers with this prefix.</summary>
-    const string NodePrefix = "x-quil-";
-
     /// <param name="isHead">Whether the request's method was HEAD.</param>
     /// <exception cref="Refusal">The output is not a valid response.</exception>
     public GuestResponse(GuestMessage output, bool isHead)
@@ -29,8 +26,7 @@ sealed class GuestResponse
             Body = isHead ? default : body;
             ContentLength = isHead && body.IsEmpty ? DeclaredLength() : body.Length;
         }
-        Headers.RemoveAll(static header
-            => header.Name == "content-length" || header.Name.StartsWith(NodePrefix, StringComparison.Ordinal));
+        Headers.RemoveAll(static header => header.Name == "content-length" || ProxyHeaders.IsOfNode(header.Name));
     }
 
     public int Status { get; }

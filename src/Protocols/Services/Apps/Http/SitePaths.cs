@@ -14,7 +14,8 @@ static partial class SitePaths
     const string IndexPage = "index.html";
 
     /// <summary>Whether a request goes to the code without a look at the site.</summary>
-    public static bool IsForCode(AppManifest manifest, string method, string path) => manifest.Main is not null
+    public static bool IsForCode(AppManifest manifest, string method, string path)
+        => (manifest.Main is not null || manifest.Process is { HasWeb: true })
         && (manifest.Site is null || method is not ("GET" or "HEAD")
             || manifest.Http.Routes.Any(route => Statement.Matches(Uri.UnescapeDataString(route), path)));
 

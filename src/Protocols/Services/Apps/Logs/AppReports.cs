@@ -37,6 +37,9 @@ sealed record AppLogPage(
 /// <param name="Error">The code of a refusal.</param>
 sealed record DirectResponse(DeployedApp App, string Label, int Status, string? Error)
 {
+    /// <summary>What the client was not told.</summary>
+    public string? Cause { get; init; }
+
     /// <summary>Whether it counts as a failed call, because neither the client nor the operator caused it.</summary>
     public bool IsFailure => Status is 429 or >= 500 && !App.IsDisabled;
 }

@@ -20,6 +20,10 @@ sealed record AppPeerMessage
 
     public IReadOnlyList<AppUsage>? Usage { get; init; }
 
+    /// <summary>Asks for a connection for streams, which the sender may be unable to open itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool DialBack { get; init; }
+
     [JsonIgnore]
     public ReadOnlyMemory<byte> Payload { get; set; }
 

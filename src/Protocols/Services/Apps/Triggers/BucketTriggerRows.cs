@@ -59,13 +59,13 @@ static class BucketTriggerRows
         return new(tx.Get<long>(VersionKey), buckets, next);
     }
 
-    /// <summary>An app gets the event once, even if several of its prefixes match.</summary>
+    /// <summary>An app gets the event once per path, even if several of its prefixes match.</summary>
     public static void Deliver(TableTransaction tx, RoutedBucketEvent routed)
     {
         var body = Encoding.UTF8.GetBytes(routed.Body);
         var matching = SubscribersOf(tx, routed.Bucket)
             .Where(one => routed.Key.StartsWith(one.Prefix, StringComparison.Ordinal));
-        foreach (var one in matching.DistinctBy(one => (one.Serial, one.Origin.Qualifier)))
+        foreach (var one in matching.DistinctBy(one => (one.Serial, one.Origin.Qualifier, one.Origin.Path)))
             AppQueues.SendEvent(tx, one.App, one.Serial, Content.OfEvent(one.Origin, body, routed.Hops));
     }
 

@@ -65,8 +65,8 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
         return true;
     }
 
-    static (int, string?, string?, int?) BatchKey(Content content)
-        => (content.Hops, content.Origin?.Source, content.Origin?.Qualifier, content.Origin?.BatchSize);
+    static (int, EventOrigin?) BatchKey(Content content)
+        => (content.Hops, content.Origin is { } origin ? origin with { Subject = null } : null);
 
     /// <summary>Finds the version that the messages name. Those that cannot be delivered become dead letters and are
     /// removed from the list.</summary>

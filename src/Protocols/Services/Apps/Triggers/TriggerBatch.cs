@@ -57,6 +57,24 @@ sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
         }),
     };
 
+    /// <summary>The event as a request to a process app; null if no trigger is left that could take it.</summary>
+    public GuestMessage? ToPost(Account account, AppManifest manifest)
+        => TriggerIn(manifest) is not { } trigger ? null : GuestMessage.Of(new()
+        {
+            ["kind"] = "http",
+            ["method"] = "POST",
+            ["url"] = trigger.Path,
+            ["headers"] = new JsonArray(new JsonArray("content-type", "application/json"),
+                new JsonArray(ProxyHeaders.Event, First.Origin?.Source ?? "queue")),
+        }, ToEvent(account).Head.Span);
+
+    /// <exception cref="Refusal">The response to <see cref="ToPost"/> is not 2xx.</exception>
+    public static void RequireAcknowledged(GuestMessage output)
+    {
+        if (output.ParseHead().RequiredNumber("status", 100, 999) is (< 200 or > 299) and var status)
+            throw new Refusal(Refusal.Invalid, $"the app answered with the status {status}; only 2xx acknowledges");
+    }
+
     /// <param name="result">A successful one must have passed <see cref="RetriesIn"/>.</param>
     public IReadOnlyList<Settlement> SettlementsFor(GuestResult result)
     {
@@ -70,6 +88,22 @@ sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
             _ when messages.Count > 1 => new Settlement(message.Ref, SettlementKind.Isolated),
             _ => Settlement.Failed(message, FailureText.Of(result)),
         })];
+    }
+
+    /// <summary>A deploy may have changed the path since the event was queued.</summary>
+    AppTrigger? TriggerIn(AppManifest manifest)
+    {
+        var candidates = manifest.Triggers.Where(one => (one.Kind, First.Origin) switch
+        {
+            (TriggerKind.Queue, null) => one.Source == Queue,
+            (TriggerKind.Schedule, { Source: EventOrigin.Schedule } origin)
+                => one.Source == origin.Subject || one.Path == origin.Path,
+            (TriggerKind.Bucket, { Source: EventOrigin.Bucket }) => true,
+            (TriggerKind.Topic, { Source: EventOrigin.Topic }) => true,
+            _ => false,
+        }).ToList();
+        return candidates.Find(one => one.Path == First.Origin?.Path)
+            ?? (candidates.Count == 1 || First.Origin is null ? candidates.FirstOrDefault() : null);
     }
 
     static byte[] BytesOf(Content content)

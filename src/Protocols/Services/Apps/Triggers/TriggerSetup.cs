@@ -21,6 +21,9 @@ sealed class TriggerSetup(TableTransaction tx, string app, long serial, AppManif
     public static IEnumerable<AppTrigger> Active(AppManifest? manifest, TriggerKind kind)
         => manifest?.Triggers.Where(trigger => trigger.Kind == kind && !trigger.IsDisabled) ?? [];
 
+    static EventOrigin OriginOf(AppTrigger trigger, string source)
+        => new(source, trigger.Qualifier, trigger.BatchSize) { Path = trigger.Path };
+
     void Apply()
     {
         foreach (var trigger in next?.Triggers ?? [])
@@ -30,7 +33,7 @@ sealed class TriggerSetup(TableTransaction tx, string app, long serial, AppManif
         SetTopics();
         SetBuckets();
         ScheduleTriggers.Set(tx, app, serial, Active(next, TriggerKind.Schedule)
-            .Select(trigger => new EventOrigin(EventOrigin.Schedule, trigger.Qualifier, Subject: trigger.Source)));
+            .Select(one => OriginOf(one, EventOrigin.Schedule) with { BatchSize = 1, Subject = one.Source }));
         if (next is null)
             AppQueues.DeleteAll(tx, app, serial);
     }
@@ -62,12 +65,12 @@ sealed class TriggerSetup(TableTransaction tx, string app, long serial, AppManif
     }
 
     QueueSubscriber SubscriberOf(AppTrigger trigger) => new(
-        AppNames.EventQueue(app), AppNames.User(app), new(EventOrigin.Topic, trigger.Qualifier, trigger.BatchSize));
+        AppNames.EventQueue(app), AppNames.User(app), OriginOf(trigger, EventOrigin.Topic));
 
     void SetBuckets()
     {
         var wanted = Active(next, TriggerKind.Bucket).ToLookup(one => one.Source, one
-            => new BucketSubscriber(app, serial, one.Prefix, new(EventOrigin.Bucket, one.Qualifier, one.BatchSize)));
+            => new BucketSubscriber(app, serial, one.Prefix, OriginOf(one, EventOrigin.Bucket)));
         var former = Active(old, TriggerKind.Bucket).Select(one => one.Source);
         foreach (var bucket in former.Union(wanted.Select(group => group.Key)))
             BucketTriggerRows.Set(tx, bucket, serial, [.. wanted[bucket]]);

@@ -1,0 +1,14 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>What the streams between members need from the peer network. Thread-safe.</summary>
+interface IMemberDirectory
+{
+    /// <summary>Null unless it is a current member.</summary>
+    AppMember? Find(Bytes32 key);
+
+    /// <summary>Asks a member to open a connection for streams to this node.</summary>
+    /// <returns>Whether it has done so.</returns>
+    Task<bool> AskToDialAsync(Bytes32 member, TimeSpan timeout);
+}

@@ -1,0 +1,103 @@
+using Microsoft.Extensions.DependencyInjection;
+using QuilActors.Gateways.Http1;
+using QuilActors.Gateways.S3;
+using QuilActors.Protocols.Services.Apps;
+using Yarp.ReverseProxy.Forwarder;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>The reverse proxy in front of process apps. Bodies stream in both directions, and WebSockets pass through.
+/// </summary>
+sealed class ProcessProxy : IDisposable
+{
+    /// <summary>YARP needs one, but the transformers set the whole URI.</summary>
+    const string Destination = "http://localhost";
+
+    static readonly ForwarderRequestConfig RequestConfig = new()
+    {
+        Version = System.Net.HttpVersion.Version11,
+        VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        ActivityTimeout = TimeSpan.FromMinutes(10),
+    };
+
+    static readonly ForwarderRequestConfig EventConfig
+        = RequestConfig with { ActivityTimeout = AppLimits.Highest.Time };
+
+    static readonly Unchanged FromMember = new();
+
+    readonly ServiceProvider _yarp = new ServiceCollection().AddLogging().AddHttpForwarder().BuildServiceProvider();
+    readonly IHttpForwarder _forwarder;
+    readonly ProcessNetwork _network;
+    readonly AppHosts _hosts;
+
+    public ProcessProxy(ProcessNetwork network, AppHosts hosts)
+        => (_network, _hosts, _forwarder) = (network, hosts, _yarp.GetRequiredService<IHttpForwarder>());
+
+    /// <summary>Serves a client that may use the app.</summary>
+    /// <exception cref="AppHttpError">The app has not responded.</exception>
+    public async Task ServeAsync(HttpContext http, DeployedApp app, string host)
+    {
+        var target = S3Request.TargetOf(http);
+        if (!RequestHead.IsValidTarget(target))
+            throw new BadHttpRequestException("the path has a character that must be percent-encoded");
+        if (TriggerPaths.IsReserved(app.Manifest, http.Request.Method, target))
+            throw AppHttpError.Denied("this path receives the app's triggers, and cannot be requested");
+        var transformer = new ClientTransformer(app.Manifest.Http.IsPublic, _hosts, host);
+        if (await ForwardAsync(http, new InstanceRequest(_network, app), transformer) is { } failure)
+            throw AppHttpError.Of(failure, app.Name);
+    }
+
+    /// <summary>Serves a request that another member has admitted and routed here.</summary>
+    public async Task ServeMemberAsync(HttpContext http)
+    {
+        var headers = http.Request.Headers;
+        headers.Remove(InstanceRequest.AppHeader, out var named);
+        if (named.ToString().Split(' ') is not [var name, var serial]
+            || _network.Directory.Find(name) is not { } app || serial != $"{app.Serial}")
+        {
+            new ProcessFailure(CallOutcome.Unavailable, "the member does not know the app").WriteTo(http.Response);
+            return;
+        }
+        var request = new InstanceRequest(_network, app)
+        {
+            IsForwarded = true,
+            IsEvent = headers.ContainsKey(ProxyHeaders.Event),
+        };
+        (await ForwardAsync(http, request, FromMember))?.WriteTo(http.Response);
+    }
+
+    public void Dispose() => _yarp.Dispose();
+
+    /// <returns>Null unless the client still waits for a response. YARP aborts one that fails halfway.</returns>
+    async ValueTask<ProcessFailure?> ForwardAsync(
+        HttpContext http, InstanceRequest request, HttpTransformer transformer)
+    {
+        using var client = new HttpMessageInvoker(request);
+        var error = await _forwarder.SendAsync(
+            http, Destination, client, request.IsEvent ? EventConfig : RequestConfig, transformer);
+        if (error == ForwarderError.None || http.Response.HasStarted || http.RequestAborted.IsCancellationRequested)
+            return null;
+        var cause = http.Features.Get<IForwarderErrorFeature>()!.Exception!;
+        return error switch
+        {
+            ForwarderError.RequestBodyClient when !request.IsForwarded
+                => throw new BadHttpRequestException("the request body was incomplete", http.Response.StatusCode),
+            ForwarderError.RequestCreation => throw new BadHttpRequestException(cause.Message),
+            ForwarderError.ResponseHeaders or ForwarderError.UpgradeResponseClient
+                => new ProcessFailure(CallOutcome.BadAnswer, cause.Message),
+            _ => request.Failure ?? ProcessFailure.Of(cause),
+        };
+    }
+
+    sealed class Unchanged : StreamingTransformer
+    {
+        public override async ValueTask TransformRequestAsync(
+            HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix,
+            CancellationToken cancellationToken)
+        {
+            await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
+            proxyRequest.RequestUri = RequestHead.UriOf(S3Request.TargetOf(httpContext));
+            proxyRequest.Headers.Remove("Expect");
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using QuilActors.Gateways.Http1;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>The connections between the node and one sandbox.</summary>
+sealed class InstanceLink : IInstanceLink
+{
+    /// <summary>Further ones wait in the sandbox, so that an app cannot use up the node's file descriptors.</summary>
+    const int AwsConnectionsMax = 256;
+
+    /// <summary>Gunicorn closes an idle connection after two seconds, and Node.js after five.</summary>
+    static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
+
+    readonly BackgroundWork _work = new();
+    readonly int _port;
+    readonly TimeProvider _time;
+
+    /// <param name="gated">Puts a socket behind the output gate, if there is one.</param>
+    public InstanceLink(
+        ISandboxedProcess process, int port, Func<Stream, Stream> gated, StreamServer aws, TimeProvider time)
+    {
+        (Process, _port, _time) = (process, port, time);
+        Client = new Http1Client(
+            async cancel => await ConnectAsync(cancel) is { } socket ? gated(socket) : null, IdleMax, time);
+        _work.Run(() => ServeAwsAsync(aws, gated, _work.Stopping));
+    }
+
+    public ISandboxedProcess Process { get; }
+
+    public Http1Client Client { get; }
+
+    public async Task<string?> ProbeAsync(string? path, CancellationToken cancel)
+    {
+        try
+        {
+            await using var socket = await ConnectAsync(cancel);
+            return socket is null ? $"nothing listens on port {_port}"
+                : path is null ? null : await GetAsync(socket, path, cancel);
+        }
+        catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
+        {
+            return $"{(path is null ? $"connecting to port {_port}" : $"GET {path}")} failed: {e.Message}";
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Client.Dispose();
+        await Process.DisposeAsync();
+        await _work.DisposeAsync();
+    }
+
+    /// <summary>A connect waits while the backlog of the app's listener is full.</summary>
+    async Task<Stream?> ConnectAsync(CancellationToken cancel)
+    {
+        using var limit = new CancellationTokenSource(ProbeTimeout, _time);
+        await using var linked = cancel.Register(limit.Cancel);
+        try
+        {
+            return await Process.ConnectAsync(_port, limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new IOException($"the app accepted no connection within {ProbeTimeout.TotalSeconds} s");
+        }
+    }
+
+    async Task<string?> GetAsync(Stream socket, string path, CancellationToken cancel)
+    {
+        using var connection = new Http1Connection(socket, reuse: static _ => { }, _time);
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://localhost:{_port}{path}");
+        request.Headers.ConnectionClose = true;
+        request.Headers.Add("User-Agent", "quil-health-check");
+        using var response = await connection.SendAsync(request, [], ProbeTimeout, cancel);
+        // Many servers log an error if their client leaves early. An endless body does not fail the check.
+        using var limit = new CancellationTokenSource(IdleMax, _time);
+        await response.Content.CopyToAsync(Stream.Null, limit.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return response.IsSuccessStatusCode ? null : $"GET {path} returned {(int)response.StatusCode}";
+    }
+
+    async Task ServeAwsAsync(StreamServer aws, Func<Stream, Stream> gated, CancellationToken stop)
+    {
+        var room = new SemaphoreSlim(AwsConnectionsMax);
+        while (await Process.AcceptAsync(AppAwsVariables.Port, stop) is { } socket)
+        {
+            _work.Run(async () =>
+            {
+                await using var connection = gated(socket);
+                await aws.ServeAsync(connection, stop);
+                room.Release();
+            });
+            await room.WaitAsync(stop);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Http1;
+using QuilActors.Gateways.S3;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <param name="aws">The handler of the node's gateway port.</param>
+sealed class InstanceLinks(RequestDelegate aws, TimeProvider time, ILoggerFactory logs)
+    : IInstanceLinks, IAsyncDisposable
+{
+    /// <summary>As for the bindings of a Wasm app: the request has no address, and crosses no network.</summary>
+    static readonly RequestContext Sandbox = new(SourceIp: null, IsSecure: true);
+
+    readonly StreamServer _server = new(http =>
+    {
+        http.Features.Set(Sandbox);
+        return aws(http);
+    }, S3Gateway.Configure, logs);
+
+    public async Task<IInstanceLink> StartAsync(
+        IProcessSandbox sandbox, ProcessSpec spec, int port, Func<Task>? gate, CancellationToken cancel)
+    {
+        spec = spec with { Listeners = [.. spec.Listeners.Union([AppAwsVariables.Port])], WrapOutbound = Gated };
+        return new InstanceLink(await sandbox.StartAsync(spec, cancel), port, Gated, _server, time);
+
+        Stream Gated(Stream socket) => gate is null ? socket : new GatedStream(socket, gate);
+    }
+
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+}

@@ -1,0 +1,126 @@
+using QuilActors.Actors.Apps;
+using QuilActors.Gateways.Http1;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>What requests need to reach the instances of process apps.</summary>
+sealed record ProcessNetwork(AppDirectory Directory, Func<ValueTask<IProcessRouter>> RouterAsync, MemberHttp Members);
+
+/// <summary>Sends one request to a web instance on this node or another, and tries again only if no app has seen it.
+/// The instance stays in use until this is disposed.</summary>
+sealed class InstanceRequest(ProcessNetwork network, DeployedApp app) : HttpMessageHandler
+{
+    /// <summary>The <see cref="MemberHttp"/> service, and its header with the app's name and serial.</summary>
+    public const string Service = "app", AppHeader = "x-quil-app";
+
+    public static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(60);
+
+    IInstanceUse? _use;
+    HttpResponseMessage? _response;
+
+    /// <summary>Whether another member has routed it here. It is never forwarded twice.</summary>
+    public bool IsForwarded { get; init; }
+
+    /// <summary>Whether the node itself sends it. It may then reach a trigger's path, and has its own time limit.
+    /// </summary>
+    public bool IsEvent { get; init; }
+
+    /// <summary>Null if the app has responded.</summary>
+    public ProcessFailure? Failure { get; private set; }
+
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        for (ProcessRoute? route = null; ;)
+        {
+            route = await RouteAsync(route, cancellationToken);
+            (_use, Failure) = (route.Local, null);
+            try
+            {
+                return _response = await (_use is null
+                    ? ForwardAsync(route.Member, request, cancellationToken)
+                    : SendHereAsync((InstanceLink)_use.Link, request, cancellationToken));
+            }
+            catch (Exception e) when (e is ProcessFailure or HttpRequestException or TimeoutException)
+            {
+                Failure = ProcessFailure.Of(e);
+                if (IsForwarded || !Failure.IsUnsent)
+                    throw Failure;
+                Interlocked.Exchange(ref _use, null)?.Dispose();
+            }
+        }
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        _response?.Dispose();
+        Interlocked.Exchange(ref _use, null)?.Dispose();
+        base.Dispose(disposing);
+    }
+
+    async ValueTask<ProcessRoute> RouteAsync(ProcessRoute? failed, CancellationToken cancel)
+    {
+        try
+        {
+            var router = await network.RouterAsync();
+            return !IsForwarded ? await router.RouteAsync(app, failed, cancel)
+                : router.TryEnter(app) is { } local ? new ProcessRoute(local, default)
+                : throw new Refusal(Refusal.Unavailable, "the member has no ready instance");
+        }
+        catch (Exception e) when (e is Refusal or OperationCanceledException)
+        {
+            var cause = e is Refusal ? e.Message : "no instance became ready in time";
+            throw Failure = new ProcessFailure(
+                e is Refusal { Code: Refusal.OverLimit } ? CallOutcome.TooManyRequests : CallOutcome.Unavailable,
+                Failure is null ? cause : $"{cause} (the last attempt: {Failure.Message})");
+        }
+    }
+
+    async Task<HttpResponseMessage> SendHereAsync(
+        InstanceLink link, HttpRequestMessage request, CancellationToken cancel)
+    {
+        // A deploy may have added the trigger since the request was admitted.
+        if (!IsEvent && network.Directory.Find(app.Name) is { } live
+            && TriggerPaths.IsReserved(live.Manifest, request.Method.Method, request.RequestUri!.PathAndQuery))
+            return new HttpResponseMessage(System.Net.HttpStatusCode.Forbidden);
+        var timeout = IsEvent ? Timeout.InfiniteTimeSpan : ResponseTimeout;
+        var response = await link.Client.SendAsync(request, timeout, cancel);
+        while (NodeHeaderIn(response) is { } name)
+            response.Headers.Remove(name);
+        return response;
+    }
+
+    async Task<HttpResponseMessage> ForwardAsync(Bytes32 member, HttpRequestMessage request, CancellationToken cancel)
+    {
+        request.Headers.TryAddWithoutValidation(AppHeader, $"{app.Name} {app.Serial}");
+        // A body that can be read only once waits until the member has connected to its instance.
+        if (Http1Client.IsStreamed(request))
+            request.Headers.ExpectContinue = true;
+        try
+        {
+            var response = await network.Members.SendAsync(member, Service, request, cancel);
+            if (ProcessFailure.In(response) is not { } failure)
+                return response;
+            response.Dispose();
+            throw failure;
+        }
+        finally
+        {
+            request.Headers.Remove(AppHeader);
+            request.Headers.ExpectContinue = null;
+        }
+    }
+
+    static string? NodeHeaderIn(HttpResponseMessage response)
+    {
+        foreach (var (name, _) in response.Headers.NonValidated)
+        {
+            if (ProxyHeaders.IsOfNode(name))
+                return name;
+        }
+        return null;
+    }
+}
