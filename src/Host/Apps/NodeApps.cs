@@ -31,6 +31,8 @@ sealed class NodeApps : IAsyncDisposable
         {
             Slots = settings.Apps.Slots,
             JobSlots = Math.Max(1, Environment.ProcessorCount / 2),
+            Processes = new(() => new(Sandbox, deferred, deferred, MachineMemory.Available)),
+            Functions = new(() => new FunctionHost(Sandbox, deferred, deferred, TimeProvider.System)),
             ProcessEvents = deferred,
             DialMemberAsync = member => _streams?.DialAsync(member) ?? throw new IOException("the node is starting"),
             Meter = _meter,
