@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// so one that cannot run the instance declines it, and the next in the order is asked.</summary>
 static class InstancePlacement
 {
-    static readonly TaggedHash Rank = new("qa/process/placement");
+    static readonly TaggedHash Rank = new("qa/process/home");
 
     /// <returns>Null if no member can take it now.</returns>
     public static Bytes32? Choose(string app, ProcessPlan plan, AppInstance instance, MemberReach members)

@@ -83,7 +83,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
             ProcessRules.RequireMayDeploy(tx);
         RequireSettled();
         var serving = Plan.Instances.FindAll(one => one is { Goal: InstanceGoal.Run, IsOneOff: false });
-        if (!App.IsDisabled && (Plan.IsAsleep || serving.Exists(one => !InstanceBackoff.IsCrashLoop(one.Status))))
+        var isWorking = serving.Exists(one
+            => one.Type == ProcessOf(Plan.Live)!.Types().First() && !InstanceBackoff.IsCrashLoop(one.Status));
+        if (!App.IsDisabled && (Plan.IsAsleep || isWorking))
             return Restart(secrets);
         // An app that cannot start may need several changes before it can.
         AppSecrets.Save(tx, App, secrets);

@@ -43,13 +43,13 @@ static class VersionRetention
     {
         var (policies, deadlines) = (new Dictionary<string, string>(), new List<long?>());
         var seen = new HashSet<(string, VersionRole?)>();
-        foreach (var version in Enumerable.Reverse(AppRows.Versions(tx, app.Serial)))
+        foreach (var (age, version) in Enumerable.Reverse(AppRows.Versions(tx, app.Serial)).Index())
         {
             var isInUse = IsInUse(tx, app, version);
             if (version.Policy is not null && (isInUse || IsPending(version.Retired + DrainMs))
                 && seen.Add((version.Policy, version.Role)) && FunctionRoles.PolicyOf(tx, version) is { } policy)
                 policies.TryAdd(policy, $"version-{version.Number}");
-            if (isInUse || version.Number > app.LastVersion - RecentCount
+            if (isInUse || age < RecentCount
                 || IsPending(version.Retired + (version.HasReceipts ? ReceiptMs : DrainMs)))
                 continue;
             tx.Remove(AppRows.VersionKey(app.Serial, version.Number));
