@@ -33,7 +33,7 @@ static class ImageJson
 
     public sealed record Execution(
         string[]? Entrypoint = null, string[]? Cmd = null, string[]? Env = null, string? WorkingDir = null,
-        Dictionary<string, JsonElement>? ExposedPorts = null);
+        Dictionary<string, JsonElement>? ExposedPorts = null, string? User = null);
 
     /// <param name="Digests">Of the uncompressed layers.</param>
     public sealed record RootFs([property: JsonPropertyName("diff_ids")] string[]? Digests = null);

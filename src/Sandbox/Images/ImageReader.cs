@@ -21,7 +21,7 @@ static class ImageReader
             var digests = configuration.RootFs?.Digests ?? [];
             if (digests.Length != parts.Layers.Length)
                 throw new InvalidDataException($"it has {parts.Layers.Length} layers, but {digests.Length} digests");
-            var (tree, config) = (new ImageTree(), ConfigOf(configuration));
+            var tree = new ImageTree();
             foreach (var (path, digest) in Items(parts.Layers).Zip(Items(digests)))
             {
                 cancel.ThrowIfCancellationRequested();
@@ -29,6 +29,7 @@ static class ImageReader
                 ImageFiles.Verify(layer, digest, path);
                 tree.Apply(layer);
             }
+            var config = ConfigOf(configuration, tree);
             tree.AddDirectory(config.WorkingDirectory);
             tree.WriteTo(tar, cancel);
             return config;
@@ -75,7 +76,7 @@ static class ImageReader
         }
     }
 
-    static ImageConfig ConfigOf(Configuration image)
+    static ImageConfig ConfigOf(Configuration image, ImageTree tree)
     {
         var run = image.Config ?? new();
         var environment = new Dictionary<string, string>();
@@ -83,6 +84,13 @@ static class ImageReader
         {
             if (pair.Split('=', 2) is [{ Length: > 0 } name, var value])
                 environment[name] = value;
+        }
+        // The image runs as another user than it names, but may have installed packages in that one's home.
+        var user = run.User?.Split(':')[0] is { Length: > 0 } named ? named : "0";
+        foreach (var line in tree.ReadText("etc/passwd").Split('\n'))
+        {
+            if (line.Split(':') is [var name, _, var id, _, _, var home, _] && (user == name || user == id))
+                environment.TryAdd("HOME", home);
         }
         int[] ports = [.. (run.ExposedPorts ?? []).Keys
             .Select(text => ushort.TryParse(text.Replace("/tcp", ""), out var port) ? port : 0).Except([0])];

@@ -7,7 +7,7 @@ namespace QuilActors.Sandbox;
 sealed class ImageTree
 {
     const string Whiteout = ".wh.", OpaqueWhiteout = ".wh..wh..opq";
-    const int LinksMax = 40;
+    const int LinksMax = 40, TextBytesMax = 1 << 20;
 
     static readonly ArchiveEntry ImpliedDirectory
         = new("", EntryKind.Directory, ArchiveEntry.Executable, DateTimeOffset.UnixEpoch);
@@ -40,6 +40,15 @@ sealed class ImageTree
     }
 
     public void AddDirectory(string path) => RequireDirectory(path);
+
+    /// <summary>Empty unless it is a small file.</summary>
+    public string ReadText(string path)
+    {
+        using var reader = new StreamReader(
+            Find(path)?.Entry is { Length: <= TextBytesMax } file ? file.Content : Stream.Null, leaveOpen: true);
+        reader.BaseStream.Position = 0;
+        return reader.ReadToEnd();
+    }
 
     /// <summary>The same tree always gives the same bytes.</summary>
     public void WriteTo(Stream tar, CancellationToken cancel)

@@ -37,6 +37,13 @@ public sealed class ImageReaderTests : IDisposable
     }
 
     [Fact]
+    public void The_home_is_that_of_the_user_whom_the_image_expects()
+    {
+        WriteIndex(Image("amd64", Tar("etc/passwd=bin:x:1:1::/bin:\nroot:x:0:0::/root:/bin/sh\n")));
+        Assert.Equal("/root", Flatten(_folder).Config.Environment["HOME"]);
+    }
+
+    [Fact]
     public void Every_blob_is_verified()
     {
         WriteIndex(Image("amd64", Tar("a=1")));
