@@ -8,7 +8,7 @@ namespace QuilActors.Host.Apps;
 /// <inheritdoc cref="IOutboundNetwork"/>
 sealed class OutboundSockets : IOutboundNetwork
 {
-    const int AddressesMax = 8;
+    const int AddressesMax = 8, KeepAliveSeconds = 60;
 
     public Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel)
         => Dns.GetHostAddressesAsync(host, cancel);
@@ -19,6 +19,9 @@ sealed class OutboundSockets : IOutboundNetwork
             [.. HappyEyeballs.Interleave(addresses).Take(AddressesMax).Select(one => new IPEndPoint(one, port))],
             TimeSpan.FromMilliseconds(250), TimeProvider.System, cancel);
         socket.NoDelay = true;
+        // A process's own keepalives end at the relay, so routers would drop its idle connections.
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
         return new NetworkStream(socket, ownsSocket: true);
     }
 }
