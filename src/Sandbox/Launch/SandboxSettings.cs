@@ -5,7 +5,7 @@ namespace QuilActors.Sandbox;
 /// </param>
 sealed record SandboxSettings(string Folder)
 {
-    // Debian, systemd and Red Hat assign it to nobody, and it is within the range of a container.
+    // Distributions leave it unassigned, and it is within the range of a container.
     const int UnprivilegedId = 65533;
 
     public bool IsIsolated { get; init; } = true;

@@ -33,7 +33,8 @@ public sealed class DoctorTests : IDisposable
     public async Task It_looks_at_libraries_clock_disk_and_network()
     {
         var (_, findings, _) = await Run();
-        foreach (var check in (string[])["libsodium", "libgmp", "clock", "disk", "app sandbox", "network"])
+        string[] checks = ["libsodium", "libgmp", "clock", "disk", "app sandbox", "process apps", "network"];
+        foreach (var check in checks)
             Assert.Equal(["check", "health", "found", "fix"], Of(findings, check).Select(static p => p.Key));
         Assert.Equal("Ok", Of(findings, "libsodium")["health"]!.GetValue<string>());
     }

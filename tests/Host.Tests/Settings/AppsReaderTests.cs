@@ -14,6 +14,15 @@ public sealed class AppsReaderTests
     }
 
     [Fact]
+    public void Processes_run_only_if_allowed_and_in_a_sandbox_unless_that_is_off()
+    {
+        Assert.Null(Load("apps.sandbox=off").Processes);
+        Assert.Equal(new(IsIsolated: true, null, 1 << 30), Load("apps.processes=on").Processes);
+        Assert.Equal(new(IsIsolated: false, "/apps", 32 << 20),
+            Load("apps.processes=on", "apps.sandbox=off", "apps.cgroup=/apps", "apps.disk=32MiB").Processes);
+    }
+
+    [Fact]
     public void The_limits_on_calls_are_read() => Assert.Equal(
         new SlotLimits(8, 3, 1 << 30), Load("apps.calls=8", "apps.calls-per-app=3", "apps.memory=1GiB").Slots);
 
@@ -31,6 +40,7 @@ public sealed class AppsReaderTests
         => Assert.Equal("apps.example", Load("apps.domain=\"*.Apps.Example.\"").Domain);
 
     [Theory]
+    [InlineData("apps.disk=1MiB", "16 MiB")]
     [InlineData("apps.listen=8606", "an address with a port")]
     [InlineData("apps.domain=\"https://apps.example\"", "such as apps.example")]
     [InlineData("apps.outbound=[api.example]", "'api.example' must be an origin such as")]

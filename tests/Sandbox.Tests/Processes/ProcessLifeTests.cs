@@ -56,9 +56,8 @@ public sealed class ProcessLifeTests(TestSandbox box) : IClassFixture<TestSandbo
         await using var own = new TestSandbox();
         var data = Directory.CreateDirectory($"{own.Folder}/data").FullName;
         // Every process inherits the lock, so each start shows that those of the previous one are gone.
-        Task<TestProcess> StartAsync(string rest) => own.StartAsync(Shell(
-            $"exec 9> /data/lock; flock -n 9; held=$?; setsid sleep inf & echo $held; {rest}") with
-        { DataFolder = data });
+        const string daemon = "exec 9> /data/lock; flock -n 9; held=$?; setsid sleep inf & echo $held; ";
+        Task<TestProcess> StartAsync(string rest) => own.StartAsync(Shell(daemon + rest) with { DataFolder = data });
 
         await (await StartAsync("exit")).Exited;
         var app = await StartAsync("wait");

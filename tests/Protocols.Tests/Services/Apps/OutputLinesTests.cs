@@ -1,0 +1,47 @@
+using System.Text;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Tests.Services.Apps;
+
+public sealed class OutputLinesTests
+{
+    readonly List<string> _log = [];
+
+    OutputLines Lines => field ??= new(_log.Add);
+
+    [Fact]
+    public void Lines_may_arrive_in_any_pieces()
+    {
+        Write("grün\r\n\nlast", pieceBytes: 1);
+        Lines.End(TimeSpan.Zero);
+        Assert.Equal(["grün", "", "last"], _log);
+    }
+
+    [Fact]
+    public void A_long_line_is_split_between_characters()
+    {
+        var line = new string('€', OutputLines.LineBytesMax / 2);
+        Write(line + '\n', pieceBytes: 1_000);
+        Assert.Equal((2, line), (_log.Count, string.Concat(_log)));
+    }
+
+    [Fact]
+    public void A_flood_is_counted_exactly_and_logging_resumes_after_a_second()
+    {
+        const int burst = OutputLines.BurstBytes / OutputLines.LineCostMin, dropped = 30_000;
+        string[] flood = [.. Enumerable.Range(0, burst + dropped + OutputLines.TailLines).Select(n => $"{n}")];
+        Write(string.Join('\n', flood) + '\n', pieceBytes: 4_001);
+        Assert.Equal(flood[..burst], _log);
+
+        Lines.Add("calm\n"u8, TimeSpan.FromSeconds(1));
+
+        Assert.StartsWith($"LogLimit: dropped {dropped} lines", _log[burst], StringComparison.Ordinal);
+        Assert.Equal([.. flood[^OutputLines.TailLines..], "calm"], _log[(burst + 1)..]);
+    }
+
+    void Write(string text, int pieceBytes)
+    {
+        foreach (var piece in Encoding.UTF8.GetBytes(text).Chunk(pieceBytes))
+            Lines.Add(piece, TimeSpan.Zero);
+    }
+}
