@@ -26,7 +26,7 @@ sealed class PageReader(PageHashes hashes, IReadOnlyList<int> candidates, Action
 
     public Task<byte[]> ReadAsync() => HasMore ? Task.Run(Read) : Task.FromResult<byte[]>([]);
 
-    byte[] Read()
+    public byte[] Read()
     {
         var (size, numbers) = (Image.PageSize, new List<int>());
         var capacity = Math.Min(candidates.Count - _next, DatabaseLimits.ChunkBytes / size);

@@ -19,6 +19,9 @@ sealed class SimApps
 
     public SimProcesses Processes { get; } = new();
 
+    /// <summary>The database files on all nodes.</summary>
+    public Dictionary<string, SimPages> DatabaseFolders { get; } = [];
+
     public SlotLimits Slots { get; init; } = new();
 
     /// <summary>The virtual time before a handler starts.</summary>
@@ -34,6 +37,8 @@ sealed class SimApps
             ? await scope.Calls.InvokeAsync(new(app, SimGuest.MessageOf(new() { ["kind"] = "invoke" }, payload)))
             : null;
 
+    public SimPages DatabaseOf(SimInstance process) => DatabaseFolders[process.Spec.DataFolder!];
+
     /// <param name="context">The process that is starting.</param>
     /// <param name="os">Gives its /user/os, once that exists.</param>
     public AppPorts PortsOf(SimNodeContext context, Func<IActorRef> os)
@@ -42,6 +47,7 @@ sealed class SimApps
         return new(new SimGuestRunner(this, context.Node, context.System), new SimBindings(os, objects), objects)
         {
             Slots = Slots,
+            Databases = new(new SimDatabaseFiles(DatabaseFolders, context.Node, context.System)),
             Processes = new(Processes.PortsOf(context, os)),
         };
     }

@@ -38,6 +38,9 @@ sealed class SimProcesses
 
     public long FreeMemory { get; set; } = long.MaxValue;
 
+    /// <summary>A planted bug: output does not wait for replication.</summary>
+    public bool IgnoresGates { get; set; }
+
     public ProcessPorts PortsOf(SimNodeContext context, Func<IActorRef> os)
     {
         var machine = _machines[context.Node] = new Machine(this, context, os);
@@ -134,7 +137,7 @@ sealed class SimProcesses
             IProcessSandbox sandbox, ProcessSpec spec, int port, Func<Task>? gate, CancellationToken cancel)
         {
             Key ??= (await ScopeAsync())?.Self;
-            var process = new SimInstance(Node, System, spec, gate);
+            var process = new SimInstance(Node, System, spec, all.IgnoresGates ? null : gate);
             all.Started.Add(process);
             _ = process.RunAsync(all.Programs[process.Command]);
             return process;

@@ -14,6 +14,7 @@ static class DurabilityCatalog
     const string Chat = "chat", AppActors = "actors", Triggers = "triggers", Jobs = "jobs";
     const string ProcessRequests = "process-requests", ProcessChanges = "process-changes",
         ProcessKills = "process-kills";
+    const string DatabaseRequests = "database-requests", DatabaseDeploys = "database-deploys";
     const string NobodyIsKicked = "nobody-is-kicked";
 
     static readonly (string Kind, Action<ScenarioRun, WorkloadSettings> Add)[] Workloads =
@@ -41,6 +42,8 @@ static class DurabilityCatalog
         (ProcessRequests, (run, settings) => Processes(run).AddRequests(settings)),
         (ProcessChanges, (run, settings) => Processes(run).AddChanges(settings)),
         (ProcessKills, (run, settings) => Processes(run).AddKills(settings)),
+        (DatabaseRequests, (run, settings) => Databases(run).AddRequests(settings)),
+        (DatabaseDeploys, (run, settings) => Databases(run).AddDeploys(settings)),
         ("crashes", Incident(incidents => incidents.CrashAsync())),
         ("partitions", Incident(incidents => incidents.PartitionAsync())),
         ("wiped-disks", Incident(incidents => incidents.WipeAsync())),
@@ -73,6 +76,7 @@ static class DurabilityCatalog
         GraphWorkloads.SumKept, GraphWorkloads.BookedOnce, GraphWorkloads.Survive,
         AccountIncidents.Restorable, StaleCopy.Stops,
         ProcessWorkload.ReleaseOnce, ProcessWorkload.NoFailedBuild, ProcessWorkload.NoFailedRequest,
+        DatabaseWorkload.NoLostWrite, DatabaseWorkload.NoStaleRead, DatabaseWorkload.AtomicMigration,
     ];
 
     static readonly string[] HitNames =
@@ -87,6 +91,8 @@ static class DurabilityCatalog
         AppDeployments.Redriven, AppDeployments.AlarmFailed,
         ProcessWorkload.Served, ProcessWorkload.Woken, ProcessWorkload.Killed, ProcessWorkload.RolledOut,
         ProcessWorkload.Rejected, ProcessWorkload.Interrupted,
+        DatabaseWorkload.Written, DatabaseWorkload.Moved, DatabaseWorkload.Migrated, DatabaseWorkload.Discarded,
+        DatabaseWorkload.SegmentStored, DatabaseWorkload.SnapshotStored,
         GraphWorkloads.Transferred, GraphWorkloads.Booked, GraphWorkloads.Refused, GraphClient.Retried,
         GraphClient.Overlaid,
         SimLsmStore.Flushed, SimLsmStore.Merged, SimLsmStore.Reopened,
@@ -132,7 +138,8 @@ static class DurabilityCatalog
                 Holders = MarketFaults.AreIn(run.Scenario) ? 0 : settings.Holders,
                 Talks = run.Scenario.Workload.Any(workload => workload.Kind == Chat),
                 Apps = run.Scenario.Workload.Any(one => one.Kind is AppActors or Triggers or Jobs
-                    or ProcessRequests or ProcessChanges or ProcessKills) ? Code(run) : null,
+                    or ProcessRequests or ProcessChanges or ProcessKills or DatabaseRequests or DatabaseDeploys)
+                    ? Code(run) : null,
                 FlushBytes = 8 << 10,
                 Dials = int.MaxValue,
                 ShardBits = 1,
@@ -178,6 +185,9 @@ static class DurabilityCatalog
 
     static ProcessWorkload Processes(ScenarioRun run)
         => run.Part(_ => new ProcessWorkload(Cluster.Of(run), Code(run).Processes));
+
+    static DatabaseWorkload Databases(ScenarioRun run)
+        => run.Part(_ => new DatabaseWorkload(Cluster.Of(run), Code(run)));
 
     static ObjectWorkloads Objects(ScenarioRun run) => run.Part(_ => new ObjectWorkloads(Cluster.Of(run)));
 

@@ -1,0 +1,130 @@
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.TestKit.Sim.Apps;
+using QuilActors.TestKit.Sim.Scenarios;
+
+namespace QuilActors.TestKit.Sim.Durability;
+
+/// <summary>Clients that append to a list in an app's database, and deploys whose migrations append to it too. Every
+/// response has the whole list. The history is linearizable if all responses are prefixes of one list, and none is
+/// shorter than one that came before its request.</summary>
+sealed class DatabaseWorkload
+{
+    public const string App = "journal";
+
+    public const string NoLostWrite = "database-writes-survive", NoStaleRead = "database-reads-are-current",
+        AtomicMigration = "migrations-commit-with-their-version";
+
+    public const string Written = "database-written", Moved = "database-moved", Migrated = "database-migrated",
+        Discarded = "migration-discarded", SegmentStored = "database-segment-stored",
+        SnapshotStored = "database-snapshot-stored";
+
+    const string Migration = "MIGRATION", Flaw = "FLAW";
+
+    readonly Cluster _cluster;
+    readonly SimApps _apps;
+    readonly SimRandom _random;
+    string[] _longest = [];
+    SimNode? _primary;
+
+    public DatabaseWorkload(Cluster cluster, SimApps apps)
+    {
+        (_cluster, _apps, _random) = (cluster, apps, cluster.World.Stream("database-programs"));
+        apps.Processes.Programs[$"{App} web"] = ServeAsync;
+        apps.Processes.Programs[$"{App} release"] = MigrateAsync;
+        cluster.SetUp(App, async node => await cluster.FilesAsync(node, new CreateBucket(AppNames.Bucket))
+            is not (null or FilesFailed { Error: not FilesError.BucketAlreadyOwned }) && await DeployAsync(node, ""));
+        cluster.Audits.Add(AuditAsync);
+        World.On<MakeCall>((_, made) =>
+        {
+            if (made.Call.Action is nameof(DatabaseCalls.AddSegment) or nameof(DatabaseCalls.AddSnapshot))
+                World.Hit(made.Call.Action == nameof(DatabaseCalls.AddSegment) ? SegmentStored : SnapshotStored);
+        });
+    }
+
+    World World => _cluster.World;
+
+    public void AddRequests(WorkloadSettings settings) => _cluster.AddClients(
+        settings, random => RequestAsync(_cluster.Pick(random), random.Chance(0.6) ? _cluster.NewName("w") : ""));
+
+    public void AddDeploys(WorkloadSettings settings) => _cluster.AddClients(settings, random
+        => DeployAsync(_cluster.Pick(random), random.Pick(["", "", AppProcess.ReleaseType, AppProcess.WebType])));
+
+    /// <summary>An empty record only reads.</summary>
+    /// <returns>Null if it succeeded.</returns>
+    async Task<string?> RequestAsync(SimNode node, string record)
+    {
+        var known = _longest;
+        var answer = await _cluster.RunAsync(node, async _ => await _apps.Processes.RequestAsync(node, App, record));
+        if (answer is not SimResponse { IsOk: true } response)
+            return $"{App} answers {answer} through {node}";
+        var list = response.Text.Split(' ');
+        var common = list.AsSpan().CommonPrefixLength(_longest);
+        if (common < Math.Min(list.Length, _longest.Length))
+            _cluster.Check(NoLostWrite, App, $"{node} returned {list[common]} where {_longest[common]} had been");
+        if (list.Length < known.Length)
+            _cluster.Check(NoStaleRead, App, $"{node} returned a list without {known[^1]}");
+        _longest = list.Length > _longest.Length ? list : _longest;
+        if (record.Length > 0)
+            World.Hit(Written);
+        return null;
+    }
+
+    /// <summary>The flaw is the process type that fails, if any.</summary>
+    async Task<bool> DeployAsync(SimNode node, string flaw)
+    {
+        var outcome = await ProcessWorkload.RollOutAsync(_cluster, node, AppCalls.Deploy(new()
+        {
+            Name = App,
+            Vars = new Dictionary<string, string> { [Migration] = _cluster.NewName("m"), [Flaw] = flaw },
+            Process = new() { Web = $"{App} web", Release = $"{App} release", HasDatabase = true },
+        }));
+        if (outcome is not null)
+            World.Hit(outcome.Error is null ? Migrated : Discarded);
+        return outcome is { Error: null };
+    }
+
+    async Task<int> MigrateAsync(SimInstance process)
+    {
+        Commit(process, process.Spec.Environment[Migration]);
+        await process.SleepAsync(0.2 + _random.Below(3));
+        return process.Spec.Environment[Flaw] == AppProcess.ReleaseType ? 1 : 0;
+    }
+
+    async Task<int> ServeAsync(SimInstance process)
+    {
+        var (file, own) = (_apps.DatabaseOf(process), process.Spec.Environment[Migration]);
+        var last = file.Records.Split(' ').LastOrDefault(one => one.StartsWith('m'));
+        _cluster.Check(AtomicMigration, App, last == own ? null : $"the version of {own} got the data of {last}");
+        if ((_primary ?? process.Node) != process.Node)
+            World.Hit(Moved);
+        _primary = process.Node;
+        await process.SleepAsync(0.2);
+        return process.Spec.Environment[Flaw] == AppProcess.WebType ? 1 : await process.ServeAsync(record =>
+        {
+            if (record.Length > 0)
+                Commit(process, record);
+            return Task.FromResult(file.Records);
+        });
+    }
+
+    /// <summary>Some commits are too large for a row, or resize the file.</summary>
+    void Commit(SimInstance process, string record)
+    {
+        var file = _apps.DatabaseOf(process);
+        file.Append(record);
+        if (_random.Chance(0.04))
+            file.Fill(_random.Below(80), _random.Pick([16, 2_000]), _random);
+    }
+
+    async Task<string?> AuditAsync()
+    {
+        foreach (var node in _cluster.Nodes)
+        {
+            if (await RequestAsync(node, _cluster.NewName("w")) is { } failure)
+                return failure;
+        }
+        return null;
+    }
+}

@@ -1,0 +1,128 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Tests.Services.Apps;
+
+public sealed class DatabaseLogTests
+{
+    Rows _rows = Rows.Empty;
+    long _now = 1_000;
+    int _level = ChainLevel.Highest;
+
+    [Fact]
+    public void An_append_counts_once_and_must_follow_the_log()
+    {
+        var lease = Open();
+        var first = Append(lease, 1);
+        _now += 5;
+
+        Assert.Equal(first, Append(lease, 1));
+        AssertRefused(AppLeases.Fenced, () => Append(lease, 1, checksum: 2));
+        AssertRefused(AppLeases.Fenced, () => Append(lease, 3));
+    }
+
+    [Fact]
+    public void An_earlier_primary_can_neither_write_nor_confirm_a_read()
+    {
+        var (old, current) = (Open(), Open());
+
+        AssertRefused(AppLeases.Fenced, () => Append(old, 1));
+        AssertRefused(AppLeases.Fenced, () => Run<DatabaseRow>(DatabaseCalls.Append(new(old, null))));
+        AssertRefused(AppLeases.Fenced, () => AddSegment(old, 1, 1));
+        var before = _rows;
+        Run<DatabaseRow>(DatabaseCalls.Append(new(current, null)));
+        Assert.Same(before, _rows);
+    }
+
+    [Fact]
+    public void Times_do_not_fall_with_the_clock()
+    {
+        var lease = Open();
+        _now = 500;
+
+        Assert.Equal(1_000, Append(lease, 1).Head.Time);
+        AssertRefused(DatabaseCalls.TooEarly, () => Run<RestorePlan>(DatabaseCalls.Locate(lease.App, new(Time: 999))));
+    }
+
+    [Fact]
+    public void Segments_never_overlap_or_leave_a_gap()
+    {
+        var lease = Open();
+        var id = Enumerable.Range(1, 4).Max(sequence => Append(lease, sequence).Id);
+
+        foreach (var (first, last) in ((int, int)[])[(2, 3), (1, 2), (1, 2), (1, 3)])
+            AddSegment(lease, first, last);
+
+        Assert.Equal(2, Assert.Single(Run<LogPage>(DatabaseCalls.Read(id, after: 1)).Segments).Last);
+        Assert.Equal([3L, 4L], PageBatch.DecodeAll(Run<LogPage>(DatabaseCalls.Read(id, after: 2)).Batches)
+            .Select(batch => batch.Position.Sequence));
+    }
+
+    [Fact]
+    public void Full_rows_make_a_database_wait_only_for_its_own_segment()
+    {
+        var (lease, filler) = (Open(), new byte[1 << 20]);
+        _rows = _rows.With(Enumerable.Range(0, 128).Select(one => new Row(DatabaseRows.BatchKey(99, one), filler)));
+        Append(lease, 1);
+
+        AssertRefused(Refusal.OverLimit, () => Append(lease, 2));
+
+        AddSegment(lease, 1, 1);
+        Assert.Equal(2, Append(lease, 2).Head.Sequence);
+    }
+
+    [Fact]
+    public void A_database_needs_the_level_of_this_release()
+    {
+        _level = ChainLevel.Safety - 1;
+
+        Assert.Matches("quil upgrade finish", Assert.Throws<Refusal>(Open).Message);
+    }
+
+    [Theory]
+    [InlineData(0, 512, 0)]
+    [InlineData(3, 512, 0)]
+    [InlineData(1, 511, 0)]
+    [InlineData(1, 100_000, 0)]
+    [InlineData(1, 512, 2)]
+    public void A_chunk_that_does_not_fit_its_file_is_damaged(int page, int bytes, int cut)
+        => Assert.Throws<DatabaseException>(() => PageChunk.Decode(
+            PageChunk.Encode([page], new byte[bytes]).AsSpan(..^cut), new(512, 2, 0), new byte[1_024]));
+
+    [Theory]
+    [InlineData(79, 79, "^$")]
+    [InlineData(80, 0, "database has 80 of at most 100 MiB")]
+    [InlineData(0, 80, "log has 80 of at most 100 MiB")]
+    public void A_warning_comes_before_the_limit(int size, int wal, string warning)
+        => Assert.Matches(warning, DatabaseLimits.SizeWarning(size << 20, wal << 20, 100 << 20) ?? "");
+
+    static void AssertRefused(string code, Action call) => Assert.Equal(code, Assert.Throws<Refusal>(call).Code);
+
+    DatabaseLease Open()
+    {
+        var lease = new DatabaseLease("shop", 1, Transact(tx => AppLeases.Grant(tx, 1)));
+        Run<RestorePlan>(DatabaseCalls.Open(lease));
+        return lease;
+    }
+
+    DatabaseRow Append(DatabaseLease lease, long sequence, ulong checksum = 1) => Run<DatabaseRow>(
+        DatabaseCalls.Append(new(lease, new(new(sequence, 0, new(512, 1, checksum)), 0, [], ChunkObjects.None))));
+
+    void AddSegment(DatabaseLease lease, long first, long last)
+        => Run<DatabaseRow>(DatabaseCalls.AddSegment(lease, new("key", 0, first, last, _now, 1)));
+
+    T Run<T>(Call call) => DatabaseJson.Default.Decode<T>(Transact(tx => ServiceDispatcher.Respond(tx, call)));
+
+    T Transact<T>(Func<TableTransaction, T> work)
+    {
+        var tx = new TableTransaction(_rows, new(default, new byte[32]), _now, count => new byte[count], RowJson.Of)
+        {
+            Level = _level,
+        };
+        (var result, _rows) = (work(tx), tx.Rows);
+        return result;
+    }
+}

@@ -1,0 +1,43 @@
+using QuilActors.TestKit.Sim.Apps;
+using QuilActors.TestKit.Sim.Durability;
+using QuilActors.TestKit.Sim.Scenarios;
+
+namespace QuilActors.Simulation.Tests.Apps;
+
+[Trait("speed", "slow")]
+public sealed class DatabaseCampaignTests
+{
+    static Scenario Shipped
+        => ScenarioReader.File(Path.Combine(AppContext.BaseDirectory, "sim", "databases.conf"), new SimCatalog());
+
+    [Fact]
+    public void The_first_seeds_pass_and_are_deterministic()
+    {
+        var result = new Campaign(Shipped, new SimCatalog()).Run(1, 2);
+
+        Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
+        Assert.Empty(result.NeverHit.Intersect(
+            [DatabaseWorkload.Written, DatabaseWorkload.SegmentStored, DatabaseWorkload.SnapshotStored]));
+    }
+
+    [Theory]
+    [InlineData(DatabaseWorkload.NoLostWrite)]
+    [InlineData(DatabaseWorkload.NoStaleRead)]
+    public void Without_the_gate_an_invariant_fails(string invariant)
+    {
+        var scenario = Shipped with
+        {
+            Workload = [new("database-requests", 6, 1_000), new("partitions", 1, 10)],
+            Always = [invariant, nameof(UngatedCatalog)],
+        };
+
+        Assert.Contains(Enumerable.Range(1, 10), seed => invariant
+            == ScenarioRun.Execute(scenario with { Seed = (ulong)seed }, new UngatedCatalog()).Failure?.Invariant);
+    }
+
+    sealed class UngatedCatalog : SimCatalog
+    {
+        public UngatedCatalog()
+            => AddAlways(nameof(UngatedCatalog), run => run.Part<SimApps>().Processes.IgnoresGates = true);
+    }
+}

@@ -1,0 +1,139 @@
+using QuilActors.Actors.Apps;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Apps;
+
+namespace QuilActors.Simulation.Tests.Apps;
+
+public sealed class DatabaseReplicationTests : ProcessTest
+{
+    public DatabaseReplicationTests()
+    {
+        Processes.Programs["serve"] = process => process.ServeAsync(record =>
+        {
+            if (record.Length > 0)
+                Net.Apps.DatabaseOf(process).Append(record);
+            return Task.FromResult(Net.Apps.DatabaseOf(process).Records);
+        });
+        Net.Ask<object>(new CreateBucket(AppNames.Bucket));
+        RollOut(Deploy(Web with { HasDatabase = true }));
+        Assert.Equal("a", Write("a").Text);
+    }
+
+    SimInstance Primary => Find("serve");
+
+    SimPages File => Net.Apps.DatabaseOf(Primary);
+
+    DatabaseStore Store => new(Net.Os(Via), new SimAppObjects(() => Net.Os(Via)), default);
+
+    RestorePlan Plan => Net.Await(() => Store.CallAsync<RestorePlan>(DatabaseCalls.Locate(App, new())));
+
+    [Fact]
+    public void Output_shares_a_round_and_only_commits_cause_one_without_output()
+    {
+        var (app, rounds) = (Primary, 0);
+        World.On<MakeCall>((_, made) => rounds += made.Call.Service == DatabaseCalls.Service ? 1 : 0);
+        Net.Run(2);
+        Assert.Equal(0, rounds);
+
+        File.Append("b");
+        Net.Run(0.2);
+        var perRound = rounds;
+        Net.Await(() => Task.WhenAll(Enumerable.Range(0, 32).Select(number => app.RespondAsync($"{number}"))));
+
+        Assert.Equal((2 * perRound, 3), (rounds, Plan.Database.Head.Sequence));
+    }
+
+    [Fact]
+    public void A_primary_that_is_cut_off_answers_no_read_and_is_stopped()
+    {
+        var app = Primary;
+        World.Net.Partition([app.Node], [.. World.Nodes.Except([app.Node])], false);
+
+        var read = Get(app.Node.Index);
+        Net.Run(5);
+
+        Assert.Matches("database is unavailable: no majority", read.Text);
+        Assert.False(app.IsRunning);
+        Assert.Equal("a b", Write("b").Text);
+    }
+
+    [Fact]
+    public void Unreplicable_use_shuts_the_gate_and_the_app_restarts_from_the_log()
+    {
+        File.Failure = DatabaseException.WrittenDirectly();
+
+        Assert.Matches("cannot be replicated", Write("b").Text);
+
+        Net.Run(3);
+        Assert.Equal("a c", Write("c").Text);
+        Assert.Matches("^DatabaseUnreplicable", Live.Plan!.Instances[0].Status.Error);
+    }
+
+    [Fact]
+    public void A_long_transfer_that_makes_progress_keeps_the_gate_working()
+    {
+        foreach (var node in World.Nodes)
+            node.Blobs.WriteDelay = TimeSpan.FromSeconds(3);
+        File.Fill(pages: 1_400, randomBytes: 1_200, World.Stream("pages"));
+        var began = World.Now;
+
+        Assert.Equal("a b", Write("b").Text);
+
+        Assert.True(World.Now - began > DatabaseLimits.StallMax, $"it took only {World.Now - began}");
+    }
+
+    [Fact]
+    public void Every_position_is_restored_from_snapshots_segments_and_rows()
+    {
+        var history = new List<(DatabasePosition Position, string Records)>();
+        for (var step = 0; step < 12; step++)
+        {
+            File.Fill(pages: step % 3 == 2 ? 2 : 90, randomBytes: 16, World.Stream("pages"));
+            var records = Write($"{step}").Text;
+            history.Add((Plan.Database.Head, records));
+            Net.Run(6);
+        }
+        Assert.True(Plan is { Snapshot.Position.Sequence: > 0, RowBytes: > 0 and < 2_000 }, $"{Plan}");
+
+        Assert.All(history, then => Assert.Equal(then, Restore(new(Time: then.Position.Time + 1))));
+        var node = Primary.Node;
+        World.After(TimeSpan.Zero, () => node.Crash(CrashMode.KeepJournal));
+        Net.Run(1);
+        Assert.Equal(history[^1].Records, Get(Via).Text);
+    }
+
+    [Fact]
+    public void A_missing_object_is_named_and_no_partial_database_results()
+    {
+        RollOut(ProcessCalls.Restart(App));
+        var id = Plan.Database.Id;
+        var segment = Assert.Single(Net.Await(() => Store.CallAsync<LogPage>(DatabaseCalls.Read(id, 0))).Segments);
+        Net.Ask<ObjectDeleted>(new DeleteObject(AppNames.Bucket, segment.Key));
+
+        Assert.Matches($"damaged.*{segment.Key} is missing", Assert.ThrowsAny<Exception>(() => Restore(new())).Message);
+    }
+
+    [Fact]
+    public void The_local_copy_is_deleted_only_with_its_app()
+    {
+        Net.Run(35);
+        Assert.Single(Net.Apps.DatabaseFolders);
+
+        Net.Call(AppCalls.Remove(App, withData: true)).Open();
+        Net.Run(35);
+
+        Assert.Empty(Net.Apps.DatabaseFolders);
+    }
+
+    SimResponse Write(string record) => Net.Await(() => Processes.RequestAsync(World.Nodes[Via], App, record));
+
+    (DatabasePosition, string) Restore(RestoreTarget target)
+    {
+        var file = new SimPages();
+        using var writer = new SimDatabaseFiles.Writer(file, new());
+        return (Net.Await(() => DatabaseRestore.RunAsync(Store, App, target, writer)), file.Records);
+    }
+}
