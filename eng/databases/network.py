@@ -1,0 +1,145 @@
+"""A temporary network of three nodes with the app in ./app, for the database drills. The variables are those of
+eng/drill.sh: QUIL=./quil  BASE_PORT=18600  PATIENCE=600 (seconds per step)  KEEP= (keeps the home of a passing run)
+"""
+import contextlib
+import http.client
+import json
+import os
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+QUIL = shlex.split(os.environ.get("QUIL", "")) or [str(HERE.parents[1] / "quil")]
+BASE_PORT = int(os.environ.get("BASE_PORT", 18600))
+PATIENCE = int(os.environ.get("PATIENCE", 600))
+NODES = ("n1", "n2", "n3")
+GATEWAY, ADMIN, APPS = 0, 1, 6
+STARTED = time.monotonic()
+
+
+class Unavailable(Exception):
+    """A request got no successful response, so its outcome is unknown."""
+
+
+def say(text):
+    print(f"{time.monotonic() - STARTED:5.0f}s  {text}", flush=True)
+
+
+def require(condition, failure):
+    if not condition:
+        sys.exit(f"FAILED: {failure}")
+
+
+def wait_for(what, attempt):
+    """Returns the first result that is true."""
+    deadline, last = time.monotonic() + PATIENCE, ""
+    while True:
+        try:
+            if result := attempt():
+                return result
+        except Unavailable as error:
+            last = error
+        require(time.monotonic() < deadline, f"timed out waiting for {what} {last}")
+        time.sleep(0.1)
+
+
+def port_of(node, offset):
+    return BASE_PORT + 10 * NODES.index(node) + offset
+
+
+def request(port, path, body=None, headers=None, timeout=5):
+    try:
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=timeout)) as connection:
+            connection.request("POST" if body else "GET", path, body, headers or {})
+            response = connection.getresponse()
+            content = response.read()
+    except (OSError, http.client.HTTPException) as error:
+        raise Unavailable(repr(error)) from error
+    if response.status != 200:
+        raise Unavailable(f"{response.status} {content.decode()}")
+    return content
+
+
+def sql(node, *statements, timeout=PATIENCE):
+    """Returns the name of the primary, and the rows of each statement."""
+    body = json.dumps(statements).encode()
+    answer = json.loads(request(port_of(node, APPS), "/", body, {"Host": "drill.localhost"}, timeout))
+    return answer["node"], answer["results"]
+
+
+def read_proc(pid, name):
+    try:
+        return Path(f"/proc/{pid}/{name}").read_text(errors="replace")
+    except OSError:
+        return ""
+
+
+def descendants(root):
+    """The arguments of each process below another, by id."""
+    children = {}
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        if status := read_proc(pid, "stat"):
+            children.setdefault(int(status.rpartition(")")[2].split()[1]), []).append(int(pid))
+    found = children.get(root, [])
+    for pid in found:
+        found.extend(children.get(pid, []))
+    return {pid: read_proc(pid, "cmdline").split("\0") for pid in found}
+
+
+def wait_until_ended(pids):
+    wait_for(f"the end of the processes {list(pids)}", lambda: not any(read_proc(pid, "cmdline") for pid in pids))
+
+
+class Network:
+    def __init__(self, home, up):
+        self.home, self.up = home, up
+
+    def quil(self, *arguments):
+        done = subprocess.run([*QUIL, *arguments, "--home", self.home], capture_output=True, text=True)
+        require(done.returncode == 0, f"quil {' '.join(arguments)}: {done.stdout}{done.stderr}")
+        return done.stdout
+
+    def pid_of(self, node):
+        settings = f"{self.home}/{node}/node.conf"
+        return next(pid for pid, arguments in descendants(self.up.pid).items() if settings in arguments)
+
+    def app_pids(self):
+        return [pid for pid, arguments in descendants(self.up.pid).items() if arguments[1:2] == ["drill_server.py"]]
+
+    def kill(self, node):
+        """No process of the node may survive it."""
+        processes = descendants(self.pid_of(node))
+        self.quil("lab", "kill", node)
+        wait_until_ended(processes)
+
+    def is_ready(self, node):
+        require(self.up.poll() is None, "quil up has ended")
+        return request(port_of(node, ADMIN), "/readyz")
+
+
+@contextlib.contextmanager
+def running(*settings):
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+    work = tempfile.mkdtemp(prefix="quil-drill-")
+    say(f"the home and the logs are in {work}")
+    options = ["--home", f"{work}/home", "--base-port", str(BASE_PORT), *(f"--set={one}" for one in settings)]
+    with open(f"{work}/up.log", "w") as log:
+        up = subprocess.Popen([*QUIL, "up", *options], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+    try:
+        network = Network(f"{work}/home", up)
+        wait_for("the nodes", lambda: all(map(network.is_ready, NODES)))
+        network.quil("app", "deploy", str(HERE / "app"), "--name", "drill", "--public", "--database")
+        yield network
+    finally:
+        processes = descendants(up.pid)
+        up.terminate()
+        up.wait()
+        wait_until_ended(processes)
+    if not os.environ.get("KEEP"):
+        shutil.rmtree(work)
