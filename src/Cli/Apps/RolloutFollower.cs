@@ -6,7 +6,7 @@ namespace QuilActors.Cli.Apps;
 /// </summary>
 sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient admin, string app, long rollout)
 {
-    const string ReleasePrefix = "release";
+    const string ReleasePrefix = "[release]";
 
     /// <summary>The rollout does not depend on this command, and outlasts an election or a restart of the node.
     /// </summary>

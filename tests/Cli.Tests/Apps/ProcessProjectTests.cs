@@ -83,7 +83,8 @@ public sealed class ProcessProjectTests : ProjectFolderTest
     [Theory]
     [InlineData("My_Shop.Web (2)", "my-shop-web-2")]
     [InlineData("_Café", "cafe")]
-    [InlineData("商店", null)]
+    [InlineData("商店-app", null)]
+    [InlineData("__", null)]
     public void A_folder_name_becomes_an_app_name(string folder, string? name)
         => Assert.Equal(name, ProcessProject.NameFrom(folder));
 

@@ -38,13 +38,16 @@ sealed partial record ProcessProject(
                 : "name the app's folder, or create one with `quil app new NAME`");
     }
 
-    /// <summary>Turns a name such as <c>My_Café 2</c> into <c>my-cafe-2</c>; null if nothing is left of it.</summary>
+    /// <summary>Turns a name such as <c>My_Café 2</c> into <c>my-cafe-2</c>.</summary>
+    /// <returns>Null if letters would be lost, since two folders could then replace each other's app.</returns>
     public static string? NameFrom(string folderName)
     {
-        var plain = string.Concat(folderName.Normalize(NormalizationForm.FormD).ToLowerInvariant()
-            .Where(static c => char.GetUnicodeCategory(c) != UnicodeCategory.NonSpacingMark));
-        var name = string.Join('-', Word.Matches(plain).Select(static word => word.Value));
-        return name.Length == 0 ? null : name[..Math.Min(name.Length, AppNames.CharsMax)].TrimEnd('-');
+        // Unicode normalization needs ICU. A code page without accented letters drops accents by its best-fit table.
+        var plain = Encoding.ASCII.GetString(CodePagesEncodingProvider.Instance.GetEncoding(1251)!.GetBytes(
+            [.. folderName.Where(static c => char.GetUnicodeCategory(c) != UnicodeCategory.NonSpacingMark)]));
+        var name = string.Join('-', Word.Matches(plain.ToLowerInvariant()).Select(static word => word.Value));
+        return name.Length == 0 || plain.Contains('?', StringComparison.Ordinal) ? null
+            : name[..Math.Min(name.Length, AppNames.CharsMax)].TrimEnd('-');
     }
 
     public static StartCommand? Detect(IEnumerable<Toolchain> toolchains) => toolchains
