@@ -20,13 +20,13 @@ public sealed class TutorialTests
         exec dotnet "$TUTORIAL_PROGRAM" "$@" --timeout 120
         """;
 
-    [JavaScriptFact]
+    [ProcessFact("npm", "python3")]
     public Task The_commands_print_what_the_page_shows() => FollowAsync(section => section != Aws);
 
     [ClientFact("aws --version")]
     public Task The_aws_commands_print_what_the_page_shows() => FollowAsync(section => section is Start or Aws or Stop);
 
-    [JavaScriptFact]
+    [ProcessFact("npm")]
     public async Task The_first_minute_of_the_readme_works()
     {
         var readme = await File.ReadAllLinesAsync(Checkout.PathOf("README.md"));
