@@ -85,7 +85,7 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     public MemberHttp Members => field ?? Create(ref field,
         () => new MemberHttp(OpenMemberStream, TimeProvider.System, node.Logs)
-            .Map(InstanceRequest.Service, http => Proxy.ServeMemberAsync(http)));
+            .Map(RoutedRequest.Service, http => Proxy.ServeMemberAsync(http)));
 
     public IProcessEvents Events
         => field ?? Create(ref field, () => new ProcessEvents(Instances, new AppHosts(Domain), TimeProvider.System));

@@ -43,7 +43,7 @@ sealed class ProcessProxy : IDisposable
         if (TriggerPaths.IsReserved(app.Manifest, http.Request.Method, target))
             throw AppHttpError.Denied("this path receives the app's triggers, and cannot be requested");
         var transformer = new ClientTransformer(app.Manifest.Http.IsPublic, _hosts, host);
-        if (await ForwardAsync(http, new InstanceRequest(_network, app), transformer) is { } failure)
+        if (await ForwardAsync(http, new RoutedRequest(_network, app), transformer) is { } failure)
             throw AppHttpError.Of(failure, app.Name);
     }
 
@@ -51,14 +51,14 @@ sealed class ProcessProxy : IDisposable
     public async Task ServeMemberAsync(HttpContext http)
     {
         var headers = http.Request.Headers;
-        headers.Remove(InstanceRequest.AppHeader, out var named);
+        headers.Remove(RoutedRequest.AppHeader, out var named);
         if (named.ToString().Split(' ') is not [var name, var serial]
             || _network.Directory.Find(name) is not { } app || serial != $"{app.Serial}")
         {
             new ProcessFailure(CallOutcome.Unavailable, "the member does not know the app").WriteTo(http.Response);
             return;
         }
-        var request = new InstanceRequest(_network, app)
+        var request = new RoutedRequest(_network, app)
         {
             IsForwarded = true,
             IsEvent = headers.ContainsKey(ProxyHeaders.Event),
@@ -70,7 +70,7 @@ sealed class ProcessProxy : IDisposable
 
     /// <returns>Null unless the client still waits for a response. YARP aborts one that fails halfway.</returns>
     async ValueTask<ProcessFailure?> ForwardAsync(
-        HttpContext http, InstanceRequest request, HttpTransformer transformer)
+        HttpContext http, RoutedRequest request, HttpTransformer transformer)
     {
         using var client = new HttpMessageInvoker(request);
         var error = await _forwarder.SendAsync(

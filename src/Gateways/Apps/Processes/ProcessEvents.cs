@@ -10,7 +10,7 @@ sealed class ProcessEvents(ProcessNetwork network, AppHosts hosts, TimeProvider 
     {
         using var limit = new CancellationTokenSource(timeout, time);
         await using var linked = cancel.Register(limit.Cancel);
-        using var client = new HttpMessageInvoker(new InstanceRequest(network, app) { IsEvent = true });
+        using var client = new HttpMessageInvoker(new RoutedRequest(network, app) { IsEvent = true });
         using var request = RequestOf(app, message);
         try
         {

@@ -11,7 +11,7 @@ sealed record ProcessNetwork(AppDirectory Directory, Func<ValueTask<IProcessRout
 
 /// <summary>Sends one request to a web instance on this node or another, and tries again only if no app has seen it.
 /// The instance stays in use until this is disposed.</summary>
-sealed class InstanceRequest(ProcessNetwork network, DeployedApp app) : HttpMessageHandler
+sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessageHandler
 {
     /// <summary>The <see cref="MemberHttp"/> service, and its header with the app's name and serial.</summary>
     public const string Service = "app", AppHeader = "x-quil-app";

@@ -1,0 +1,82 @@
+using System.IO.Pipelines;
+using System.Threading.Channels;
+using QuilActors.Gateways.Apps;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Host.Tests.Apps;
+
+public sealed class GatedStreamTests
+{
+    readonly Channel<TaskCompletionSource> _rounds = Channel.CreateUnbounded<TaskCompletionSource>();
+
+    [Fact]
+    public async Task Bytes_and_the_end_each_wait_for_a_round_that_began_after_they_arrived()
+    {
+        var (app, buffer) = (new Pipe(), new byte[10]);
+        await using var gated = new GatedStream(app.Reader.AsStream(), BeginRoundAsync);
+        await app.Writer.WriteAsync(new byte[2]);
+        var first = await NextRoundAsync();
+        await app.Writer.WriteAsync(new byte[3]);
+        var second = await NextRoundAsync();
+        await app.Writer.CompleteAsync();
+        foreach (var (round, count) in new[] { (first, 2), (second, 3), (await NextRoundAsync(), 0) })
+        {
+            var read = gated.ReadAsync(buffer).AsTask();
+            Assert.False(read.IsCompleted);
+            round.SetResult();
+            Assert.Equal(count, await read.WaitAsync(Hang.Limit));
+        }
+    }
+
+    [Fact]
+    public async Task It_reads_ahead_up_to_its_limit()
+    {
+        var app = new MemoryStream(new byte[4 * GatedStream.ReadAheadBytes]);
+        await using var gated = new GatedStream(app, BeginRoundAsync);
+        Assert.Equal(GatedStream.ReadAheadBytes, app.Position);
+    }
+
+    [Fact]
+    public async Task A_shut_gate_holds_back_every_socket_except_that_of_the_health_check()
+    {
+        const string Response = "HTTP/1.1 200 OK|Content-Length: 5||stale";
+        var round = Task.CompletedTask;
+        await using var rig = new ProxyRig(isRemote: false);
+        await rig.StartAsync(() => round);
+        using var aws = await rig.Instance.ConnectToAwsAsync();
+        await aws.SendAsync("GET / HTTP/1.1|Host: a||");
+        Assert.Matches("200.*aws", await aws.ReadAsync("|0||"));
+
+        round = Task.FromException(new IOException("fenced"));
+        await aws.SendAsync("GET / HTTP/1.1|Host: a||");
+        Assert.Empty(await aws.ReadToEndAsync());
+        using var outbound = new HttpWire(rig.Instance.Spec.WrapOutbound(new MemoryStream([1])));
+        Assert.Empty(await outbound.ReadToEndAsync());
+        using var client = await rig.RequestAsync("GET /");
+        await RespondAsync(Response);
+        Assert.Matches("^HTTP/1.1 503", await client.ReadAsync());
+
+        var probe = rig.Link.ProbeAsync("/up", default);
+        await RespondAsync(Response);
+        Assert.Null(await probe);
+        probe = rig.Link.ProbeAsync("/up", default);
+        await RespondAsync("HTTP/1.1 302 Found||");
+        Assert.Equal("GET /up returned 302", await probe);
+
+        async Task RespondAsync(string response)
+        {
+            using var app = await rig.Instance.AcceptAsync();
+            await app.ReadAsync();
+            await app.SendAsync(response);
+        }
+    }
+
+    Task BeginRoundAsync()
+    {
+        var round = new TaskCompletionSource();
+        _rounds.Writer.TryWrite(round);
+        return round.Task;
+    }
+
+    Task<TaskCompletionSource> NextRoundAsync() => _rounds.Reader.ReadAsync().AsTask().WaitAsync(Hang.Limit);
+}

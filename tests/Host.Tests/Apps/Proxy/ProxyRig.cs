@@ -1,0 +1,104 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Actors.Apps;
+using QuilActors.Gateways.Apps;
+using QuilActors.Host.Listeners;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Host.Tests.Apps;
+
+/// <summary>The apps' port in front of a <see cref="ScriptedInstance"/>, on the same member or on another.</summary>
+sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDisposable
+{
+    const int AttemptsMax = 3;
+
+    readonly Stack<IAsyncDisposable> _parts = [];
+    TestMember _host = null!;
+    AppsPort _port = null!;
+    int _uses, _attempts;
+
+    public DeployedApp App { get; } = new()
+    {
+        Serial = 1,
+        Version = 1,
+        User = IAppObjects.Root,
+        Manifest = new()
+        {
+            Name = "shop",
+            Process = new() { Web = "serve" },
+            Http = new(true, [], []),
+            Triggers = [new(TriggerKind.Queue, "orders") { Path = "/hook" }],
+        },
+    };
+
+    public ScriptedInstance Instance { get; } = new();
+
+    public ManualTimers Time { get; } = new();
+
+    public IInstanceLink Link { get; private set; } = null!;
+
+    public ProcessEvents Events { get; private set; } = null!;
+
+    public int Version => App.Version;
+
+    /// <summary>The requests that would keep the instance from stopping.</summary>
+    public int Uses => _uses;
+
+    public async Task StartAsync(Func<Task>? gate = null)
+    {
+        var (apps, hosts, logs) = (new AppDirectory(), new AppHosts(null), NullLoggerFactory.Instance);
+        apps.Set(App);
+        var links = Own(new InstanceLinks(http => http.Response.WriteAsync("aws"), Time, logs));
+        Link = Own(await links.StartAsync(Instance, new([], []), 8080, gate, default));
+        var entry = Own(new TestMember(1, (_, _) => Task.CompletedTask));
+        var members = Own(new MemberHttp(entry.Streams.OpenAsync, TimeProvider.System, logs));
+        entry.Other = _host = Own(new TestMember(2, members.ServeAsync) { Other = entry });
+        var network = new ProcessNetwork(apps, () => new(this), members);
+        var proxy = new ProcessProxy(network, hosts);
+        members.Map(RoutedRequest.Service, proxy.ServeMemberAsync);
+        Events = new ProcessEvents(network, hosts, Time);
+        var gateway = new AppGateway(new(apps, null!, null!), hosts, guard: null!, sites: null!, NullLogger.Instance)
+        {
+            ProxyAsync = proxy.ServeAsync,
+        };
+        _port = Own((await AppsPort.TryOpenAsync(new(IPAddress.Loopback, 0), gateway.HandleAsync, logs, Assert.Fail))!);
+    }
+
+    /// <summary>Sends the head of a request on a new connection.</summary>
+    public async Task<HttpWire> RequestAsync(string line, params string[] headers)
+    {
+        var client = new HttpWire(await HttpWire.ConnectAsync(_port.Number));
+        await client.SendAsync(string.Join('|', [$"{line} HTTP/1.1", "Host: shop.localhost:80", .. headers, "|"]));
+        return client;
+    }
+
+    public IInstanceUse TryEnter(DeployedApp app)
+    {
+        Interlocked.Increment(ref _uses);
+        return this;
+    }
+
+    public IDatabaseSession? FindDatabase(DeployedApp app) => null;
+
+    public ValueTask<ProcessRoute> RouteAsync(DeployedApp app, ProcessRoute? failed, CancellationToken cancel)
+        => (_attempts = failed is null ? 1 : _attempts + 1) > AttemptsMax
+            ? throw new Refusal(Refusal.Unavailable, "a secret")
+            : new(new ProcessRoute(isRemote ? null : TryEnter(app), _host.Key));
+
+    void IDisposable.Dispose() => Interlocked.Decrement(ref _uses);
+
+    public async ValueTask DisposeAsync()
+    {
+        while (_parts.TryPop(out var part))
+            await part.DisposeAsync();
+    }
+
+    T Own<T>(T part)
+        where T : IAsyncDisposable
+    {
+        _parts.Push(part);
+        return part;
+    }
+}

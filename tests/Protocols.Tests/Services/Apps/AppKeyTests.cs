@@ -1,0 +1,43 @@
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Tests.Services.Apps;
+
+public sealed class AppKeyTests : RegistryTest
+{
+    [Fact]
+    public void A_key_has_the_rights_of_its_own_version_and_ends_with_it()
+    {
+        Deploy(ShopWith(new AppBinding("ORDERS", BindingKind.Queue, "orders")));
+        var first = AppAwsVariables.Of(World.Account, Live());
+        Deploy(Shop);
+        var second = AppAwsVariables.Of(World.Account, Live());
+        Assert.Equal(("app-shop", first["AWS_SECRET_ACCESS_KEY"]), (Find(first)!.User, Find(first)!.Secret));
+        Assert.NotEqual(Find(first)!.Secret, Find(second)!.Secret);
+        Assert.False(Send(first).IsRefusal);
+        Assert.Equal(Refusal.Denied, Send(second).Code);
+
+        SkipMinutes(21);
+        Assert.Null(Find(first));
+        Change(AppCalls.Remove("shop", withData: true));
+        Deploy(Shop);
+        Deploy(Shop);
+        Assert.Null(Find(second));
+
+        Answer Send(Dictionary<string, string> variables)
+            => Ask(Call.Of("sqs", "SendMessage", new() { ["QueueUrl"] = first["ORDERS"], ["MessageBody"] = "a" }) with
+            {
+                User = "app-shop",
+                Context = Find(variables)!.From("", new(null, IsSecure: true), null).Requester.Context,
+            });
+    }
+
+    [Fact]
+    public void The_key_of_another_network_is_not_looked_up() => Assert.Null(Signer.Question(
+        World.Account, new AppKeyId(1, 1).Encode(new Account(default, Enumerable.Repeat((byte)9, 32).ToArray()))));
+
+    Signer? Find(Dictionary<string, string> variables)
+        => Signer.Of(Ask(Signer.Question(World.Account, variables["AWS_ACCESS_KEY_ID"])!));
+}
