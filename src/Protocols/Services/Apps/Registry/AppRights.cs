@@ -12,12 +12,18 @@ sealed record AppRight(string Setting, string Resource, params string[] Actions)
 {
     /// <summary>The deployer needs it, but the app does not receive it.</summary>
     public bool IsForDeployer { get; init; }
+
+    /// <summary>If not empty, it covers only listings below this prefix.</summary>
+    public string ListPrefix { get; init; } = "";
 }
 
 /// <summary>Derives an app's policy from its manifest. Nobody can give an app a right that they do not have.</summary>
 static class AppRights
 {
     static readonly string[] KeyActions = ["Encrypt", "Decrypt", "Sign", "Verify", "GenerateDataKey"];
+
+    static readonly string[] SdkWriteActions =
+        ["s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts"];
 
     /// <summary>Checks that the caller has every right that the manifest needs.</summary>
     /// <returns>The app's policy document; null if it needs no rights.</returns>
@@ -32,7 +38,9 @@ static class AppRights
             ["Effect"] = "Allow",
             ["Action"] = right.Actions.ToJson(action => action),
             ["Resource"] = right.Resource,
-        });
+            ["Condition"] = right.ListPrefix.Length == 0 ? null
+                : new JsonObject { ["StringLike"] = new JsonObject { ["s3:prefix"] = right.ListPrefix + "*" } },
+        }.Tidy());
         var policy = new JsonObject { ["Version"] = "2012-10-17", ["Statement"] = statements }.ToJsonString();
         return statements.Count == 0 ? null : policy.Length <= Policy.CharsMax ? policy
             : throw new Refusal(Refusal.OverLimit,
@@ -83,13 +91,20 @@ static class AppRights
 
     /// <summary>All rights except those on keys, which only the table can resolve.</summary>
     static IEnumerable<AppRight> Of(AppManifest manifest, Account account)
-        => manifest.Bindings.SelectMany(binding => Of(binding, $"bindings.{binding.Name}", account))
+        => manifest.Bindings.SelectMany(binding => Of(binding, $"bindings.{binding.Name}", account, manifest.IsWasm))
             .Concat(manifest.Triggers.SelectMany(trigger => Of(trigger, account)))
             .Concat(manifest.Site is { Bucket: { } bucket } site
                 ? [new AppRight("site", ArnOf(bucket, site.Prefix + "*"), "s3:GetObject")] : []);
 
-    static AppRight[] Of(AppBinding binding, string setting, Account account) => binding.Kind switch
+    static AppRight[] Of(AppBinding binding, string setting, Account account, bool isWasm) => binding.Kind switch
     {
+        // A process uses the S3 API itself, so only the policy keeps its listings within the prefix.
+        BindingKind.Bucket when !isWasm =>
+        [
+            new(setting, ArnOf(binding.Target), "s3:ListBucket") { ListPrefix = binding.Prefix },
+            new(setting, ArnOf(binding.Target, binding.Prefix + "*"),
+                binding.CanWrite ? SdkWriteActions : ["s3:GetObject"]),
+        ],
         BindingKind.Bucket =>
         [
             new(setting, ArnOf(binding.Target), "s3:ListBucket"),
