@@ -7,6 +7,13 @@ interface IBenchSuite
 
     /// <summary>Measures; the variants that a ratio compares run in turns.</summary>
     IReadOnlyList<BenchResult> Run(Action<string> note);
+
+    /// <summary>The rows that can be measured by themselves.</summary>
+    IReadOnlyList<string> Rows => [];
+
+    /// <param name="rows">Some of <see cref="Rows"/>.</param>
+    /// <param name="note">Reports progress.</param>
+    IReadOnlyList<BenchResult> Run(IReadOnlyList<string> rows, Action<string> note) => Run(note);
 }
 
 /// <summary>One row.</summary>

@@ -13,6 +13,7 @@ using QuilActors.Bench.Net;
 using QuilActors.Bench.Objects;
 using QuilActors.Bench.Oblivious;
 using QuilActors.Bench.Os;
+using QuilActors.Bench.Processes;
 using QuilActors.Bench.S3;
 using QuilActors.Bench.Sim;
 using QuilActors.Bench.Stripes;
@@ -27,7 +28,7 @@ switch (args.FirstOrDefault())
     case "gossip-bulk": return await BulkProcess.SendAsync(args[1..]);
 }
 
-// bench SUITE [-o json]: one table, or one JSON object as the last line.
+// bench SUITE [ROW...] [-o json]: one table, or one JSON object as the last line.
 IBenchSuite[] suites =
 [
     new VdfSuite(), new MerkleSuite(), new GossipSuite(), new CrowdSuite(), new JournalSuite(),
@@ -35,15 +36,21 @@ IBenchSuite[] suites =
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
     new HypergraphSuite(), new OsSuite(), new MqttSuite(), new AppsSuite(), new StorageSuite(),
     new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000), new MemorySuite(), new BacklogSuite(),
-    .. MarketSuite.All,
+    new ProcessesSuite(), .. MarketSuite.All,
 ];
-var json = args.Length == 3 && args[1] == "-o" && args[2] == "json";
-if (args.Length is not (1 or 3) || (args.Length == 3 && !json)
-    || suites.FirstOrDefault(suite => suite.Name == args[0]) is not { } chosen)
+var json = args is [.., "-o", "json"];
+if ((json ? args[..^2] : args) is not [var name, .. var rows]
+    || suites.FirstOrDefault(suite => suite.Name == name) is not { } chosen)
 {
     var names = string.Join(", ", suites.Select(suite => suite.Name));
-    Console.Error.WriteLine($"usage: quil bench SUITE [-o json], SUITE one of {names}");
+    Console.Error.WriteLine($"usage: quil bench SUITE [ROW...] [-o json], SUITE one of {names}");
     return 2;
 }
-Report.Write(chosen.Name, chosen.Run(line => Console.Error.WriteLine(line)), json);
+if (rows.Except(chosen.Rows).FirstOrDefault() is { } unknown)
+{
+    Console.Error.WriteLine($"'{unknown}' is not a row that {name} can run by itself; "
+        + (chosen.Rows.Count == 0 ? "leave it out" : $"use {string.Join(", ", chosen.Rows)}"));
+    return 2;
+}
+Report.Write(name, chosen.Run(rows is [] ? chosen.Rows : rows, Console.Error.WriteLine), json);
 return 0;

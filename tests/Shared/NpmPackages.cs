@@ -7,7 +7,7 @@ namespace QuilActors.Tests.Shared;
 /// <summary>Installs scripts and their locked packages below the build output, for tests and benchmarks.</summary>
 static class NpmPackages
 {
-    /// <summary>Copies the folders' files into one folder, installs its packages and runs its bundle.mjs. The folder's
+    /// <summary>Copies the folders' files into one folder, installs its packages and runs any bundle.mjs. The folder's
     /// name is a content hash, so this happens again only after a change.</summary>
     /// <param name="sources">Relative to the repository.</param>
     /// <exception cref="InvalidOperationException">Node.js or npm is missing or failed.</exception>
@@ -23,7 +23,8 @@ static class NpmPackages
         foreach (var file in files)
             File.Copy(file, Path.Combine(target, Path.GetFileName(file)), overwrite: true);
         Run("npm", "ci --ignore-scripts --no-audit --no-fund --prefer-offline", target);
-        Run("node", "bundle.mjs", target);
+        if (File.Exists(Path.Combine(target, "bundle.mjs")))
+            Run("node", "bundle.mjs", target);
         File.WriteAllText(marker, "");
         return target;
     }

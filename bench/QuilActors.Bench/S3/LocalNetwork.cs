@@ -49,14 +49,18 @@ sealed class LocalNetwork : IDisposable
     /// <summary>For files on the disk of the nodes.</summary>
     public string Folder => _home.FullName;
 
-    public NodeLayout FirstNode => _layout.Nodes[0];
+    public IReadOnlyList<NodeLayout> Nodes => _layout.Nodes;
+
+    public NodeLayout FirstNode => Nodes[0];
+
+    public AccessKey Key => AccessKey.Read(_layout.AccessKeyFile);
 
     /// <summary>The parent of the nodes' processes.</summary>
     public int ProcessId => _up.Id;
 
     /// <summary>A client of the first node, or of another server that gets the same requests.</summary>
-    public S3Client Connect(string? server = null)
-        => new(new Uri(server ?? _layout.Nodes[0].GatewayUrl), AccessKey.Read(_layout.AccessKeyFile));
+    public S3Client Connect(string? server = null, string service = "s3")
+        => new(new Uri(server ?? FirstNode.GatewayUrl), Key, service);
 
     /// <summary>Stops the nodes and keeps their data.</summary>
     public void Stop()

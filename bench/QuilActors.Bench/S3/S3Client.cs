@@ -7,7 +7,7 @@ using QuilActors.Host.Setup;
 namespace QuilActors.Bench.S3;
 
 /// <summary>Sends signed requests over kept connections, from any number of threads.</summary>
-sealed class S3Client(Uri server, AccessKey key) : IDisposable
+sealed class S3Client(Uri server, AccessKey key, string service = Authenticator.Service) : IDisposable
 {
     public const int BufferBytes = 1 << 16, AttemptsMax = 30;
     const string SignedHeaders = "host;x-amz-content-sha256;x-amz-date";
@@ -22,6 +22,20 @@ sealed class S3Client(Uri server, AccessKey key) : IDisposable
 
     public void CreateBucket(string name) => Put("/" + name, Nothing);
     public void Put(string path, Content content) => Send(HttpMethod.Put, path, "", content).Dispose();
+
+    public string Post(string path, Content content)
+    {
+        using var response = Send(HttpMethod.Post, path, "", content);
+        using var body = new StreamReader(response.Content.ReadAsStream());
+        return body.ReadToEnd();
+    }
+
+    public void Download(string path, string file)
+    {
+        using var response = Send(HttpMethod.Get, path, "", Nothing);
+        using var target = File.Create(file);
+        response.Content.ReadAsStream().CopyTo(target, 1 << 20);
+    }
 
     public void Get(string path, Content expected)
     {
@@ -75,7 +89,7 @@ sealed class S3Client(Uri server, AccessKey key) : IDisposable
     HttpRequestMessage Sign(HttpMethod method, string path, string query, Content content)
     {
         var time = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss'Z'");
-        var scope = new CredentialScope(time[..8], CredentialScope.FirstRegion, Authenticator.Service);
+        var scope = new CredentialScope(time[..8], CredentialScope.FirstRegion, service);
         var signature = new SigningKey(key.SecretAccessKey, scope).SignRequest(time,
             $"{method}\n{path}\n{query}\nhost:{server.Authority}\nx-amz-content-sha256:{content.Hash}\n"
             + $"x-amz-date:{time}\n\n{SignedHeaders}\n{content.Hash}");
@@ -85,7 +99,7 @@ sealed class S3Client(Uri server, AccessKey key) : IDisposable
         request.Headers.TryAddWithoutValidation("authorization", $"{SigningKey.Algorithm} Credential="
             + $"{key.AccessKeyId}/{scope.Date}/{scope.Region}/{scope.Service}/aws4_request, "
             + $"SignedHeaders={SignedHeaders}, Signature={signature}");
-        request.Content = method == HttpMethod.Put ? new ByteArrayContent(content.Bytes) : null;
+        request.Content = method != HttpMethod.Get ? new ByteArrayContent(content.Bytes) : null;
         return request;
     }
 }

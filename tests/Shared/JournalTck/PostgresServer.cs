@@ -66,6 +66,24 @@ public sealed class PostgresServer : IDisposable
     /// <summary>Starts it again on the same data.</summary>
     public void GoOn() => Require(Launch());
 
+    /// <summary>Starts a copy that follows this server by streaming replication.</summary>
+    public PostgresServer StartStandby()
+    {
+        var standby = new PostgresServer(Directory.CreateTempSubdirectory("quil-pg").FullName, _programs, _runAs);
+        if (_runAs is not null)
+            Execute("chown", [_runAs, standby.Folder]);
+        Require(Run("pg_basebackup", "-h", Folder, "-U", User, "-D", standby.Data, "-R", "-c", "fast"));
+        standby.GoOn();
+        return standby;
+    }
+
+    /// <summary>Makes each commit wait until any one standby has it on disk.</summary>
+    public void RequireOneStandby()
+    {
+        File.AppendAllText(Path.Combine(Data, "postgresql.conf"), "synchronous_standby_names = 'ANY 1 (*)'\n");
+        Require(Run("pg_ctl", "reload", "-D", Data, "-s"));
+    }
+
     static void Require(string trouble)
     {
         if (trouble.Length > 0)

@@ -1,0 +1,35 @@
+// The app of every row. It uses PostgreSQL if PGHOST is set, and SQLite if DATABASE_PATH is.
+const express = require("express");
+
+const { PORT, PGHOST, DATABASE_PATH } = process.env;
+const note = "x".repeat(100);
+
+async function openPostgres() {
+  const pool = new (require("pg").Pool)({ max: 32, idleTimeoutMillis: 0 });
+  await pool.query("CREATE TABLE notes (id BIGSERIAL PRIMARY KEY, body TEXT)");
+  return { add: () => pool.query({ name: "add", text: "INSERT INTO notes (body) VALUES ($1)", values: [note] }) };
+}
+
+function openSqlite() {
+  const db = new (require("libsql"))(DATABASE_PATH);
+  db.exec(`PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
+    CREATE TABLE IF NOT EXISTS notes (id INTEGER PRIMARY KEY, body TEXT)`);
+  const insert = db.prepare("INSERT INTO notes (body) VALUES (?)");
+  const select = db.prepare("SELECT id, body FROM notes ORDER BY id DESC LIMIT 1");
+  return { add: () => insert.run(note), newest: () => select.get() };
+}
+
+async function main() {
+  const notes = PGHOST ? await openPostgres() : DATABASE_PATH && openSqlite();
+  express()
+    .get("/", (request, response) => response.json({ hello: "world" }))
+    .put("/upload", (request, response) => request.resume().on("end", () => response.end()))
+    .get("/notes", (request, response) => response.json(notes.newest()))
+    .post("/notes", async (request, response) => {
+      await notes.add();
+      response.sendStatus(201);
+    })
+    .listen(PORT, "127.0.0.1");
+}
+
+main();
