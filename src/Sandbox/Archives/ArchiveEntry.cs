@@ -17,7 +17,7 @@ enum EntryKind
 /// <param name="Mode">Permissions only, without the set-user-id bits.</param>
 sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateTimeOffset Modified)
 {
-    public const UnixFileMode Readable = (UnixFileMode)0b110_100_100, Executable = (UnixFileMode)0b111_101_101;
+    public const UnixFileMode Executable = (UnixFileMode)0b111_101_101;
 
     const UnixFileMode Permissions = (UnixFileMode)0b111_111_111;
     const int PathCharsMax = 2_048;
@@ -124,12 +124,11 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
         foreach (var entry in zip.Entries)
         {
             using var content = entry.Open();
-            // A zip from Windows may have backslashes, and has no modes.
+            // A zip from Windows may have backslashes. Many tools record no usable modes, so every file may run.
             var name = entry.FullName.Replace('\\', '/');
-            var mode = (UnixFileMode)(entry.ExternalAttributes >>> 16) & Permissions;
             var kind = name.EndsWith('/') ? EntryKind.Directory
                 : entry.ExternalAttributes >>> 28 == symbolicLink ? EntryKind.SymbolicLink : EntryKind.File;
-            yield return new(Normalize(name), kind, mode == 0 ? Executable : mode, entry.LastWriteTime)
+            yield return new(Normalize(name), kind, Executable, entry.LastWriteTime)
             {
                 LinkTarget = kind == EntryKind.SymbolicLink ? ReadTarget(content) : "",
                 Length = entry.Length,

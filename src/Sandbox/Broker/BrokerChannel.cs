@@ -42,7 +42,7 @@ sealed class BrokerChannel(SafeFileHandle socket) : IDisposable
 
     public static T Decode<T>(byte[] body) => (T)JsonSerializer.Deserialize(body, typeof(T), BrokerJson.Default)!;
 
-    /// <summary>Does nothing if the connection has ended, which the receiving thread notices.</summary>
+    /// <summary>Does nothing if the connection has ended.</summary>
     public void Send(BrokerVerb verb, byte[]? body = null, params ReadOnlySpan<SafeHandle> handles)
     {
         const int brokenPipe = 32, connectionReset = 104;
@@ -52,6 +52,7 @@ sealed class BrokerChannel(SafeFileHandle socket) : IDisposable
         }
         catch (Exception fault) when (fault is ObjectDisposedException or { HResult: brokenPipe or connectionReset })
         {
+            // The receiving thread notices the end.
         }
     }
 

@@ -57,7 +57,7 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
             : memory > plan.MemoryBytes ? plan.Exceeded(ExitCause.MemoryLimit, 1)
             : _diskBytes > plan.DiskBytes ? plan.Exceeded(ExitCause.DiskLimit, 1)
             : _freeBytes < FileTree.ReservedBytes && _diskBytes > Math.Max(earlierBytes, HarmlessBytes)
-                ? new(ExitCause.DiskLimit, 1, $"kept writing while the node's disk had less than "
+                ? new(ExitCause.DiskLimit, 1, "kept writing while the node's disk had less than "
                     + $"{FileTree.ReservedBytes >> 20} MiB free; free some space there")
             : null;
     }

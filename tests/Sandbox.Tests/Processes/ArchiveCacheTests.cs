@@ -22,12 +22,12 @@ public sealed class ArchiveCacheTests : IDisposable
     }
 
     [LinuxFact]
-    public async Task A_zip_has_links_and_may_come_from_Windows()
+    public async Task A_zip_has_links_and_backslashes_and_its_files_can_run()
     {
         var bytes = new MemoryStream();
         using (var zip = new ZipArchive(bytes, ZipArchiveMode.Create))
         {
-            zip.CreateEntry(@"bin\start").ExternalAttributes = 0;
+            zip.CreateEntry(@"bin\start").ExternalAttributes = (int)UnixFileMode.UserRead << 16;
             var link = zip.CreateEntry("bootstrap");
             link.ExternalAttributes = 0xA1FF << 16;
             using var target = link.Open();

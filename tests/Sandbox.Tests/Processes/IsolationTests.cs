@@ -56,6 +56,17 @@ public sealed class IsolationTests(TestSandbox box) : IClassFixture<TestSandbox>
     }
 
     [SandboxFact]
+    public async Task The_files_are_copied_only_if_the_kernel_refuses_an_overlay()
+    {
+        // The paths of all these do not fit into the options of a mount.
+        TestArchive[] layers = [.. Enumerable.Range(1, 40).Select(n => TestArchive.Tar($"d/top={n}\n", $"d/{n}="))];
+        var spec = Shell("cat d/top; rm d/1; ls d | wc -l; grep ' /app ' /proc/mounts | grep -c upperdir=changes; :");
+        Assert.Equal(["40", "40", "0"], await box.RunAsync(spec, layers));
+        var canOverlay = await Tool.RunAsync("stat", "-fc%T", box.Folder) != "overlayfs\n";
+        Assert.Equal(["2", "2", canOverlay ? "1" : "0"], await box.RunAsync(spec, layers[..2]));
+    }
+
+    [SandboxFact]
     public async Task The_data_folder_is_shared_and_its_files_do_not_belong_to_root()
     {
         var data = Directory.CreateDirectory($"{box.Folder}/data", FileTree.OwnerOnly).FullName;
