@@ -46,23 +46,22 @@ sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRe
     async Task<AppUpdate> ReconfigureAsync(DeployedApp app)
     {
         var manifest = FunctionManifests.Configure(app.Manifest, _input);
-        if (manifest.IsWasm && FunctionEngines.Demanded(manifest, []) is null)
-        {
-            manifest = FunctionManifests.WithMain(manifest, path => app.Manifest.Code.Any(file => file.Path == path));
-            return await store.ReplaceAsync(app, manifest, null);
-        }
+        if (manifest.IsWasm && FunctionEngines.Demanded(manifest, [], IsStored) is null)
+            return await store.ReplaceAsync(app, FunctionManifests.WithMain(manifest, IsStored), null);
         // The handler and the engine may change, and only the zip file has all the files.
         var zip = new byte[manifest.Function!.Archive.Size];
         await platform.Archives.ReadAsync(
             manifest.Function.Archive, stream => stream.ReadExactlyAsync(zip).AsTask(), request.Aborted);
         using var code = AppArchive.Open(zip, allowsLinks: true);
         return await store.ReplaceAsync(app, WithCode(manifest, code), code);
+
+        bool IsStored(string path) => app.Manifest.Code.Any(file => file.Path == path);
     }
 
     AppManifest WithCode(AppManifest manifest, AppArchive code)
     {
         var bootstrap = code.Has(FunctionManifests.Bootstrap) ? code.ReadMagic(FunctionManifests.Bootstrap) : [];
-        manifest = FunctionEngines.With(manifest, FunctionEngines.Demanded(manifest, bootstrap));
+        manifest = FunctionEngines.With(manifest, FunctionEngines.Demanded(manifest, bootstrap, code.Has));
         manifest = FunctionManifests.WithMain(FunctionManifests.WithArchitecture(manifest, _input), code.Has);
         var defaults = new AppManifest { Name = manifest.Name, Main = manifest.Main, Function = manifest.Function };
         return FunctionManifests.WithConf(

@@ -22,6 +22,9 @@ sealed class SimApps
     /// <summary>The database files on all nodes.</summary>
     public Dictionary<string, SimPages> DatabaseFolders { get; } = [];
 
+    /// <summary>Starts the processes of Lambda functions on all nodes; null for none.</summary>
+    public IFunctionHost? Functions { get; init; }
+
     public SlotLimits Slots { get; init; } = new();
 
     /// <summary>The virtual time before a handler starts.</summary>
@@ -47,6 +50,7 @@ sealed class SimApps
         return new(new SimGuestRunner(this, context.Node, context.System), new SimBindings(os, objects), objects)
         {
             Slots = Slots,
+            Functions = Functions is null ? null : new(Functions),
             Databases = new(new SimDatabaseFiles(DatabaseFolders, context.Node, context.System)),
             Processes = new(Processes.PortsOf(context, os)),
         };

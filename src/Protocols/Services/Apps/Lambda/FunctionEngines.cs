@@ -8,7 +8,9 @@ static class FunctionEngines
 {
     /// <summary>The engine that the settings and the code demand; null to try Wasm first.</summary>
     /// <param name="bootstrap">The first four bytes of that file, if the code has it.</param>
-    public static FunctionEngine? Demanded(AppManifest manifest, ReadOnlySpan<byte> bootstrap)
+    /// <param name="exists">Whether the code has a file.</param>
+    public static FunctionEngine? Demanded(
+        AppManifest manifest, ReadOnlySpan<byte> bootstrap, Func<string, bool> exists)
     {
         var settings = FunctionManifests.SettingsOf(manifest);
         if (settings.IsPython)
@@ -17,10 +19,14 @@ static class FunctionEngines
             return bootstrap.StartsWith("\u007fELF"u8) || bootstrap.StartsWith("#!"u8) ? FunctionEngine.Native : null;
         return manifest.Vars.GetValueOrDefault(FunctionSettings.EngineVariable) switch
         {
+            null when !FindsHandler(null) && FindsHandler(FunctionEngine.Node) => FunctionEngine.Node,
             null or "quickjs" => null,
             "node" => FunctionEngine.Node,
             _ => throw Input.Wrong($"the variable {FunctionSettings.EngineVariable}", "node or quickjs"),
         };
+
+        bool FindsHandler(FunctionEngine? engine)
+            => FunctionManifests.MainCandidates(settings with { Engine = engine }).Any(exists);
     }
 
     /// <summary>Whether code that QuickJS has refused is tried on Node.js.</summary>

@@ -95,6 +95,23 @@ static class FunctionManifests
         };
     }
 
+    public static string[] MainCandidates(FunctionSettings settings)
+    {
+        if (settings is { IsJavaScript: false, IsPython: false })
+            return [Bootstrap];
+        var handler = settings.Handler is ['.', '/', .. var rest] ? rest : settings.Handler;
+        var dot = handler.LastIndexOf('.');
+        if (dot <= 0 || dot == handler.Length - 1)
+            throw Input.Wrong($"the handler '{settings.Handler}'", "a file and an export, as in index.handler");
+        if (settings.IsPython)
+            return [.. PythonEndings.Select(ending => handler[..dot].Replace('.', '/') + ending)];
+        if (settings.Engine is null)
+            return [.. ScriptExtensions.Select(extension => handler[..dot] + extension)];
+        // Node.js also finds a nested export, as in index.routes.get.
+        string[] modules = [handler[..dot], handler[..handler.IndexOf('.', handler.LastIndexOf('/', dot) + 1)]];
+        return [.. modules.Distinct().SelectMany(_ => ScriptExtensions.Except([".ts"]), string.Concat)];
+    }
+
     /// <summary>Takes the settings that the Lambda API lacks from the zip's app.conf.</summary>
     /// <param name="conf">Null if the zip has none.</param>
     public static AppManifest WithConf(AppManifest manifest, AppManifest? conf)
@@ -128,23 +145,6 @@ static class FunctionManifests
             if (input.Object(setting).Accept(setting, name).Text(name) is { } given && given != value)
                 throw new Refusal(Refusal.Invalid, $"{setting}.{name} '{given}' is not supported; use {value}");
         }
-    }
-
-    static string[] MainCandidates(FunctionSettings settings)
-    {
-        if (settings is { IsJavaScript: false, IsPython: false })
-            return [Bootstrap];
-        var handler = settings.Handler is ['.', '/', .. var rest] ? rest : settings.Handler;
-        var dot = handler.LastIndexOf('.');
-        if (dot <= 0 || dot == handler.Length - 1)
-            throw Input.Wrong($"the handler '{settings.Handler}'", "a file and an export, as in index.handler");
-        if (settings.IsPython)
-            return [.. PythonEndings.Select(ending => handler[..dot].Replace('.', '/') + ending)];
-        if (settings.Engine is null)
-            return [.. ScriptExtensions.Select(extension => handler[..dot] + extension)];
-        // Node.js also finds a nested export, as in index.routes.get.
-        string[] modules = [handler[..dot], handler[..handler.IndexOf('.', handler.LastIndexOf('/', dot) + 1)]];
-        return [.. modules.Distinct().SelectMany(_ => ScriptExtensions.Except([".ts"]), string.Concat)];
     }
 
     static AppLimits WithTimeout(AppLimits limits, long seconds)
