@@ -59,6 +59,7 @@ sealed class AppsSupervisor : Keeper, IInspectable
     protected override void PreStart()
     {
         Keep(AppPeersActor.Name, () => _runtime.PeersProps);
+        Keep(DatabaseCollector.Name, () => DatabaseCollector.Props(_runtime.Scope));
         Keep(SignalWatcher.Name, () => SignalWatcher.Props(_runtime.Scope));
         foreach (var app in _directory.All())
             Start(app.Name);

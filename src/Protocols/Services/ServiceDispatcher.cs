@@ -42,6 +42,7 @@ static class ServiceDispatcher
             ("scheduler", _) => new ScheduleService(tx, input).Run(call.Action),
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
             (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
+            (DatabaseToolCalls.Service, _) => new DatabaseToolService(tx, input).Run(call.Action),
             (FileCleanup.Service, _) => new FileCleanup(tx, input).Run(call.Action),
             (ProcessCalls.Service, _) => new ProcessService(tx, input).Run(call.Action),
             ("app-actors", _) => new ActorStateService(tx, input).Run(call.Action),
@@ -119,5 +120,6 @@ sealed partial class RowJson : JsonSerializerContext
         ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
-        ?? DatabaseJson.Default.GetTypeInfo(type) ?? FunctionJson.Default.GetTypeInfo(type)!;
+        ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)
+        ?? FunctionJson.Default.GetTypeInfo(type)!;
 }

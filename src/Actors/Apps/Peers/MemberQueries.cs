@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Apps;
 
@@ -7,6 +8,8 @@ namespace QuilActors.Actors.Apps;
 sealed class MemberQueries(ActorSystem system, AppMembers members, AppPeerChannel channel)
 {
     static readonly TimeSpan RolloutMax = TimeSpan.FromSeconds(10), RolloutPoll = TimeSpan.FromMilliseconds(50);
+
+    public string NameOf(Bytes32 member) => members.NameOf(member);
 
     public async Task<AppLogPage> ReadLogsAsync(AppLogQuery query)
     {

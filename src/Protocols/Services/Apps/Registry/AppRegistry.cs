@@ -23,7 +23,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         nameof(AppCalls.Rollback) => RegistryJson.ToNode(Rollback(App(UpdateCode))),
         nameof(AppCalls.SetDisabled) => SetDisabled(App(UpdateSettings), input.Flag("IsDisabled")),
         nameof(AppCalls.SetSecret) => SetSecret(App(UpdateSettings)),
-        nameof(AppCalls.Remove) => RegistryJson.ToNode(Remove(App("DeleteFunction"))),
+        nameof(AppCalls.Remove) => RegistryJson.ToNode(RemoveKeptDatabase() ?? Remove(App("DeleteFunction"))),
         nameof(AppCalls.Describe) => RegistryJson.ToNode(Describe(App("GetFunction"))),
         nameof(AppCalls.List) => RegistryJson.ToNode(List()),
         // These responses contain secrets.
@@ -158,7 +158,17 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             throw new Refusal(AppCalls.Conflict,
                 $"the actors of '{app.Name}' have state; `quil app rm {app.Name} --with-data` deletes it too");
         }
-        return new VersionSwitch(tx, app).Remove();
+        var removed = new VersionSwitch(tx, app).Remove();
+        return removed with { Notes = DatabaseRetention.OnAppRemoved(tx, app.Name, input.Flag("WithData")) };
+    }
+
+    /// <returns>Null unless the call deletes a database that has outlived its app.</returns>
+    AppUpdate? RemoveKeptDatabase()
+    {
+        var name = input.Required("Name");
+        return tx.User == Call.Root && input.Flag("WithData") && AppRows.Find(tx, name) is null
+            && DatabaseRetention.OnAppRemoved(tx, name, withData: true) is [_, ..] notes
+                ? new(new(name, 0, 0, 0, 0, tx.Now, tx.Now, IsDisabled: false), new() { Name = name }, notes) : null;
     }
 
     AppDescription Describe(AppRow app) => new(app, AppRows.Manifest(tx, app),

@@ -1,0 +1,74 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>/user/os/apps/_history: trims the histories of databases, and deletes the objects that a
+/// <see cref="DatabaseDeletion"/> names. The first member in reach does the work; several at once do no harm.</summary>
+sealed class DatabaseCollector : ReceiveActor, IWithTimers
+{
+    public const string Name = "_history";
+
+    static readonly TimeSpan Interval = TimeSpan.FromMinutes(1), Pause = TimeSpan.FromMilliseconds(100);
+
+    readonly AppScope _scope;
+
+    DatabaseCollector(AppScope scope)
+    {
+        _scope = scope;
+        Receive<Step>(step => Background.Pipe(
+            () => CollectAsync(step.From), Self, success: next => new Stepped(next), failure: Fail));
+        Receive<Stepped>(done
+            => Timers.StartSingleTimer(nameof(Step), new Step(done.Next), done.Next is null ? Interval : Pause));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(AppScope scope) => NodeProps.Of(() => new DatabaseCollector(scope));
+
+    protected override void PreStart() => Self.Tell(new Stepped(null));
+
+    /// <summary>A leader of an earlier release has no databases, and an outage is reported elsewhere.</summary>
+    Stepped Fail(Exception fault)
+    {
+        if (fault is not (OperationCanceledException or Refusal { Code: Refusal.NoAction or Refusal.Unavailable }))
+            _scope.System.Log.Warning("the expired history of a database was not deleted: {0}", fault.Message);
+        return new(null);
+    }
+
+    /// <returns>Where to continue; null if nothing is left to do.</returns>
+    async Task<string?> CollectAsync(string? from)
+    {
+        if (_scope.Peers.InReach[0] != _scope.Self)
+            return null;
+        var answer = await _scope.AskTableAsync(DatabaseToolCalls.Collect(from));
+        var garbage = DatabaseToolCalls.Read<DatabaseGarbage>(answer);
+        foreach (var deletion in garbage.Deletions)
+        {
+            foreach (var range in deletion.Ranges())
+                await DeleteAsync(range, Background.Stopping);
+            (await _scope.AskTableAsync(DatabaseToolCalls.Deleted(deletion))).Open();
+        }
+        return garbage.Next ?? (garbage.Deletions.Count > 0 ? from ?? "" : null);
+    }
+
+    async Task DeleteAsync(ObjectRange range, CancellationToken cancel)
+    {
+        var objects = _scope.Ports.Objects;
+        for (var after = range.After; after is not null;)
+        {
+            var page = await objects.ListAsync(IAppObjects.Root, AppNames.Bucket, range.Prefix, after, cancel);
+            var keys = page.Select(static one => one.Key).Where(range.Contains).ToList();
+            foreach (var key in keys)
+                await objects.DeleteAsync(IAppObjects.Root, AppNames.Bucket, key, cancel);
+            after = keys.LastOrDefault();
+        }
+    }
+
+    sealed record Step(string? From);
+
+    sealed record Stepped(string? Next) : IDeadLetterSuppression;
+}

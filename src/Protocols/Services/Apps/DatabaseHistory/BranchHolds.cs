@@ -1,0 +1,38 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>A branch uses the objects of another database, from the snapshot at one sequence up to another.</summary>
+/// <param name="Fork">The last sequence that the branch shares. A later snapshot makes it independent.</param>
+sealed record BranchHold(long Branch, long Origin, long From, long To, long Fork);
+
+/// <summary>Stores each <see cref="BranchHold"/> under both of its databases.</summary>
+static class BranchHolds
+{
+    /// <summary>The branch of a branch also holds what its origin still shares.</summary>
+    public static void Add(TableTransaction tx, BranchHold hold)
+    {
+        var inherited = tx.All<BranchHold>(ByBranch(hold.Origin)).Where(one => hold.From <= one.Fork)
+            .Select(one => one with { Branch = hold.Branch, Fork = Math.Min(one.Fork, hold.Fork) });
+        foreach (var one in inherited.Append(hold))
+            Array.ForEach(KeysOf(one), key => tx.Put(key, one));
+    }
+
+    /// <param name="oldest">The sequence of the oldest snapshot that the branch still has.</param>
+    public static void Release(TableTransaction tx, long branch, long oldest)
+    {
+        foreach (var hold in tx.All<BranchHold>(ByBranch(branch)).Where(one => one.Fork < oldest))
+            Array.ForEach(KeysOf(hold), tx.Remove);
+    }
+
+    public static bool Covers(TableTransaction tx, DatabaseDeletion deletion) => tx
+        .All<BranchHold>(ByOrigin(deletion.Database)).Any(hold => deletion.From <= hold.To && hold.From < deletion.To);
+
+    static string[] KeysOf(BranchHold hold) =>
+    [
+        ByBranch(hold.Branch) + TableTransaction.Sorted(hold.Origin),
+        ByOrigin(hold.Origin) + TableTransaction.Sorted(hold.Branch),
+    ];
+
+    static string ByBranch(long id) => $"app-db-holds/{TableTransaction.Sorted(id)}/";
+
+    static string ByOrigin(long id) => $"app-db-held/{TableTransaction.Sorted(id)}/";
+}

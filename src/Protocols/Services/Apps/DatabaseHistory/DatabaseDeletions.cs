@@ -1,0 +1,92 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The record that objects of a database are garbage: the snapshot at <paramref name="From"/> and the log
+/// after it, up to <paramref name="To"/>. The range also covers uploads that never committed.</summary>
+/// <param name="Due">In milliseconds since 1970.</param>
+/// <param name="Import">The prefix of an imported snapshot, whose keys have no sequence.</param>
+sealed record DatabaseDeletion(long Number, long Due, long Database, long From, long To, string? Import)
+{
+    /// <summary>Whether a collector may have begun to delete.</summary>
+    public bool IsClaimed { get; init; }
+
+    public IEnumerable<ObjectRange> Ranges()
+    {
+        if (Import is not null)
+            yield return new(Import, Import, Import + '~');
+        if (From == To)
+            yield break;
+        yield return RangeOf(DatabaseObjects.Snapshot, From, To);
+        yield return RangeOf(DatabaseObjects.Segment, From + 1, To + 1);
+        yield return RangeOf(DatabaseObjects.Batch, From + 1, To + 1);
+    }
+
+    ObjectRange RangeOf(string kind, long first, long end)
+    {
+        var prefix = $"{DatabaseObjects.PrefixOf(Database)}{kind}/";
+        return new(prefix, prefix + TableTransaction.Sorted(first), prefix + TableTransaction.Sorted(end));
+    }
+}
+
+/// <summary>The keys between two bounds, which share a prefix.</summary>
+sealed record ObjectRange(string Prefix, string After, string Before)
+{
+    public bool Contains(string key) => string.CompareOrdinal(After, key) < 0 && string.CompareOrdinal(key, Before) < 0;
+}
+
+/// <summary>The queue of <see cref="DatabaseDeletion"/>s. No object of a database is deleted without one.</summary>
+static class DatabaseDeletions
+{
+    public const string Prefix = "app-db-deletion/";
+
+    const int ClaimsMax = 16;
+    const long ImportMs = 6 * 3_600_000;
+
+    /// <summary>Records the deletion of a snapshot, and of the log after it.</summary>
+    public static void Add(TableTransaction tx, long database, SnapshotRow snapshot, long to, long delayMs)
+    {
+        var objects = snapshot.Objects.Prefix;
+        var isOwnImport = objects.StartsWith(ImportPrefix(database), StringComparison.Ordinal);
+        Save(tx, new(
+            tx.NextNumber(), tx.Now + delayMs, database, snapshot.Position.Sequence, to, isOwnImport ? objects : null));
+    }
+
+    /// <summary>Reserves keys for a snapshot. They are deleted unless <see cref="TryCancel"/> comes first.</summary>
+    public static DatabaseDeletion BeginImport(TableTransaction tx, long database)
+        => Save(tx, new(tx.NextNumber(), tx.Now + ImportMs, database, 0, 0, $"{ImportPrefix(database)}{tx.NewId()}/"));
+
+    public static bool TryCancel(TableTransaction tx, DatabaseDeletion deletion)
+    {
+        if (tx.Get<DatabaseDeletion>(KeyOf(deletion)) is not { IsClaimed: false })
+            return false;
+        Remove(tx, deletion);
+        return true;
+    }
+
+    /// <summary>Makes the deletion of a failed import due, unless the import has committed after all.</summary>
+    public static void Abandon(TableTransaction tx, DatabaseDeletion import)
+    {
+        if (TryCancel(tx, import))
+            Save(tx, import with { Due = tx.Now, IsClaimed = true });
+    }
+
+    /// <summary>Some deletions that are due, and that no branch holds up. They stay until they are removed.</summary>
+    public static List<DatabaseDeletion> Claim(TableTransaction tx) =>
+    [
+        .. tx.All<DatabaseDeletion>(Prefix).TakeWhile(one => one.Due <= tx.Now)
+            .Where(one => !BranchHolds.Covers(tx, one)).Take(ClaimsMax)
+            .Select(one => one.IsClaimed ? one : Save(tx, one with { IsClaimed = true })),
+    ];
+
+    public static void Remove(TableTransaction tx, DatabaseDeletion deletion) => tx.Remove(KeyOf(deletion));
+
+    static DatabaseDeletion Save(TableTransaction tx, DatabaseDeletion deletion)
+    {
+        tx.Put(KeyOf(deletion), deletion);
+        return deletion;
+    }
+
+    static string ImportPrefix(long database) => DatabaseObjects.PrefixOf(database) + "import/";
+
+    static string KeyOf(DatabaseDeletion deletion)
+        => $"{Prefix}{TableTransaction.Sorted(deletion.Due)}/{TableTransaction.Sorted(deletion.Number)}";
+}

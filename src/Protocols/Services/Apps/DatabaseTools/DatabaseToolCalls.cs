@@ -1,0 +1,73 @@
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <param name="Earliest">The first time that can be restored, in milliseconds since 1970.</param>
+/// <param name="HasApp">Whether the live version of an app uses it.</param>
+sealed record DatabaseSummary(DatabaseRow Database, long Earliest, bool HasApp);
+
+sealed record DatabaseSummaryPage(IReadOnlyList<DatabaseSummary> Items, string? Next);
+
+/// <param name="Import">From <see cref="DatabaseToolCalls.BeginImport"/>.</param>
+sealed record ReplaceRequest(string App, DatabaseDeletion Import, DatabaseImage Image, ChunkObjects Objects);
+
+/// <param name="Revision">That of the app once its primary is fenced; null if it has no app.</param>
+sealed record DatabaseReplaced(DatabasePosition Head, long? Revision);
+
+/// <summary>The part of a history that a branch shares.</summary>
+/// <param name="Segments">They lead from the plan's snapshot to the head. The last one may go further.</param>
+sealed record BranchPoint(RestorePlan Plan, IReadOnlyList<SegmentRow> Segments, DatabasePosition Head);
+
+sealed record BranchRequest(string Name, BranchPoint Point);
+
+/// <param name="Next">The database at which to go on trimming; null after the last one.</param>
+sealed record DatabaseGarbage(IReadOnlyList<DatabaseDeletion> Deletions, string? Next);
+
+/// <summary>The operations of <see cref="DatabaseToolService"/>.</summary>
+static class DatabaseToolCalls
+{
+    public const string Service = "app-db-tools";
+
+    /// <summary>Returns a <see cref="DatabaseSummary"/>.</summary>
+    public static Call Describe(string app) => Named(nameof(Describe), app);
+
+    /// <summary>Returns a <see cref="DatabaseSummaryPage"/>.</summary>
+    public static Call List(string? token) => Named(nameof(List), token);
+
+    /// <summary>Returns the <see cref="DatabaseDeletion"/> that names the keys for a new snapshot.</summary>
+    public static Call BeginImport(string app) => Named(nameof(BeginImport), app);
+
+    public static Call Abandon(DatabaseDeletion import) => Of(nameof(Abandon), import);
+
+    /// <summary>Appends the snapshot, and restarts the app on it. Returns <see cref="DatabaseReplaced"/>.</summary>
+    public static Call Replace(ReplaceRequest request) => Of(nameof(Replace), request);
+
+    /// <summary>Creates the database and its app. See <see cref="AppCalls.ReadUpdate"/>.</summary>
+    public static Call Branch(string name, BranchPoint point)
+        => Of(nameof(Branch), new BranchRequest(name, point)).Idempotent(false);
+
+    /// <summary>Trims some histories. Returns <see cref="DatabaseGarbage"/>.</summary>
+    public static Call Collect(string? from) => Named(nameof(Collect), from);
+
+    public static Call Deleted(DatabaseDeletion deletion) => Of(nameof(Deleted), deletion);
+
+    public static T Read<T>(Answer answer) => DatabaseToolJson.Default.Decode<T>(answer);
+
+    static Call Named(string action, string? name) => Call.Of(Service, action, new() { ["Name"] = name }).Idempotent();
+
+    static Call Of<T>(string action, T input)
+        => new Call(Service, action, Call.Root, "", DatabaseToolJson.Default.Encode(input)).Idempotent();
+}
+
+/// <summary>Property names are a stored format.</summary>
+[JsonSourceGenerationOptions(
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, IgnoreReadOnlyProperties = true,
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(DatabaseSummaryPage))]
+[JsonSerializable(typeof(ReplaceRequest))]
+[JsonSerializable(typeof(DatabaseReplaced))]
+[JsonSerializable(typeof(BranchRequest))]
+[JsonSerializable(typeof(DatabaseGarbage))]
+[JsonSerializable(typeof(BranchHold))]
+sealed partial class DatabaseToolJson : JsonSerializerContext;

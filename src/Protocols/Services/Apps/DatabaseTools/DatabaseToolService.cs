@@ -1,0 +1,133 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The table service behind <c>quil app db</c> and the collector. <see cref="DatabaseToolCalls"/> lists its
+/// operations.</summary>
+sealed class DatabaseToolService(TableTransaction tx, Input input)
+{
+    const int PageSize = 200;
+
+    string Name => input.Text(nameof(Name)) ?? "";
+
+    public JsonObject Run(string action) => action switch
+    {
+        _ when tx.User != Call.Root => throw Refusal.UnknownAction(action),
+        nameof(DatabaseToolCalls.Describe) => Reply(SummaryOf(DatabaseRows.Require(tx, Name))),
+        nameof(DatabaseToolCalls.List) => Reply(List()),
+        nameof(DatabaseToolCalls.BeginImport) => Reply(BeginImport()),
+        nameof(DatabaseToolCalls.Replace) => Reply(Replace(Request<ReplaceRequest>())),
+        nameof(DatabaseToolCalls.Branch) => Branch(Request<BranchRequest>()),
+        nameof(DatabaseToolCalls.Collect) => Reply(new DatabaseGarbage(DatabaseDeletions.Claim(tx), Trim())),
+        nameof(DatabaseToolCalls.Abandon) => Apply(DatabaseDeletions.Abandon),
+        nameof(DatabaseToolCalls.Deleted) => Apply(DatabaseDeletions.Remove),
+        _ => throw Refusal.UnknownAction(action),
+    };
+
+    static JsonObject Reply<T>(T value) => DatabaseToolJson.Default.ToOutput(value);
+
+    T Request<T>() => DatabaseToolJson.Default.Decode<T>(input);
+
+    JsonObject Apply(Action<TableTransaction, DatabaseDeletion> change)
+    {
+        change(tx, Request<DatabaseDeletion>());
+        return [];
+    }
+
+    IEnumerable<SnapshotRow> SnapshotsOf(DatabaseRow database)
+        => tx.All<SnapshotRow>(DatabaseRows.SnapshotPrefix(database.Id));
+
+    /// <returns>Null unless the app's live version has a database.</returns>
+    AppManifest? ManifestOf(string name) => AppRows.Find(tx, name) is { } app
+        && AppRows.Manifest(tx, app) is { Process.HasDatabase: true } manifest ? manifest : null;
+
+    DatabaseSummary SummaryOf(DatabaseRow database)
+        => new(database, SnapshotsOf(database).First().Position.Time, ManifestOf(database.App) is not null);
+
+    DatabaseSummaryPage List()
+    {
+        var (databases, next) = tx.Page<DatabaseRow>(DatabaseRows.Prefix, Name, PageSize);
+        return new(databases.ConvertAll(SummaryOf), next);
+    }
+
+    /// <summary>An app that has never started has no database yet.</summary>
+    DatabaseDeletion BeginImport()
+    {
+        if (DatabaseRows.Find(tx, Name) is null && ManifestOf(Name) is not null)
+            DatabaseRows.Create(tx, Name);
+        return DatabaseDeletions.BeginImport(tx, DatabaseRows.Require(tx, Name).Id);
+    }
+
+    DatabaseReplaced Replace(ReplaceRequest request)
+    {
+        var database = DatabaseRows.Require(tx, request.App);
+        var head = database.Id == request.Import.Database && DatabaseDeletions.TryCancel(tx, request.Import)
+            ? Append(database, request)
+            : SnapshotsOf(database).FirstOrDefault(earlier => earlier.Objects == request.Objects)?.Position
+                ?? throw new Refusal(AppCalls.Conflict, "the upload has expired, and nothing was changed; try again");
+        return new(head, AppRows.Find(tx, request.App)?.Revision);
+    }
+
+    DatabasePosition Append(DatabaseRow database, ReplaceRequest request)
+    {
+        if (AppRows.Find(tx, database.App) is { } app)
+            ProcessRollouts.Reload(tx, app);
+        // The replaced content keeps a millisecond of its own, so that it can be restored.
+        var before = database with { Head = database.Head with { Time = database.Head.Time + 1 } };
+        return DatabaseRows.Replace(tx, before, request.Image, request.Objects).Head;
+    }
+
+    JsonObject Branch(BranchRequest request)
+    {
+        var (name, origin) = (request.Name, request.Point.Plan.Database.App);
+        var source = ManifestOf(origin) ?? throw new Refusal(AppCalls.Conflict,
+            $"no app uses the database '{origin}', so there is no code to copy; deploy it with --database");
+        if (DatabaseRows.Find(tx, name) is not null && AppRows.Find(tx, name) is null)
+        {
+            throw new Refusal(AppCalls.Conflict,
+                $"a removed app has left the database '{name}'; `quil app rm {name} --with-data` deletes it");
+        }
+        var manifest = source with
+        {
+            Name = name,
+            CreatedAt = tx.Now,
+            Http = AppHttp.Private with { Routes = source.Http.Routes },
+            Bindings = [],
+            Triggers = [],
+        };
+        var deploy = AppCalls.Deploy(manifest, options: new() { MustBeNew = true, IsBranch = true });
+        var update = new AppRegistry(tx, Input.Parse(deploy.Input)).Run(deploy.Action);
+        ShareHistory(name, request.Point);
+        return update;
+    }
+
+    void ShareHistory(string name, BranchPoint point)
+    {
+        var (origin, snapshot, fork) = (point.Plan.Database, point.Plan.Snapshot, point.Head.Sequence);
+        var (id, from) = (tx.NextNumber(), snapshot.Position.Sequence);
+        if (DatabaseRows.Find(tx, origin.App)?.Id != origin.Id
+            || tx.Rows[DatabaseRows.SnapshotKey(origin.Id, from)] is null)
+            throw new Refusal(AppCalls.Conflict, "that part of the history has just expired; choose a later time");
+        tx.Put(DatabaseRows.SnapshotKey(id, from), snapshot);
+        foreach (var segment in point.Segments.Select(one => one with { Last = Math.Min(one.Last, fork) }))
+        {
+            tx.Put(DatabaseRows.SegmentKey(id, segment.Last),
+                segment with { LastTime = Math.Min(segment.LastTime, point.Head.Time) });
+        }
+        var cost = snapshot.ReplayCost + point.Segments.Sum(one => one.Bytes + DatabaseLimits.ObjectCost);
+        DatabaseRows.Save(tx, new(name, id, point.Head, ReplayCost: cost));
+        BranchHolds.Add(tx, new(id, origin.Id, from, point.Segments is [.., var last] ? last.Last : from, fork));
+    }
+
+    /// <returns>The database at which to continue.</returns>
+    string? Trim()
+    {
+        foreach (var (index, database) in tx.Rows.Under(DatabaseRows.Prefix, Name).Select(tx.Read<DatabaseRow>).Index())
+        {
+            if (index == PageSize || DatabaseRetention.Trim(tx, database.Id))
+                return database.App;
+        }
+        return null;
+    }
+}

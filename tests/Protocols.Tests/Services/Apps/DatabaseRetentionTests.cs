@@ -1,0 +1,198 @@
+using System.Security.Cryptography;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Protocols.Tests.Services.Apps;
+
+/// <summary>The table's rows beside a set of object keys.</summary>
+public sealed class DatabaseRetentionTests
+{
+    const long Day = 86_400_000;
+
+    static readonly Account Account = new(default, new byte[32]);
+
+    readonly HashSet<string> _objects = [];
+    Rows _rows = Rows.Empty;
+    long _now = 1_000 * Day;
+
+    [Fact]
+    public void Seven_days_stay_restorable_and_the_newest_state_never_expires()
+    {
+        Create("shop");
+        for (var day = 0; day < 10; day++, _now += Day)
+            Write("shop", withSnapshot: true);
+        _now--;
+        Collect();
+        Assert.Equal(_now + 1 - (8 * Day), Ask<DatabaseSummary>(DatabaseToolCalls.Describe("shop")).Earliest);
+
+        Write("shop", withSnapshot: false);
+        Expire();
+
+        Assert.Equal(["batch", "segment", "snapshot"], _objects.Select(key => key.Split('/')[2]).Order());
+    }
+
+    [Fact]
+    public void Random_histories_with_branches_lose_no_needed_object_and_leave_nothing_behind()
+    {
+        for (var seed = 0; seed < Tier.Count(fast: 3, all: 20, soak: 300); seed++)
+        {
+            var (random, names) = (new Random(seed), new List<string> { Create("origin") });
+            for (var step = 0; step < 120; step++, _now += random.NextInt64(Day))
+            {
+                var (name, choice) = (names[random.Next(names.Count)], random.Next(10));
+                if (choice < 2 && names.Count < 5)
+                    names.Add(Branch(name, $"branch{step}", random));
+                else if (choice == 2 && names.Count > 1 && names.Remove(name))
+                    Ask(AppCalls.Remove(name, withData: true));
+                else if (choice == 3)
+                    Ask(Upload(name));
+                else
+                    Write(name, withSnapshot: choice < 6);
+                Collect();
+                Assert.Empty(Needed().Except(_objects));
+            }
+            names.ForEach(name => Ask(AppCalls.Remove(name, withData: true)));
+            Expire();
+            Assert.Empty(_objects);
+            Assert.Empty(_rows.Under("app-db"));
+        }
+    }
+
+    [Fact]
+    public void A_branch_holds_only_what_it_shares_and_only_until_it_has_its_own_snapshot()
+    {
+        Write(Create("shop"), withSnapshot: true);
+        Expire();
+        Branch("shop", "copy", new(0));
+        var shared = Assert.Single(_objects);
+        Write("shop", withSnapshot: true);
+        Write("shop", withSnapshot: true);
+        Ask(AppCalls.Remove("shop", withData: true));
+
+        Expire();
+        Assert.Equal([shared], _objects.Where(key => key.Contains("snapshot", StringComparison.Ordinal)));
+
+        Write("copy", withSnapshot: true);
+        Expire();
+        Assert.NotEqual(shared, Assert.Single(_objects));
+    }
+
+    [Fact]
+    public void Neither_a_removed_app_nor_a_lost_table_deletes_objects()
+    {
+        Write(Create("shop"), withSnapshot: false);
+
+        Ask(AppCalls.Remove("shop", withData: false));
+        Expire();
+        Assert.False(Ask<DatabaseSummary>(DatabaseToolCalls.Describe("shop")).HasApp);
+        _rows = Rows.Empty;
+        Expire();
+
+        Assert.Equal(2, _objects.Count);
+    }
+
+    [Fact]
+    public void An_import_commits_once_and_never_after_its_deletion_began_even_if_the_clock_goes_back()
+    {
+        var (done, late) = (Upload(Create("shop")), Upload("shop"));
+        var head = Ask<DatabaseReplaced>(done).Head;
+        Assert.Equal((head, _now + 1), (Ask<DatabaseReplaced>(done).Head, head.Time));
+
+        _now += Day;
+        Assert.Single(Ask<DatabaseGarbage>(DatabaseToolCalls.Collect(null)).Deletions);
+        _now -= Day;
+
+        Assert.Matches("expired", Assert.Throws<Refusal>(() => Ask(late)).Message);
+    }
+
+    static string KeyOf(long id, string kind, long sequence) => DatabaseObjects.Upload(id, kind, sequence, 1, []);
+
+    string Create(string name)
+    {
+        Ask(AppCalls.Deploy(new() { Name = name, Process = new() { Web = "serve", HasDatabase = true } }));
+        Ask(AppCalls.SetDisabled(name, true));
+        return Run(tx => DatabaseRows.Create(tx, name)).App;
+    }
+
+    /// <summary>Adds a segment of two batches, of which the first is large.</summary>
+    void Write(string name, bool withSnapshot) => Run(tx =>
+    {
+        var database = DatabaseRows.Require(tx, name);
+        var (id, head) = (database.Id, new DatabasePosition(database.Head.Sequence + 2, _now, default));
+        var segment = new SegmentRow(
+            KeyOf(id, DatabaseObjects.Segment, head.Sequence), id, head.Sequence - 1, head.Sequence, _now, 1);
+        var pages = new ChunkObjects(KeyOf(id, DatabaseObjects.Snapshot, head.Sequence), withSnapshot ? 1 : 0, 1);
+        _objects.UnionWith([segment.Key, KeyOf(id, DatabaseObjects.Batch, segment.First), .. pages.Keys()]);
+        tx.Put(DatabaseRows.SegmentKey(id, head.Sequence), segment);
+        if (withSnapshot)
+            tx.Put(DatabaseRows.SnapshotKey(id, head.Sequence), new SnapshotRow(head, pages));
+        DatabaseRows.Save(tx, database with { Head = head });
+        return head;
+    });
+
+    /// <returns>The call that commits it.</returns>
+    Call Upload(string name)
+    {
+        var import = Ask<DatabaseDeletion>(DatabaseToolCalls.BeginImport(name));
+        var pages = new ChunkObjects(import.Import!, 2, 2);
+        _objects.UnionWith(pages.Keys());
+        return DatabaseToolCalls.Replace(new(name, import, default, pages));
+    }
+
+    string Branch(string origin, string name, Random random)
+    {
+        Ask(DatabaseToolCalls.Branch(name, Run(tx =>
+        {
+            var database = DatabaseRows.Require(tx, origin);
+            var oldest = tx.All<SnapshotRow>(DatabaseRows.SnapshotPrefix(database.Id)).First().Position.Sequence;
+            var fork = random.NextInt64(oldest, database.Head.Sequence + 1);
+            var snapshot = DatabaseRows.SnapshotFor(tx, database.Id, new(fork))!;
+            var segments = tx.All<SegmentRow>(DatabaseRows.SegmentPrefix(database.Id))
+                .Where(one => one.Last > snapshot.Position.Sequence && one.First <= fork);
+            return new BranchPoint(new(database, snapshot, 0), [.. segments], new(fork, _now, default));
+        })));
+        Ask(AppCalls.SetDisabled(name, true));
+        return name;
+    }
+
+    IEnumerable<string> Needed() => Run(tx => tx.All<SegmentRow>(DatabaseRows.AllSegments)
+        .SelectMany(one => new[] { one.Key, KeyOf(one.Origin, DatabaseObjects.Batch, one.First) })
+        .Concat(tx.All<SnapshotRow>(DatabaseRows.AllSnapshots).SelectMany(one => one.Objects.Keys())));
+
+    /// <summary>The first round trims, and the second deletes.</summary>
+    void Expire()
+    {
+        for (var round = 0; round < 2; round++)
+        {
+            _now += 100 * Day;
+            Collect();
+        }
+    }
+
+    void Collect()
+    {
+        while (Ask<DatabaseGarbage>(DatabaseToolCalls.Collect(null)) is var garbage
+            and not { Deletions: [], Next: null })
+        {
+            foreach (var deletion in garbage.Deletions)
+            {
+                _objects.RemoveWhere(key => deletion.Ranges().Any(range => range.Contains(key)));
+                Ask(DatabaseToolCalls.Deleted(deletion));
+            }
+        }
+    }
+
+    T Ask<T>(Call call) => DatabaseToolCalls.Read<T>(Ask(call));
+
+    Answer Ask(Call call) => Run(tx => ServiceDispatcher.Respond(tx, call));
+
+    T Run<T>(Func<TableTransaction, T> work)
+    {
+        var tx = new TableTransaction(_rows, Account, _now, RandomNumberGenerator.GetBytes, RowJson.Of);
+        (var result, _rows) = (work(tx), tx.Rows);
+        return result;
+    }
+}
