@@ -17,6 +17,7 @@ static class SandboxProgram
             return arguments switch
             {
                 [ChildProcess.RunVerb, var cacheFolder] => RunnerServer.Run(cacheFolder),
+                [ChildProcess.SqlVerb, var file] => SqlServer.Run(file),
                 [ChildProcess.CompileVerb, var options, var isUserCode]
                     => Compiler.Run(Enum.Parse<EngineOptions>(options), bool.Parse(isUserCode)),
                 [ChildProcess.BrokerVerb] when OperatingSystem.IsLinux() => BrokerServer.Run(),

@@ -3,8 +3,8 @@ namespace QuilActors.Cli.Apps;
 /// <summary>The argument that names an app. Like a host name, it is case-insensitive.</summary>
 sealed class AppArgument : Argument<string>
 {
-    public AppArgument()
-        : base("app")
+    public AppArgument(string label = "app")
+        : base(label)
     {
         Description = "app name";
         CustomParser = result =>

@@ -34,7 +34,7 @@ public sealed class AdminGateway
             new ClusterEndpoints(context.Cluster),
             new ServiceEndpoints(context.Services, context.Files),
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
-            new AppProcessEndpoints(context), new AppRunEndpoints(context),
+            new AppProcessEndpoints(context), new AppRunEndpoints(context), new AppDatabaseEndpoints(context),
             new AppJobEndpoints(context), new AppReceiptEndpoints(context), new StripeEndpoints(context),
             new AccountEndpoints(context),
             mqtt,

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Microsoft.Extensions.Logging;
+using QuilActors.Actors.Apps;
 using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Metrics;
@@ -43,6 +44,11 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     public required OpenMemberStream OpenMemberStream { get; init; }
 
+    public required StartSql StartSql { get; init; }
+
+    /// <summary>The free disk space beyond the node's reserve.</summary>
+    public required Func<long> SpareBytes { get; init; }
+
     /// <summary>The apps' port; null while it is not open.</summary>
     public int? Port { get; set; }
 
@@ -85,10 +91,21 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     public MemberHttp Members => field ?? Create(ref field,
         () => new MemberHttp(OpenMemberStream, TimeProvider.System, node.Logs)
+            .Map(SqlRouter.Service, http => Sql.ServeMemberAsync(http))
             .Map(RoutedRequest.Service, http => Proxy.ServeMemberAsync(http)));
 
     public IProcessEvents Events
         => field ?? Create(ref field, () => new ProcessEvents(Instances, new AppHosts(Domain), TimeProvider.System));
+
+    public DatabaseReports Databases => new(node.Services, Client, node.Time);
+
+    public DatabaseTools DatabaseTools => field ?? Create(ref field, () => new DatabaseTools(
+        node.Services, cancel => new DatabaseStore(node.Os, Objects, cancel),
+        new DatabaseCopies(Path.Combine(TempFolder, "databases"), SpareBytes, StartSql)));
+
+    public SqlRouter Sql => new(Client, Members, SqlSessions);
+
+    SqlSessions SqlSessions => field ?? Create(ref field, () => new SqlSessions(StartSql));
 
     ProcessNetwork Instances => new(ports.Directory, Client.RouterAsync, Members);
 

@@ -16,11 +16,12 @@ sealed class NodeApps : IAsyncDisposable
     readonly Meter _meter = new("quil.apps");
     readonly NodeSettings _settings;
     readonly Lazy<IGuestRunner> _runner;
+    readonly Func<long> _spareBytes;
     volatile MemberStreams? _streams;
 
     public NodeApps(NodeSettings settings, Func<long> spareBytes, Action<string> warn)
     {
-        _settings = settings;
+        (_settings, _spareBytes) = (settings, spareBytes);
         _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
             async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn));
         Sandbox = NodeSandbox.Create(settings, FolderOf("processes"));
@@ -56,6 +57,8 @@ sealed class NodeApps : IAsyncDisposable
             TempFolder = FolderOf("uploads"),
             Domain = _settings.Apps.Domain,
             Outbound = _settings.Apps.Outbound,
+            StartSql = static path => ChildProcess.Start(ChildProcess.SqlVerb, path),
+            SpareBytes = _spareBytes,
             Network = new OutboundSockets(),
             OpenMemberStream = (member, cancel) => _streams!.OpenAsync(member, cancel),
         };

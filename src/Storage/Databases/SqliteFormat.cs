@@ -10,7 +10,7 @@ static class SqliteFormat
     /// <summary>The bytes that each connection to a database in WAL mode keeps locked as shared.</summary>
     public const long SharedLockStart = 0x4000_0002, SharedLockLength = 510;
 
-    static ReadOnlySpan<byte> Magic => "SQLite format 3\0"u8;
+    public static ReadOnlySpan<byte> Magic => "SQLite format 3\0"u8;
 
     public static (int PageSize, int PageCount) SizeOf(SafeFileHandle file)
     {

@@ -44,6 +44,29 @@ public sealed class AccountRestoreTests
         }
     }
 
+    [ProcessFact(NotesApp.Needs)]
+    public async Task The_phrase_restores_process_apps_with_their_databases_and_history()
+    {
+        await using var old = await HolderNetwork.StartAsync(holders: 2);
+        await old.MustAsync("storage", "code", "1/2");
+        var (check, phrase) = (await NotesApp.FillAsync(old), await old.MustAsync("account", "phrase"));
+        var address = $"{JsonNode.Parse(await old.MustAsync("account", "backup", "-o", "json"))!["restoreFrom"]![0]}";
+        await old.KillAsync("n1");
+
+        var restored = new RestoredNetwork();
+        var (exit, _, error) = await restored.RunAsync(phrase, "account", "restore", "--holder", address);
+        Assert.True(exit == ExitCode.Ok, error);
+        try
+        {
+            await restored.InitializeAsync();
+            await check(restored);
+        }
+        finally
+        {
+            await restored.DisposeAsync();
+        }
+    }
+
     static async Task<(string Large, AccessKey Reader)> FillAsync(RunningNetwork network)
     {
         var (file, large) = (Path.Combine(network.Home, "file"), new Random(1).GetHexString(2_500_000));

@@ -38,6 +38,22 @@ public sealed class AppRecoveryTests(SingleNodeNetwork network) : IClassFixture<
         await ExpectAsync(app, "one");
     }
 
+    [ProcessFact(NotesApp.Needs)]
+    public async Task A_backup_of_a_running_node_has_process_apps_with_their_databases_and_history()
+    {
+        var (node, backup) = (network.Layout.Nodes[0], Path.Combine(_backups.FullName, "backup"));
+        var check = await NotesApp.FillAsync(network);
+
+        await network.MustAsync("backup", "create", backup);
+        await network.WithoutAsync(0, () =>
+        {
+            Directory.Move(Path.Combine(node.Folder, "data"), Path.Combine(node.Folder, "lost"));
+            return network.MustAsync("backup", "restore", backup, "--node", node.Name);
+        });
+
+        await check(network);
+    }
+
     public void Dispose() => _backups.Delete(recursive: true);
 
     static Task<int> DeployAsync(TestApp app, string version) => app.Write("www/page.txt", version).WriteScript(

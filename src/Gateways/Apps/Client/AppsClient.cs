@@ -3,6 +3,7 @@ using QuilActors.Actors.Apps;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -63,6 +64,8 @@ sealed class AppsClient(IActorRef os, AppPorts ports)
     public async ValueTask<IProcessRouter> RouterAsync() => (_runtime ?? await StartAsync()).Scope.Router;
 
     public async Task<IAppProcesses> ProcessesAsync() => (await StartAsync()).Processes;
+
+    public async Task<string> NameOfAsync(Bytes32 member) => (await StartAsync()).Members.NameOf(member);
 
     /// <summary>Reads the merged log of an app that exists.</summary>
     public async Task<AppLogPage> ReadLogsAsync(AppLogQuery query, CancellationToken cancel)

@@ -1,0 +1,62 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Admin;
+
+/// <summary>An app's database, as a majority has stored it.</summary>
+/// <param name="State">replicating, starting, failing, asleep, stopped, or unused if no app has it.</param>
+/// <param name="Primary">The node that has the file open; absent if none has.</param>
+/// <param name="Position">The number of the last replicated batch of commits.</param>
+/// <param name="Changed">The time of that batch.</param>
+/// <param name="Earliest">The first time that can be restored.</param>
+/// <param name="Problem">The primary's latest failure, if any.</param>
+sealed record AppDatabaseView(
+    string App, string State, string? Primary, long Bytes, long LimitBytes, long Position, Instant Changed,
+    Instant Earliest, string? Problem);
+
+/// <summary>A page of databases.</summary>
+/// <param name="Next">The cursor of the next page, if there is one.</param>
+sealed record AppDatabasePageView(IReadOnlyList<AppDatabaseView> Items, string? Next);
+
+/// <summary>A database after an import or a restore.</summary>
+/// <param name="UndoAt">Restoring this time brings back the replaced content.</param>
+/// <param name="Problem">Why the app has not restarted on the new content; absent if it has, or need not.</param>
+sealed record AppDatabaseChangeView(string App, long Bytes, long Position, Instant UndoAt, string? Problem);
+
+/// <summary>Statements that run in order, until one fails.</summary>
+/// <param name="Session">Continues on the connection that an earlier response named.</param>
+/// <param name="KeepsSession">Whether the connection stays open. If not, an open transaction is rolled back.</param>
+sealed record SqlRequest(string Sql, string? Session = null, bool KeepsSession = false)
+{
+    public const int BytesMax = 16 << 20;
+}
+
+/// <summary>A line of the response to SQL. The last line has inTransaction, unless the outcome is unknown.</summary>
+sealed record SqlEvent
+{
+    /// <summary>The id of the connection.</summary>
+    public string? Session { get; init; }
+
+    /// <summary>Begins the result of a statement.</summary>
+    public IReadOnlyList<string>? Columns { get; init; }
+
+    /// <summary>A blob is an object with the field base64.</summary>
+    public IReadOnlyList<JsonElement>? Row { get; init; }
+
+    /// <summary>The rows that all statements inserted, updated or deleted.</summary>
+    public long? Changes { get; init; }
+
+    public string? Error { get; init; }
+
+    public bool? InTransaction { get; init; }
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(InstantConverter)])]
+[JsonSerializable(typeof(AppDatabasePageView))]
+[JsonSerializable(typeof(AppDatabaseChangeView))]
+[JsonSerializable(typeof(SqlRequest))]
+[JsonSerializable(typeof(SqlEvent))]
+sealed partial class AppDatabaseJson : JsonSerializerContext;
