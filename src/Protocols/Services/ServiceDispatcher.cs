@@ -86,7 +86,7 @@ static class ServiceDispatcher
             TriggerService.Alarm => TriggerService.OnAlarm,
             FunctionRoles.Alarm => VersionRetention.OnRoleAlarm,
             MemberLeases.Alarm => ProcessService.OnLeaseAlarm,
-            ProcessRows.PlacementAlarm => ProcessService.OnPlacementAlarm,
+            ProcessRows.Alarm => ProcessService.OnPlanAlarm,
             JobService.Alarm => JobService.OnAlarm,
             _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
         };

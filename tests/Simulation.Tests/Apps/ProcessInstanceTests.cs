@@ -44,6 +44,24 @@ public sealed class ProcessInstanceTests : ProcessTest
     }
 
     [Fact]
+    public void A_node_uses_its_own_instance_until_that_is_busy()
+    {
+        Processes.Programs["serve"] = process => process.ServeAsync(async _ =>
+        {
+            await process.SleepAsync(1);
+            return process.Node.Name;
+        });
+        RollOut(Deploy(Web));
+        Net.Call(Scale(3)).Open();
+        Net.Run(2);
+
+        var responses = Net.Await(
+            () => Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Processes.RequestAsync(World.Nodes[0], App))));
+
+        Assert.Equal([6, 2, 2], World.Nodes.Select(node => responses.Count(one => one.Text == node.Name)));
+    }
+
+    [Fact]
     public void A_partitioned_node_serves_on_while_its_instance_is_replaced()
     {
         RollOut(Deploy(Web));

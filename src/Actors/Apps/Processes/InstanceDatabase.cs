@@ -26,8 +26,9 @@ sealed class InstanceDatabase(LocalInstance instance) : IDisposable
     {
         if (!instance.Assigned.OwnsDatabase)
             return;
-        Session = await start();
-        await Session.OpenAsync();
+        var session = Session = await start();
+        Background.Run(() => InterruptRestoreAsync(session));
+        await session.OpenAsync();
     }
 
     public void ThrowIfEnded()
@@ -80,6 +81,16 @@ sealed class InstanceDatabase(LocalInstance instance) : IDisposable
         Unshare();
         if (_hasSlot)
             _slot.Leave();
+    }
+
+    /// <summary>A restore can take minutes, for which a stop must not wait.</summary>
+    async Task InterruptRestoreAsync(IDatabaseSession session)
+    {
+        await instance.App.Changes.UntilAsync(() => !IsRestoring() || instance.Goal == InstanceGoal.Stop);
+        if (IsRestoring())
+            session.Dispose();
+
+        bool IsRestoring() => session.Status.Phase == DatabasePhase.Restoring;
     }
 
     void Share(IDatabaseSession session) => (_isAttached, _slot.Shared) = (true, session);

@@ -24,6 +24,8 @@ sealed class InstanceLifecycle(
 
     bool IsStopping => instance.Goal == InstanceGoal.Stop;
 
+    bool WasReady => instance.Status.State == InstanceState.Ready;
+
     public async Task RunAsync()
     {
         if (instance.Console is { } watched)
@@ -33,7 +35,7 @@ sealed class InstanceLifecycle(
             var failure = await TryRunAsync();
             if (failure?.Code == Declined)
             {
-                instance.Status = new(InstanceState.Declined) { Error = failure.Message };
+                await DeclineAsync(failure.Message);
                 return;
             }
             if (failure is not null)
@@ -69,11 +71,7 @@ sealed class InstanceLifecycle(
         }
         catch (DatabaseException failure)
         {
-            // With the log intact, a member with a free disk can take over.
-            var canMove = failure.Fault == DatabaseFault.NoSpace && !instance.IsCandidate && instance.Console is null;
-            if (failure.Fault is DatabaseFault.Fenced or DatabaseFault.Unavailable)
-                _backoff.Reset();
-            return new(canMove ? Declined : $"Database{failure.Fault}", failure.Message);
+            return Classify(failure);
         }
         catch (Exception fault) when (!Background.Stopping.IsCancellationRequested)
         {
@@ -81,6 +79,37 @@ sealed class InstanceLifecycle(
             scope.System.Log.Error(fault, "an instance of {0} failed", instance.App.Name);
             return new(Refusal.Failed, fault.Message);
         }
+    }
+
+    Refusal Classify(DatabaseException failure)
+    {
+        if (failure.Fault == DatabaseFault.Closed)
+            return ProcessCalls.PlanChanged();
+        if (failure.Fault == DatabaseFault.NoSpace && !instance.IsCandidate && instance.Console is null)
+            return new(Declined, $"Database{failure.Fault}: {failure.Message}");
+        // After these, the app can serve again from the log, and a longer pause would not help.
+        if (failure.Fault is DatabaseFault.Fenced or DatabaseFault.Unavailable
+            || (failure.Fault == DatabaseFault.TooLarge && WasReady))
+            _backoff.Reset();
+        return new($"Database{failure.Fault}", failure.Message);
+    }
+
+    async Task DeclineAsync(string reason)
+    {
+        if (WasReady)
+        {
+            RecordFailure(reason);
+            // It may be placed here again at once.
+            await _changes.UntilAsync(() => IsStopping, RetryPause);
+        }
+        instance.Status = new(InstanceState.Declined) { Error = reason, IsLastResort = WasReady };
+    }
+
+    void RecordFailure(string text)
+    {
+        instance.App.CountFailure();
+        if ((_app ?? instance.App.Current) is { } app)
+            scope.Calls.Log(app, $"[{instance.Name}] {text}");
     }
 
     async Task RecoverAsync(Refusal failure)
@@ -97,11 +126,9 @@ sealed class InstanceLifecycle(
             await _changes.UntilAsync(() => IsStopping, RetryPause);
             return;
         }
-        instance.App.CountFailure();
         var error = _backoff.OnFailure($"{failure.Code}: {failure.Message}");
         var next = instance.IsCandidate || IsStopping ? "" : $"; restarting in {_backoff.Pause.TotalSeconds} s";
-        if ((_app ?? instance.App.Current) is { } app)
-            scope.Calls.Log(app, $"[{instance.Name}] {error}{next}");
+        RecordFailure(error + next);
         instance.Status = new(InstanceState.Crashed) { Restarts = instance.Status.Restarts, Error = error };
         // The report fails the rollout, unless the switch comes first.
         await _changes.UntilAsync(() => IsStopping || !instance.IsCandidate);

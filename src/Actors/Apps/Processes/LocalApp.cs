@@ -10,6 +10,7 @@ sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSi
 {
     ImmutableArray<LocalInstance> _instances = [];
     int _waiting, _failures;
+    uint _turn;
     bool _isWaking;
 
     public string Name => name;
@@ -37,6 +38,8 @@ sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSi
 
     public void Remove(LocalInstance instance)
         => ImmutableInterlocked.Update(ref _instances, all => all.Remove(instance));
+
+    public uint NextTurn() => Interlocked.Increment(ref _turn);
 
     public int CountWaiting(int change) => Interlocked.Add(ref _waiting, change);
 

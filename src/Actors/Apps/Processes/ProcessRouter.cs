@@ -6,9 +6,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>Routes a request to the least busy instance on this node, or else to the other members in turn.</summary>
+/// <summary>Routes a request to the least busy instance on this node. If there is none, or it is busy, all instances
+/// take turns.</summary>
 sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps, AppMembers members) : IProcessRouter
 {
+    /// <summary>An instance with this many open requests is busy.</summary>
+    const int BusyRequests = 4;
+
     /// <summary>A change of the connected members, or a cancelled request, notifies nobody.</summary>
     static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);
 
@@ -16,8 +20,6 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
 
     /// <summary>A node without a majority would not learn of a new instance.</summary>
     static readonly TimeSpan MinorityWaitMax = TimeSpan.FromSeconds(5);
-
-    uint _turn;
 
     bool HasMajority
         => 2 * members.All.Count(one => one.IsActive && one.IsConnected) > members.All.Count(one => one.IsActive);
@@ -47,12 +49,15 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
 
     ProcessRoute? TryRoute(LocalApp app, Bytes32? avoided)
     {
-        if (avoided != members.Self && EndpointOf(app)?.TryEnter() is { } use)
+        var local = avoided == members.Self ? null : EndpointOf(app);
+        if (local is { OpenRequests: < BusyRequests } && local.TryEnter() is { } use)
             return new(use, members.Self);
-        var others = app.Current?.Plan?.Routable().Where(one => one.State == InstanceState.Ready)
+        var ready = app.Current?.Plan?.Routable().Where(one => one.State == InstanceState.Ready)
             .Select(one => one.Member!.Value)
-            .Where(member => member != members.Self && member != avoided && members.IsConnected(member)).ToArray();
-        return others is null or [] ? null : new(null, others[Interlocked.Increment(ref _turn) % others.Length]);
+            .Where(key => key == members.Self ? local is not null : key != avoided && members.IsConnected(key))
+            .ToArray();
+        var next = ready is null or [] ? members.Self : ready[app.NextTurn() % ready.Length];
+        return next != members.Self ? new(null, next) : local?.TryEnter() is { } busy ? new(busy, next) : null;
     }
 
     async Task<ProcessRoute> WaitAsync(DeployedApp asked, ProcessRoute? failed, CancellationToken cancel)

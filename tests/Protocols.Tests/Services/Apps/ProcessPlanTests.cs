@@ -63,6 +63,31 @@ public sealed class ProcessPlanTests
     }
 
     [Fact]
+    public void A_member_with_a_full_disk_keeps_the_app_if_no_other_takes_it()
+    {
+        _world.Apply(Deploy(Web with { HasDatabase = true }));
+        var asked = new List<AppInstance> { Plan.Primary()! };
+        foreach (var isLastResort in (bool[])[true, false, false])
+        {
+            _world.Report(asked[^1], new(InstanceState.Declined) { Error = "full", IsLastResort = isLastResort });
+            asked.Add(Plan.Primary()!);
+        }
+
+        Assert.Equal((3, asked[0].Member), (asked.DistinctBy(one => one.Member).Count(), asked[^1].Member));
+    }
+
+    [Fact]
+    public void A_rollout_that_makes_no_progress_ends()
+    {
+        var rollout = AppCalls.ReadUpdate(_world.Ask(Deploy(Web))).Rollout!.Value;
+        _world.Now += (long)ProcessRules.RolloutMax.TotalMilliseconds;
+        _world.Skip(1);
+
+        Assert.Matches("^TimedOut.*Preparing",
+            ProcessCalls.ReadProgress(_world.Ask(ProcessCalls.GetRollout(Name, rollout))).Error);
+    }
+
+    [Fact]
     public void An_app_sleeps_when_all_instances_are_idle_and_then_writes_nothing()
     {
         _world.Apply(Deploy(Web with { Instances = 2 }));

@@ -50,9 +50,9 @@ sealed class ProcessWorld
 
     public void Settle()
     {
-        for (Rows? before = null; before != Rows;)
+        for (long revision = 0; revision != App.Revision;)
         {
-            before = Rows;
+            revision = App.Revision;
             Plan.Instances.ForEach(Step);
         }
     }
@@ -68,8 +68,7 @@ sealed class ProcessWorld
             InstanceGoal.Run when !instance.IsOneOff => InstanceState.Ready,
             _ => InstanceState.Stopped,
         }));
-        if (instance.State == InstanceState.Ready)
-            Ask(ProcessCalls.Switch(Caller(instance), migration: null));
+        Ask(ProcessCalls.Switch(Caller(instance), migration: null));
     }
 
     public void Report(AppInstance instance, InstanceStatus status)

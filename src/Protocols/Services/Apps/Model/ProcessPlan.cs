@@ -66,7 +66,8 @@ sealed record ProcessPlan
 sealed record Generation(long Id, int Version, bool HasDatabase);
 
 /// <summary>A deploy, rollback, restart or change of secrets that is under way.</summary>
-sealed record Rollout(Generation Generation, RolloutStep Step, bool RunsRelease)
+/// <param name="Deadline">When it fails, whatever it waits for.</param>
+sealed record Rollout(Generation Generation, RolloutStep Step, bool RunsRelease, long Deadline)
 {
     /// <summary>A random number of the one attempt that may run the release command.</summary>
     public long? ReleaseClaim { get; init; }
@@ -151,8 +152,12 @@ sealed record InstanceStatus(InstanceState State)
 
     /// <summary>Whether it has had no request for the app's idle time.</summary>
     public bool IsIdle { get; init; }
+
+    /// <summary>The member declines only because it cannot store more, so it could still serve reads.</summary>
+    public bool IsLastResort { get; init; }
 }
 
 /// <summary>A member gets no further instance of a generation for a while.</summary>
 /// <param name="Node">The member's name.</param>
-sealed record Decline(Bytes32 Member, string Node, long Generation, string Reason, long Until);
+/// <param name="IsLastResort">It still gets those that no other member takes.</param>
+sealed record Decline(Bytes32 Member, string Node, long Generation, string Reason, long Until, bool IsLastResort);

@@ -12,7 +12,8 @@ static class InstancePlacement
     /// <returns>Null if no member can take it now.</returns>
     public static Bytes32? Choose(string app, ProcessPlan plan, AppInstance instance, MemberReach members)
     {
-        var declined = plan.Declines.Where(one => one.Generation == instance.Generation.Id).Select(one => one.Member);
+        var declines = plan.Declines.FindAll(one => one.Generation == instance.Generation.Id);
+        var declined = declines.Where(one => !one.IsLastResort).Select(one => one.Member);
         if (instance.SharesDatabase)
             return plan.Routable().FirstOrDefault()?.Member is { } home && !declined.Contains(home) ? home : null;
 
@@ -25,7 +26,8 @@ static class InstancePlacement
             let load = siblings.Count(one => one.Member == member)
             where instance.IsOneOff || load * members.Count < siblings.Count
             let hasFiles = (instance.IsWeb || instance.IsOneOff) && plan.LastMembers.Contains(member)
-            orderby load, hasFiles descending, Rank.Of([.. member.ToArray(), .. name])
+            let isLastResort = declines.Exists(one => one.Member == member)
+            orderby isLastResort, load, hasFiles descending, Rank.Of([.. member.ToArray(), .. name])
             select (Bytes32?)member).FirstOrDefault();
     }
 

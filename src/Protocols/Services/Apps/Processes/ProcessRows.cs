@@ -3,8 +3,8 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>An app's plan, and the outcomes of its latest rollouts.</summary>
 static class ProcessRows
 {
-    /// <summary>Tries again to place the instances that have no member.</summary>
-    public const string PlacementAlarm = "app-placement";
+    /// <summary>Reconciles a plan again: to place instances that have no member, or at a rollout's deadline.</summary>
+    public const string Alarm = "app-plan";
 
     const int OutcomesMax = 5, PlacementRetryMs = 5_000;
 
@@ -12,20 +12,21 @@ static class ProcessRows
 
     public static ProcessPlan? Plan(TableTransaction tx, long serial) => tx.Get<ProcessPlan>(PlanKey(serial));
 
-    /// <summary>Stores a plan with the leases and the alarm that follow from it.</summary>
+    /// <summary>Stores a plan with the leases and the alarms that follow from it.</summary>
     /// <returns>Whether it has changed.</returns>
     public static bool Save(TableTransaction tx, long serial, ProcessPlan plan)
     {
+        var name = TableTransaction.Sorted(serial);
         // The time is rounded, so that an app has at most one such alarm.
         if (plan.Instances.Exists(one => one.Member is null))
-        {
-            tx.SetAlarm(
-                ((tx.Now / PlacementRetryMs) + 1) * PlacementRetryMs, PlacementAlarm, TableTransaction.Sorted(serial));
-        }
+            tx.SetAlarm(((tx.Now / PlacementRetryMs) + 1) * PlacementRetryMs, Alarm, name);
         var bytes = ProcessJson.Default.Encode(plan);
         if (bytes.AsSpan().SequenceEqual(tx.Rows[PlanKey(serial)]))
             return false;
         var before = Plan(tx, serial) ?? new();
+        tx.ClearAlarm(before.Rollout?.Deadline ?? 0, Alarm, name);
+        if (plan.Rollout is { } rollout)
+            tx.SetAlarm(rollout.Deadline, Alarm, name);
         MemberLeases.Track(tx, serial, before, plan);
         if (before.Primary() is { } old && (old.Id, old.Member) != (plan.Primary()?.Id, plan.Primary()?.Member))
             AppLeases.Revoke(tx, serial);

@@ -16,6 +16,8 @@ static class ProcessRules
 
     public static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60), ReleaseMax = TimeSpan.FromMinutes(15);
 
+    public static readonly TimeSpan RolloutMax = TimeSpan.FromMinutes(30);
+
     public static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>How long open requests may delay a stop. The short time applies if new requests wait meanwhile:

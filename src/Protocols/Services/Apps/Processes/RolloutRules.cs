@@ -23,6 +23,15 @@ static class RolloutRules
         return step == rollout.Step ? plan : plan with { Rollout = rollout with { Step = step } };
     }
 
+    /// <summary>Why the rollout of a reconciled plan cannot go on; null if it can.</summary>
+    public static string? Failure(ProcessPlan plan, long now) => plan.Rollout switch
+    {
+        { } rollout when plan.FirstCandidate() is null => InstancePlacement.Problem(plan, rollout.Generation),
+        { } rollout when now >= rollout.Deadline => $"TimedOut: the rollout was still at the step {rollout.Step} "
+            + $"after {ProcessRules.RolloutMax.TotalMinutes} minutes; see `quil status`",
+        _ => null,
+    };
+
     /// <summary>Whether the rollout depends on this instance's run of the release command. A migration of the database
     /// exists only on that instance's disk until the switch.</summary>
     public static bool OwesRelease(ProcessPlan plan, AppInstance instance)

@@ -134,9 +134,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         var inputs = new PlanInputs(App.Name, App.IsDisabled, ProcessOf(Plan.Live),
             ProcessOf(Plan.Rollout?.Generation), members, tx.Now, tx.NextNumber);
         Plan = ProcessPlanner.Reconcile(Plan, inputs);
-        if (Plan.Rollout is { } rollout && Plan.FirstCandidate() is null)
+        if (RolloutRules.Failure(Plan, tx.Now) is { } error)
         {
-            Fail(InstancePlacement.Problem(Plan, rollout.Generation));
+            Fail(error);
             Plan = ProcessPlanner.Reconcile(Plan, inputs);
         }
         if (!ProcessRows.Save(tx, serial, Plan))
@@ -150,8 +150,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         var (version, process) = (update.App.Version, update.Manifest.Process!);
         AppRows.Pin(tx, serial, version, PinHolder);
         VersionRetention.Apply(tx, App);
-        var generation = new Generation(id, version, process.HasDatabase);
-        Plan = Plan with { Rollout = new(generation, RolloutStep.Preparing, isDeploy && process.Release is not null) };
+        var rollout = new Rollout(new(id, version, process.HasDatabase), RolloutStep.Preparing,
+            isDeploy && process.Release is not null, tx.Now + (long)ProcessRules.RolloutMax.TotalMilliseconds);
+        Plan = Plan with { Rollout = rollout };
         Commit();
         return update with { App = App with { Version = version }, Rollout = id };
     }

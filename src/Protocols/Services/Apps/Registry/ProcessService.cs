@@ -25,7 +25,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
     AppInstance Caller => Plan.Find(_request.Id) is { } one && one.Member == _request.Member ? one
         : throw ProcessCalls.PlanChanged();
 
-    public static void OnPlacementAlarm(TableTransaction tx, string serial)
+    public static void OnPlanAlarm(TableTransaction tx, string serial)
     {
         if (AppRows.Find(tx, TableTransaction.NumberAt(serial, 0)) is { } app)
             new ProcessRollouts(tx, app.Serial).Commit();
@@ -147,18 +147,21 @@ sealed class ProcessService(TableTransaction tx, Input input)
             : hasEnded && RolloutRules.OwesRelease(Plan, instance))
             Rollouts.Fail(status.Error ?? ReleaseLost, _request.Output);
         if (status.State == InstanceState.Declined && instance.Goal != InstanceGoal.Stop)
-            return Decline(instance, status.Error!);
+            return Decline(instance, status);
         var since = status.State == instance.State ? instance.Since : tx.Now;
         return Commit(hasEnded ? Plan.Without(instance) : Plan.With(instance with { Status = status, Since = since }));
     }
 
-    JsonObject Decline(AppInstance instance, string reason)
+    JsonObject Decline(AppInstance instance, InstanceStatus status)
     {
-        var decline = new Decline(_request.Member, _request.Node!, instance.Generation.Id, reason, tx.Now + DeclineMs);
+        var decline = new Decline(_request.Member, _request.Node!, instance.Generation.Id, status.Error!,
+            tx.Now + DeclineMs, status.IsLastResort);
         var others = Plan.Declines.RemoveAll(one
             => one.Member == decline.Member && one.Generation == decline.Generation);
+        // The planner replaces other instances, but a command's client knows it by its id.
         var unplaced = instance with { Member = null, Goal = InstanceGoal.Prepare, Status = InstanceStatus.Pending };
-        return Commit(Plan.With(unplaced) with { Declines = others.Add(decline) });
+        var plan = instance.IsOneOff ? Plan.With(unplaced) : Plan.Without(instance);
+        return Commit(plan with { Declines = others.Add(decline) });
     }
 
     JsonObject GetApp(AppInstance instance) => instance.Goal == InstanceGoal.Stop ? throw ProcessCalls.PlanChanged()
