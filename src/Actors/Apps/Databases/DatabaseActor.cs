@@ -151,10 +151,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     {
         var plan = await _store.CallAsync<RestorePlan>(DatabaseCalls.Open(_lease));
         if (!await _file.TryReuseAsync(plan.Database.Head.Image))
-        {
-            using var writer = _file.BeginRestore();
-            await DatabaseRestore.RunAsync(_store, plan, new(), writer);
-        }
+            await _file.RestoreAsync(writer => DatabaseRestore.RunAsync(_store, plan, new(), writer));
         return new(plan);
     }
 

@@ -1,7 +1,9 @@
 using System.Diagnostics;
+using Microsoft.Win32.SafeHandles;
 using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Databases;
+using static System.Threading.Tasks.TaskCreationOptions;
 
 namespace QuilActors.Host.Apps;
 
@@ -18,12 +20,13 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
     /// <summary>The app may run as another user. The folders above keep everybody else out.</summary>
     const UnixFileMode Writable = (UnixFileMode)0b110_110_110;
 
-    static readonly Task<IPageReader?> NoChanges = Task.FromResult<IPageReader?>(null);
-
     readonly string _path = Path.Combine(folder, Name);
 
     /// <summary>The state that has been passed to the log.</summary>
     PageHashes _hashes = new();
+
+    /// <summary>While the main file has this stamp, attaching need not compare its pages.</summary>
+    FileStamp? _hashedStamp;
     WalTailer? _tailer;
     long? _checkpointFailed;
     bool _comparesAll;
@@ -38,21 +41,20 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
     public Task<bool> TryReuseAsync(DatabaseImage image) => RunAsync(() =>
     {
         Directory.CreateDirectory(folder);
-        var kept = image.PageCount > 0 && TryHashFile() is { } found && found.Image == image ? found : null;
-        DatabaseFiles.Empty(folder, except: kept is null ? null : Name);
-        if (kept is null && image.Bytes > Math.Max(0, settings.SpareBytes()) + ReserveShare)
+        var isKept = image.PageCount > 0 && TryAdopt(image);
+        DatabaseFiles.Empty(folder, except: isKept ? Name : null);
+        if (!isKept && image.Bytes > Math.Max(0, settings.SpareBytes()) + ReserveShare)
             throw DatabaseException.DiskFull();
-        _hashes = kept ?? new();
         // A new database has no file, since some apps create their tables only then.
-        return _hashes.Image == image;
-    });
+        return isKept || image.PageCount == 0;
+    }, LongRunning);
 
-    public IPageWriter BeginRestore()
+    public async Task RestoreAsync(Func<IPageWriter, Task> write)
     {
-        ObjectDisposedException.ThrowIf(_isClosed, this);
-        var writer = new PageWriter(File.OpenHandle(_path, FileMode.CreateNew, FileAccess.Write));
-        _hashes = writer.Hashes;
-        return writer;
+        using var file = await RunAsync(() => File.OpenHandle(_path, FileMode.CreateNew, FileAccess.Write));
+        using var writer = new PageWriter(file);
+        await write(writer);
+        (_hashes, _hashedStamp) = (writer.Hashes, Backdate(file));
     }
 
     public Task AttachAsync() => RunAsync(() =>
@@ -61,12 +63,25 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         Interlocked.Exchange(ref _tailer, new(_path, settings.BytesMax, settings.LockWait))?.Dispose();
         if (_isClosed)
             Detach();
-        return _comparesAll = true;
-    });
+        (_comparesAll, _hashedStamp) = (SharedFile.StampOf(_path) != _hashedStamp, null);
+        return true;
+    }, LongRunning);
 
-    public Task<IPageReader?> ReadChangesAsync(CheckpointMode checkpoint)
-        => Tailer.Poll() || _comparesAll || ShouldCheckpoint(checkpoint)
-            ? RunAsync<IPageReader?>(() => ReadChanges(Tailer, checkpoint)) : NoChanges;
+    public async Task<IPageReader?> ReadChangesAsync(CheckpointMode checkpoint)
+    {
+        var tailer = Tailer;
+        if (!tailer.Poll() && !_comparesAll && !ShouldCheckpoint(checkpoint))
+            return null;
+        if (await RunAsync(tailer.Scan) > _hashes.Image.Bytes && settings.SpareBytes() <= 0)
+            throw DatabaseException.DiskFull();
+        if (ShouldCheckpoint(checkpoint))
+            _checkpointFailed = await RunAsync(tailer.TryCheckpoint, LongRunning) ? null : Stopwatch.GetTimestamp();
+        var changed = tailer.TakeChanged();
+        if (_comparesAll)
+            (changed, _comparesAll) = ([.. Enumerable.Range(1, tailer.PageCount)], false);
+        _hashes.Resize(tailer.PageSize, tailer.PageCount);
+        return new PageReader(_hashes, changed, tailer.ReadPage);
+    }
 
     public IPageReader? ReadSnapshot() => Tailer.IsCheckpointed ? Tailer.ReadMainFile() : null;
 
@@ -78,47 +93,40 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         Detach();
     }
 
-    PageReader ReadChanges(WalTailer tailer, CheckpointMode checkpoint)
-    {
-        tailer.Scan();
-        if ((long)tailer.PageCount * tailer.PageSize > _hashes.Image.Bytes && settings.SpareBytes() <= 0)
-            throw DatabaseException.DiskFull();
-        if (ShouldCheckpoint(checkpoint))
-            _checkpointFailed = tailer.TryCheckpoint() ? null : Stopwatch.GetTimestamp();
-        var changed = tailer.TakeChanged();
-        if (_comparesAll)
-            (changed, _comparesAll) = ([.. Enumerable.Range(1, tailer.PageCount)], false);
-        _hashes.Resize(tailer.PageSize, tailer.PageCount);
-        return new(_hashes, changed, tailer.ReadPage);
-    }
-
     bool ShouldCheckpoint(CheckpointMode mode) => mode != CheckpointMode.Never
         && (mode == CheckpointMode.Now ? !Tailer.IsCheckpointed : Tailer.IsCheckpointDue)
         && (_checkpointFailed is not { } failed || Stopwatch.GetElapsedTime(failed) >= settings.CheckpointPause);
 
-    /// <returns>Null if the file is missing or unusable.</returns>
-    PageHashes? TryHashFile()
+    /// <summary>Any later write then changes the stamp, however coarse the file system's clock.</summary>
+    FileStamp? Backdate(SafeFileHandle file)
+    {
+        File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddDays(-1));
+        return SharedFile.StampOf(_path);
+    }
+
+    /// <returns>False if the file is missing, unusable or different.</returns>
+    bool TryAdopt(DatabaseImage image)
     {
         try
         {
             WalMode.Enter(_path, TimeSpan.Zero, checkpointsOnClose: true).Dispose();
             using var file = new SharedFile(_path);
             // A connection that outlived the last session must not write to the file of this one.
-            if (file.IsLockedByAnother(SqliteFormat.SharedLockStart))
-                return null;
-            var (hashes, (pageSize, pageCount)) = (new PageHashes(), SqliteFormat.SizeOf(file.Handle));
-            hashes.Resize(pageSize, pageCount);
-            var page = new byte[pageSize];
-            for (var number = 1; number <= pageCount; number++)
+            if (file.IsLockedByAnother(SqliteFormat.SharedLockStart) || file.Stamp()?.Bytes != image.Bytes)
+                return false;
+            _hashes.Resize(image.PageSize, image.PageCount);
+            var page = new byte[image.PageSize];
+            for (var number = 1; number <= image.PageCount; number++)
             {
                 SqliteFormat.ReadPage(file.Handle, number, page);
-                hashes.Update(number, page);
+                _hashes.Update(number, page);
             }
-            return hashes;
+            _hashedStamp = Backdate(file.Handle);
+            return _hashes.Image == image;
         }
         catch (IOException)
         {
-            return null;
+            return false;
         }
     }
 
@@ -136,12 +144,12 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         }
     }
 
-    Task<T> RunAsync<T>(Func<T> work) => Task.Run(() =>
+    Task<T> RunAsync<T>(Func<T> work, TaskCreationOptions options = None) => Task.Factory.StartNew(() =>
     {
         lock (folderLock)
         {
             ObjectDisposedException.ThrowIf(_isClosed, this);
             return work();
         }
-    });
+    }, CancellationToken.None, options, TaskScheduler.Default);
 }

@@ -71,7 +71,7 @@ sealed class WalTailer : IDisposable
 
     long PendingBytes => (long)_frames.Count * PageSize;
 
-    /// <summary>Whether there are commits to scan. It also verifies that none can have bypassed the log.</summary>
+    /// <summary>Whether there are changes to take. It also verifies that none can have bypassed the log.</summary>
     public bool Poll()
     {
         if (_main.Stamp() is not { } main || _log.Stamp() is not { } log || _shared.Stamp() is null)
@@ -82,7 +82,7 @@ sealed class WalTailer : IDisposable
         if (main != _mainStamp)
             throw DatabaseException.WrittenDirectly();
         RequireWalWithinLimit(log.Bytes);
-        if (_index.ReadHeader() != _seen)
+        if (_changed.Count > 0 || _index.ReadHeader() != _seen)
             return true;
         if (!_usesIndex && log != _logStamp)
             RequireNoHiddenCommit(log);
@@ -90,7 +90,8 @@ sealed class WalTailer : IDisposable
     }
 
     /// <summary>Advances to the last commit.</summary>
-    public void Scan()
+    /// <returns>The size of the database.</returns>
+    public long Scan()
     {
         var header = _index.ReadHeader();
         _usesIndex |= header != _seen;
@@ -110,6 +111,7 @@ sealed class WalTailer : IDisposable
         }
         _changed.UnionWith(Enumerable.Range(PageCount + 1, (int)Math.Max(0, pageCount - PageCount)));
         (_seen, PageCount) = (header, (int)pageCount);
+        return pageCount * PageSize;
     }
 
     /// <summary>The pages that scans have found since the last call, in order.</summary>
@@ -129,7 +131,7 @@ sealed class WalTailer : IDisposable
             SqliteFormat.ReadPage(_main.Handle, number, page);
     }
 
-    public PageReader ReadMainFile() => PageReader.Of(_main.Handle);
+    public PageReader ReadMainFile() => PageReader.Of(_main.Handle, (PageSize, PageCount));
 
     /// <summary>Scans, and copies all frames to the main file, so that the next writer restarts the log. A large
     /// backlog is copied while the app runs; only the rest makes it wait.</summary>

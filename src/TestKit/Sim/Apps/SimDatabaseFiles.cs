@@ -87,10 +87,10 @@ sealed class SimDatabaseFiles(Dictionary<string, SimPages> folders, SimNode node
             return Task.FromResult(_hashes.Image == image);
         }
 
-        public IPageWriter BeginRestore()
+        public Task RestoreAsync(Func<IPageWriter, Task> write)
         {
             file.Resize(0);
-            return new Writer(file, _hashes = new());
+            return write(new Writer(file, _hashes = new()));
         }
 
         public Task AttachAsync() => Asking.Delay(system, ReadTime);

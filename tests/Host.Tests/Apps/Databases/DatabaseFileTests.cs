@@ -197,10 +197,27 @@ public sealed class DatabaseFileTests : IDisposable
         Assert.Equal(isReplicated, await _file.TryReuseAsync(_replica.Image));
 
         Assert.Equal(isReplicated ? [Live] : [], Directory.GetFileSystemEntries(_file.Folder));
-        await _file.AttachAsync();
-        Assert.Equal(isReplicated ? 0 : 1, await ReplicateAsync());
         await _files.DeleteAsync(serial => serial == 1);
         Assert.Equal((false, true), (Directory.Exists(_file.Folder), File.Exists(PathOf("replica.db"))));
+    }
+
+    [SqliteTheory]
+    [InlineData("select 1", 0)]
+    [InlineData("update t set v = 2", 1)]
+    [InlineData("update t set v = 2; pragma wal_checkpoint(truncate)", 1)]
+    public async Task Attaching_sends_only_the_pages_that_changed_during_the_start(string script, int pages)
+    {
+        var app = await StartAttachedAsync();
+        await app.RunAsync("insert into t (v) values (1)");
+        await ReplicateAsync();
+        app.Kill();
+        Assert.True(await (_file = _files.Open(1)).TryReuseAsync(_replica.Image));
+
+        await (app = Start()).RunAsync(script);
+        await _file.AttachAsync();
+
+        Assert.Equal(pages, await ReplicateAsync());
+        await AssertReplicatedAsync(app);
     }
 
     [SqliteFact]

@@ -47,7 +47,7 @@ interface IDatabaseFile : IDisposable
     /// <summary>Empties the folder, but keeps the database if it has exactly this content.</summary>
     Task<bool> TryReuseAsync(DatabaseImage image);
 
-    IPageWriter BeginRestore();
+    Task RestoreAsync(Func<IPageWriter, Task> write);
 
     /// <summary>Begins to follow commits. The next changes include those that were made while detached.</summary>
     Task AttachAsync();
