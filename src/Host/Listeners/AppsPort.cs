@@ -27,6 +27,8 @@ sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
     AppsPort(IPEndPoint listen, RequestDelegate handle, ILoggerFactory logs)
     {
         var options = new KestrelServerOptions { Limits = { MaxConcurrentConnections = ConnectionsMax } };
+        // A WebSocket no longer counts as a connection.
+        options.Limits.MaxConcurrentUpgradedConnections = ConnectionsMax;
         S3Gateway.Configure(options);
         options.Listen(listen, static port => port.Protocols = HttpProtocols.Http1);
         var sockets = Options.Create(new SocketTransportOptions { MaxReadBufferSize = 64 << 10 });

@@ -83,6 +83,8 @@ sealed class ProcessProxy : IDisposable
             ForwarderError.RequestBodyClient when !request.IsForwarded
                 => throw new BadHttpRequestException("the request body was incomplete", http.Response.StatusCode),
             ForwarderError.RequestCreation => throw new BadHttpRequestException(cause.Message),
+            ForwarderError.UpgradeResponseClient when http.Request.Headers.Upgrade.Count > 0
+                => new ProcessFailure(CallOutcome.TooManyRequests, cause.Message),
             ForwarderError.ResponseHeaders or ForwarderError.UpgradeResponseClient
                 => new ProcessFailure(CallOutcome.BadAnswer, cause.Message),
             _ => request.Failure ?? ProcessFailure.Of(cause),
