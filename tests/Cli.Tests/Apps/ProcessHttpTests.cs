@@ -98,18 +98,19 @@ public sealed class ProcessHttpTests(RunningNetwork network)
             Assert.Equal(HttpStatusCode.Forbidden, anonymous.StatusCode);
             Assert.Matches("^200 (?!.*authorization)", await PostAsync(node, "/headers", []));
             Assert.Equal("200 100000", await PostAsync(node, "/upload", new byte[100_000]));
-            Assert.Matches("^403", await PostAsync(node, "/upload", [1], new string('0', 64)));
+            Assert.Matches("^403 .*Signature", await PostAsync(node, "/upload", [1], new string('0', 64)));
             Assert.Matches("^413 .*UNSIGNED-PAYLOAD", await PostAsync(node, "/upload", large));
             Assert.Equal($"200 {large.Length}", await PostAsync(node, "/upload", large, "UNSIGNED-PAYLOAD"));
         }
 
         Task<string> PostAsync(int node, string path, byte[] body, string? hash = null)
         {
-            const string Names = "host;x-amz-date";
+            const string Names = "host;x-amz-content-sha256;x-amz-date";
             var time = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
             hash ??= Convert.ToHexStringLower(SHA256.HashData(body));
+            var lines = $"host:guarded.localhost\nx-amz-content-sha256:{hash}\nx-amz-date:{time}\n";
             var signature = new SigningKey(key.SecretAccessKey, new(time[..8], "us-east-1", "lambda"))
-                .SignRequest(time, $"POST\n{path}\n\nhost:guarded.localhost\nx-amz-date:{time}\n\n{Names}\n{hash}");
+                .SignRequest(time, $"POST\n{path}\n\n{lines}\n{Names}\n{hash}");
             return OutcomeAsync(app.SendAsync(HttpMethod.Post, path, new ByteArrayContent(body), node,
                 ("host", "guarded.localhost"), ("x-amz-date", time), ("x-amz-content-sha256", hash),
                 ("authorization", $"{SigningKey.Algorithm} Credential={key.AccessKeyId}/{time[..8]}/us-east-1/"
