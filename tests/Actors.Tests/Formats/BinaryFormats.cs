@@ -8,6 +8,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -44,6 +45,7 @@ static class BinaryFormats
         ["chain.roots"] = Of(bytes => Canonical.TryRead<FrameNode>(bytes, out var frame)
             ? new { frame.State.StateRoot, MarketRoot = frame.State.Market.Summary.Root, Check = frame.CheckRoots() }
             : null),
+        ["database.round"] = Of(ReadDatabaseRound, read => read.Round.Encode()),
         ["deal.log"] = Of(ReadDealLog),
         ["deal.state"] = Of(bytes => DealState.Decode(bytes), state => state.Encode()),
         ["recovery.header"] = Of(bytes => Cipher.DecryptHeader(bytes), Cipher.Encrypt),
@@ -84,6 +86,17 @@ static class BinaryFormats
         foreach (var (index, piece) in data.Index())
             Mask.Apply(index, 0, piece, piece);
         return ([.. data[0], .. data[1]], [.. pieces.Select(piece => StripeCodec.RootOf(piece))]);
+    }
+
+    /// <summary>A round contains a batch, which contains a chunk. The page hash is a stored format too.</summary>
+    static (DatabaseRound Round, DatabaseImage Image) ReadDatabaseRound(byte[] bytes)
+    {
+        var (round, hashes) = (DatabaseRound.Decode(bytes), new PageHashes());
+        var image = round.Batch!.Position.Image;
+        var page = new byte[image.PageSize];
+        hashes.Resize(image.PageSize, image.PageCount);
+        hashes.Update(PageChunk.Decode(round.Batch.Inline, image, page).Single(), page);
+        return (round, hashes.Image);
     }
 
     static object ReadTableLog(byte[] bytes)

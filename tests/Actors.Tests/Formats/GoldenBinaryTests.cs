@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
@@ -15,6 +16,8 @@ public sealed class GoldenBinaryTests
     [
         ("catalog.amendment", new AmendmentIntent(Bytes32.Zero, Bytes32.Zero, 1, 2, default) { IsProvisional = true }),
         ("catalog.fence", AccountFence.OfMarket),
+        ("database.round", new DatabaseRound(new("shop", 1, 2), new(
+            new(3, 4, new(512, 5, 6)), 1, PageChunk.Encode([2], [7, .. new byte[511]]), new("db/", 8, 9))).Encode()),
         ("deal.state", new DealState(TimeSpan.FromHours(2), Bytes32.Zero, 7, TimeSpan.FromHours(1))),
         ("catalog.holder", new HolderRecord(Bytes32.Zero, "attic", ["/ip4/127.0.0.1/tcp/1"], "home", SizeBytes: 2)),
     ];
