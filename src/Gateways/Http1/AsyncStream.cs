@@ -3,6 +3,9 @@ namespace QuilActors.Gateways.Http1;
 /// <summary>A stream without positions, buffered writes or blocking calls.</summary>
 abstract class AsyncStream : Stream
 {
+    /// <summary>Whether the peer has sent something that cannot be read yet, and so is not silent.</summary>
+    public virtual bool IsHoldingInput => false;
+
     public override bool CanRead => true;
 
     public override bool CanSeek => false;

@@ -9,22 +9,23 @@ sealed class Http1Connection : IDisposable
     readonly ReadBuffer _input;
     readonly Action<Http1Connection> _reuse;
     readonly Lock _gate = new();
+    readonly CancellationTokenSource _closed = new();
 
-    /// <summary>Cancelling closes the stream. Its timer is that of the response, or of an idle connection.</summary>
-    readonly CancellationTokenSource _closed;
+    /// <summary>Ends the wait for a response, or for the next request.</summary>
+    readonly ITimer _timer;
 
     Task? _idleRead;
     Task<bool>? _upload;
     Response _response;
     bool _isUploading, _hasBody;
-    volatile bool _isDisposed;
+    TimeSpan _timeout;
+    volatile bool _isLate;
 
     /// <param name="reuse">Called when it can take another request.</param>
     public Http1Connection(Stream stream, Action<Http1Connection> reuse, TimeProvider time)
     {
         (_stream, _input, _reuse) = (stream, new ReadBuffer(stream), reuse);
-        _closed = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        _closed.Token.UnsafeRegister(static stream => ((Stream)stream!).Dispose(), stream);
+        _timer = time.CreateTimer(_ => OnTimeout(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     enum Response { Awaited, Started, Ended }
@@ -32,14 +33,14 @@ sealed class Http1Connection : IDisposable
     /// <summary>Starts the next read already, which reveals it if the server closes the connection.</summary>
     public void Sleep(TimeSpan timeout)
     {
-        _closed.CancelAfter(timeout);
+        SetTimer(timeout);
         _idleRead = ReadWhileIdleAsync();
     }
 
     /// <returns>False if it is closed, or the server has sent something unasked.</returns>
     public bool TryWake()
     {
-        _closed.CancelAfter(Timeout.InfiniteTimeSpan);
+        SetTimer(Timeout.InfiniteTimeSpan);
         return !_idleRead!.IsCompleted && !_closed.IsCancellationRequested;
     }
 
@@ -55,7 +56,7 @@ sealed class Http1Connection : IDisposable
             if (_hasBody && request.Headers.ExpectContinue != true)
                 _upload = UploadAsync(request.Content!, timeout, cancel);
             else
-                _closed.CancelAfter(timeout);
+                SetTimer(timeout);
             await (_idleRead ?? Task.CompletedTask);
             while (true)
             {
@@ -71,12 +72,11 @@ sealed class Http1Connection : IDisposable
         }
         catch (Exception fault)
         {
-            var isLate = _closed.IsCancellationRequested && !_isDisposed;
             Dispose();
             cancel.ThrowIfCancellationRequested();
             if (!AsyncStream.IsDisconnect(fault))
                 throw;
-            throw isLate ? new TimeoutException($"no response began within {timeout.TotalSeconds:0} s")
+            throw _isLate ? new TimeoutException($"no response began within {timeout.TotalSeconds:0} s")
                 : new HttpRequestException(
                     (fault as HttpIOException)?.HttpRequestError ?? HttpRequestError.Unknown, fault.Message, fault);
         }
@@ -100,8 +100,25 @@ sealed class Http1Connection : IDisposable
 
     public void Dispose()
     {
-        _isDisposed = true;
         _closed.Cancel();
+        _timer.Dispose();
+        _stream.Dispose();
+    }
+
+    void SetTimer(TimeSpan timeout) => _timer.Change(_timeout = timeout, Timeout.InfiniteTimeSpan);
+
+    void OnTimeout()
+    {
+        lock (_gate)
+        {
+            if (_response == Response.Awaited && _stream is AsyncStream { IsHoldingInput: true })
+            {
+                SetTimer(_timeout);
+                return;
+            }
+        }
+        _isLate = true;
+        Dispose();
     }
 
     HttpResponseMessage Begin(ResponseHead head, ResponseContent content)
@@ -109,7 +126,7 @@ sealed class Http1Connection : IDisposable
         lock (_gate)
         {
             _response = Response.Started;
-            _closed.CancelAfter(Timeout.InfiniteTimeSpan);
+            SetTimer(Timeout.InfiniteTimeSpan);
         }
         content.IsDelayed = _input.IsEmpty && head.Length is null && !head.IsUpgrade;
         content.Body = new ResponseStream(this, head, _input, _stream);
@@ -120,7 +137,7 @@ sealed class Http1Connection : IDisposable
     async Task<bool> UploadAsync(HttpContent content, TimeSpan timeout, CancellationToken cancel)
     {
         _isUploading = true;
-        _closed.CancelAfter(Timeout.InfiniteTimeSpan);
+        SetTimer(Timeout.InfiniteTimeSpan);
         await using var body = new RequestStream(_stream, isChunked: content.Headers.ContentLength is null);
         var mustClose = false;
         try
@@ -138,7 +155,7 @@ sealed class Http1Connection : IDisposable
             _isUploading = false;
             mustClose |= _response == Response.Ended;
             if (_response == Response.Awaited)
-                _closed.CancelAfter(timeout);
+                SetTimer(timeout);
         }
         if (mustClose)
             Dispose();

@@ -25,7 +25,7 @@ sealed class GatedStream : AsyncStream
         new BoundedChannelOptions(PartsMax) { AllowSynchronousContinuations = true });
     readonly BackgroundWork _work = new();
     Part? _waiting;
-    int _releasedBytes;
+    int _heldBytes, _releasedBytes;
 
     /// <param name="gate">See <see cref="IOutputGate.WaitAsync"/>.</param>
     public GatedStream(Stream socket, Func<Task> gate)
@@ -33,6 +33,8 @@ sealed class GatedStream : AsyncStream
         _socket = socket;
         _work.Run(() => ReadAheadAsync(gate, _work.Stopping));
     }
+
+    public override bool IsHoldingInput => _heldBytes > 0;
 
     /// <exception cref="IOException">The gate is shut, or the socket has failed.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -55,6 +57,7 @@ sealed class GatedStream : AsyncStream
         taken.CopyTo(buffer.Span);
         _held.Reader.AdvanceTo(taken.End);
         _releasedBytes -= count;
+        Interlocked.Add(ref _heldBytes, -count);
         return count;
     }
 
@@ -76,6 +79,7 @@ sealed class GatedStream : AsyncStream
             {
                 var (count, fault) = await ReceiveAsync(stop);
                 stop.ThrowIfCancellationRequested();
+                Interlocked.Add(ref _heldBytes, count);
                 await _parts.Writer.WriteAsync(new Part(count, gate(), fault), stop);
                 await _held.Writer.FlushAsync(stop);
                 isOpen = count > 0;

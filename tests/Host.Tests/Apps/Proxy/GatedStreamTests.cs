@@ -71,6 +71,21 @@ public sealed class GatedStreamTests
         }
     }
 
+    [Fact]
+    public async Task A_response_that_waits_at_the_gate_does_not_time_out()
+    {
+        await using var rig = new ProxyRig(isRemote: true);
+        await rig.StartAsync(BeginRoundAsync);
+        using var client = await rig.RequestAsync("POST /vacuum");
+        using var app = await rig.Instance.AcceptAsync();
+        await Eventually.TrueAsync(() => Task.FromResult(rig.Time.HasTimerIn(RoutedRequest.ResponseTimeout)));
+        await app.SendAsync("HTTP/1.1 204 No Content||");
+        var round = await NextRoundAsync();
+        rig.Time.Advance(RoutedRequest.ResponseTimeout);
+        round.SetResult();
+        Assert.Matches("^HTTP/1.1 204", await client.ReadAsync());
+    }
+
     Task BeginRoundAsync()
     {
         var round = new TaskCompletionSource();
