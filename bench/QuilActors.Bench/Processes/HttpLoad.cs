@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace QuilActors.Bench.Processes;
 
-/// <summary>One kind of request to an app, on persistent connections. A failed request ends the benchmark.</summary>
+/// <summary>One kind of request to an app, on persistent connections. A failed request voids its row.</summary>
 sealed class HttpLoad(string app, HttpMethod method, string path, byte[]? body = null)
 {
     const int Clients = 32, WarmUpRequests = 20_000;
@@ -10,7 +10,8 @@ sealed class HttpLoad(string app, HttpMethod method, string path, byte[]? body =
     static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(2), WarmUpMax = TimeSpan.FromSeconds(20);
 
     static readonly HttpClient Http = new(
-        new SocketsHttpHandler { UseProxy = false, PooledConnectionIdleTimeout = TimeSpan.FromSeconds(3) });
+        new SocketsHttpHandler { UseProxy = false, PooledConnectionIdleTimeout = TimeSpan.FromSeconds(3) })
+    { Timeout = Timeout.InfiniteTimeSpan };
 
     public static TimeSpan Time(Action action)
     {

@@ -31,7 +31,15 @@ sealed class ProcessesSuite : IBenchSuite
         foreach (var (goal, measure) in All.Where(row => rows.Contains(row.Goal.Name)))
         {
             note($"measuring {goal.Name}");
-            results.AddRange(measure(testbed, goal));
+            try
+            {
+                results.AddRange(measure(testbed, goal));
+            }
+            catch (Exception e) when (e is InvalidOperationException or HttpRequestException or IOException)
+            {
+                note($"{goal.Name} failed: {e}");
+                results.Add(new(goal.Name, 0, goal.Unit, null, $"not measured: {e.Message}", goal.Ratio, Ok: false));
+            }
         }
         return results;
     }

@@ -27,15 +27,20 @@ sealed class Testbed(Action<string> note) : IDisposable
         var folder = NewFolder();
         foreach (var file in Directory.GetFiles(AppFolder))
             File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
-        File.WriteAllText(Path.Combine(folder, "app.conf"),
-            $"name = {name}\nhttp.public = true\nprocess.web = node server.js\n{settings}\n");
+        File.WriteAllText(Path.Combine(folder, "app.conf"), $"""
+            name = {name}
+            http.public = true
+            build = "cp -a '{AppFolder}/node_modules' ."
+            process.web = node server.js
+            {settings}
+            """);
         Network.Ask("app", "deploy", folder);
     }
 
     /// <summary>The node that runs the app, which must be awake.</summary>
     public NodeLayout HostOf(string app)
     {
-        var name = (string?)Network.Ask("app", "ps", app)["node"];
+        var name = (string?)InstancesOf(app).Single()!["node"];
         return Network.Nodes.Single(node => node.Name == name);
     }
 
@@ -44,8 +49,7 @@ sealed class Testbed(Action<string> note) : IDisposable
         for (var waited = Stopwatch.StartNew(); waited.Elapsed < TimeSpan.FromMinutes(3);)
         {
             Thread.Sleep(TimeSpan.FromSeconds(2));
-            using var quil = Network.Quil("app", "ps", app, "-o", "json");
-            if (JsonNode.Parse(quil.StandardOutput.ReadToEnd())!["items"]!.AsArray().Count == 0)
+            if (InstancesOf(app).Count == 0)
                 return;
         }
         throw new InvalidOperationException($"the app {app} did not go to sleep");
@@ -101,6 +105,8 @@ sealed class Testbed(Action<string> note) : IDisposable
     public string NewFolder() => Directory.CreateDirectory(Path.Combine(Network.Folder, $"{Guid.NewGuid()}")).FullName;
 
     public void Dispose() => Network.Dispose();
+
+    JsonArray InstancesOf(string app) => Network.Ask("app", "ps", app)["items"]!.AsArray();
 
     string? Find(string program)
     {
