@@ -43,6 +43,10 @@ static class StatusVerbs
     static string Describe(AppFormationView formation)
         => formation.Wanted == 0 ? formation.State : $"{formation.Ready}/{formation.Wanted} {formation.State}";
 
+    static string Describe(AppDatabaseView database)
+        => $"{Units.Bytes(database.Bytes)}, {database.State}{(database.Primary is { } node ? $" on {node}" : "")}, "
+            + $"position {database.Position}{(database.Problem is { } problem ? $"; {problem}" : "")}";
+
     static (string Name, string Value)[] ProcessFields(AppProcessView process) =>
     [
         .. process.Commands.Select(static pair => ("command", $"{pair.Key}: {pair.Value}")),
@@ -58,6 +62,7 @@ static class StatusVerbs
         [
             ("app", app.Name), ("version", $"{app.Version}"), ("state", State(app)), ("url", app.Url ?? ""),
             ("engine", settings.Engine ?? ""), .. settings.Process is { } process ? ProcessFields(process) : [],
+            ("database", detail.Database is { } database ? Describe(database) : ""),
             ("hosts", string.Join(", ", settings.Hosts)), ("main", settings.Main ?? ""), ("site", settings.Site ?? ""),
             ("routes", string.Join(", ", settings.Routes)),
             .. settings.Vars.Select(static pair => ("variable", $"{pair.Key} = {pair.Value}")),

@@ -49,6 +49,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         return app.Manifest.Process is null ? detail : detail with
         {
             Instances = await AppProcessViews.ListAsync(apps, await AppRequests.FindAsync(context, http, apps)),
+            Database = await apps.Databases.FindAsync(name, http.RequestAborted),
         };
     }
 

@@ -40,6 +40,9 @@ sealed record AppDetailView(
 {
     /// <summary>Only for a process app.</summary>
     public AppInstancesView? Instances { get; init; }
+
+    /// <summary>Only for a process app that has one.</summary>
+    public AppDatabaseView? Database { get; init; }
 }
 
 /// <summary>The settings of an app's live version.</summary>

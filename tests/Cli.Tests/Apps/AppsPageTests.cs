@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Host.Tests.Ui;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Apps;
 
@@ -47,15 +47,25 @@ public sealed class AppsPageTests(RunningNetwork network)
         await app.SetSecretAsync("API_KEY", "canary");
         await app.CommandAsync("job run", "--over", "page-files/in/", "--out", "page-files/out/");
 
-        using var browser = Process.Start(new ProcessStartInfo("node",
-        [
-            ChromiumFactAttribute.ScriptOf("apps"), ChromiumFactAttribute.Playwright, ChromiumFactAttribute.Browser!,
-            (await network.MustAsync("dashboard")).Trim(), Environment.GetEnvironmentVariable("QUIL_PICTURES") ?? "",
-        ])
-        { RedirectStandardError = true })!;
-        var errors = await browser.StandardError.ReadToEndAsync();
-        await browser.WaitForExitAsync();
-        Assert.True(browser.ExitCode == 0, errors);
+        await BrowseAsync("apps");
         Assert.Equal("one", await app.GetAsync());
     }
+
+    [ProcessFact("chromium", "npm", "python3")]
+    public async Task The_dashboard_shows_instances_and_databases_and_scales_an_app()
+    {
+        await using var server = await TestApp.FromSampleAsync(network, "page-server", "node");
+        await using var guestbook = await TestApp.FromSampleAsync(network, "page-guestbook", "sqlite");
+        await Task.WhenAll(server.DeployAsync(), guestbook.DeployAsync());
+        foreach (var node in Enumerable.Range(0, 3))
+            await guestbook.PostAsync("/", "hello", node);
+        Assert.Matches("database +.* KiB, replicating", await network.MustAsync("app", "show", guestbook.Name));
+
+        await BrowseAsync("processes");
+        Assert.Equal(2, (await server.WebNodesAsync()).Length);
+    }
+
+    async Task BrowseAsync(string script) => await Tool.RunAsync("node",
+        ChromiumFactAttribute.ScriptOf(script), ChromiumFactAttribute.Playwright, ChromiumFactAttribute.Browser!,
+        (await network.MustAsync("dashboard")).Trim(), Environment.GetEnvironmentVariable("QUIL_PICTURES") ?? "");
 }

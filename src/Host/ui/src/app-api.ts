@@ -6,17 +6,31 @@ export interface AppNode {
 }
 export interface App {
   name: string; version: number; isDisabled: boolean; isPublic: boolean; url?: string; nodes: AppNode[];
+  formation?: AppFormation;
+}
+export interface AppFormation { state: string; ready: number; wanted: number }
+export interface AppInstance {
+  name: string; version: number; node?: string; state: string; since: string; restarts: number; memoryBytes?: number;
+  problem?: string;
+}
+export interface AppDatabase {
+  state: string; primary?: string; bytes: number; limitBytes: number; position: number; changed: string;
+  earliest: string; problem?: string;
+}
+export interface AppProcess {
+  commands: Record<string, string>; requirements: string[]; health?: string; idleSeconds?: number;
 }
 export interface AppSettings {
   main?: string; site?: string; hosts: string[]; routes: string[]; vars: Record<string, string>; outbound: string[];
   bindings: { name: string; kind: string; target: string; prefix: string; canWrite: boolean }[];
   triggers: { kind: string; source: string; prefix: string; isDisabled: boolean }[];
-  limits: { fuel: number; memoryBytes: number; seconds: number }; hasReceipts: boolean;
+  limits: { fuel: number; memoryBytes: number; seconds: number }; hasReceipts: boolean; engine?: string;
+  process?: AppProcess;
 }
 export interface AppVersion { version: number; deployed: string; user: string }
 export interface AppDetail {
   app: App; settings: AppSettings; versions: AppVersion[]; secrets: string[]; deadLetters: number;
-  deadLetterQueue: string;
+  deadLetterQueue: string; instances?: { items: AppInstance[] }; database?: AppDatabase;
 }
 export interface AppLogLine { time: string; node: string; callId: string; text: string; outcome?: string }
 export interface AppLogPage { items: AppLogLine[]; unreachable: string[] }

@@ -1,8 +1,9 @@
 import { get, post } from "./api";
 import { AppActor, AppDetail, AppJob, AppNode, AppSettings, AppVersion, Paged, totals } from "./app-api";
 import { AppLog } from "./app-log";
+import { DatabaseCard, instancesOf } from "./app-processes";
 import { card, el, stat, table } from "./dom";
-import { bytes, group, time } from "./format";
+import { bytes, duration, group, time } from "./format";
 import { call, Listing, ServiceCard } from "./service-card";
 
 interface DeadLetter {
@@ -18,21 +19,26 @@ export class AppPanel {
   private readonly settings = table(["setting", "value"], "");
   private readonly triggers = table(["kind", "source", "state"], "No triggers.");
   private readonly log: AppLog;
-  private readonly lists: ServiceCard<unknown>[];
+  private readonly database = new DatabaseCard();
+  private readonly lists: Record<"instances" | "versions" | "actors" | "letters" | "jobs", ServiceCard<unknown>>;
   readonly root: HTMLElement;
   private detail?: AppDetail;
 
   constructor(readonly name: string, private readonly reload: () => void) {
     this.log = new AppLog(name);
-    this.lists = [this.versions(), actorsOf(name), this.deadLetters(), jobsOf(name)]
-      .map(listing => new ServiceCard<unknown>(listing));
-    const [versions, actors, ...wide] = this.lists.map(list => list.root);
-    wide.forEach(one => one.classList.add("wide"));
+    const { instances, versions, actors, letters, jobs } = this.lists = {
+      instances: new ServiceCard(instancesOf(name, () => this.detail!, reload)),
+      versions: new ServiceCard(this.versions()), actors: new ServiceCard(actorsOf(name)),
+      letters: new ServiceCard(this.deadLetters()), jobs: new ServiceCard(jobsOf(name)),
+    };
+    [instances, letters, jobs].forEach(one => one.root.classList.add("wide"));
+    instances.root.hidden = this.database.root.hidden = true;
     this.root = el("div", { class: "app-panel" },
       card(name, "app-summary", el("div", { class: "stats" }, ...this.stats.map(one => one.root)),
         el("p", { class: "dim" }, "Each node counts calls from its last start.")),
-      card("Nodes", "", this.nodes.root), this.log.root, versions,
-      card("Settings", "app-settings", this.settings.root), card("Triggers", "", this.triggers.root), actors, ...wide);
+      card("Nodes", "", this.nodes.root), instances.root, this.database.root, this.log.root, versions.root,
+      card("Settings", "app-settings", this.settings.root), card("Triggers", "", this.triggers.root),
+      actors.root, letters.root, jobs.root);
   }
 
   /** The log is loaded independently, because it needs no quorum. */
@@ -42,8 +48,8 @@ export class AppPanel {
 
   private async loadDetail(): Promise<void> {
     this.show(await get<AppDetail>(`apps/${this.name}`));
-    for (const list of this.lists) {
-      if (this.root.isConnected)
+    for (const list of Object.values(this.lists)) {
+      if (this.root.isConnected && !list.root.hidden)
         await list.load();
     }
   }
@@ -59,7 +65,20 @@ export class AppPanel {
     const [before, after] = [this.detail, detail].map(one => JSON.stringify([one?.settings, one?.secrets]));
     if (before !== after)
       this.settings.rows(settingRows(detail.settings, detail.secrets));
+    this.selectCards(detail);
     this.detail = detail;
+  }
+
+  /** A process app has instances and perhaps a database, but neither actors nor jobs. */
+  private selectCards({ settings, database }: AppDetail): void {
+    const { instances, actors, letters, jobs } = this.lists;
+    const isProcess = settings.process !== undefined;
+    instances.root.hidden = !isProcess;
+    actors.root.hidden = jobs.root.hidden = isProcess;
+    letters.root.classList.toggle("wide", !isProcess);
+    this.database.root.hidden = database === undefined;
+    if (database)
+      this.database.show(database);
   }
 
   private versions(): Listing<AppVersion & { isLive: boolean }> {
@@ -131,7 +150,14 @@ function nodeRow({ node, state, version, running, calls, errors }: AppNode): (st
 
 function settingRows(settings: AppSettings, secrets: string[]): (string | undefined)[][] {
   const { fuel, memoryBytes, seconds } = settings.limits;
+  const { process } = settings;
   return [
+    ["engine", settings.engine],
+    ...process ? [
+      ...Object.entries(process.commands), ["needs", process.requirements.join(", ")], ["health", process.health],
+      ["sleeps after", process.idleSeconds ? duration(process.idleSeconds) : ""],
+      ["memory", `${bytes(memoryBytes)} per instance`],
+    ] : [],
     ["main", settings.main], ["site", settings.site], ["hosts", settings.hosts.join(", ")],
     ["routes", settings.routes.join(", ")], ["outbound", settings.outbound.join(", ")],
     ["limits", settings.main && `${group(fuel)} fuel, ${bytes(memoryBytes)}, ${seconds} s`],

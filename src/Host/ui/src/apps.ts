@@ -2,6 +2,7 @@ import "./apps.css";
 import { get, post } from "./api";
 import { App, Paged, totals } from "./app-api";
 import { AppPanel } from "./app-panel";
+import { formationText, stateLabel } from "./app-processes";
 import { el } from "./dom";
 import { group } from "./format";
 import { Action, ServiceCard } from "./service-card";
@@ -10,7 +11,7 @@ import { Action, ServiceCard } from "./service-card";
 export class Apps {
   private readonly list = new ServiceCard<App & { isSelected: boolean }>({
     title: "Apps", empty: "No apps yet. Create one with: quil app new hello && quil app deploy hello",
-    columns: ["app", "state", "version", "nodes", "calls", "errors", "address"],
+    columns: ["app", "state", "version", "nodes", "instances", "calls", "errors", "address"],
     from: async cursor => {
       const page = await get<Paged<App>>(cursor ? `apps?cursor=${encodeURIComponent(String(cursor))}` : "apps");
       this.select(page.items.map(app => app.name));
@@ -19,12 +20,13 @@ export class Apps {
     cells: app => {
       const { nodes, calls, errors } = totals(app);
       return [
-        this.nameButton(app.name, app.isSelected), stateOf(app), app.version, nodes, group(calls),
+        this.nameButton(app.name, app.isSelected), stateOf(app), app.version, nodes,
+        app.formation ? formationText(app.formation) : "–", group(calls),
         el("span", { class: errors > 0 ? "error" : "" }, group(errors)),
         app.url && el("a", { href: app.url, target: "_blank", rel: "noopener noreferrer" }, app.url),
       ];
     },
-    acts: app => [switchOf(app)],
+    acts: app => app.formation && !app.isDisabled ? [restartOf(app), switchOf(app)] : [switchOf(app)],
   });
   readonly root = el("main", { class: "services apps" }, this.list.root);
   readonly pollMilliseconds = 3000;
@@ -60,8 +62,12 @@ export class Apps {
 }
 
 function stateOf(app: App): HTMLElement {
-  return el("span", { class: "figure" }, el("span", { class: app.isDisabled ? "dot" : "dot running" }),
-    app.isDisabled ? "disabled" : app.isPublic ? "public" : "private");
+  return app.isDisabled ? stateLabel("disabled")
+    : stateLabel(app.formation?.state ?? "running", app.isPublic ? "public" : "private");
+}
+
+function restartOf({ name }: App): Action {
+  return { name: "restart", warning: "all its instances are replaced", run: () => post(`apps/${name}/restart`) };
 }
 
 function switchOf({ name, isDisabled }: App): Action {

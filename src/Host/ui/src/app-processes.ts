@@ -1,0 +1,62 @@
+import { post } from "./api";
+import { AppDatabase, AppDetail, AppFormation, AppInstance } from "./app-api";
+import { card, el, stat, text } from "./dom";
+import { bytes, group, time } from "./format";
+import { Listing } from "./service-card";
+
+/** The class of the dot for each state of an app, an instance or a database. The others are grey. */
+const dots: Record<string, string> = {
+  running: "running", ready: "running", replicating: "running",
+  deploying: "busy", releasing: "busy", starting: "starting", degraded: "starting",
+  down: "failed", failed: "failed", failing: "failed", crashed: "failed", declined: "failed",
+};
+
+const databaseWarningShare = 0.8;
+
+export function stateLabel(state: string, label = state): HTMLElement {
+  return el("span", { class: "figure" }, el("span", { class: `dot ${dots[state] ?? ""}` }), label);
+}
+
+export function formationText({ state, ready, wanted }: AppFormation): string {
+  return wanted === 0 ? state : `${ready} of ${wanted}, ${state}`;
+}
+
+export function instancesOf(app: string, detail: () => AppDetail, reload: () => void): Listing<AppInstance> {
+  return {
+    title: "Instances", empty: "No instance is running.",
+    columns: ["instance", "state", "node", "version", "since", "restarts", "memory", "latest error"],
+    from: async () => [detail().instances?.items ?? [], undefined],
+    cells: one => [
+      one.name, stateLabel(one.state), one.node ?? "–", one.version, time(one.since), group(one.restarts),
+      one.memoryBytes ? bytes(one.memoryBytes) : "–", one.problem ? el("span", { class: "error" }, one.problem) : "–",
+    ],
+    acts: () => [],
+    add: {
+      name: "scale", fields: { "process type": "web", "instances": "1" },
+      run: async (type, count) => {
+        if (!/^\d{1,4}$/.test(count))
+          throw new Error("The number of instances must be a whole number.");
+        await post(`apps/${app}/scale`, { counts: { [type]: Number(count) } });
+        reload();
+      },
+    },
+  };
+}
+
+/** The size and replication state of an app's database. */
+export class DatabaseCard {
+  private readonly stats = ["state", "primary", "size", "position"].map(stat);
+  private readonly history = el("p", { class: "dim" });
+  private readonly problem = el("p", { class: "trouble", role: "alert" });
+  readonly root = card("Database", "app-database wide",
+    el("div", { class: "stats" }, ...this.stats.map(one => one.root)), this.history, this.problem);
+
+  show(database: AppDatabase): void {
+    [database.state, database.primary ?? "–", bytes(database.bytes), group(database.position)]
+      .forEach((value, at) => this.stats[at].set(value));
+    text(this.history,
+      `Last changed at ${time(database.changed)}. It can be restored to any time since ${time(database.earliest)}.`);
+    const isLarge = database.bytes >= databaseWarningShare * database.limitBytes;
+    text(this.problem, database.problem ?? (isLarge ? `The app stops above ${bytes(database.limitBytes)}.` : ""));
+  }
+}
