@@ -1,3 +1,4 @@
+using System.IO.Pipes;
 using System.Net.Http.Json;
 using System.Text;
 using QuilActors.Protocols.Services.Apps;
@@ -8,6 +9,9 @@ namespace QuilActors.Cli.Apps;
 /// code.</summary>
 sealed class RunVerb(CliContext context, AdminClient admin, string app)
 {
+    /// <summary>What a shell reports for a program that SIGPIPE has ended.</summary>
+    const int BrokenPipe = 141;
+
     readonly bool _isConsole = ReferenceEquals(context.Output, Console.Out);
 
     public static Command Build(CliContext context)
@@ -35,6 +39,8 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
     {
         using var body = JsonContent.Create(request, AppViewJson.Default.AppRunRequest);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        await using var stdout = _isConsole ? StandardOutput.Open() : null;
+        await using var stderr = _isConsole ? Console.OpenStandardError() : null;
         var input = Task.CompletedTask;
         try
         {
@@ -42,14 +48,18 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
             {
                 if (item.Run is { } id)
                     input = SendInputAsync(id, ended.Token);
-                Write(item.Stdout, context.Output, Console.OpenStandardOutput);
-                Write(item.Stderr, context.Error, Console.OpenStandardError);
+                Write(item.Stdout, stdout, context.Output);
+                Write(item.Stderr, stderr, context.Error);
                 if (item.Error is { } error)
                     throw new CliException(Math.Max(item.ExitCode ?? 0, ExitCode.Failed), "RunFailed", error);
                 if (item.ExitCode is { } exit)
                     return exit;
             }
             throw new CliException(ExitCode.Unavailable, "Broken", "the node stopped before the command ended");
+        }
+        catch (IOException) when (stdout is PipeStream)
+        {
+            return BrokenPipe;
         }
         finally
         {
@@ -68,14 +78,11 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
     }
 
     /// <summary>The console gets the bytes unchanged, since the output may be a file.</summary>
-    void Write(byte[]? bytes, TextWriter writer, Func<Stream> openConsole)
+    static void Write(byte[]? bytes, Stream? console, TextWriter writer)
     {
-        if (bytes is null)
-            return;
-        using var console = _isConsole ? openConsole() : null;
-        if (console is null)
-            writer.Write(Encoding.UTF8.GetString(bytes));
-        else
+        if (console is not null)
             console.Write(bytes);
+        else
+            writer.Write(Encoding.UTF8.GetString(bytes ?? []));
     }
 }
