@@ -12,19 +12,22 @@ static class ChangeClient
 
     /// <summary>Waits for the rollout of a change that was requested with <see cref="AppRoutes.Detach"/>.</summary>
     public static async Task<AppChangeView> FollowAsync(
-        CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel)
+        CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel,
+        bool isDeploy = false)
     {
         if (change.Rollout is not { } rollout)
             return change;
-        var result = await new RolloutFollower(context, parsed, admin, change.Name, rollout).FollowAsync(cancel);
+        var follower = new RolloutFollower(context, parsed, admin, change.Name, rollout) { IsDeploy = isDeploy };
+        var result = await follower.FollowAsync(cancel);
         return result with { Notes = [.. change.Notes, .. result.Notes] };
     }
 
     public static async Task ReportVersionAsync(
-        CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel)
+        CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel,
+        bool isDeploy = false)
     {
         var remedy = change.Rollout is null ? "app.conf has `http.public = true`" : "you deploy with --public";
-        change = await FollowAsync(context, parsed, admin, change, cancel);
+        change = await FollowAsync(context, parsed, admin, change, cancel, isDeploy);
         Report(context, parsed, change, $"{change.Name}, version {change.Version},", change.Url);
         if (change.IsDisabled)
             context.Say(parsed, $"the app is disabled; resume it with `quil app enable {change.Name}`");

@@ -54,9 +54,14 @@ static class DeployVerb
         CancellationToken cancel)
     {
         var change = ProcessProject.Load(path, flags) is { } process
-            ? await new ProcessDeploy(context, parsed, admin, process).BeginAsync(cancel)
-            : await DeployWasmAsync(AppProject.Load(path).Accepting(flags));
-        await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
+            ? await DeployProcessAsync(process) : await DeployWasmAsync(AppProject.Load(path).Accepting(flags));
+        await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true);
+
+        async Task<AppChangeView> DeployProcessAsync(ProcessProject project)
+        {
+            using var folder = new BuildFolder(project.Draft.Name);
+            return await new ProcessDeploy(context, parsed, admin, project).BeginAsync(folder, cancel);
+        }
 
         async Task<AppChangeView> DeployWasmAsync(AppProject project)
         {

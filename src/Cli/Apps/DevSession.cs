@@ -21,6 +21,7 @@ sealed class DevSession(
     public async Task RunAsync(CancellationToken cancel)
     {
         using var tick = new PeriodicTimer(PollInterval);
+        using var folder = new BuildFolder("dev");
         var isReady = false;
         while (await tick.WaitForNextTickAsync(cancel))
         {
@@ -32,7 +33,7 @@ sealed class DevSession(
             }
             isReady = isReady || await IsReadyAsync(cancel);
             if (isReady && _watcher.Poll())
-                await TryDeployAsync(cancel);
+                await TryDeployAsync(folder, cancel);
             await PrintLogAsync(cancel);
         }
     }
@@ -51,7 +52,7 @@ sealed class DevSession(
         }
     }
 
-    async Task TryDeployAsync(CancellationToken cancel)
+    async Task TryDeployAsync(BuildFolder folder, CancellationToken cancel)
     {
         try
         {
@@ -59,7 +60,8 @@ sealed class DevSession(
             if (ProcessProject.Load(path, flags with { IsPublic = true }) is { } process)
             {
                 (_deployed, _watcher.Ignored) = ([], process.Ignored());
-                await ReportAsync(await new ProcessDeploy(context, parsed, admin, process).BeginAsync(cancel), cancel);
+                var change = await new ProcessDeploy(context, parsed, admin, process).BeginAsync(folder, cancel);
+                await ReportAsync(change, cancel);
                 return;
             }
             var project = AppProject.Load(path).Accepting(flags);

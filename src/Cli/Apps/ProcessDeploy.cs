@@ -11,11 +11,12 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
     readonly Queue<string> _lastLines = new();
 
     /// <returns>A change for <see cref="ChangeClient.FollowAsync"/>.</returns>
-    public async Task<AppChangeView> BeginAsync(CancellationToken cancel)
+    public async Task<AppChangeView> BeginAsync(BuildFolder folder, CancellationToken cancel)
     {
         // A build can take minutes, so what the network would refuse is found first.
         var check = await admin.CallAsync(AppProcessRoutes.Check, project.Draft, cancel);
-        using var folder = new BuildFolder(project.Draft.Name);
+        if (check.Problem is { } problem)
+            context.Say(parsed, $"the app needs another node than this one: {problem}");
         var build = await BuildAsync(folder, check.HasDatabase, cancel);
         check = await admin.CallAsync(AppProcessRoutes.Check, build, cancel);
         return await UploadAsync(build, folder, check.Missing, cancel);

@@ -14,8 +14,10 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
 
     static readonly TimeSpan CancelTimeout = TimeSpan.FromSeconds(5);
 
-    readonly Stopwatch _sinceStart = Stopwatch.StartNew();
     string? _logCursor;
+
+    /// <summary>Only a deploy's version is new, so that all its lines in the log are this rollout's.</summary>
+    public bool IsDeploy { get; init; }
 
     public static string WithOutput(string message, IReadOnlyCollection<string> lines)
         => lines.Count == 0 ? message : $"{message}\nits last output:\n  {string.Join("\n  ", lines)}";
@@ -28,7 +30,7 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
             var end = await WaitAsync(cancel);
             return end.Result ?? throw new CliException(ExitCode.Failed, "RolloutFailed",
                 WithOutput($"version {end.Version} of {app} did not start: {end.Error}", end.Output),
-                $"the change was not applied; `quil app logs {app}` has the full output");
+                $"`quil app logs {app}` has the full output, and `quil app ps {app}` shows what still runs");
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
@@ -53,9 +55,8 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
         for (string? step = null; ;)
         {
             var progress = await PollAsync(step, cancel);
-            // A quick release command can begin and end between two polls.
-            if (progress.Error is null && progress.Step is not ("preparing" or "stopping")
-                && (step == "releasing" || _logCursor is null && progress.Step != "releasing"))
+            // A quick release command can end between two polls, and its member can be slow to report the lines.
+            if (IsDeploy && progress.Error is null && (step == "releasing" || progress.Step is "starting" or null))
                 await PrintReleaseAsync(progress.Version, cancel);
             if (progress.Step is null)
                 return progress;
@@ -88,7 +89,6 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
         try
         {
             var page = await admin.CallAsync(AppCallRoutes.ReadLog.With(AppRoutes.App, app)
-                .With(AppCallRoutes.Seconds, (long)_sinceStart.Elapsed.TotalSeconds + 1)
                 .With(AppCallRoutes.Cursor, _logCursor).With(AppCallRoutes.Limit, AppCallRoutes.Limit.Max), cancel);
             _logCursor = page.Cursor;
             foreach (var line in page.Items.Where(

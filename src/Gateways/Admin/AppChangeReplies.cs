@@ -29,8 +29,8 @@ sealed class AppChangeReplies(AdminContext context)
             await context.Services!.AskAsync(ProcessCalls.GetRollout(name, rollout, step), cancel));
         var result = progress is { Step: null, Error: null }
             ? await WhenServedAsync(apps, await apps.Deployer.CompleteAsync(name, progress, cancel), cancel) : null;
-        return new(
-            progress.Version, progress.Step?.ToString().ToLowerInvariant(), progress.Error, progress.Output, result);
+        return new(progress.Version, progress.Step?.ToString().ToLowerInvariant(), progress.Error,
+            [.. progress.Output.Select(ColorCodes.Remove)], result);
     }
 
     public static async Task<AppChangeView> ReplyAsync(AppUpdate update, string? url, Func<Task<AppRollout>> wait)

@@ -39,16 +39,17 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     {
         var build = await AdminRequest.ReadJsonAsync(
             json, AppProcessRoutes.Check.Request, AppProcessRoutes.RequestBytesMax, http.RequestAborted);
-        return build is { Name: not null, Process: not null }
+        return build?.IsComplete() == true
             ? await apps.ProcessDeployer.ResolveAsync(build, http.RequestAborted)
-            : throw AdminException.BadRequest("a build is a JSON object with name and process");
+            : throw AdminException.BadRequest("a build is a JSON object with name and process, and without nulls");
     }
 
     static async Task<AppCheckView> CheckAsync(HttpContext http, AppPlatform apps)
     {
         var manifest = await ReadBuildAsync(http, apps, http.Request.Body);
         var missing = await apps.ProcessDeployer.CheckAsync(Root, manifest, http.RequestAborted);
-        return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase);
+        var support = apps.Sandbox is { } sandbox ? await sandbox.SupportAsync(http.RequestAborted) : null;
+        return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase, support?.Problem);
     }
 
     static async Task<AppUpdate> DeployAsync(HttpContext http, AppPlatform apps)

@@ -57,6 +57,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     public IFunctionHost Functions
         => ports.Functions?.Value ?? throw new Refusal(Refusal.Invalid, "this node runs no processes");
 
+    public IProcessSandbox? Sandbox => ports.Processes?.Value.Sandbox;
+
     public AppsClient Client => field ?? Create(ref field, () => new AppsClient(node.Os, ports));
 
     public AppFiles Files => field ?? Create(ref field, () => new AppFiles(node.Files, Buffers, node.Time));

@@ -12,12 +12,24 @@ public sealed class AppDevTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [JavaScriptFact]
-    public async Task Edits_are_deployed_and_a_broken_one_leaves_the_last_version_running()
+    public Task Edits_are_deployed_and_a_broken_one_leaves_the_last_version_running() => EditAsync(
+        "main = a.js, http.public = true", "export default { fetch: () => new Response(BODY) }", "GET /: Ok", 2);
+
+    [ProcessFact("node")]
+    public Task A_server_is_public_and_follows_edits_too() => EditAsync("process.web = node a.js",
+        "require('http').createServer((_, r) => { console.log('served'); r.end(BODY) }).listen(8080)", "] served", 3);
+
+    /// <param name="logged">What a request adds to the log.</param>
+    /// <param name="nextVersion">A failed rollout uses up a number.</param>
+    async Task EditAsync(string settings, string script, string logged, int nextVersion)
     {
+        Task RespondWithAsync(string expression)
+            => File.WriteAllTextAsync(Path.Combine(_folder, "a.js"), script.Replace("BODY", expression));
+
         var node = RealNodes.FreeLayout(_folder, 1).Nodes[0];
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         (http.BaseAddress, http.DefaultRequestHeaders.Host) = (new($"http://127.0.0.1:{node.AppsPort}"), "a.localhost");
-        await File.WriteAllTextAsync(Path.Combine(_folder, "app.conf"), "name = a, main = a.js, http.public = true");
+        await File.WriteAllTextAsync(Path.Combine(_folder, "app.conf"), $"name = a, {settings}");
         await RespondWithAsync("'one'");
         var program = Path.Combine(AppContext.BaseDirectory, "quil.dll");
         using var dev = Process.Start(new ProcessStartInfo(
@@ -30,9 +42,9 @@ public sealed class AppDevTests : IDisposable
             await RespondWithAsync("'broken");
             await ReadAfterAsync(dev, "a.js:1");
             Assert.Equal("one", await http.GetStringAsync("/"));
-            await ReadAfterAsync(dev, "GET /: Ok");
+            await ReadAfterAsync(dev, logged);
             await RespondWithAsync("'two'");
-            await ReadAfterAsync(dev, "version 2, on");
+            await ReadAfterAsync(dev, $"version {nextVersion}, on");
             Assert.Equal("two", await http.GetStringAsync("/"));
 
             using var signal = Process.Start("sh", ["-c", $"kill {dev.Id}"]);
@@ -44,9 +56,6 @@ public sealed class AppDevTests : IDisposable
             dev.Kill(entireProcessTree: true);
         }
     }
-
-    Task RespondWithAsync(string expression) => File.WriteAllTextAsync(
-        Path.Combine(_folder, "a.js"), $"export default {{ fetch: () => new Response({expression}) }}");
 
     /// <summary>Reads up to a line that contains the text, and returns the rest of that line.</summary>
     static async Task<string> ReadAfterAsync(Process dev, string text)

@@ -49,6 +49,16 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
     }
 
     [Fact]
+    public async Task A_start_script_from_Windows_is_made_to_run()
+    {
+        Write("server|#!/bin/sh\r\necho ü\r\n");
+        await BuildAsync("");
+        Assert.True(_packed["server"].Mode.HasFlag(UnixFileMode.UserExecute));
+        using var script = new StreamReader(_packed["server"].DataStream!);
+        Assert.Equal("#!/bin/sh\necho ü\n", await script.ReadToEndAsync());
+    }
+
+    [Fact]
     public async Task A_failed_build_leaves_its_plain_output_and_no_files()
     {
         await Assert.ThrowsAsync<CliException>(() => BuildAsync(@"printf '\\033[31mred\\033[0m\\n' >&2; pwd; exit 3"));
@@ -73,6 +83,19 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
             sparse.SetLength(IProcessSandbox.BytesMax + 1);
         Assert.Contains("film.mp4", (await Assert.ThrowsAsync<CliException>(() => BuildAsync("true"))).Message);
         Assert.Empty(_log);
+    }
+
+    [Fact]
+    public void A_second_copy_keeps_only_the_installed_packages()
+    {
+        Write("Procfile|web: ./a", "data/a", "old/b");
+        using var folder = new BuildFolder(Load().Draft.Name);
+        folder.CopyFrom(Load().Source, Load().Ignored(), _log.Add, default);
+        Directory.CreateDirectory(folder.Copy.PathOf("node_modules"));
+        Directory.CreateSymbolicLink(folder.Copy.PathOf("link"), Folder);
+        Directory.Delete(Path.Combine(Folder, "old"), recursive: true);
+        folder.CopyFrom(Load().Source, Load().Ignored(), _log.Add, default);
+        Assert.Equal(["Procfile", "data", "data/a", "node_modules"], folder.Copy.Walk(_ => false).Select(e => e.Path));
     }
 
     [Theory]

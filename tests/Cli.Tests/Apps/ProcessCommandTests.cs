@@ -1,6 +1,7 @@
 using System.Net;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Up;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Apps;
 
@@ -19,8 +20,9 @@ public sealed class ProcessCommandTests(RunningNetwork network)
     public async Task A_plain_folder_is_deployed_and_a_failed_change_leaves_it_serving()
     {
         await using var app = new TestApp(network, "plain-folder").Write("server.mjs", Server)
-            .Write("Procfile", "web: node server.mjs\nrelease: echo migrated");
+            .Write("Procfile", "web: node server.mjs\nrelease: printf '\\033[1mmig\\033[0mrated\\n'");
         var first = await network.RunAsync("", "app", "deploy", app.Folder, "--public");
+        Assert.True(first.Exit == ExitCode.Ok, first.Error);
         Assert.Matches("(?s)uploading app.*migrated", first.Error);
         Assert.Equal($"plain-folder, version 1, on 3 of 3 nodes: {app.Url()}\n", first.Output);
         Assert.DoesNotContain("uploading", (await app.TryDeployAsync(node: 1)).Error);
@@ -64,6 +66,9 @@ public sealed class ProcessCommandTests(RunningNetwork network)
             await network.RunAsync(input, "app", "run", app.Name, "cat; echo $KEY >&2; exit 7"));
         Assert.Equal((0, "$KEY a  b\n", ""),
             await network.RunAsync(input, "app", "run", app.Name, "echo", "$KEY", "a  b"));
+        Assert.Equal("y\n", await Tool.RunAsync("sh", "-c", """dotnet "$@" </dev/null | head -1""", "sh",
+            Path.Combine(AppContext.BaseDirectory, "quil.dll"), "app", "run", app.Name, "yes", "--home", network.Home));
+        await Eventually.ReadAsync(() => network.MustAsync("app", "ps", app.Name), list => !list.Contains("run."));
     }
 
     async Task<string> FailAsync(string input, params string[] arguments)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using QuilActors.Gateways.Apps;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
@@ -50,6 +51,17 @@ public sealed class ProcessDeployerTests
         var refusal = await Assert.ThrowsAsync<Refusal>(() => DeployAsync(rig, Build, Content));
         Assert.Contains("quil upgrade finish", refusal.Message);
         Assert.Equal([Archive], await rig.Files.MissingAsync([Archive], default));
+    }
+
+    [Theory]
+    [InlineData("""{"web":"a","runtimes":[{"name":"node","version":"","packages":[]}]}""", true)]
+    [InlineData("""{"workers":{"a":null}}""", false)]
+    [InlineData("""{"image":{}}""", false)]
+    [InlineData("""{"web":"a","runtimes":[{}]}""", false)]
+    public void A_build_with_absent_values_is_recognized(string process, bool isComplete)
+    {
+        var json = $$"""{"name":"shop","process":{{process}}}""";
+        Assert.Equal(isComplete, JsonSerializer.Deserialize(json, ProcessBuildJson.Default.ProcessBuild)!.IsComplete());
     }
 
     static async Task DeployAsync(DeployRig rig, ProcessBuild build, byte[]? upload)

@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Apps;
 
-/// <summary>A temporary folder for one build: the copy of the project, and beside it the archives.</summary>
+/// <summary>A temporary folder for builds: the copy of the project, and beside it the archives.</summary>
 sealed class BuildFolder : IDisposable
 {
     const string CopyName = "app";
@@ -29,8 +29,16 @@ sealed class BuildFolder : IDisposable
     /// <summary>A path beside the copy.</summary>
     public string PathOf(string name) => Path.Combine(_root, name);
 
+    /// <summary>Replaces an earlier copy, but keeps its installed packages, which the next build updates.</summary>
     public void CopyFrom(SourceFolder source, IgnoreRules rules, Action<string> warn, CancellationToken cancel)
     {
+        foreach (var old in new DirectoryInfo(Copy.Root).GetFileSystemInfos())
+        {
+            if (old is not DirectoryInfo folder)
+                old.Delete();
+            else if (old.Name is not (NodeToolchain.Modules or PythonToolchain.Venv) || !rules.Omits(old.Name, true))
+                folder.Delete(recursive: true);
+        }
         var entries = source.Walk(entry => entry.Info.FullName == _root || rules.Omits(entry.Path, entry.IsFolder));
         foreach (var entry in TarPacker.WithinLimits(entries))
         {

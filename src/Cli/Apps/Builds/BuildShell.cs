@@ -1,11 +1,11 @@
 using System.Diagnostics;
-using System.Text.RegularExpressions;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Runs the commands of a build in one folder.</summary>
 /// <param name="say">Receives each command and its output, one line at a time.</param>
-sealed partial class BuildShell(string folder, Action<string> say)
+sealed class BuildShell(string folder, Action<string> say)
 {
     /// <summary>The error code of a command that failed.</summary>
     public const string Failed = "BuildFailed";
@@ -18,9 +18,6 @@ sealed partial class BuildShell(string folder, Action<string> say)
 
     /// <summary>Changes to the developer's environment. Null removes a variable.</summary>
     public Dictionary<string, string?> Variables { get; } = new() { ["NO_COLOR"] = "1" };
-
-    [GeneratedRegex(@"\e\[[0-9;?]*[A-Za-z]")]
-    private static partial Regex TerminalCodes { get; }
 
     /// <summary>Makes text one word of a POSIX shell.</summary>
     public static string Quote(string word)
@@ -63,7 +60,7 @@ sealed partial class BuildShell(string folder, Action<string> say)
     static async Task ReadAsync(StreamReader output, Action<string> onLine, CancellationToken cancel)
     {
         while (await output.ReadLineAsync(cancel) is { } line)
-            onLine(TerminalCodes.Replace(line, ""));
+            onLine(ColorCodes.Remove(line));
     }
 
     ProcessStartInfo StartInfo(string command)

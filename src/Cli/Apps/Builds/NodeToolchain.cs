@@ -6,7 +6,7 @@ namespace QuilActors.Cli.Apps;
 /// <summary>Projects with a package.json.</summary>
 sealed class NodeToolchain(SourceFolder source) : Toolchain
 {
-    const string Manifest = "package.json", Modules = "node_modules";
+    public const string Manifest = "package.json", Modules = "node_modules";
 
     public override bool Matches => source.Has(Manifest);
 
@@ -35,7 +35,8 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
         var isLocked = source.Has("package-lock.json") || source.Has("npm-shrinkwrap.json");
         if (!isLocked && Array.Find(["pnpm-lock.yaml", "bun.lock", "bun.lockb"], source.Has) is { } foreign)
             shell.Say($"npm ignores {foreign}; to use another package manager, set `build` in app.conf");
-        await shell.RunAsync($"npm {(isLocked ? "ci" : "install")} --include=dev --no-audit --no-fund", cancel);
+        var verb = isLocked && !Directory.Exists(source.PathOf(Modules)) ? "ci" : "install";
+        await shell.RunAsync($"npm {verb} --include=dev --no-audit --no-fund", cancel);
         if (BuildScript is { } script)
             await shell.RunAsync($"npm run {script}", cancel);
     }

@@ -38,6 +38,9 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         }
     }
 
+    static IEnumerable<string> CommandsOf(AppProcess process)
+        => new[] { process.Web, process.Release }.OfType<string>().Concat(process.Workers.Values);
+
     AppProcess PackImage(string path, CancellationToken cancel)
     {
         if (project.Build is not null && !project.Flags.SkipsBuild)
@@ -81,14 +84,14 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     async Task RunStepsAsync(Toolchain[] toolchains, bool hasDatabase, CancellationToken cancel)
     {
         var shell = new BuildShell(folder.Copy.Root, say);
+        foreach (var (name, value) in project.Manifest.Vars.Where(static one => one.Key is not ("PATH" or "HOME")))
+            shell.Variables[name] = value;
         // Some builds load the app's settings, which then need a database, but must not reach the real one.
         if (hasDatabase)
         {
             var scratch = shell.Variables["DATABASE_PATH"] = folder.PathOf("scratch.db");
             shell.Variables["DATABASE_URL"] = (toolchains is [NodeToolchain, ..] ? "file:" : "sqlite:///") + scratch;
         }
-        foreach (var (name, value) in project.Manifest.Vars.Where(static one => one.Key is not ("PATH" or "HOME")))
-            shell.Variables[name] = value;
         if (!string.IsNullOrWhiteSpace(project.Build))
             await shell.RunAsync(project.Build, cancel);
         foreach (var toolchain in project.Build is null ? toolchains : [])
@@ -99,6 +102,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     AppProcess WithCommands(Toolchain[] toolchains, bool hasDatabase)
     {
         var process = project.Manifest.Process!;
+        if (!process.HasWeb)
+            say("the app has only workers, so it answers no requests");
         if (!project.IsDetected || ProcessProject.Detect(toolchains) is not { } command)
             return process;
         say($"web: {command.Web}");
@@ -112,7 +117,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// only to build assets.</summary>
     static List<Toolchain> Needed(Toolchain[] toolchains, AppProcess process)
     {
-        var words = Word.Matches(string.Join(' ', [process.Web, process.Release, .. process.Workers.Values]))
+        var words = Word.Matches(string.Join(' ', CommandsOf(process)))
             .Select(static word => word.Value).ToHashSet();
         var isMixed = toolchains.Count(static one => one.Matches) > 1;
         return [.. toolchains.Where(one => one.Runtime is not null
@@ -125,6 +130,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
             .GroupBy(static entry => entry.Path.Split('/')[0])
             .ToLookup(top => Array.Exists(toolchains, toolchain => toolchain.IsDependency(top.Key)));
         var (dependencies, own) = (entries[true].SelectMany(top => top), entries[false].SelectMany(top => top));
+        EntryPrograms.Repair(own, CommandsOf(process), say);
         List<AppFile> archives = dependencies.Any() ? [Pack(dependencies, "dependencies")] : [];
         return process with
         {

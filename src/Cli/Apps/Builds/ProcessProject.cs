@@ -119,7 +119,7 @@ sealed partial record ProcessProject(
             return command.Programs.Any(IsWorker) ? null : command.Web;
         if (workers.Count > 0)
             return null;
-        var example = source.Has("package.json") ? Procfile.Example
+        var example = source.Has(NodeToolchain.Manifest) ? Procfile.Example
             : source.Find("*.py") is [var script, ..] ? $"web: python3 {BuildShell.Quote(script)}"
             : "web: ./server --port $PORT";
         var other = source.Has("Dockerfile") ? "deploy the output of `docker save` with --image"

@@ -7,7 +7,9 @@ namespace QuilActors.Cli.Apps;
 /// <summary>Projects with a requirements.txt, and Django projects.</summary>
 sealed partial class PythonToolchain(SourceFolder source) : Toolchain
 {
-    const string Requirements = "requirements.txt", Venv = ".venv", Manage = "manage.py", DjangoFile = "db.sqlite3";
+    public const string Venv = ".venv";
+
+    const string Requirements = "requirements.txt", Manage = "manage.py", DjangoFile = "db.sqlite3";
 
     const string DevelopmentServer = "this is the framework's development server; for production, add a Procfile with "
         + "a line such as `web: gunicorn ";
@@ -99,6 +101,8 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             foreach (var entry in new SourceFolder(venv.FullName).Walk(static _ => false).Where(MayNameFolder))
                 ReplacePath(entry.Info.FullName, builtAt);
         }
+        else if (Array.Find(["pyproject.toml", "Pipfile"], source.Has) is { } other)
+            say($"the packages in {other} are not installed; list them in {Requirements}");
         if (!IsDjango || !DjangoSettings().Contains(DjangoFile, StringComparison.Ordinal))
             return;
         if (!hasDatabase)
@@ -116,6 +120,8 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
 
     public override InstalledRuntime Requirement(InstalledRuntime local)
     {
+        if (!Directory.Exists(source.PathOf(Venv)))
+            return new(Runtime, Version: "", Packages: []);
         var used = _systemPackages.Select(static name => name.ToLowerInvariant().Replace('_', '-').Replace('.', '-'));
         return local with { Packages = [.. local.Packages.IntersectBy(used, static one => one.Split("==")[0])] };
     }

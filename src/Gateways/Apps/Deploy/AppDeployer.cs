@@ -48,16 +48,21 @@ sealed class AppDeployer(
             if (manifest.Process is { Archives: [] })
                 throw new Refusal(Refusal.Invalid, "a process app needs a build; deploy it with `quil app deploy`");
             await CheckAsync(user, manifest, options, cancel);
+            // Archives stream at the client's pace, which must not hold up other deploys.
+            if (manifest.Process is not null)
+                return await ApplyAsync();
             await _deploys.WaitAsync(cancel);
             try
             {
-                var plan = await PrepareAsync(user, manifest, archive, options, cancel);
-                return await CommitAsync(user, plan, storeArchives, cancel);
+                return await ApplyAsync();
             }
             finally
             {
                 _deploys.Release();
             }
+
+            async Task<AppUpdate> ApplyAsync() => await CommitAsync(
+                user, await PrepareAsync(user, manifest, archive, options, cancel), storeArchives, cancel);
         });
 
     /// <summary>Checks the settings and the user's rights.</summary>

@@ -10,6 +10,14 @@ sealed record ProcessBuild(string Name, AppProcess Process)
     /// <summary>The content of app.conf, if there is one.</summary>
     public byte[]? Conf { get; init; }
 
+    /// <summary>False if a client's JSON has left out a field, or has a null in a list.</summary>
+    public bool IsComplete() => this is { Name: not null, Process: not null }
+        && HasNoNull([.. Process.Workers.Values, .. Process.Defaults.Values])
+        && Process.Runtimes.All(static one => one is { Packages: { } packages }
+            && HasNoNull([one.Name, one.Version, .. packages]))
+        && (Process.Image is not { } image || image is { Entrypoint: { } entry, Cmd: { } cmd, Environment: { } env }
+            && HasNoNull([image.Platform, image.WorkingDirectory, .. entry, .. cmd, .. env.Values]));
+
     /// <summary>Combines the build, its app.conf and the flags of earlier deploys.</summary>
     /// <param name="live">Null for a new app.</param>
     /// <param name="parse">Reads app.conf, with a manifest that supplies absent values.</param>
@@ -31,6 +39,8 @@ sealed record ProcessBuild(string Name, AppProcess Process)
         var isPublic = Process.PublicFlag ?? (flag != false && manifest.Http.IsPublic);
         return manifest with { Name = Name, Http = manifest.Http with { IsPublic = isPublic } };
     }
+
+    static bool HasNoNull(string?[] values) => Array.TrueForAll(values, static value => value is not null);
 }
 
 /// <summary>The JSON of a build, with the conventions of the admin API.</summary>
