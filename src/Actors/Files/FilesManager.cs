@@ -205,6 +205,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 Fail(FilesError.InvalidKey, $"a key must have 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
             else if (!ObjectRules.IsMetadata(message.Metadata) || !ObjectRules.IsContentType(message.ContentType))
                 Fail(FilesError.TooLarge, $"metadata must have at most {FilesLimits.MetadataBytesMax} bytes");
+            else if (message.Metadata.ContainsKey(ObjectKey.CustomerNote)
+                && Context.RefuseBelow(ChainLevel.Safety, "SSE-C") is { } tooLow)
+                Sender.Tell(tooLow);
             else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
                 && _catalog.TryGetBucket(message.Bucket, out _))
                 Begin(message, Sender);

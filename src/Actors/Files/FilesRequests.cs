@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Actors.Files;
 
@@ -19,6 +21,12 @@ static class FilesRequests
             return new FilesFailed(FilesError.NoQuorum, "no majority of the replicas answered in time");
         }
     }
+
+    /// <returns>Null if the network has reached the level.</returns>
+    public static FilesFailed? RefuseBelow(this IActorContext context, int level, string what)
+        => LevelStatus.Of(context.System).Level >= level ? null
+            : new(FilesError.InvalidSetting, TableTransaction.LevelTooLow(level, what).Message)
+            { Code = "InvalidRequest" };
 
     /// <summary>Answers a client with the result of a task.</summary>
     /// <param name="error">Reports an exception.</param>

@@ -76,9 +76,10 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
     {
         if (message.Part is 0 or > FilesLimits.PartsMax)
             return new FilesFailed(FilesError.InvalidPart, $"parts are numbered 1 to {FilesLimits.PartsMax}");
-        if (opened.Metadata.Any(item => item.Key == ObjectKey.NamedNote) == message.DataKey is null)
+        if (opened.Metadata.Any(item => item.Key is ObjectKey.NamedNote or ObjectKey.CustomerNote)
+            == message.DataKey is null)
             return new FilesFailed(
-                FilesError.InvalidPart, "a part must have a data key if and only if its upload uses a KMS key");
+                FilesError.InvalidPart, "a part must have a data key if and only if its upload uses SSE-KMS or SSE-C");
         return new StartPart(message.UploadId, message.Part, File, opened.WrappedKey, message.DataKey);
     }
 

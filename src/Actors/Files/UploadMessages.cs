@@ -26,7 +26,7 @@ public sealed record BeginUpload(
     /// <summary>For the events of the bucket.</summary>
     public Cause Cause { get; init; } = Cause.Node;
 
-    /// <summary>Set for a single-part SSE-KMS upload.</summary>
+    /// <summary>Set for a single-part SSE-KMS or SSE-C upload.</summary>
     public DataKey? DataKey { get; init; }
 }
 

@@ -75,6 +75,9 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         }
         var info = await context.Files.AskAsync(
             new HeadObject(bucket, key) { Version = VersionOf(http) }, http.RequestAborted);
+        if (CustomerKey.Protects(info.Metadata))
+            throw new AdminException(409, AdminErrors.Conflict, "the object is encrypted with a customer's key (SSE-C)",
+                "read it with an S3 client and that key");
         if (KmsEnvelope.Of(info.Metadata) is { } named)
             info = info with
             {

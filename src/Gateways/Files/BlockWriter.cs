@@ -17,6 +17,9 @@ public sealed record BodyEnd(byte[] Md5)
 
     /// <inheritdoc cref="CompletePart.Checksum"/>
     public string Checksum { get; init; } = "";
+
+    /// <summary>What is stored of it under a data key.</summary>
+    internal BodyEnd Under(DataKey? key) => key is { HidesDigests: true } ? new BodyEnd(key.ETagOf(Md5)) : this;
 }
 
 /// <summary>Splits a body into blocks and stores a few at a time. A failed upload is aborted, so nothing of it
@@ -46,7 +49,7 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
         var id = await BeginAsync(begin, begun => begun.UploadId, cancellation);
         return await RunAsync(id, read, size =>
         {
-            var it = end();
+            var it = end().Under(begin.DataKey);
             return new CompleteUpload(id, it.Md5, size) { Notes = it.Notes };
         }, cancellation);
     }
@@ -58,7 +61,7 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
         var id = await BeginAsync(begin, begun => begun.PartUploadId, cancellation);
         return await RunAsync(id, read, size =>
         {
-            var it = end();
+            var it = end().Under(begin.DataKey);
             return new CompletePart(id, it.Md5, size) { Checksum = it.Checksum };
         }, cancellation);
     }

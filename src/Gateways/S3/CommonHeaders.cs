@@ -9,7 +9,6 @@ static class CommonHeaders
     // RenameObject would otherwise be taken for a PutObject without content.
     static readonly string[] _unsupported =
     [
-        "x-amz-server-side-encryption-customer-algorithm", "x-amz-server-side-encryption-customer-key",
         "x-amz-website-redirect-location", "x-amz-write-offset-bytes", "x-amz-rename-source", "x-amz-mfa",
         "x-amz-if-match-initiated-time",
     ];

@@ -53,6 +53,10 @@ sealed class CompletedChecksum(FilesClient files)
         var given = ObjectChecksum.Given(request);
         if (await FindAsync(request, 0, 0) is not { } begun)
             return FilesLimits.NoNotes;
+        if (CustomerKey.IsIn(request))
+            CustomerKey.Open(request, begun.Metadata);
+        if (given is not null && CustomerKey.Protects(begun.Metadata))
+            throw Invalid($"the parts of an SSE-C upload keep no checksums; send {given.Name} only with each part");
         await CheckSizeAsync(request, listed);
         if ((ObjectChecksum.Of(begun.Metadata) ?? given) is not { } wanted)
             return FilesLimits.NoNotes;

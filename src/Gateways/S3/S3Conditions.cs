@@ -53,6 +53,7 @@ sealed class S3Conditions(S3Request request, ObjectInfo? info)
         ConditionKeys.CopySource => SpellSource(withVersion: false),
         _ when Find(key) is not [] => null,
         ConditionKeys.EncryptionKey => request.KeyNames,
+        Encryption when CustomerKey.IsIn(request) => null,
         Encryption => [request.Rules.Encryption?.Key is null ? DefaultEncryption.Plain : DefaultEncryption.Named],
         PayloadHash when request is { IsAnonymous: false, Signed.Method: not "" } => ["UNSIGNED-PAYLOAD"],
         "s3:x-amz-metadata-directive" => ["COPY"],

@@ -33,7 +33,8 @@ sealed class S3Copies(
         if (!replace && (info.Bucket, info.Key) == (request.Bucket, request.Key)
             && !request.Signed.Header(SourceHeader).Contains(VersionItem, StringComparison.Ordinal)
             && !request.Signed.Headers.ContainsKey(StorageClass.Header)
-            && !request.Signed.Headers.ContainsKey(S3Encryption.Header))
+            && !request.Signed.Headers.ContainsKey(S3Encryption.Header)
+            && !CustomerKey.IsIn(request) && !CustomerKey.Protects(info.Metadata))
             throw new S3Exception(new S3Error("InvalidRequest", 400,
                 "a copy onto itself must replace the metadata, storage class or encryption, or name a version"));
         var algorithm = ObjectChecksum.Announced(request)?.Name ?? ObjectChecksum.Of(info.Metadata)?.Name;
@@ -84,7 +85,7 @@ sealed class S3Copies(
             return S3Xml.Build("CopyPartResult", xml =>
             {
                 xml.Element("LastModified", info.Modified);
-                xml.Element("ETag", S3Headers.Quote(Convert.ToHexStringLower(digests.Md5)));
+                xml.Element("ETag", S3Multipart.ETagOf(begin, digests.Md5));
                 if (algorithm is not null)
                     xml.Element("Checksum" + ObjectChecksum.AlgorithmOf(algorithm), digests.Checksums[algorithm]);
             });
@@ -105,6 +106,7 @@ sealed class S3Copies(
         var (bucket, key, version) = SourceOf(request);
         if (request.Signed.Headers.Keys.FirstOrDefault(
             name => name.StartsWith(SourceHeader + "-", StringComparison.Ordinal) && name != RangeHeader
+                && !name.StartsWith(CustomerKey.SourcePrefix, StringComparison.Ordinal)
                 && !name.StartsWith(ReadConditions.CopySource, StringComparison.Ordinal)) is { } unknown)
             throw new S3Exception(S3Error.NotImplemented($"the header {unknown}"));
         ObjectInfo info;
@@ -126,7 +128,7 @@ sealed class S3Copies(
             throw new S3Exception(S3Error.PreconditionFailed("a condition on the source does not hold"));
         if (info.Version is not null)
             request.Http.Response.Headers[SourceHeader + "-version-id"] = info.Version;
-        return await encryption.OpenAsync(request, info);
+        return await encryption.OpenAsync(request, info, CustomerKey.SourcePrefix);
     }
 
     static (ulong Start, ulong Length) RangeOf(S3Request request, ulong size)

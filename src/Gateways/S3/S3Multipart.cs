@@ -15,10 +15,11 @@ sealed class S3Multipart(
         if (!ConditionHeaders.Read(request.Http.Request.Headers).IsNone)
             throw new S3Exception(S3Error.InvalidArgument("send preconditions with CompleteMultipartUpload instead"));
         var checksum = ObjectChecksum.Announced(request);
+        var noted = CustomerKey.IsIn(request) ? null : checksum?.ToNotes();
         var begin = await encryption.SealAsync(request, new BeginUpload(
             request.Bucket, request.Key, S3Headers.ContentType(request),
             S3Headers.Noted(request, S3Headers.ReadMetadata(request),
-                [.. S3Tags.Notes(request), .. checksum?.ToNotes() ?? FilesLimits.NoNotes]),
+                [.. S3Tags.Notes(request), .. noted ?? FilesLimits.NoNotes]),
             Multipart: true));
         var begun = await files.AskAsync(begin, request.Aborted);
         S3Encryption.Write(request.Http.Response, begin.Metadata);
@@ -46,10 +47,13 @@ sealed class S3Multipart(
         {
             Checksum = PartChecksums.Write(body.Checksums),
         }, request.Aborted);
-        request.Http.Response.Headers.ETag = S3Headers.Quote(Convert.ToHexStringLower(body.Md5));
+        request.Http.Response.Headers.ETag = ETagOf(begin, body.Md5);
         if (body.PromisedChecksum is { Key: var name, Value: var value })
             request.Http.Response.Headers[name] = value;
     }
+
+    public static string ETagOf(BeginPart part, byte[] md5)
+        => S3Headers.Quote(Convert.ToHexStringLower(new BodyEnd(md5).Under(part.DataKey).Md5));
 
     /// <summary>The open upload that a request names. Permissions apply to keys, so it must be of the request's key.
     /// </summary>

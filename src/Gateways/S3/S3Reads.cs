@@ -12,8 +12,7 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
     {
         if (request.Signed.Header(S3Encryption.Header) == Protocols.Os.Buckets.DefaultEncryption.Named)
             throw new S3Exception(S3Error.InvalidArgument($"{S3Encryption.Header} is only valid on uploads"));
-        var info = await rights.FindAsync(request);
-        CheckConditions(request, info);
+        var info = await FindAsync(request);
         var part = request.Number("partNumber", 1, FilesLimits.PartsMax, 0);
         var range = part > 0 ? RangeOfPart(info, part)
             : ReadConditions.Of(request, info).AllowsRange ? ByteRange.Read(request.Signed.Header("range"), info.Size)
@@ -50,8 +49,7 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (wanted.Length == 0)
             throw new S3Exception(S3Error.InvalidArgument($"the header {AttributesHeader} is needed"));
-        var info = await rights.FindAsync(request);
-        CheckConditions(request, info);
+        var info = await FindAsync(request);
         request.Http.Response.Headers.LastModified = S3Headers.HttpTime(info.Modified);
         S3Rights.RequireNotDenied(request, "GetObjectAttributes", info);
         S3Headers.WriteVersion(request.Http.Response, info.Version);
@@ -73,6 +71,15 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
             if (wanted.Contains("ObjectSize"))
                 xml.Element("ObjectSize", (long)info.Size);
         }));
+    }
+
+    /// <summary>Even the metadata of an SSE-C object is given only to a request with its key.</summary>
+    async Task<ObjectInfo> FindAsync(S3Request request)
+    {
+        var info = await rights.FindAsync(request);
+        CustomerKey.Open(request, info.Metadata);
+        CheckConditions(request, info);
+        return info;
     }
 
     static void WriteParts(

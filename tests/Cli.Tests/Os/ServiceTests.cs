@@ -52,6 +52,11 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     public Task Boto3_assumes_a_role_and_signs_links_and_forms_with_its_defaults()
         => RunAsync("python3", [Script("roles.py"), .. Gateways]);
 
+    [ClientFact(Boto3)]
+    [Trait("speed", "slow")]
+    public Task Boto3_encrypts_objects_with_its_own_keys()
+        => RunAsync("python3", [Script("customer_keys.py"), .. Gateways]);
+
     [ClientFact("/usr/bin/python3 -c 'import awscli' && openssl version")]
     [Trait("speed", "slow")]
     public Task So_does_the_library_of_the_systems_aws_cli()

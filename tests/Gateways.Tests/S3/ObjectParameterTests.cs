@@ -40,7 +40,7 @@ public class ObjectParameterTests : DocsBucketTests
     [InlineData("x-amz-expected-bucket-owner", "111122223333", "403 AccessDenied")]
     [InlineData("x-amz-source-expected-bucket-owner", "111122223333", "403 AccessDenied")]
     [InlineData("x-amz-rename-source", "/docs/other", "400 NotImplemented")]
-    [InlineData("x-amz-server-side-encryption-customer-key", "a2V5", "400 NotImplemented")]
+    [InlineData("x-amz-server-side-encryption-customer-key", "a2V5", "400 InvalidEncryptionAlgorithmError")]
     public async Task A_header_is_honored_or_nothing_is_stored(string name, string value, string answer)
     {
         Assert.Equal(answer, await Client.TryAsync("PUT", "/docs/k", [1], (name, value)));

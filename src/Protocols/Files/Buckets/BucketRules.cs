@@ -41,6 +41,8 @@ public sealed record DefaultEncryption(string? Key)
 
     internal bool HasBucketKey { get; init; }
 
+    internal bool BlocksCustomerKeys { get; init; }
+
     public static DefaultEncryption Parse(string text)
     {
         const string Element = "ApplyServerSideEncryptionByDefault";
@@ -52,7 +54,12 @@ public sealed record DefaultEncryption(string? Key)
         {
             (Named, null) => throw SettingXml.NotOffered($"{Named} without a KMS key id"),
             (Plain, not null) => throw SettingXml.Invalid($"KMSMasterKeyID requires the SSEAlgorithm {Named}"),
-            _ => new DefaultEncryption(key) { HasBucketKey = options.Word("BucketKeyEnabled") == "true" },
+            _ => new DefaultEncryption(key)
+            {
+                HasBucketKey = options.Word("BucketKeyEnabled") == "true",
+                BlocksCustomerKeys = options.Descendants()
+                    .Any(static one => one.Name.LocalName == "EncryptionType" && one.Value.Trim() == "SSE-C"),
+            },
         };
     }
 }

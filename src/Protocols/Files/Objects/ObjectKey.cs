@@ -11,6 +11,9 @@ public static class ObjectKey
     /// key.</summary>
     public const string NamedNote = ObjectRules.NotePrefix + "kms";
 
+    /// <summary>The system metadata name of the salt and verifier of an SSE-C key.</summary>
+    internal const string CustomerNote = ObjectRules.NotePrefix + "customer-key";
+
     public const int KeyBytes = 32;
     public const int NonceBytes = 12;
     const int TagBytes = 16;
