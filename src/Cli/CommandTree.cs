@@ -128,7 +128,7 @@ static class CommandTree
                 ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context)]),
             ("storage",
                 [new StorageVerbs(context).Build(), AccountCommand.Build(context), HolderCommand.Build(context),
-                MarketCommand.Build(context), BackupCommand.Build(context)]),
+                MarketCommand.Build(context), BackupCommand.Build(context), QuotaCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),
                 SnapshotCommand.Build(context), DeadLettersCommand.Build(context), PaletteCommand.Build(context)]),

@@ -6,6 +6,7 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
@@ -77,6 +78,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<GetStorageUse>(_garbage.Forward);
         Receive<GetFilesStatus>(_ => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)
         { IsStarting = !_atoms.Known.AreHeard }));
+        Receive<IQuotaRequest>(message => AfterSync(sender => Quotas().Tell(message, sender)));
         Receive<GetStaleness>(_ => TellStaleness());
         Buckets();
         Uploads();
@@ -157,6 +159,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     IActorRef SharedUploads() => Child(SharedUploadsActor.Name, () => SharedUploadsActor.Props(_settings));
 
+    IActorRef Quotas() => Child(QuotaActor.Name, () => QuotaActor.Props(_settings));
+
     IActorRef StoreOf(Bytes32 uploadId) => UploadAtoms.IsShared(uploadId) ? SharedUploads() : _multipart;
 
     static IActorRef Child(string name, Func<Props> props)
@@ -209,7 +213,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 && Context.RefuseBelow(ChainLevel.Safety, "SSE-C") is { } tooLow)
                 Sender.Tell(tooLow);
             else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
-                && _catalog.TryGetBucket(message.Bucket, out _))
+                && _atoms.Known.AreHeard && _catalog.TryGetBucket(message.Bucket, out _))
                 Begin(message, Sender);
             else
                 InBucket(message.Bucket, sender => _intents.When(IntentSubject.Of(message.Bucket, message.Key),
@@ -286,7 +290,11 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 Fail(FilesError.Integrity, "cannot decrypt the upload's key with this node's cluster key");
                 return;
             }
-            var goal = new UploadGoal.Part(message.UploadId, message.Part, StoreOf(message.UploadId));
+            var goal = new UploadGoal.Part(message.UploadId, message.Part, StoreOf(message.UploadId))
+            {
+                Quota = _catalog.Uploads.Find(message.UploadId)?.Body.Template is { } target
+                    ? QuotaOf(new(target.Bucket, StorageQuota.OwnerOf(target), message.File)) : null,
+            };
             if (Start(message.File, message.DataKey?.JoinedWith(key) ?? key, goal, NewId(), Sender) is { } part)
                 Sender.Tell(new PartBegun(part));
         });
@@ -419,6 +427,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             Fail(FilesError.Busy, $"{_catalog.Uploads.Count} multipart uploads are open; abort some", sender);
             return;
         }
+        var metadata = message.Owner is null ? message.Metadata
+            : message.Metadata.Append(new(StorageQuota.OwnerNote, message.Owner)).ToDictionary();
         var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key), isShared);
         var key = _settings.RandomBytes(ObjectKey.KeyBytes);
         var wrapped = ObjectKey.Wrap(_settings.ClusterKey.Span, file, key,
@@ -426,18 +436,28 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         if (message.Multipart)
         {
             StoreOf(uploadId).Tell(new OpenMultipart(uploadId, message.Bucket, message.Key, message.ContentType,
-                [.. message.Metadata.OrderBy(pair => pair.Key, Utf8Order.Instance)], wrapped,
+                [.. metadata.OrderBy(pair => pair.Key, Utf8Order.Instance)], wrapped,
                 CreatedMs(message.Bucket)), sender);
             return;
         }
-        var target = new FileTarget(message.Bucket, message.Key, message.ContentType, message.Metadata, file, wrapped)
+        var target = new FileTarget(message.Bucket, message.Key, message.ContentType, metadata, file, wrapped)
         {
             Cause = message.Cause,
         };
         var goal = new UploadGoal.Whole(target, message.Condition,
-            message.Condition.Match.Count > 0 ? _catalog.CurrentFile(message.Bucket, message.Key) : null);
+            message.Condition.Match.Count > 0 ? _catalog.CurrentFile(message.Bucket, message.Key) : null)
+        { Quota = QuotaOf(new(message.Bucket, message.Owner, file), message.Key) };
         if (Start(file, message.DataKey?.JoinedWith(key) ?? key, goal, uploadId, sender) is { } begun)
             sender.Tell(new UploadBegun(begun));
+    }
+
+    /// <param name="key">Null for a part, which replaces no object.</param>
+    (IActorRef, QuotaReservation)? QuotaOf(QuotaReservation upload, string? key = null)
+    {
+        if (!_catalog.Quotas.ContainsKey(upload.Bucket) && !_catalog.Quotas.ContainsKey(upload.Owner ?? ""))
+            return null;
+        return key is null || _catalog.RulesOf(upload.Bucket).Versioning == Versioning.Enabled ? (Quotas(), upload)
+            : (Quotas(), upload with { Replaces = _catalog.StateOf(upload.Bucket, key).Named });
     }
 
     FilesFailed? RefuseObject(string bucket, string key)

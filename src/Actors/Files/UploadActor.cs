@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -11,6 +12,9 @@ namespace QuilActors.Actors.Files;
 /// <summary>What the blocks of an upload will become.</summary>
 abstract record UploadGoal
 {
+    /// <summary>Null if neither the bucket nor the owner has a quota.</summary>
+    public (IActorRef Actor, QuotaReservation Reservation)? Quota { get; init; }
+
     /// <summary>A whole object, with its precondition and the version that met it when the upload began.</summary>
     public sealed record Whole(FileTarget Target, ObjectCondition Condition, Bytes32? Seen) : UploadGoal;
 
@@ -48,6 +52,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     readonly IActorRef _manager = Context.Parent;
     readonly ShardClient _shards;
     readonly DeferredVertices _vertices;
+    readonly UploadQuota? _quota;
     readonly bool _mayDefer;
     readonly SortedDictionary<uint, Block> _blocks = [];
 
@@ -55,6 +60,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     readonly Dictionary<uint, SealedBlock> _unstored = [];
 
     (Instant Since, TimeSpan SyncedAt, Task<FilesResult<ShardsSynced>> Synced)? _only;
+    long _bytes;
     int _inFlight;
     bool _committing;
     object? _result;
@@ -69,7 +75,9 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         _cipher = new BlockCipher(objectKey, attempt);
         _shards = new ShardClient(settings.Shards, settings.Placement);
         _vertices = new DeferredVertices(_shards);
-        // A quota counts the vertices of blocks.
+        if (goal.Quota is var (quotas, reservation))
+            _quota = new UploadQuota(quotas, reservation with { Attempt = attempt }, _shards, Self);
+        // The network's quota counts the vertices of blocks.
         _mayDefer = settings.Quota.Bytes is null;
         Context.SetReceiveTimeout(settings.UploadIdle);
         Receive<StoreBlock>(Store);
@@ -107,6 +115,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     {
         // The garbage collector finds the blocks of an abandoned upload by their vertices.
         Flush();
+        _quota?.Release();
         _result = result;
         _manager.Tell(new UploadEnded(_id, toRepeat));
     }
@@ -173,6 +182,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         var content = isOnly ? null : FileAtoms.Block(_file, number, size, block);
         _blocks[number] = new Block(block.Hash, content?.Id.Data, size, IsStored: false, InFlight: true);
         _unstored[number] = block;
+        _bytes += known is null ? size : 0;
         _inFlight++;
         var isDeferred = _mayDefer && message.MayDeferVertex;
         var ended = new BlockEnded(number, Sender, isDeferred ? content : null, Clock.Steady(Context.System));
@@ -182,6 +192,8 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
 
     async Task<FilesFailed?> StoreAsync(AtomContent? content, SealedBlock block, LentBytes? lent)
     {
+        if (_quota is not null && await _quota.ReserveAsync(_bytes) is { } refused)
+            return refused;
         var tree = block.Blob.Length >= TreeFromBytes ? BlobTrees.Hash(block.Blob) : null;
         var kept = await _shards.AskAsync(new StoreBlob(block.Hash, block.Blob) { Lent = lent, Tree = tree });
         return !kept.IsOk ? kept.Failure
@@ -283,14 +295,17 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         return stored == size ? null : $"{stored} bytes are stored, not {size}";
     }
 
-    /// <summary>Commits once the vertices of all blocks are written.</summary>
+    /// <summary>Commits once the vertices of all blocks are written, and the quotas have room.</summary>
     void Commit<T>(Func<Task<FilesResult<T>>> commit)
         where T : notnull
     {
         var sender = Sender;
-        Context.Continue<T>(async () => await _vertices.Flushed is { } failed ? failed : await commit(),
+        Context.Continue<T>(async () => await PrepareAsync() is { } failed ? failed : await commit(),
             result => new CommitEnded(result.IsOk, result.Message, sender));
     }
+
+    async Task<FilesFailed?> PrepareAsync()
+        => await _vertices.Flushed ?? (_quota is null ? null : await _quota.ConfirmAsync(_bytes));
 
     async Task<FilesResult<ObjectStored>> CommitObjectAsync(UploadGoal.Whole goal, FileBody body, Bytes32[] blocks)
     {

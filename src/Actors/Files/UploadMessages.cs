@@ -28,6 +28,9 @@ public sealed record BeginUpload(
 
     /// <summary>Set for a single-part SSE-KMS or SSE-C upload.</summary>
     public DataKey? DataKey { get; init; }
+
+    /// <summary>The id of the user or role against whose quota the object counts.</summary>
+    internal string? Owner { get; init; }
 }
 
 public sealed record UploadBegun(Bytes32 UploadId);

@@ -28,7 +28,7 @@ public sealed class AdminGateway
             new StorageEndpoints(context), new TokenEndpoints(context), new ChainEndpoints(context),
             new ShardPlanEndpoints(context), new MemberEndpoints(context), new UpgradeEndpoints(context),
             new ChatEndpoints(context), new MixEndpoints(context),
-            new KeyEndpoints(context), new BucketEndpoints(context),
+            new KeyEndpoints(context), new BucketEndpoints(context), new QuotaEndpoints(context),
             new LookupEndpoints(context), new MarketEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),
             new ClusterEndpoints(context.Cluster),

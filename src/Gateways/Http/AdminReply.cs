@@ -62,7 +62,7 @@ sealed class AdminException(int status, string code, string message, string hint
             FilesError.Busy => (503, AdminErrors.Unavailable, "try again"),
             FilesError.ReadOnly => (409, AdminErrors.Conflict, "see `quil storage status`"),
             FilesError.DiskFull => (507, AdminErrors.Unavailable, "free space on the node's disk"),
-            FilesError.OverQuota => (403, AdminErrors.Denied, "delete objects, or raise quil.files.quota"),
+            FilesError.OverQuota => (403, AdminErrors.Denied, "see `quil quota ls` and quil.files.quota"),
             FilesError.Integrity => (500, AdminErrors.Integrity, "see the node's log"),
             FilesError.InvalidBucketName or FilesError.InvalidKey or FilesError.InvalidBlock or FilesError.TooLarge
                 or FilesError.InvalidPart or FilesError.InvalidPartOrder or FilesError.PartTooSmall

@@ -44,6 +44,7 @@ sealed class S3Copies(
                 replaceTags ? S3Tags.Notes(request) : S3Tags.Notes(S3Tags.Of(info))))
         {
             Condition = ConditionHeaders.Read(request.Http.Request.Headers),
+            Owner = request.User?.UserId,
             Cause = request.Cause("Copy"),
         });
         await slow.SendAsync(request, async () =>

@@ -20,7 +20,8 @@ sealed class S3Multipart(
             request.Bucket, request.Key, S3Headers.ContentType(request),
             S3Headers.Noted(request, S3Headers.ReadMetadata(request),
                 [.. S3Tags.Notes(request), .. noted ?? FilesLimits.NoNotes]),
-            Multipart: true));
+            Multipart: true)
+        { Owner = request.User?.UserId });
         var begun = await files.AskAsync(begin, request.Aborted);
         S3Encryption.Write(request.Http.Response, begin.Metadata);
         if (checksum is not null)

@@ -34,6 +34,7 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
             S3Headers.Noted(request, S3Headers.ReadMetadata(request), S3Tags.Notes(request)))
         {
             Condition = ConditionHeaders.Read(request.Http.Request.Headers),
+            Owner = request.User?.UserId,
             Cause = request.Cause(kind),
         });
         var stored = await writer.PutAsync(begin, read, () => new BodyEnd(body.Md5)

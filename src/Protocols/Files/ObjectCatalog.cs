@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Files.Versions;
 using QuilActors.Protocols.Hypergraph;
@@ -53,6 +54,9 @@ public sealed class ObjectCatalog
 
     internal IntentIndex Intents { get; } = new();
 
+    /// <summary>By subject.</summary>
+    internal Dictionary<string, StorageQuota> Quotas { get; } = [];
+
     /// <summary>Takes what a shard says about an atom. Other types are ignored.</summary>
     public void Apply(AtomFact fact)
     {
@@ -82,6 +86,9 @@ public sealed class ObjectCatalog
                 break;
             case UploadAtoms.UploadType or UploadAtoms.PartType:
                 Uploads.Apply(fact);
+                break;
+            case StorageQuota.Type:
+                StorageQuota.Apply(Quotas, fact);
                 break;
             case WriteIntent.Type:
                 Intents.Apply(fact);

@@ -69,6 +69,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
     {
         var request = await AdmitAsync(
             RequestOf(user, begin.Bucket, begin.Key, cancel) with { Precondition = begin.Condition }, "PutObject");
+        begin = begin with { Owner = request.User?.UserId };
         var rest = content;
         try
         {

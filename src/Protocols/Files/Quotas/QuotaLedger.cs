@@ -1,0 +1,139 @@
+using QuilActors.Protocols.Files.Uploads;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Files.Quotas;
+
+/// <summary>The space that an upload in progress has taken so far.</summary>
+/// <param name="Owner">Null for the root key and anonymous callers.</param>
+sealed record QuotaReservation(string Bucket, string? Owner, Bytes32 File)
+{
+    /// <summary>The File that the upload will remove.</summary>
+    public Bytes32? Replaces { get; init; }
+
+    public UInt128 Attempt { get; init; }
+
+    public long Bytes { get; init; }
+}
+
+/// <summary>Sums the sizes of all Files, and of the parts of open uploads, by bucket and by owner. Facts may come in
+/// any order and more than once.</summary>
+sealed class QuotaLedger(IndexStore store)
+{
+    // Files by address, and the sizes of parts by attempt.
+    readonly OrderedIndex _files = store.CreateIndex(), _parts = store.CreateIndex();
+    readonly Dictionary<Bytes32, Multipart> _uploads = [];
+    readonly Dictionary<string, StorageQuota> _quotas = [];
+
+    // Subjects are numbered, so that a row of the index has a fixed size.
+    readonly Dictionary<string, int> _numbers = [];
+    readonly List<long> _used = [];
+
+    public IEnumerable<StorageQuota> Quotas => _quotas.Values;
+
+    public long UsedBy(string subject) => _used[NumberOf(subject)];
+
+    public void Apply(AtomFact fact)
+    {
+        var body = fact.Content.Body.Span;
+        switch (fact.Content.TypeIri)
+        {
+            case StorageQuota.Type:
+                StorageQuota.Apply(_quotas, fact);
+                break;
+            case Vocabulary.File when FileBody.TryRead(body, out var file):
+                Change(fact.Content.Id.Data, _ => Set(_files, fact.Content.Id.Data.ToArray(), ChargeOf(file), fact));
+                break;
+            case UploadAtoms.UploadType when UploadBody.Read(body) is { } opened:
+                Change(opened.File, upload
+                    => upload.Open = UploadRow.Of(fact) is { IsEnded: false } ? ChargeOf(opened.Template) : null);
+                break;
+            case UploadAtoms.PartType when PartBody.Read(body) is { } part:
+                var size = (long)part.Attempt.Size;
+                var before = Set(_parts, ETags.Bytes(part.Attempt.Id), size, fact) ?? 0;
+                Change(part.File, upload => upload.Bytes += (fact.Alive ? size : 0) - before);
+                break;
+            default:
+                break;
+        }
+    }
+
+    /// <summary>Why an upload does not fit beside the others; null if it fits, or adds nothing.</summary>
+    public string? Refusal(QuotaReservation wanted, IEnumerable<QuotaReservation> others)
+    {
+        foreach (var subject in (string[])[wanted.Bucket, wanted.Owner ?? ""])
+        {
+            if (!_quotas.TryGetValue(subject, out var quota) || Growth(wanted, subject) is not (> 0 and var more))
+                continue;
+            var taken = UsedBy(subject) + others.Sum(other => Growth(other, subject));
+            if (taken + more > quota.Bytes)
+            {
+                return $"the upload exceeds the quota of the {quota.Kind} {quota.Name}: {taken} of {quota.Bytes} bytes "
+                    + "are in use; delete objects, versions or unfinished uploads, or see `quil quota set`";
+            }
+        }
+        return null;
+    }
+
+    static T? Set<T>(OrderedIndex index, byte[] key, T row, AtomFact fact)
+        where T : unmanaged
+        => fact.Alive ? index.PutRow(key, row) : index.RemoveRow<T>(key);
+
+    /// <summary>Never negative, since an upload that would free space may still fail.</summary>
+    long Growth(QuotaReservation upload, string subject)
+    {
+        if ((upload.Bucket != subject && upload.Owner != subject) || IsCounted(upload))
+            return 0;
+        var number = NumberOf(subject);
+        var freed = upload.Replaces is { } file && FileAt(file) is { } old
+            && (old.Bucket == number || old.Owner == number) ? old.Bytes : 0;
+        return Math.Max(0, upload.Bytes - freed);
+    }
+
+    bool IsCounted(QuotaReservation upload)
+        => FileAt(upload.File) is not null || _parts.FindRow<long>(ETags.Bytes(upload.Attempt)) is not null;
+
+    /// <summary>Keeps the sums right across a change of a File or its upload. A File replaces its parts.</summary>
+    void Change(Bytes32 file, Action<Multipart> change)
+    {
+        var upload = _uploads.GetValueOrDefault(file) ?? new Multipart();
+        Count(-1);
+        change(upload);
+        Count(1);
+        if (upload is { Open: null, Bytes: 0 }) _uploads.Remove(file);
+        else _uploads[file] = upload;
+
+        void Count(int sign)
+        {
+            if ((FileAt(file) ?? upload.Charge) is not { } charge)
+                return;
+            _used[charge.Bucket] += sign * charge.Bytes;
+            _used[charge.Owner] += sign * charge.Bytes;
+        }
+    }
+
+    Charge? FileAt(Bytes32 address) => _files.FindRow<Charge>(address.ToArray());
+
+    Charge ChargeOf(FileBody file)
+        => new(NumberOf(file.Bucket), NumberOf(StorageQuota.OwnerOf(file) ?? ""), (long)file.Size);
+
+    int NumberOf(string subject)
+    {
+        if (_numbers.TryAdd(subject, _used.Count))
+            _used.Add(0);
+        return _numbers[subject];
+    }
+
+    readonly record struct Charge(int Bucket, int Owner, long Bytes);
+
+    sealed class Multipart
+    {
+        /// <summary>Who pays for the parts; null unless the upload is open.</summary>
+        public Charge? Open { get; set; }
+
+        public long Bytes { get; set; }
+
+        public Charge? Charge => Open is { } open ? open with { Bytes = Bytes } : null;
+    }
+}
