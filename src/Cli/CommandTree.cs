@@ -131,7 +131,8 @@ static class CommandTree
                 MarketCommand.Build(context), BackupCommand.Build(context), QuotaCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),
-                SnapshotCommand.Build(context), DeadLettersCommand.Build(context), PaletteCommand.Build(context)]),
+                SnapshotCommand.Build(context), DeadLettersCommand.Build(context), PaletteCommand.Build(context),
+                AuditCommand.Build(context)]),
             ("tools", [
                 VdfCommand.Build(context), TokenomicsCommand.Build(context), ImportGenesisCommand.Build(context),
                 CompletionCommand.Build(context), VersionCommand.Build(context)])).AddTo(root);

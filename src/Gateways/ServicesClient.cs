@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Akka.Actor;
+using QuilActors.Actors.Audit;
 using QuilActors.Actors.Services;
+using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Keys;
 using QuilActors.Protocols.Os.Services;
@@ -24,6 +26,9 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
     readonly KeyShelf _keyPairCache = new();
 
     internal Account Account => account;
+
+    /// <summary>Null where nothing is audited.</summary>
+    internal AuditTrail? Audit { get; set; }
 
     /// <param name="os">/user/os.</param>
     public static ServicesClient Of(IActorRef os, Account account)
@@ -64,6 +69,31 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
             _ => throw Refusal.UnknownAction($"{service}:{action}"),
         };
         return answer.IsRefusal ? throw new Refusal(answer.Code, answer.Message) : answer.Output;
+    }
+
+    /// <summary>Runs a KMS operation that is a step of another request, and gives it an audit record of its own.
+    /// </summary>
+    /// <param name="caller">Replaces the signer's name in the record.</param>
+    /// <exception cref="Refusal">The call failed.</exception>
+    internal async Task<byte[]> RunKeyStepAsync(
+        Signer signer, string action, byte[] input, CancellationToken cancel, string? caller = null)
+    {
+        try
+        {
+            var output = await RunAsync(signer, "kms", action, "", input, cancel);
+            Record(AuditRecord.Ok, output);
+            return output;
+        }
+        catch (Refusal refusal)
+        {
+            Record(refusal.Code, []);
+            throw;
+        }
+
+        void Record(string result, byte[] output) => Audit?.Add(new AuditRecord(
+            AuditKinds.After(AuditKinds.Of("kms:" + action), result), caller ?? AuditNames.PrincipalOf(signer.User),
+            "kms:" + action, AuditNames.In(input, output), result)
+        { Source = signer.Requester.Context?.SourceIp ?? "" });
     }
 
     /// <summary>The owner of an access key; null if the key is unknown, inactive or expired.</summary>

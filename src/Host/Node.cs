@@ -151,6 +151,7 @@ public sealed class Node : IAsyncDisposable
             Holder = store.Shared is null ? OwnPieces(settings) : null,
             GarbageGrace = settings.Files.Gc.Grace,
             Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
+            Audit = settings.Audit,
             QueueQuotas = settings.Queues,
             SpareBytes = () => DiskUsage.SpareOf(settings.Node.Data),
             Scrub = settings.Files.Scrub,

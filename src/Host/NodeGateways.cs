@@ -45,6 +45,8 @@ sealed class NodeGateways(
         NodeMetrics.Register(meter, metrics, ports.Feed);
         Own(ActorMeters.Attach(system));
         var node = OpenServices(meter);
+        node.Services.Audit = actors.Audit;
+        actors.Audit?.FlushOnShutdown();
         var platform = apps.Connect(node, transport);
         onStop(platform.DisposeAsync);
         var s3 = BuildS3(node, platform);
@@ -55,6 +57,7 @@ sealed class NodeGateways(
             => secured.SelectMany(one => one?.Periods() ?? []).Union(cluster?.Certificate.Periods ?? []);
         var mqtt = new MqttGateway(actors.Files, node.RootKeys, meter, settings.Mqtt.Origins)
         {
+            Audit = actors.Audit,
             SubscriptionsMax = settings.Mqtt.SubscriptionsMax,
         };
         OpenMqtt(settings.Mqtt.Listen, mqtt, null);
@@ -73,7 +76,7 @@ sealed class NodeGateways(
             ? await OpenAppsAsync(proxies.Before(ServeApp), node.Logs) : cluster.Gateway.Apps)?.Number;
         return server;
 
-        Task ServeApp(HttpContext http) => platform.Gateway.HandleAsync(http);
+        Task ServeApp(HttpContext http) => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync);
 
         Task ServeRelayed(HttpContext http) => S3Relay.IsForApp(http) ? ServeApp(http) : s3.HandleAsync(http);
     }

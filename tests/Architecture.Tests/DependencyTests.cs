@@ -49,6 +49,7 @@ public sealed partial class DependencyTests
         ["Admin"] = 4,
         ["Lookups"] = 4,
         ["Market"] = 4,
+        ["Audit"] = 5,
         ["Files"] = 5,
         ["Stripes"] = 6,
         ["Routes"] = 6,

@@ -94,6 +94,7 @@ sealed class HealthProbes(
             TableProblem = _tableProblem,
             AppsProblem = _appsProblem,
             ProcessProblem = _processProblem,
+            AuditProblem = actors.Audit?.Problems.Values.Min(StringComparer.Ordinal),
             State = RollbackStatus.Of(system).Verdict,
             IsClockDisputed = clock.IsDisputed,
             CertificateIssues = [.. (feed.Certificates?.Invoke() ?? [])

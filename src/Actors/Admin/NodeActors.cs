@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Audit;
 
 namespace QuilActors.Actors.Admin;
 
@@ -16,6 +17,9 @@ public sealed record NodeActors(
 
     /// <summary>/user/upgrade.</summary>
     internal IActorRef Upgrade { get; init; } = ActorRefs.Nobody;
+
+    /// <summary>Null for a node without /user/audit.</summary>
+    internal AuditTrail? Audit { get; init; }
 
     /// <summary>/user/market.</summary>
     internal IActorRef Market { get; init; } = ActorRefs.Nobody;

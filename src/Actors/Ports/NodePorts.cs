@@ -81,6 +81,9 @@ public sealed record NodePorts
 
     public Os.FilesQuota Quota { get; init; } = new();
 
+    /// <summary>Null for a node without an audit log.</summary>
+    internal AuditSettings? Audit { get; init; }
+
     internal QueueQuotas QueueQuotas { get; init; } = QueueQuotas.Default;
 
     /// <summary>The free space of the data folder's disk beyond its reserve; null if there is no disk.</summary>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Audit;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Mix;
@@ -75,6 +76,7 @@ public static class NodeSupervisor
         var actors = new NodeActors(net, topics, consensus, shards, files)
         {
             Upgrade = system.ActorOf(UpgradeActor.Props(ports, net, consensus), "upgrade"),
+            Audit = AuditActor.Start(system, new(ports, net, consensus, shards)),
             Market = system.ActorOf(MarketServer.Props(ports.Genesis, ports.Identity, net, consensus), "market"),
             Storage = system.ActorOf(StorageSupervisor.Props(ports, net, consensus, shards, files), "storage"),
             Wallet = system.ActorOf(WalletActor.Props(consensus, ports.Genesis, ports.Identity), "wallet"),
@@ -101,6 +103,7 @@ public static class NodeSupervisor
         system.Events().Register(new CanonicalCodec<HistorySaved>(HistorySaved.Manifest));
         ChainCodecs.Register(system);
         system.Events().Register(OrderStore.Codec);
+        system.Events().Register(AuditStore.Codec);
         CheckpointCodecs.Register(system);
         SealedActor.RegisterCodecs(system);
     }

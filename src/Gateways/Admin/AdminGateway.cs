@@ -19,6 +19,7 @@ public sealed class AdminGateway
         var pipeline = new AdminPipeline(context.Token, context.AllowWrite, context.Cluster is not null,
             context.IsOpenToOthers, context.Time, log)
         { AdmitKey = (http, id, secret) => GraphPrincipal.AdmitAsync(context, http, id, secret) };
+        app.Use((http, next) => AdminAudit.RecordAsync(context.Actors.Audit, http, next));
         pipeline.UseMiddleware(app);
         var mqtt = new Mqtt.MqttEndpoints(context.Mqtt);
         pipeline.Map(app, context.DashboardUrl,
@@ -27,7 +28,7 @@ public sealed class AdminGateway
             new JournalEndpoints(context), new LogEndpoints(context), new ObjectEndpoints(context),
             new StorageEndpoints(context), new TokenEndpoints(context), new ChainEndpoints(context),
             new ShardPlanEndpoints(context), new MemberEndpoints(context), new UpgradeEndpoints(context),
-            new ChatEndpoints(context), new MixEndpoints(context),
+            new ChatEndpoints(context), new MixEndpoints(context), new AuditEndpoints(context),
             new KeyEndpoints(context), new BucketEndpoints(context), new QuotaEndpoints(context),
             new LookupEndpoints(context), new MarketEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),

@@ -101,6 +101,7 @@ sealed class AdminPipeline(
     /// spellings of a path than a text comparison would. Unmatched requests need authentication too.</summary>
     async Task CheckCallerAsync(HttpContext http, RequestDelegate next)
     {
+        AdminAudit.Describe(http);
         var right = AdminHandler.RightOf(http);
         var key = AdmitKey is null ? null : _guard.KeyIn(http);
         // As with MQTT, an access key works under any host name. Some clients send it only after a challenge.

@@ -1,6 +1,7 @@
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Sparql;
 using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -14,11 +15,17 @@ sealed class GraphPrincipal(AdminContext context, HttpContext http, string keyId
     /// <exception cref="AdminException">The key is unknown or inactive, or the secret is wrong.</exception>
     public static async Task AdmitAsync(AdminContext context, HttpContext http, string keyId, string secret)
     {
+        var audit = AuditedRequest.Of(http);
+        audit.AccessKeyId = keyId;
         if (context.RootKeys?.Secret(keyId) is { } roots && AdminGuard.Same(roots, secret))
+        {
+            audit.User = Call.Root;
             return;
+        }
         var signer = await FindAsync(context, http, keyId);
         if (!AdminGuard.Same(signer.Secret, secret))
             throw NotInForce(http);
+        audit.User = signer.User;
         http.Features.Set<IGraphUser>(new GraphPrincipal(context, http, keyId, signer));
     }
 

@@ -10,7 +10,6 @@ namespace QuilActors.Gateways.Admin;
 sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 {
     readonly BlockWriter _writer = new(context.Files, context.Buffers, context.Time);
-    readonly DataKeys _keys = new(() => context.Services);
 
     public string Name => "fs";
 
@@ -81,7 +80,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         if (KmsEnvelope.Of(info.Metadata) is { } named)
             info = info with
             {
-                DataKey = await _keys.OpenAsync(DataKeys.Root, named, (bucket, key), http.RequestAborted),
+                DataKey = await DataKeysOf(http).OpenAsync(DataKeys.Root, named, (bucket, key), http.RequestAborted),
             };
         http.Response.ContentLength = (long)info.Size;
         // A stored page must not run in the dashboard's origin.
@@ -105,7 +104,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         var set = await context.Files.AskAsync(
             new HeadBucket(bucket) { MayLag = true }, http.RequestAborted);
         if (set.Rules.Encryption?.Key is { } keyId)
-            begin = await _keys.SealAsync(DataKeys.Root, keyId, begin, "", http.RequestAborted);
+            begin = await DataKeysOf(http).SealAsync(DataKeys.Root, keyId, begin, "", http.RequestAborted);
         using var md5 = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
         var stored = await _writer.PutAsync(begin,
             async (buffer, cancellation) =>
@@ -143,4 +142,6 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         {
             NextVersion = nextVersion,
         };
+
+    DataKeys DataKeysOf(HttpContext http) => new(() => context.Services, http.Features.Get<AdminCaller>()?.Name);
 }

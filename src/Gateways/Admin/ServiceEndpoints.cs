@@ -19,18 +19,23 @@ sealed class ServiceEndpoints(ServicesClient? services, FilesClient files) : ICo
     async Task CallAsync(HttpContext http)
     {
         var (service, action) = (http.PathValue(ServiceRoutes.Service), http.PathValue(ServiceRoutes.Action));
+        var audit = AuditedRequest.Of(http);
+        audit.Describe($"{service}:{action}");
         try
         {
             var input = await ServiceGateway.ReadAsync(http.Request, http.RequestAborted);
+            audit.Input = input;
             var output = (service, action) is ("iam", AccessQuestion.Operation)
                 ? await new AccessExplainer(services!, files).ExplainAsync(input, http.RequestAborted)
                 : await services!.RunAsync(Signer.Root(""), service, action, "", input, http.RequestAborted);
+            audit.Output = output;
             http.Response.ContentType = "application/json; charset=utf-8";
             http.Response.Headers.CacheControl = "no-store";
             await http.Response.Body.WriteAsync(output, http.RequestAborted);
         }
         catch (Refusal refusal)
         {
+            audit.Error = refusal.Code;
             var (status, code, hint) = refusal.Code switch
             {
                 Refusal.Unavailable => (503, AdminErrors.Unavailable, "see `quil status`"),

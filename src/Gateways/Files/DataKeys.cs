@@ -23,7 +23,8 @@ sealed record KmsEnvelope(string Arn, string Blob, string Context)
 /// <summary>Gets data keys for SSE-KMS objects from the key service, with the caller's permissions. None is cached, so
 /// disabling a KMS key makes its objects unreadable immediately.</summary>
 /// <param name="services">Returns null on a node without services.</param>
-sealed class DataKeys(Func<ServicesClient?> services)
+/// <param name="caller">The administrator for whom <see cref="Root"/> acts, for the audit log.</param>
+sealed class DataKeys(Func<ServicesClient?> services, string? caller = null)
 {
     public const int ContextCharsMax = 1536;
 
@@ -94,7 +95,7 @@ sealed class DataKeys(Func<ServicesClient?> services)
         try
         {
             var client = services() ?? throw new Refusal("NotImplemented", "this node has no key service");
-            return JsonNode.Parse(await client.RunAsync(user, "kms", action, "", Answer.Utf8(input), cancel))!;
+            return JsonNode.Parse(await client.RunKeyStepAsync(user, action, Answer.Utf8(input), cancel, caller))!;
         }
         catch (Refusal refusal) when (refusal.Code.EndsWith("Exception", StringComparison.Ordinal))
         {

@@ -78,6 +78,8 @@ static class AdminReply
 {
     public static async Task JsonAsync<T>(HttpContext http, T value, JsonTypeInfo<T> type, int status = 200)
     {
+        if (AuditedRequest.Of(http) is { IsChange: true } audit)
+            audit.Output = JsonSerializer.SerializeToUtf8Bytes(value, type);
         http.Response.StatusCode = status;
         http.Response.ContentType = "application/json; charset=utf-8";
         http.Response.Headers.CacheControl = "no-store";
@@ -86,6 +88,7 @@ static class AdminReply
 
     public static Task ErrorAsync(HttpContext http, AdminException error)
     {
+        AuditedRequest.Of(http).Error ??= error.Code;
         if (http.Response.HasStarted)
         {
             http.Abort();

@@ -11,17 +11,19 @@ static class AdminRequest
     /// <exception cref="AdminException">It is larger than the route allows.</exception>
     public static Task<T?> ReadAsync<T, TResponse>(this AdminRoute<T, TResponse> route, HttpContext http)
         where T : class
-        => ReadJsonAsync(http.Request.Body, route.Request, route.RequestBytesMax, http.RequestAborted);
+        => ReadJsonAsync(
+            http.Request.Body, route.Request, route.RequestBytesMax, http.RequestAborted, AuditedRequest.Of(http));
 
     /// <inheritdoc cref="ReadAsync"/>
     public static async Task<T?> ReadJsonAsync<T>(
-        Stream json, JsonTypeInfo<T> type, int bytesMax, CancellationToken cancel)
+        Stream json, JsonTypeInfo<T> type, int bytesMax, CancellationToken cancel, AuditedRequest? audit = null)
         where T : class
     {
         var body = new byte[bytesMax + 1];
         var length = await json.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, cancel);
         if (length > bytesMax)
             throw AdminException.BadRequest($"the body has more than {bytesMax} bytes");
+        audit?.Input = body.AsMemory(0, length);
         try
         {
             return JsonSerializer.Deserialize(body.AsSpan(0, length), type);

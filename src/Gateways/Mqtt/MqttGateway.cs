@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
+using QuilActors.Actors.Audit;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Services;
@@ -19,6 +20,8 @@ public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter,
         "quil_mqtt_dropped_total", description: "Messages that a subscriber did not get, by reason."));
 
     internal IReadOnlyList<string> Origins => origins;
+
+    internal AuditTrail? Audit { get; init; }
 
     internal int SubscriptionsMax
     {
@@ -41,7 +44,7 @@ public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter,
     {
         if (await TryAskAsync<HubFound>(os, _find, stop) is not { Hub: { } hub })
             return;
-        var line = new MqttTransport(stream, hub, isAdmin, origin);
+        var line = new MqttTransport(stream, hub, isAdmin, origin) { Audit = Audit };
         if (await TryAskAsync<LineOpened>(hub, new LineOpened(line), stop) is null)
             line.Close();
         await line.RunAsync(finish, stop);

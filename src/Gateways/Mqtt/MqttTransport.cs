@@ -2,8 +2,11 @@ using System.Buffers;
 using System.Net.WebSockets;
 using System.Threading.Channels;
 using Akka.Actor;
+using QuilActors.Actors.Audit;
 using QuilActors.Actors.Os.Services;
+using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Mqtt;
 
@@ -12,7 +15,7 @@ namespace QuilActors.Gateways.Mqtt;
 /// <summary>Carries the bytes of one client to the hub and back. It reads only when the hub asks for more, and holds no
 /// buffer while the client is silent.</summary>
 sealed class MqttTransport(Stream stream, IActorRef hub, bool isAdmin, RequestContext? origin)
-    : IClientLine, IHasOrigin
+    : IClientLine, IHasOrigin, IAuditedLine
 {
     const int PieceBytes = 32 << 10;
 
@@ -28,6 +31,17 @@ sealed class MqttTransport(Stream stream, IActorRef hub, bool isAdmin, RequestCo
     public bool IsAdmin => isAdmin;
 
     public RequestContext? Origin => origin;
+
+    public AuditTrail? Audit { get; init; }
+
+    public void Record(string? user, string? keyId, string action, string resource, bool isAllowed)
+    {
+        var (kind, result) = isAllowed ? (AuditKinds.Data, AuditRecord.Ok) : (AuditKinds.Denied, Refusal.Denied);
+        if (Audit?.Keeps(kind) != true)
+            return;
+        Audit.Add(new AuditRecord(kind, AuditNames.PrincipalOf(user), action, resource, result)
+        { Source = origin?.SourceIp ?? "", AccessKeyId = AuditNames.KeyIdOf(keyId) });
+    }
 
     public void Send(ReadOnlyMemory<byte> bytes) => _output.Writer.TryWrite(bytes);
 

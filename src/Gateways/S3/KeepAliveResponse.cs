@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.S3;
 
@@ -50,6 +51,7 @@ sealed class KeepAliveResponse(TimeSpan every, TimeProvider time)
         }
         catch (Exception exception) when (S3Error.From(exception) is { } error)
         {
+            AuditedRequest.Of(request.Http).Error = error.Code;
             return S3Xml.Error(request.Http, error);
         }
     }

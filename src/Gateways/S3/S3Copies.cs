@@ -7,7 +7,8 @@ namespace QuilActors.Gateways.S3;
 sealed class S3Copies(
     FilesClient files, BlockWriter writer, KeepAliveResponse slow, S3Rights rights, S3Encryption encryption)
 {
-    const string SourceHeader = "x-amz-copy-source";
+    public const string SourceHeader = "x-amz-copy-source";
+
     const string RangeHeader = "x-amz-copy-source-range";
     const string VersionItem = "?versionId=";
 

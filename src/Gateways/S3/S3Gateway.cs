@@ -6,6 +6,8 @@ using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
+using QuilActors.Protocols.Audit;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
@@ -93,6 +95,7 @@ public sealed class S3Gateway
         http.Response.Headers["x-amz-id-2"] = requestId;
         http.Response.Headers.Server = "QuilActors";
         var operation = "Unknown";
+        var audit = AuditedRequest.Begin(http, Services?.Audit, requestId);
         var body = ClientBody.Attach(http, _settings.SilenceMax, _settings.AnswerMax);
         try
         {
@@ -103,11 +106,13 @@ public sealed class S3Gateway
             if (HttpMethods.IsOptions(request.Method))
             {
                 operation = "Preflight";
+                Describe(request, operation, AuditKinds.Data);
                 using var turn = await EnterAsync(_anonymous, Nobody, request);
                 await _operations.Cors.PreflightAsync(request);
                 return;
             }
             var claim = Services is null ? null : Authenticator.ClaimOf(request.Signed, request.Query);
+            audit.AccessKeyId = claim?.AccessKeyId;
             if (claim is not null && ServiceGateway.Serves(claim.Scope.Service))
             {
                 operation = null;
@@ -119,6 +124,7 @@ public sealed class S3Gateway
             request = S3Control.Resolve(request);
             var found = S3Router.Find(request);
             operation = found.Name;
+            Describe(request, operation);
             await (found.Name == S3Forms.Operation ? RunFormAsync(request, found)
                 : Authenticator.IsSigned(request.Signed, request.Query) ? RunSignedAsync(request, found, claim)
                 : RunUnsignedAsync(request with { IsAnonymous = true }, found));
@@ -133,6 +139,7 @@ public sealed class S3Gateway
         }
         finally
         {
+            await audit.FinishAsync();
             await body.FinishAsync();
             if (operation is not null)
                 _metrics.Request("s3", operation, http.Response.StatusCode, _time.GetElapsedTime(started).TotalSeconds);
@@ -143,8 +150,10 @@ public sealed class S3Gateway
     {
         var (refused, user, signed) = await _authentication.CheckAsync(request, claim);
         request = request with { User = user };
+        var audit = AuditedRequest.Of(request.Http);
         if (refused is not null)
         {
+            audit.IsDenied = true;
             if (S3Cors.IsOfPage(request))
             {
                 using var turn = await EnterAsync(_anonymous, Nobody, request);
@@ -152,9 +161,10 @@ public sealed class S3Gateway
             }
             throw new S3Exception(S3Error.From(refused));
         }
+        (audit.User, audit.AccessKeyId) = (user?.User ?? Call.Root, signed!.AccessKeyId);
         // Slow uploads must not starve reads.
         var admission = request.Method is "GET" or "HEAD" ? _reads : _writes;
-        using var pass = await EnterAsync(admission, signed!.AccessKeyId, request);
+        using var pass = await EnterAsync(admission, signed.AccessKeyId, request);
         await _operations.Cors.AllowAsync(request);
         request = await S3Consistency.AsAskedAsync(request, found.Name, _files);
         request = await _operations.Rights.AdmitAsync(request.WithHeadersOfUrl(), found.Name);
@@ -186,11 +196,25 @@ public sealed class S3Gateway
         var form = await ReadFormAsync(request);
         var (keyId, user) = await _authentication.CheckFormAsync(form.Fields, request.Aborted);
         request = request with { User = user, IsAnonymous = keyId is null };
-        request = await _operations.Rights.AdmitAsync(S3Forms.Translate(request, form, keyId is not null), found.Name);
+        var audit = AuditedRequest.Of(request.Http);
+        (audit.User, audit.AccessKeyId) = (keyId is null ? null : user?.User ?? Call.Root, keyId);
+        request = S3Forms.Translate(request, form, keyId is not null);
+        Describe(request, found.Name);
+        request = await _operations.Rights.AdmitAsync(request, found.Name);
         turn.Dispose();
         var signed = new Authenticated(keyId ?? Nobody, default, PayloadMode.Unsigned, "", null);
         using var pass = await EnterAsync(_writes, signed.AccessKeyId, request);
         await RunAsync(found, request, signed);
+    }
+
+    static void Describe(S3Request request, string operation, string? kind = null)
+    {
+        var resource = request.Key.Length == 0 ? request.Bucket : $"{request.Bucket}/{request.Key}";
+        if (request.Item("versionId") is { Length: > 0 } version)
+            resource += $" versionId={version}";
+        if (operation is "CopyObject" or "UploadPartCopy")
+            resource += $" source={request.WithHeadersOfUrl().Signed.Header(S3Copies.SourceHeader)}";
+        AuditedRequest.Of(request.Http).Describe("s3:" + S3Rights.ApiNameOf(operation, request), resource, kind);
     }
 
     Task RunAsync(S3Operation operation, S3Request request, Authenticated signed)
@@ -228,6 +252,7 @@ public sealed class S3Gateway
             Log.RequestFailed(_log, requestId, exception);
             error = new S3Error("InternalError", 500, "the node failed; its log has the request id");
         }
+        AuditedRequest.Of(http).Error = error.Code;
         if (http.Response.HasStarted)
         {
             // The status was already sent, so only aborting the connection can signal an incomplete body.

@@ -127,7 +127,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
         => failed.Error is FilesError.NoSuchKey or FilesError.NoSuchVersion or FilesError.IsMarker;
 
     /// <summary>The router's names are labels of metrics, and some differ from those of the API.</summary>
-    static string ApiNameOf(string operation, S3Request request) => operation switch
+    public static string ApiNameOf(string operation, S3Request request) => operation switch
     {
         "GetBucketSetting" or "DeleteBucketSetting" => operation[..^"Setting".Length] + S3Unset.NameIn(request),
         "GetBucketNotification" or "PutBucketNotification" => operation + "Configuration",

@@ -1,5 +1,6 @@
 using System.Xml;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
@@ -88,6 +89,8 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
                 failures[i] = error;
             }
         });
+        foreach (var (key, failure) in keys.Zip(failures))
+            AuditedRequest.Of(request.Http).AddItem($"{request.Bucket}/{key}", failure?.Code ?? AuditRecord.Ok);
         await S3Xml.SendAsync(request.Http, S3Xml.Build("DeleteResult", xml =>
         {
             for (var i = 0; i < keys.Length; i++)

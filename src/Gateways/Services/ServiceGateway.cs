@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.SigV4;
+using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
@@ -53,6 +54,10 @@ sealed class ServiceGateway(
     {
         var (http, service, started) = (request.Http, claim.Scope.Service, time.GetTimestamp());
         var (dialect, action) = (new AwsProtocol(request, service, requestId), "Unknown");
+        var audit = AuditedRequest.Of(http);
+        // The body is not parsed before authentication, but the JSON protocols name their action in a header.
+        var target = request.Signed.Header("x-amz-target").Split('.') is [_, var named] ? named : action;
+        audit.Describe($"{service}:{target}", kind: AuditKinds.Data);
         try
         {
             var signer = rootKeys.Secret(claim.AccessKeyId) is { } secret ? Signer.Root(secret)
@@ -69,15 +74,21 @@ sealed class ServiceGateway(
             if (Authenticator.CheckWhole(request.Signed, request.Query, claim, KeySecret.Of(signer),
                 Convert.ToHexStringLower(SHA256.HashData(body)), new Instant(time.GetUtcNow().UtcTicks)) is { } wrong)
                 throw RefusalOf(wrong);
+            audit.User = signer.User;
             if (route is null)
             {
                 (action, var input) = dialect.Read(body);
-                await dialect.AnswerAsync(action, await services.RunAsync(
-                    signer, service, action, request.Origin, input, request.Aborted));
+                audit.Describe($"{service}:{action}");
+                audit.Input = input;
+                var output = await services.RunAsync(signer, service, action, request.Origin, input, request.Aborted);
+                audit.Output = output;
+                await dialect.AnswerAsync(action, output);
             }
             else
             {
                 action = route.Action;
+                audit.Describe($"{service}:{action}", Uri.UnescapeDataString(request.Signed.Path));
+                audit.Input = audit.IsChange ? body : default;
                 http.Response.Headers["x-amzn-requestid"] = requestId;
                 await (Lambda ?? throw Refusal.UnknownAction(action))(new LambdaRequest(request, route, signer, body));
             }
@@ -97,6 +108,7 @@ sealed class ServiceGateway(
             };
             if (refusal is null)
                 Log.RequestFailed(log, requestId, exception);
+            audit.Error = refusal?.Code ?? Refusal.Failed;
             action = refusal?.Code == Refusal.NoAction ? "Unknown" : action;
             await dialect.RefuseAsync(refusal ?? new(Refusal.Failed, "the node failed; its log has the request id"));
         }

@@ -40,6 +40,8 @@ public sealed record NodeSettings(
 
     internal QueueQuotas Queues { get; init; } = QueueQuotas.Default;
 
+    internal AuditSettings Audit { get; init; } = new();
+
     internal StewardSettings Steward { get; init; } = new();
 
     /// <summary>Budgets of SPARQL.</summary>

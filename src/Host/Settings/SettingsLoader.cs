@@ -64,6 +64,7 @@ public static class SettingsLoader
             Cluster = ClusterReader.Read(quil.Child("cluster"), journal.Store, problems),
             Mix = MixReader.Read(quil.Child("mix"), problems),
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
+            Audit = AuditReader.Read(quil.Child("audit")),
             Queues = QueuesReader.Read(quil.Child("queues")),
             Holder = HolderSettings.Read(quil.Child("holder")),
             Steward = StewardSettings.Read(quil.Child("storage")),

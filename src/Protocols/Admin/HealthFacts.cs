@@ -38,6 +38,9 @@ sealed record HealthFacts
     /// <summary>An instance of a process app that cannot run; null if there is none.</summary>
     public string? ProcessProblem { get; init; }
 
+    /// <summary>Why audit records cannot be stored; null if they can.</summary>
+    public string? AuditProblem { get; init; }
+
     public StateVerdict State { get; init; } = StateVerdict.Intact;
 
     public bool IsClockDisputed { get; init; }

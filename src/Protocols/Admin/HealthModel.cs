@@ -12,12 +12,12 @@ static class HealthModel
         Disk = "disk", Blocks = "blocks", Repairs = "repairs", Finality = "finality", Proofs = "proofs",
         Release = "release", Apps = "apps", Storage = "storage";
 
-    public const string Certificate = "certificate";
+    public const string Certificate = "certificate", Audit = "audit";
 
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
-        Finality, Proofs, Release, Apps, Storage, Certificate,
+        Finality, Proofs, Release, Apps, Storage, Certificate, Audit,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -69,6 +69,8 @@ static class HealthModel
             yield return Warning(Apps, problem, "check this machine's free memory and disk space; " + SeeLog);
         else if (facts.ProcessProblem is { } failing)
             yield return Warning(Apps, failing, "see `quil app ps` and `quil app logs` of that app");
+        if (facts.AuditProblem is { } unwritten)
+            yield return Warning(Audit, unwritten, "check the disk space and the other members; " + SeeLog);
         var (accepted, missed) = facts.RecentProofs;
         // With many members or long slots, a node has only a few turns in the window.
         if (missed >= Math.Min(MissedProofsMin, ProofWindow / facts.ProofInterval / 2) && missed > accepted)

@@ -19,6 +19,7 @@ record AdminRoute
     {
         var words = line.Split(' ');
         (Method, Path, Summary, _json) = (words[0], words[1][0] == '/' ? words[1] : Prefix + words[1], summary, json);
+        IsDataAccess = Method is "GET" or "HEAD";
     }
 
     public string Method { get; }
@@ -34,6 +35,10 @@ record AdminRoute
     public string Commands { get; init; } = "";
 
     public AdminRight Right { get; init; } = AdminRight.Admin;
+
+    /// <summary>It reads, or handles users' data, so the audit log does not record it as a change. This is the default
+    /// for GET, which an administrator's exports override.</summary>
+    public bool IsDataAccess { get; init; }
 
     public RouteParameter[] Parameters { get; init; } = [];
 

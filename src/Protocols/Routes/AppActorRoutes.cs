@@ -18,7 +18,7 @@ static class AppActorRoutes
 
     public static readonly AdminRoute<AppActorStatePageView> Export = new(
         "GET apps/{app}/actors/state", "Export the state of actors", ActorDocumentJson.Default)
-    { Commands = "quil app actor show|export", Parameters = [AppRoutes.App, Class, Id, After] };
+    { Commands = "quil app actor show|export", Parameters = [AppRoutes.App, Class, Id, After], IsDataAccess = false };
 
     public static readonly AdminRoute<AppActorCountView> Import = new(
         "PUT apps/{app}/actors/state", "Import the state of actors", AppActorJson.Default)

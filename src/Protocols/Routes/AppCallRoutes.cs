@@ -15,7 +15,8 @@ static class AppCallRoutes
     public static readonly NumberParameter Limit = new("limit",
         "A page ends with the call that reaches this many lines.", Min: 1, Max: AppLogQuery.LimitMax, Default: 100);
 
-    public static readonly RouteParameter Path = new("path", "Sends an HTTP event with this path and query.");
+    public static readonly RouteParameter Path = new("path", "Sends an HTTP event with this path and query.")
+    { IsPrivate = true };
 
     public static readonly RouteParameter Method = new(
         "method", "The method of that event. Default: GET, or POST with a body.");
@@ -35,9 +36,10 @@ static class AppCallRoutes
         IsLongRunning = true,
         Remark = "Without these parameters the body is a JSON event, unless the app exports `fetch` but no "
             + "`handler`. A failed call also has status 200; see `outcome`.",
+        IsDataAccess = true,
     };
 
     public static readonly AdminRoute<AppVerificationView> Verify = new(
         "POST app-calls/{call}/verify", "Replay a call and compare it with its receipt", AppReceiptJson.Default)
-    { Commands = "quil app verify", Parameters = [CallId] };
+    { Commands = "quil app verify", Parameters = [CallId], IsDataAccess = true };
 }

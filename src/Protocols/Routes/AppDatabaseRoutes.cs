@@ -21,7 +21,13 @@ static class AppDatabaseRoutes
     { Commands = "quil app db show", Parameters = [AppRoutes.App] };
 
     public static readonly AdminRoute Export = new("GET apps/{app}/database/file", "Download a database")
-    { Commands = "quil app db export", Parameters = [AppRoutes.App, At], Produces = [FileType], IsLongRunning = true };
+    {
+        Commands = "quil app db export",
+        Parameters = [AppRoutes.App, At],
+        Produces = [FileType],
+        IsLongRunning = true,
+        IsDataAccess = false,
+    };
 
     public static readonly AdminRoute<AppDatabaseChangeView> Import = new(
         "PUT apps/{app}/database/file", "Replace a database, and restart its app", AppDatabaseJson.Default)

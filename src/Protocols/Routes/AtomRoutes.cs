@@ -24,5 +24,10 @@ static class AtomRoutes
     /// <summary>The body may be twice the query of the widest table that a node builds.</summary>
     public static readonly AdminRoute<byte[], byte[]> Exchange = new(
         "POST hypergraph/oblivious", "Exchange one oblivious lookup message", LookupJson.Default)
-    { Commands = "quil hg get --oblivious, quil hg member", RequestBytesMax = 96 << 10, IsLongRunning = true };
+    {
+        Commands = "quil hg get --oblivious, quil hg member",
+        RequestBytesMax = 96 << 10,
+        IsLongRunning = true,
+        IsDataAccess = true,
+    };
 }

@@ -9,7 +9,7 @@ static class ChatRoutes
     const int MessageBytesMax = 128 << 10;
 
     public static readonly RouteParameter Conversation = new("with", "The name, address or id of a node or group.")
-    { IsRequired = true };
+    { IsRequired = true, IsPrivate = true };
 
     public static readonly NumberParameter Limit = NumberParameter.Limit("limit", max: 500, absent: 50);
 
@@ -30,11 +30,16 @@ static class ChatRoutes
 
     public static readonly AdminRoute<ChatRequest, ChatLineView> Send = new(
         "POST chat/send", "Send a message", ChatJson.Default)
-    { Commands = "quil chat send", RequiredFields = ["with", "text"], RequestBytesMax = MessageBytesMax };
+    {
+        Commands = "quil chat send",
+        RequiredFields = ["with", "text"],
+        RequestBytesMax = MessageBytesMax,
+        IsDataAccess = true,
+    };
 
     public static readonly AdminRoute<ChatRequest, ConversationView> MarkRead = new(
         "POST chat/read", "Mark messages as read", ChatJson.Default)
-    { RequiredFields = ["with"], RequestBytesMax = MessageBytesMax };
+    { RequiredFields = ["with"], RequestBytesMax = MessageBytesMax, IsDataAccess = true };
 
     public static readonly AdminRoute<ChatRequest, ConversationView> Verify = new(
         "POST chat/verify", "Verify a peer by its safety number", ChatJson.Default)

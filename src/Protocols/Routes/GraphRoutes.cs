@@ -7,7 +7,8 @@ namespace QuilActors.Protocols.Routes;
 /// <summary>The routes for SPARQL and the graph store protocol.</summary>
 static class GraphRoutes
 {
-    public static readonly RouteParameter Query = new("query", "The query text.");
+    public static readonly RouteParameter Query = new("query", "The query text.")
+    { IsPrivate = true };
 
     public static readonly RouteParameter DefaultGraphUri = new(
         "default-graph-uri", "The graphs that form a query's default graph.")
@@ -75,6 +76,7 @@ static class GraphRoutes
         Accepts = ["application/sparql-query", "application/sparql-update", "application/x-www-form-urlencoded"],
         Produces = Results,
         Remark = "A form has the field `query` or `update`.",
+        IsDataAccess = true,
     };
 
     public static readonly AdminRoute<StoredView> Update = new(
@@ -86,6 +88,7 @@ static class GraphRoutes
         Accepts = ["application/sparql-update", "application/x-www-form-urlencoded"],
         IsLongRunning = true,
         Remark = "A form has the field `update`.",
+        IsDataAccess = true,
     };
 
     public static readonly AdminRoute Export = new("GET graphs", "Export one graph, or all if none is selected")
@@ -107,6 +110,7 @@ static class GraphRoutes
         Accepts = Rdf,
         Statuses = [200, 201],
         IsLongRunning = true,
+        IsDataAccess = true,
     };
 
     public static readonly AdminRoute<StoredView> Put = new(
@@ -116,11 +120,12 @@ static class GraphRoutes
         Parameters = [Graph, DefaultGraph, Timeout, BaseIri, Document],
         Accepts = Rdf,
         Statuses = [200, 201],
+        IsDataAccess = true,
     };
 
     public static readonly AdminRoute<StoredView> Delete = new(
         "DELETE graphs", "Delete the selected graph", GraphJson.Default)
-    { Right = AdminRight.AccessKey, Parameters = [Graph, DefaultGraph, Timeout] };
+    { Right = AdminRight.AccessKey, Parameters = [Graph, DefaultGraph, Timeout], IsDataAccess = true };
 
     public static readonly AdminRoute Exchange = new(
         "POST graphs/oblivious", "Exchange one message of an oblivious read")
@@ -130,6 +135,7 @@ static class GraphRoutes
         Parameters = [LookupGraph, Store],
         Accepts = ["application/octet-stream"],
         Produces = ["application/octet-stream"],
+        IsDataAccess = true,
     };
 
     public static AdminRoute ExchangeIn(LookupScope scope)

@@ -35,7 +35,7 @@ static class JournalRoutes
 
     public static readonly LinesRoute<JournalRecord> Export = new(
         "GET journal/export", "Export events and snapshots", AdminJson.Default)
-    { Commands = "quil journal export", Parameters = [OnlyId] };
+    { Commands = "quil journal export", Parameters = [OnlyId], IsDataAccess = false };
 
     public static readonly AdminRoute<ImportedView> Import = new(
         "POST journal/import", "Import an export", AdminJson.Default)

@@ -54,10 +54,16 @@ static class ObjectRoutes
         Accepts = ["*/*"],
         Statuses = [201],
         IsLongRunning = true,
+        IsDataAccess = true,
     };
 
     public static readonly AdminRoute Delete = new("DELETE object", "Delete an object or one version")
-    { Commands = "quil fs rm", Parameters = [Bucket, Key, Version, .. Conditions], Statuses = [204] };
+    {
+        Commands = "quil fs rm",
+        Parameters = [Bucket, Key, Version, .. Conditions],
+        Statuses = [204],
+        IsDataAccess = true,
+    };
 
     public static readonly AdminRoute<ObjectStatView> GetByPath = new(
         "GET objects/{**target}", "Download or describe an object", AdminJson.Default)
@@ -69,11 +75,17 @@ static class ObjectRoutes
 
     public static readonly AdminRoute<ObjectView> PutByPath = new(
         "PUT objects/{**target}", "Upload an object", AdminJson.Default)
-    { Commands = "quil fs cp", Parameters = [Target, .. Conditions], Accepts = ["*/*"], Statuses = [201] };
+    {
+        Commands = "quil fs cp",
+        Parameters = [Target, .. Conditions],
+        Accepts = ["*/*"],
+        Statuses = [201],
+        IsDataAccess = true,
+    };
 
     public static readonly AdminRoute DeleteByPath = new(
         "DELETE objects/{**target}", "Delete an object or one version")
-    { Commands = "quil fs rm", Parameters = [Target, Version, .. Conditions], Statuses = [204] };
+    { Commands = "quil fs rm", Parameters = [Target, Version, .. Conditions], Statuses = [204], IsDataAccess = true };
 
     static RouteParameter Header(string name, string description) => new(name, description) { IsHeader = true };
 }

@@ -15,6 +15,9 @@ record RouteParameter(string Name, string Description)
 
     public bool IsHeader { get; init; }
 
+    /// <summary>The value may hold users' data or a secret, so the audit log leaves it out.</summary>
+    public bool IsPrivate { get; init; }
+
     public RouteParameter Required() => this with { IsRequired = true };
 }
 

@@ -94,6 +94,14 @@ public sealed class SimJournal : IJournal
     public IReadOnlyList<JournalRow> RowsNow(string id)
         => _streams.TryGetValue(id, out var stream) ? [.. stream.Rows.Values] : [];
 
+    /// <summary>Changes the rows of a stream, as someone with access to the database would.</summary>
+    internal void Tamper(string id, Action<SortedList<long, JournalRow>> change)
+    {
+        var stream = _streams[id];
+        change(stream.Rows);
+        stream.Highest = stream.Acknowledged = stream.Rows.Keys.LastOrDefault();
+    }
+
     /// <summary>How many events each stream has, without touching the disk.</summary>
     internal IEnumerable<(string Id, int Events)> EventsNow
         => _streams.Select(stream => (stream.Key, stream.Value.Rows.Count));

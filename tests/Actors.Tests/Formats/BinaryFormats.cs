@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
@@ -24,6 +26,7 @@ static class BinaryFormats
 {
     static readonly byte[] ClusterKey = SHA256.HashData("cluster"u8);
     static readonly RecoveryCipher Cipher = new(ClusterKey, length => new byte[length]);
+    static readonly AuditCipher Audit = new(ClusterKey, new(Bytes32.Zero, AuditKinds.Change));
     static readonly PieceMask Mask = new(ClusterKey, new Bytes32(SHA256.HashData("stripe"u8)));
     static readonly ErasureCode Code = new(2, 4);
 
@@ -37,6 +40,10 @@ static class BinaryFormats
         ["atom.part"] = Of(bytes => PartBody.Read(bytes), body => body.ToArray()),
         ["atom.plan"] = Of(bytes => PlanBody.Read(bytes), body => body.ToArray()),
         ["atom.upload"] = Of(bytes => UploadBody.Read(bytes), body => body.ToArray()),
+        ["atom.quota"] = OfFields(StorageQuota.Read, quota => quota.Write),
+        ["audit.anchor"] = OfFields(AuditAnchor.Read, anchor => anchor.Write),
+        ["audit.batch"] = Of(bytes => Audit.Decrypt(new(2, bytes))?.Batch,
+            batch => Audit.Encrypt(batch, length => new byte[length]).Row.Box),
         ["catalog.amendment"] = OfFields(AmendmentIntent.Read, intent => intent.Write),
         ["catalog.fence"] = OfFields(AccountFence.Read, fence => fence.Write),
         ["catalog.holder"] = OfFields(HolderRecord.Read, holder => holder.Write),

@@ -254,7 +254,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
             ["-c", "! grep -rlF -e canary -e \"$0\" \"$1\" >&2", $"{key["secretAccessKey"]}", network.Home]);
     }
 
-    static string Script(string name) => Path.GetFullPath($"../../../Os/{name}", AppContext.BaseDirectory);
+    internal static string Script(string name) => Path.GetFullPath($"../../../Os/{name}", AppContext.BaseDirectory);
 
     async Task<string> Quil(string line, int expected = ExitCode.Ok)
     {

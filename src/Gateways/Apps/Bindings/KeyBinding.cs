@@ -60,6 +60,6 @@ sealed class KeyBinding(ServicesClient services)
         Signer user, string action, AppBinding binding, JsonObject input, CancellationToken cancel)
     {
         input["KeyId"] = BindingTargets.KeyId(binding.Target);
-        return Input.Parse(await services.RunAsync(user, "kms", action, "", Answer.Utf8(input.Tidy()), cancel));
+        return Input.Parse(await services.RunKeyStepAsync(user, action, Answer.Utf8(input.Tidy()), cancel));
     }
 }

@@ -8,10 +8,15 @@ namespace QuilActors.Protocols.Services.Mqtt;
 /// <summary>What the policies of one user allow in MQTT. The hubs and the leader apply the same rules.</summary>
 sealed class ClientRights(Account account, Requester requester, string clientId)
 {
+    public const string Connect = "iot:Connect";
+
     const string Publish = "iot:Publish", RetainPublish = "iot:RetainPublish", Receive = "iot:Receive";
     const string Subscribe = "iot:Subscribe";
 
     readonly RequestKeys _keys = RequestKeys.None.With("iot:ClientId", clientId);
+
+    /// <summary>Is told the action, the name and the outcome of each decision on a client's request.</summary>
+    public Action<string, string, bool>? Decided { get; init; }
 
     public bool UsesTime { get; } = requester.UsesTime;
 
@@ -20,7 +25,7 @@ sealed class ClientRights(Account account, Requester requester, string clientId)
     /// <summary>Holds only for policies without conditions and NotResource, as all are below chain level 3.</summary>
     public bool IsDeniedAllTopics => requester.Decide(Receive, account.Arn("iot", "topic/")).Ruling == Ruling.Deny;
 
-    public bool MayConnect => Allows("iot:Connect", "client/", clientId);
+    public bool MayConnect => Report(Connect, clientId, Allows(Connect, "client/", clientId));
 
     /// <summary>Adds two rules to the policy engine: the right to publish includes retaining unless that is denied, and
     /// a Deny of a filter also covers its shared subscriptions.</summary>
@@ -38,10 +43,16 @@ sealed class ClientRights(Account account, Requester requester, string clientId)
 
     public bool MayReceive(string topic) => Allows(Receive, "topic/", topic);
 
-    public bool MayPublish(Publication message) => !Topics.IsReserved(message.Topic)
-        && Allows(message.Retain ? RetainPublish : Publish, "topic/", message.Topic);
+    public bool MayPublish(Publication message) => Report(Publish, message.Topic, !Topics.IsReserved(message.Topic)
+        && Allows(message.Retain ? RetainPublish : Publish, "topic/", message.Topic));
 
-    public bool MaySubscribe(string filter) => Allows(Subscribe, "topicfilter/", filter);
+    public bool MaySubscribe(string filter) => Report(Subscribe, filter, Allows(Subscribe, "topicfilter/", filter));
+
+    bool Report(string action, string name, bool isAllowed)
+    {
+        Decided?.Invoke(action, name, isAllowed);
+        return isAllowed;
+    }
 
     bool Allows(string action, string kind, string name)
         => requester.IsRoot || Decide(requester, action, account.Arn("iot", kind + name), _keys).IsAllowed;

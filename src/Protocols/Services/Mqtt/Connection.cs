@@ -65,6 +65,8 @@ sealed class Connection
     /// <summary>The <see cref="Receipt.Access"/> that the hub knew when it last asked for the key.</summary>
     public long CheckedAt { get; set; }
 
+    IAuditedLine? Audit => _line as IAuditedLine;
+
     RequestContext? OriginOf(Signer? signer) => (_line as IHasOrigin)?.Origin?.IssuedAt(signer?.Issued);
 
     bool WaitsForTable => _stage is Stage.Authenticating or Stage.AwaitingSession || _orders >= OrdersMax
@@ -153,7 +155,8 @@ sealed class Connection
         {
             Clock = () => _hub.Now?.UnixMilliseconds,
         },
-        _clientId);
+        _clientId)
+    { Decided = (action, name, isAllowed) => Audit?.Record(signer?.User, KeyId, action, name, isAllowed) };
 
     void OnFault()
     {
@@ -240,7 +243,10 @@ sealed class Connection
     {
         if (signer is null
             || !CryptographicOperations.FixedTimeEquals(connect.Password, Encoding.UTF8.GetBytes(signer.Secret)))
+        {
+            Audit?.Record(null, connect.Username, ClientRights.Connect, connect.ClientId, isAllowed: false);
             End(Reason.BadPassword);
+        }
         else if (_stage == Stage.Authenticating)
             OpenSession(connect, signer);
     }

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
@@ -18,7 +19,8 @@ sealed record AccountAtoms(ShardPlacement Placement, IReadOnlyList<AtomMap> Shar
     /// than to the account's contents.</summary>
     public static bool IsBookkeeping(AtomHistory atom)
         => atom.Content?.TypeIri is Vocabulary.Stripe or Vocabulary.Pin or WriteIntent.Type or CardAtoms.Type
-            or UploadAtoms.UploadType or UploadAtoms.PartType or UploadAtoms.PlanType or Vocabulary.Amendment;
+            or UploadAtoms.UploadType or UploadAtoms.PartType or UploadAtoms.PlanType or Vocabulary.Amendment
+            or AuditAnchor.Type;
 
     /// <summary>The File that an atom is, or is a part of.</summary>
     public static AtomKey? FileOf(AtomContent content) => content.TypeIri switch

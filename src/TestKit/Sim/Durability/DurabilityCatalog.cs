@@ -31,6 +31,8 @@ static class DurabilityCatalog
         ("retained", (run, settings) => new RecordWorkloads(Cluster.Of(run)).AddRetained(settings)),
         ("mqtt-session", (run, settings) => new MqttSessionWorkload(Cluster.Of(run)).Add(settings)),
         ("roles", (run, settings) => new RecordWorkloads(Cluster.Of(run)).AddRoles(settings)),
+        (AuditWorkload.Kind, (run, settings)
+            => new AuditWorkload(Cluster.Of(run), IncidentsOf(run), run.Part<HouseNetwork>()).Add(settings)),
         ("graph-transfers", (run, settings) => Graphs(run).AddTransfers(settings)),
         ("seats", (run, settings) => Graphs(run).AddSeats(settings)),
         (Chat, (run, settings) => new ChatWorkload(Cluster.Of(run), IncidentsOf(run)).Add(settings)),
@@ -71,6 +73,7 @@ static class DurabilityCatalog
     static readonly string[] HistoryCheckNames =
     [
         ObjectClient.Survive, ObjectClient.Intact, ObjectClient.WritesLinearizable, ObjectClient.ReadsLinearizable,
+        AuditWorkload.Holds,
         ObjectWorkloads.OneWinner, ServiceWorkloads.InOrder, ServiceWorkloads.KeysSurvive, ServiceWorkloads.TokensRise,
         ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder, RecordWorkloads.Survive,
         GraphWorkloads.SumKept, GraphWorkloads.BookedOnce, GraphWorkloads.Survive,
@@ -95,6 +98,7 @@ static class DurabilityCatalog
         DatabaseWorkload.SegmentStored, DatabaseWorkload.SnapshotStored,
         GraphWorkloads.Transferred, GraphWorkloads.Booked, GraphWorkloads.Refused, GraphClient.Retried,
         GraphClient.Overlaid,
+        AuditWorkload.Expired, AuditWorkload.LossReported,
         SimLsmStore.Flushed, SimLsmStore.Merged, SimLsmStore.Reopened,
         Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
         Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
@@ -135,6 +139,7 @@ static class DurabilityCatalog
             : settings with
             {
                 HasServices = true,
+                Audit = run.Scenario.Workload.Any(one => one.Kind == AuditWorkload.Kind) ? AuditWorkload.Small : null,
                 Holders = MarketFaults.AreIn(run.Scenario) ? 0 : settings.Holders,
                 Talks = run.Scenario.Workload.Any(workload => workload.Kind == Chat),
                 Apps = run.Scenario.Workload.Any(one => one.Kind is AppActors or Triggers or Jobs

@@ -197,6 +197,7 @@ public sealed class HouseNetwork
             GarbageGrace = TimeSpan.FromSeconds(30),
             Keep = _settings.Keep,
             Mix = _settings.Mix,
+            Audit = _settings.Audit,
             Storage = _settings.Storage,
             HasServices = _settings.HasServices,
             Apps = _settings.Apps?.PortsOf(context, () => ((HouseView)context.Node.View!).Actors.Files),

@@ -1,4 +1,5 @@
 using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Stripes;
@@ -68,6 +69,9 @@ public sealed record HouseSettings
 
     /// <summary>Whether nodes have queues, keys and the other services.</summary>
     internal bool HasServices { get; init; }
+
+    /// <summary>Null for nodes without an audit log.</summary>
+    internal AuditSettings? Audit { get; init; }
 
     /// <summary>The code of apps, which need <see cref="HasServices"/>; null for nodes that run none.</summary>
     internal SimApps? Apps { get; init; }

@@ -1,0 +1,54 @@
+using System.Text.Json;
+using Akka.Actor;
+using QuilActors.Actors.Apps;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Protocols.Audit;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
+
+namespace QuilActors.Actors.Audit;
+
+/// <summary>Both ends of the protocol by which members read each other's logs. Messages are sealed with the cluster
+/// key. Thread-safe.</summary>
+/// <param name="logs">This node's logs, by kind.</param>
+sealed class AuditPeers(ServicesSettings node, IReadOnlyDictionary<string, IActorRef> logs)
+{
+    readonly AppMembers _members = new(node);
+
+    public async Task<AppMember[]> MembersAsync() => [.. (await _members.FetchAsync())
+        .Where(one => one.IsCurrent || one.Key == _members.Self).OrderBy(one => one.Name, StringComparer.Ordinal)];
+
+    /// <exception cref="IOException">The member refused, or cannot be reached.</exception>
+    /// <exception cref="AskTimeoutException">This node is too busy.</exception>
+    public async Task<AuditResponse> AskAsync(AppMember member, AuditRequest request)
+    {
+        if (member.Key == _members.Self)
+            return await AskOwnAsync(request);
+        var peer = PeerId.FromEd25519(member.Key.ToArray());
+        var send = new SendRequest(peer, AuditRequest.ProtocolId, Seal(request), Deadlines.Sync);
+        return member.IsConnected && await node.Net.Ask<object>(send, Deadlines.Shards) is ResponseReceived response
+            && node.Account.Unwrap(response.Payload.Span, peer) is { } plain
+                ? JsonSerializer.Deserialize(plain, AuditPeerJson.Default.AuditResponse)!
+                : throw new IOException($"{member.Name} did not answer");
+    }
+
+    /// <returns>The message for the request's sender.</returns>
+    public async Task<object> ServeAsync(RequestReceived received)
+    {
+        if (node.Account.Unwrap(received.Payload.Span, received.From) is not { } plain
+            || !(await MembersAsync()).Any(member => member.Key == received.From.Ed25519Key()))
+            return new RefuseRequest("not a valid request of a member");
+        return new SendResponse(
+            Seal(await AskOwnAsync(JsonSerializer.Deserialize(plain, AuditPeerJson.Default.AuditRequest)!)));
+    }
+
+    async Task<AuditResponse> AskOwnAsync(AuditRequest request)
+    {
+        var answer = await logs[request.Kind].Ask<object>(request, Deadlines.Sync);
+        return answer as AuditResponse ?? throw new IOException(((AuditFailed)answer).Reason);
+    }
+
+    byte[] Seal<T>(T message) => node.Account.Wrap(
+        AuditPeerJson.Default.Encode(message), node.Ports.Identity.PeerId, node.Ports.RandomBytes.Invoke);
+}

@@ -1,0 +1,50 @@
+using System.Globalization;
+using Akka.Actor;
+using QuilActors.Actors.Audit;
+using QuilActors.Actors.Contracts;
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Audit;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Routes that search and verify the audit log.</summary>
+sealed class AuditEndpoints(AdminContext context) : ICommandPalette
+{
+    static readonly TimeSpan AnswerMax = TimeSpan.FromHours(1);
+
+    public string Name => "audit";
+
+    public IReadOnlyList<AdminHandler> Handlers =>
+    [
+        AuditRoutes.Search.Handle(SearchAsync),
+        AuditRoutes.Verify.Handle(async http => new ItemList<AuditCheckView>(
+            await AskAsync<AuditCheckView[]>(http, new VerifyAudit(TimeOf(http, AuditRoutes.Since))))),
+    ];
+
+    static Instant? TimeOf(HttpContext http, RouteParameter parameter)
+        => http.OptionalText(parameter) is not { } text ? null
+            : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+                ? new Instant(time.UtcTicks)
+                : throw AdminException.BadRequest($"{parameter.Name} must be a time like 2026-03-01T12:00:00Z");
+
+    Task<AuditPageView> SearchAsync(HttpContext http)
+    {
+        var kind = http.OptionalText(AuditRoutes.Kind);
+        if (kind is not null && !AuditKinds.All.Contains(kind))
+            throw AdminException.BadRequest($"kind must be one of {string.Join(", ", AuditKinds.All)}");
+        var filter = new AuditFilter(
+            http.Text(AuditRoutes.Principal), http.Text(AuditRoutes.Action), http.Text(AuditRoutes.Resource),
+            http.Text(AuditRoutes.Source), TimeOf(http, AuditRoutes.Since), TimeOf(http, AuditRoutes.Until));
+        return AskAsync<AuditPageView>(
+            http, new SearchAudit(kind is null ? AuditKinds.All : [kind], filter, (int)http.Number(AuditRoutes.Limit)));
+    }
+
+    Task<T> AskAsync<T>(HttpContext http, object request)
+        => context.Actors.Audit is { } trail && LevelStatus.Of(context.System).Level >= ChainLevel.Safety
+            ? trail.Actor.Ask<T>(request, AnswerMax, http.RequestAborted)
+            : throw new AdminException(
+                409, AdminErrors.Conflict, TableTransaction.LevelTooLow(ChainLevel.Safety, "the audit log").Message);
+}
