@@ -33,7 +33,7 @@ sealed class MachineProcesses : IAsyncDisposable
         Settings =
         [
             $"quil.journal.postgres.host={Server.Folder}", $"quil.journal.postgres.user={PostgresServer.User}",
-            "quil.journal.postgres.database=postgres",
+            "quil.journal.postgres.database=postgres", "quil.apps.processes=on",
         ];
         All = [.. Layout.Machines(count, shareHost: true).Select((one, i) => new ChildNode(
             one, allowWrite: true, i < count - workers ? Settings : [.. Settings, "quil.cluster.roles=[worker]"]))];
@@ -43,7 +43,7 @@ sealed class MachineProcesses : IAsyncDisposable
 
     public DevnetLayout Layout { get; }
 
-    /// <summary>The database settings, which the configuration files omit.</summary>
+    /// <summary>The settings that the configuration files omit.</summary>
     public string[] Settings { get; }
 
     public IReadOnlyList<ChildNode> All { get; }
