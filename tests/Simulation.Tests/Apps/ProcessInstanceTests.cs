@@ -120,6 +120,21 @@ public sealed class ProcessInstanceTests : ProcessTest
     }
 
     [Fact]
+    public void Only_an_exclusive_command_reaches_the_database_of_an_app_that_cannot_start()
+    {
+        RollOut(Deploy(Web with { HasDatabase = true }));
+        var (web, client) = (Find("serve"), Runtime.Processes);
+        Processes.Programs["serve"] = Processes.Programs["fail"];
+        World.After(TimeSpan.Zero, () => web.Exit(1));
+
+        Assert.Matches("use --exclusive", Migrate(isExclusive: false).Message);
+        Assert.True(Migrate(isExclusive: true).IsSuccess);
+
+        ProcessExit Migrate(bool isExclusive) => Net.Await(
+            () => client.RunAsync(App, ["migrate"], isExclusive, new(Stream.Null, Stream.Null, Stream.Null), default));
+    }
+
+    [Fact]
     public void An_exclusive_command_whose_client_is_lost_gives_way_to_the_app()
     {
         RollOut(Deploy(Web));

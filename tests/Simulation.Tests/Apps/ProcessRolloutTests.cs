@@ -61,6 +61,19 @@ public sealed class ProcessRolloutTests : ProcessTest
     }
 
     [Fact]
+    public void A_version_that_exits_just_after_it_listens_does_not_go_live()
+    {
+        RollOut(Deploy(Web));
+        Processes.Programs["preforking"] = process =>
+        {
+            World.After(TimeSpan.FromSeconds(1), () => process.Exit(3));
+            return process.ServeAsync(Task.FromResult);
+        };
+
+        Assert.Equal("Exited: web.1 exited with code 3", Finish(Begin(Deploy(Web with { Web = "preforking" }))).Error);
+    }
+
+    [Fact]
     public void Members_without_the_runtime_or_the_memory_decline()
     {
         InstalledRuntime[] node = [new(InstalledRuntime.Node, "22.1.0", [])];

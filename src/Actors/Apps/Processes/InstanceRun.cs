@@ -12,8 +12,8 @@ sealed class InstanceRun(
     static readonly TimeSpan PortPollMin = TimeSpan.FromMilliseconds(5), RetryPause = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan IdlePoll = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A worker has no port, so it is ready once it has run for this long.</summary>
-    static readonly TimeSpan WorkerWarmUp = TimeSpan.FromSeconds(2);
+    /// <summary>Without a health check, a process must run for this long to show that it works.</summary>
+    static readonly TimeSpan Probation = TimeSpan.FromSeconds(2);
 
     readonly AppProcess _settings = app.Manifest.Process!;
     readonly ChangeSignal _changes = instance.App.Changes;
@@ -25,7 +25,8 @@ sealed class InstanceRun(
 
     public async Task RunAsync(bool runsRelease, Func<Task<IDatabaseSession>> startDatabase)
     {
-        await UntilAsync(database.TryTakeSlot);
+        if (!await UntilAsync(database.TryTakeSlot, instance.Assigned.IsOneOff ? ProcessRules.StartMax : null))
+            throw new Refusal(Refusal.Unavailable, "no web instance has opened the database; use --exclusive");
         instance.Enter(runsRelease ? InstanceState.Releasing : InstanceState.Starting);
         await database.OpenAsync(startDatabase);
         try
@@ -70,13 +71,13 @@ sealed class InstanceRun(
     {
         var (began, isWeb) = (Now, instance.Assigned.IsWeb);
         var link = await StartAsync(instance.Name, InstanceSpecs.CommandOf(_settings, instance.Assigned.Type));
-        await (isWeb ? AwaitCheckAsync(link, path: null) : PauseAsync(WorkerWarmUp));
+        await (isWeb ? AwaitCheckAsync(link, path: null, began) : PauseAsync(Probation));
         // A candidate's changes must stay out of the log until the switch.
         var isLive = IsLive();
         if (isLive)
             await database.AttachAsync();
         if (isWeb && _settings.Health is { } health)
-            await AwaitCheckAsync(link, health);
+            await AwaitCheckAsync(link, health, began);
         Log(instance.Name, $"version {app.Version} is ready after {(Now - began).TotalSeconds:0.0} s");
         instance.Enter(InstanceState.Ready);
         if (!isLive)
@@ -112,9 +113,8 @@ sealed class InstanceRun(
     }
 
     /// <param name="path">Null to wait only for the port.</param>
-    async Task AwaitCheckAsync(IInstanceLink link, string? path)
+    async Task AwaitCheckAsync(IInstanceLink link, string? path, TimeSpan began)
     {
-        var began = Now;
         while (await link.ProbeAsync(path, Background.Stopping) is { } problem)
         {
             // Polling adds at most a few percent to the time that a start takes.
@@ -133,6 +133,9 @@ sealed class InstanceRun(
     async Task SwitchAsync()
     {
         var call = ProcessCalls.Switch(instance.Caller, await database.StageAsync());
+        // Servers such as Gunicorn listen before they load the app, and exit if that fails.
+        if (_settings.Health is null && instance.Plan?.Live is { } live && live.Version != app.Version)
+            await PauseAsync(Probation);
         while (true)
         {
             await WhileRunningAsync(

@@ -35,12 +35,17 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     /// <summary>Makes the call wait for a rollout or exclusive command, and refuses it if that takes long.</summary>
     public void RequireSettled()
     {
-        if (Plan.Rollout is null && !Plan.Instances.Exists(one => one.IsExclusive))
-            return;
+        if (Plan.Rollout is { } rollout)
+            throw Busy($"rolling out version {rollout.Generation.Version}");
+        if (Plan.Instances.Exists(one => one.IsExclusive))
+            throw Busy("running an exclusive command");
+    }
+
+    /// <summary>A refusal that is sent only if the call, repeated for a while, keeps meeting it.</summary>
+    public Refusal Busy(string what)
+    {
         tx.Waits = (Topic + "/turn", TurnWaitMax);
-        var what = Plan.Rollout is { } rollout ? $"rolling out version {rollout.Generation.Version}"
-            : "running an exclusive command";
-        throw new Refusal(AppCalls.Conflict,
+        return new Refusal(AppCalls.Conflict,
             $"'{App.Name}' is still {what}; wait for that, or end it with `quil app disable {App.Name}`");
     }
 

@@ -121,7 +121,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
             $"no version of '{App.Name}' has started yet; see `quil app logs {App.Name}`, and deploy again");
         var taken = Plan.Instances.Where(one => one.IsOneOff).Select(one => one.Number).ToList();
         if (taken.Count >= (_request.IsExclusive ? 1 : ProcessRules.OneOffsMax))
-            throw new Refusal(AppCalls.Conflict, $"other commands must end first; see `quil app ps {App.Name}`");
+            throw Rollouts.Busy("running other commands");
         var number = Enumerable.Range(1, ProcessRules.OneOffsMax).Except(taken).First();
         var instance = new AppInstance(tx.NextNumber(), live, AppProcess.RunType, number)
         {
