@@ -73,9 +73,9 @@ public sealed class DatabaseToolTests(RunningNetwork network)
         var other = network.Layout.Nodes[((await app.WebNodesAsync())[0] + 1) % 3].Name;
         string[] shell = ["app", "db", "shell", app.Name, "--node", other];
 
-        var dump = string.Concat(Enumerable.Range(0, 20_000).Select(n => $"insert into t values ('{n};\n.quit');\n"));
-        var piped = await network.RunAsync(
-            $"begin; create table t (a);\n{dump}commit;\n-- done\n.tables\nselect count(*) n from t", shell);
+        var dump = string.Concat(Enumerable.Range(0, 20_000).Select(n => $"insert into t values ('{n};\r\n.quit');\n"));
+        var piped = await network.RunAsync($"begin; create table t (a);\n{dump}commit;\n-- done\n.tables\r\n"
+            + "select count(*) n from t where instr(a, char(13))", shell);
         Assert.Equal((ExitCode.Ok, "name\nnotes\nt\nn\n20000\n"), (piped.Exit, piped.Output));
         const string Values = "vacuum; select 9007199254740993 a, null a, x'00ff' b, 'ä' c";
         Assert.Equal("""{"a":9007199254740993,"a:1":null,"b":{"base64":"AP8="},"c":"ä"}""",

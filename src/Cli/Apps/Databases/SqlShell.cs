@@ -16,6 +16,7 @@ sealed class SqlShell(CliContext context, ParseResult parsed, SqlClient client)
     static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(50);
 
     readonly SqlPrinter _printer = new(context, context.Printer(parsed));
+    readonly VerbatimLines _lines = new(context.Input);
     readonly StringBuilder _batch = new(), _statement = new();
     long _changes;
 
@@ -54,7 +55,7 @@ sealed class SqlShell(CliContext context, ParseResult parsed, SqlClient client)
             await context.Error.WriteAsync($"{prompt}> ");
             try
             {
-                if (!Add(await ReadLineAsync(cancel)))
+                if (!Add(await _lines.ReadAsync(cancel)))
                     break;
                 if (_batch.Length == 0)
                     continue;
@@ -85,17 +86,13 @@ sealed class SqlShell(CliContext context, ParseResult parsed, SqlClient client)
         Task<string?> line;
         do
         {
-            line = ReadLineAsync(cancel);
+            line = _lines.ReadAsync(cancel);
             if (_batch.Length >= BatchChars || (_batch.Length > 0 && !line.IsCompleted
                 && await Task.WhenAny(line, Task.Delay(BatchDelay, cancel)) != line))
                 await SendAsync(isLast: false, cancel);
         }
         while (Add(await line));
     }
-
-    /// <summary>A read of the console ignores cancellation.</summary>
-    Task<string?> ReadLineAsync(CancellationToken cancel)
-        => context.Input.ReadLineAsync(cancel).AsTask().WaitAsync(cancel);
 
     /// <returns>False at the end of the input.</returns>
     bool Add(string? line)
