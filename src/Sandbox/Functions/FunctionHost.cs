@@ -5,7 +5,7 @@ sealed class FunctionHost(IProcessSandbox sandbox, IInstanceLinks links, IAppArc
     : IFunctionHost
 {
     const string TaskRoot = "/var/task", RuntimeRoot = "/var/runtime";
-    const long TempBytesMax = 512 << 20;
+    const long TempBytesMax = 512 << 20, NodeOverheadMebibytes = 56;
 
     static readonly Dictionary<FunctionEngine, Interpreter> Interpreters = new()
     {
@@ -67,9 +67,17 @@ sealed class FunctionHost(IProcessSandbox sandbox, IInstanceLinks links, IAppArc
         };
         return Interpreters.GetValueOrDefault(manifest.Function.Engine!.Value) is not { } interpreter ? spec : spec with
         {
-            Command = [interpreter.Program, interpreter.Path, manifest.Main!],
+            Command = [interpreter.Program, .. OptionsOf(manifest), interpreter.Path, manifest.Main!],
             Files = new Dictionary<string, byte[]> { [interpreter.Path] = interpreter.ReadBootstrap() },
         };
+    }
+
+    /// <summary>V8 would size its heap by the machine, and pass the limit before it collects garbage.</summary>
+    static string[] OptionsOf(AppManifest manifest)
+    {
+        var mebibytes = manifest.Limits.MemoryBytes >> 20;
+        return manifest.Function!.Engine != FunctionEngine.Node ? []
+            : [$"--max-old-space-size={mebibytes - NodeOverheadMebibytes}", $"--max-semi-space-size={mebibytes / 32}"];
     }
 
     /// <returns>Null for a native program, which needs none.</returns>

@@ -117,6 +117,8 @@ def node():
         "new Promise(() => {})": "Runtime.NodeJsExit", "setTimeout(() => null.x)": "TypeError",
         "Promise.reject(1); Promise.resolve()": "Runtime.UnhandledPromiseRejection"})
     assert [invoke(name, "setTimeout(callback, 1, null, calls)") for _ in range(3)] == [1, 2, 3]
+    garbage = "for (let end = Date.now() + 1500; Date.now() < end;) kept = new Array(1e6).fill(0.5); kept.length"
+    assert invoke(name, garbage) == 1e6
     assert invoke(name, repr("ä" * 500_000)) == "ä" * 500_000
     assert invoke(name, "setInterval(() => {}, 99); context.callbackWaitsForEmptyEventLoop = 0; callback(null, 7)") == 7
     api.update_function_configuration(FunctionName=name, Handler="main.nested.run")
@@ -132,7 +134,7 @@ def engines():
     iam.put_user_policy(UserName=unique, PolicyName="p", PolicyDocument=policy(Action="lambda:*", Resource="*"))
     user = client("lambda", key=iam.create_access_key(UserName=unique)["AccessKey"])
     name = create("nodejs22.x", {"main.js": "exports.run = async () => require('os').EOL"}, user)
-    assert "QUIL_ENGINE=node" in invoke(name, "", fails=True, LogType="Tail")
+    assert "QUIL_ENGINE=node" in invoke(name, "", fails=True)["hint"]
     on_node = {"FunctionName": name, "Environment": {"Variables": {"QUIL_ENGINE": "node"}}}
     refused("administrators", user.update_function_configuration, **on_node)
     refused("administrators", create, "python3.12", {"main.py": PYTHON}, user)
@@ -182,9 +184,14 @@ def roles_and_triggers():
         "LambdaFunctionConfigurations": [{"LambdaFunctionArn": function, "Events": ["s3:ObjectCreated:*"]}]})
     s3.put_object(Bucket=unique, Key="uploaded", Body=b"")
     assert reported("uploaded")["eventSource"] == "aws:s3"
-    conf = f'bindings.OUT.queue = {unique}-out\ntriggers = [{{ schedule = "rate(2 seconds)" }}]'
+    s3.put_bucket_notification_configuration(Bucket=unique, NotificationConfiguration={})
+    conf = f'bindings.OUT.queue = {unique}-out\ntriggers = [{{ bucket = {unique} }}]'
     create("python3.12", {"main.py": REPORTER, "app.conf": conf})
-    assert reported("Scheduled Event")["source"] == "aws.scheduler"
+    for key in "abc":
+        s3.put_object(Bucket=unique, Key=key, Body=b"")
+    missing = set("abc")
+    while missing:
+        missing.discard(reported("aws:s3")["s3"]["object"]["key"])
 
 
 nodes = [client("lambda", endpoint) for endpoint in sys.argv[1:]]

@@ -16,10 +16,9 @@ sealed class FunctionRunner(ActorSystem system, IActorRef os, Account account, A
 
     readonly FunctionPool _pool = new(ports.Slots);
 
-    TimeSpan Now => system.Scheduler.MonotonicClock;
-
     public Task<GuestResult> RunAsync(GuestCall call, IGuestHost host)
-        => call.Function is { } function ? DeliverAsync(call, function) : ports.Runner.RunAsync(call, host);
+        => call.Function is not { } function ? ports.Runner.RunAsync(call, host)
+            : new FunctionEvents(account, call, sent => InvokeAsync(function, sent, call.Limits.Time)).DeliverAsync();
 
     public Task<LoadedProgram> LoadAsync(
         AppProgram program, IReadOnlyDictionary<string, byte[]>? files, CancellationToken cancel)
@@ -28,31 +27,15 @@ sealed class FunctionRunner(ActorSystem system, IActorRef os, Account account, A
     public Task<string> StripTypesAsync(string path, string source, CancellationToken cancel)
         => ports.Runner.StripTypesAsync(path, source, cancel);
 
-    /// <summary>The events of a batch share the time limit, because their messages are hidden only for that long.
-    /// </summary>
-    Task<GuestResult> DeliverAsync(GuestCall call, FunctionCall function)
+    async Task<GuestResult> InvokeAsync(FunctionCall call, ReadOnlyMemory<byte> payload, TimeSpan limit)
     {
-        TimeSpan? deadline = null;
-        return new FunctionEvents(account, call, payload => InvokeAsync(function, payload, TimeLeft)).DeliverAsync();
-
-        TimeSpan TimeLeft()
-        {
-            var now = Now;
-            deadline ??= now + call.Limits.Time;
-            return deadline > now ? deadline.Value - now : TimeSpan.Zero;
-        }
-    }
-
-    async Task<GuestResult> InvokeAsync(FunctionCall call, ReadOnlyMemory<byte> payload, Func<TimeSpan> timeLeft)
-    {
-        TimeSpan? limit = null;
         while (_pool.Take(call) is { } warm)
         {
-            if (await UseAsync(warm, call, payload, limit ??= timeLeft()) is { } result)
+            if (await UseAsync(warm, call, payload, limit) is { } result)
                 return result;
         }
         var (cold, failure) = await StartAsync(call);
-        return failure ?? await UseAsync(cold!, call, payload, limit ?? timeLeft())
+        return failure ?? await UseAsync(cold!, call, payload, limit)
             ?? FunctionResults.OfExit(await cold!.Process.Exited);
     }
 
@@ -62,7 +45,7 @@ sealed class FunctionRunner(ActorSystem system, IActorRef os, Account account, A
     {
         var result = await instance.Process.InvokeAsync(call, payload, limit);
         if (result is not null && !instance.Process.Exited.IsCompleted)
-            _pool.Return(instance, Now);
+            _pool.Return(instance, system.Scheduler.MonotonicClock);
         return result;
     }
 

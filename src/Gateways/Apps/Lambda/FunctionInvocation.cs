@@ -71,7 +71,7 @@ sealed class FunctionInvocation(AppsClient apps, FunctionStore store, LambdaRequ
         if (!call.IsOk)
             headers["x-amz-function-error"] = "Unhandled";
         await request.RespondAsync(StatusCodes.Status200OK,
-            call.IsOk || app.Manifest.IsProcessFunction ? call.Output.Body : Answer.Utf8(ErrorOf(call)));
+            call.IsOk || app.Manifest.IsProcessFunction ? call.Output.Body : Answer.Utf8(ErrorOf(app, call)));
     }
 
     byte[] ReadPayload()
@@ -91,9 +91,14 @@ sealed class FunctionInvocation(AppsClient apps, FunctionStore store, LambdaRequ
         }
     }
 
-    static JsonObject ErrorOf(AppCallResult call)
-        => (call.Outcome == CallOutcome.Exception ? ThrownBy(call.Output) : null)
+    static JsonObject ErrorOf(DeployedApp app, AppCallResult call)
+    {
+        var error = (call.Outcome == CallOutcome.Exception ? ThrownBy(call.Output) : null)
             ?? new() { ["errorType"] = $"{call.Outcome}", ["errorMessage"] = call.Detail };
+        if (CallRules.EngineHint(app.Manifest, call.Detail) is { } hint)
+            error["hint"] = hint;
+        return error;
+    }
 
     /// <returns>Null if the guest did not describe its exception properly.</returns>
     static JsonObject? ThrownBy(GuestMessage output)

@@ -37,6 +37,21 @@ public sealed class EventTriggerTests
     }
 
     [Fact]
+    public void The_process_of_a_function_gets_publications_one_by_one()
+    {
+        _world.Do(AppCalls.Deploy(new()
+        {
+            Name = Name,
+            Main = "main.py",
+            Triggers = [new(TriggerKind.Topic, "till")],
+            Function = new("python3.12", "main.run", "none", "", new("", "", 0)) { Engine = FunctionEngine.Python },
+        }));
+        _world.Publish("till", [(byte)'a']);
+        _world.Publish("till", [(byte)'b']);
+        Assert.Equal(("a:1", "b:1"), (_world.Handle(), _world.Handle()));
+    }
+
+    [Fact]
     public void A_schedule_keeps_its_slots_across_deploys_and_does_not_catch_up()
     {
         _world.Deploy(EveryMinute);

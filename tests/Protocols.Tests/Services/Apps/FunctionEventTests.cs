@@ -47,18 +47,18 @@ public sealed class FunctionEventTests
     public async Task A_malformed_result_is_no_success(string sent, string result)
         => Assert.Equal(CallOutcome.BadAnswer, (await DeliverAsync(sent, result)).Outcome);
 
-    [Fact]
-    public async Task Topic_messages_arrive_one_by_one_and_only_the_failed_one_is_retried()
+    [Theory]
+    [InlineData("""{"kind":"queue","messages":[{"body":"text"}]}""", "^\"text\"$")]
+    [InlineData("""{"kind":"queue","messages":[{"body":"[2]"}]}""", @"^\[2]$")]
+    [InlineData("""{"kind":"scheduled","id":"1","scheduledTime":60000}""", "Scheduled Event.*1970-01-01T00:01:00")]
+    public async Task The_event_of_a_topic_or_schedule_is_json(string sent, string payload)
     {
-        var result = await DeliverAsync(
-            """{"kind":"queue","messages":[{"id":"1","body":"text"},{"id":"2","body":"[2]"}]}""", null, "null");
+        await DeliverAsync(sent, "null");
 
-        Assert.Equal(["\"text\"", "[2]"], _payloads);
-        Assert.Equal(["1"], result.Output.ParseHead().Texts("retry"));
+        Assert.Matches(payload, Assert.Single(_payloads));
     }
 
-    /// <param name="results">Null stands for an error.</param>
-    Task<GuestResult> DeliverAsync(string sent, params string?[] results)
+    Task<GuestResult> DeliverAsync(string sent, string result)
     {
         var app = new DeployedApp { Serial = 1, Version = 1, Manifest = new() { Name = "f" }, User = IAppObjects.Root };
         var call = new GuestCall(app.Program, new(Encoding.Latin1.GetBytes(sent)), AppLimits.Default, default, 0, false)
@@ -68,8 +68,7 @@ public sealed class FunctionEventTests
         return new FunctionEvents(new Account(default, new byte[32]), call, payload =>
         {
             _payloads.Add(Encoding.UTF8.GetString(payload.Span));
-            return Task.FromResult(results[_payloads.Count - 1] is { } result
-                ? FunctionResults.OfResponse(Encoding.UTF8.GetBytes(result)) : FunctionResults.OfError([]));
+            return Task.FromResult(FunctionResults.OfResponse(Encoding.UTF8.GetBytes(result)));
         }).DeliverAsync();
     }
 }

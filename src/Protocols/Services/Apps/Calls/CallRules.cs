@@ -58,14 +58,17 @@ static class CallRules
         if (result.Outcome == CallOutcome.Ok)
             return result;
         var detail = result.Detail.Length > DetailCharsMax ? result.Detail[..DetailCharsMax] + "..." : result.Detail;
-        var limit = manifest is { Function: not null, IsJavaScript: true } && LacksNodeApi(detail)
-            ? $"to run on Node.js, set the function's variable {FunctionSettings.EngineVariable}=node"
-            : LimitOf(result.Outcome, limits, manifest);
+        var limit = EngineHint(manifest, detail) ?? LimitOf(result.Outcome, limits, manifest);
         // The closing line of the log has only the first line of the detail.
         var lines = detail.Trim().Split('\n', 2);
         lines[0] += lines[0].Length > 0 && limit.Length > 0 ? $"; {limit}" : limit;
         return result with { Detail = string.Join('\n', lines) };
     }
+
+    /// <returns>Null unless the error of a function on QuickJS suggests that it needs Node.js.</returns>
+    public static string? EngineHint(AppManifest manifest, string error)
+        => manifest is { Function: not null, IsJavaScript: true } && LacksNodeApi(error)
+            ? $"to run on Node.js, set the function's variable {FunctionSettings.EngineVariable}=node" : null;
 
     /// <summary>Whether an error of QuickJS is about a module or global that Node.js may have.</summary>
     public static bool LacksNodeApi(string error)

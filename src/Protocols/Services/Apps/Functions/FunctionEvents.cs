@@ -5,9 +5,9 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Translates a guest's event into the payloads that Lambda would send, and the function's responses into the
+/// <summary>Translates a guest's event into the payload that Lambda would send, and the function's response into the
 /// guest's output. QuickJS functions get the same payloads from their prelude.</summary>
-/// <param name="invoke">Runs the handler once, and returns one of <see cref="FunctionResults"/>.</param>
+/// <param name="invoke">Runs the handler, and returns one of <see cref="FunctionResults"/>.</param>
 sealed class FunctionEvents(Account account, GuestCall call, Func<ReadOnlyMemory<byte>, Task<GuestResult>> invoke)
 {
     public Task<GuestResult> DeliverAsync()
@@ -18,7 +18,7 @@ sealed class FunctionEvents(Account account, GuestCall call, Func<ReadOnlyMemory
             "invoke" => invoke(call.Event.Body.IsEmpty ? "{}"u8.ToArray() : call.Event.Body),
             "http" => InvokeAsync(FunctionUrlEvents.Request(account, call, head), FunctionUrlEvents.Response),
             "scheduled" => invoke(Answer.Utf8(Scheduled(head))),
-            "queue" => DeliverMessagesAsync([.. head["messages"]!.AsArray().OfType<JsonNode>()], (string)head["arn"]!),
+            "queue" => DeliverMessagesAsync(head["messages"]!.AsArray(), (string)head["arn"]!),
             var kind => Task.FromResult(FunctionResults.Failure(
                 CallOutcome.Exception, "UnsupportedEvent", $"only Wasm apps handle events of the kind '{kind}'")),
         };
@@ -96,28 +96,10 @@ sealed class FunctionEvents(Account account, GuestCall call, Func<ReadOnlyMemory
         ["detail"] = new JsonObject(),
     };
 
-    /// <summary>Queue messages arrive as one batch, and those of buckets and topics one by one.</summary>
-    async Task<GuestResult> DeliverMessagesAsync(List<JsonNode> messages, string arn)
-    {
-        var groups = messages.GroupBy(message => message["sqs"] is null ? message : null).ToList();
-        var (total, failed) = (new GuestResult(CallOutcome.Ok), new List<string?>());
-        foreach (var group in groups)
-        {
-            var result = await (group.Key is { } single ? invoke(BodyOf(single))
-                : InvokeAsync(new() { ["Records"] = group.ToJson(message => SqsRecord(message, arn)) }, RetriesIn));
-            total = result with { Log = total.Log.Length < AppLimits.LogBytesMax ? total.Log + result.Log : total.Log };
-            if (groups.Count == 1 || result.Outcome is not (CallOutcome.Ok or CallOutcome.Exception))
-                return total;
-            if (result.Outcome == CallOutcome.Ok)
-            {
-                failed.AddRange(result.Output.ParseHead().Texts("retry"));
-                continue;
-            }
-            failed.AddRange(group.Select(message => (string?)message["id"]));
-            total = total with { Log = $"{total.Log}{FailureText.Of(result.Detail)}\n" };
-        }
-        return total with { Outcome = CallOutcome.Ok, Detail = "", Output = Retry(failed) };
-    }
+    /// <summary>Queue messages arrive as a batch, and the event of a bucket or topic alone.</summary>
+    Task<GuestResult> DeliverMessagesAsync(JsonArray messages, string arn)
+        => messages is [{ } only] && only["sqs"] is null ? invoke(BodyOf(only))
+            : InvokeAsync(new() { ["Records"] = messages.ToJson(message => SqsRecord(message!, arn)) }, RetriesIn);
 
     async Task<GuestResult> InvokeAsync(JsonObject payload, Func<ReadOnlyMemory<byte>, GuestMessage> toOutput)
     {

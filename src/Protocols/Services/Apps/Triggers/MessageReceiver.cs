@@ -59,10 +59,26 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
         if (request.Queue != AppNames.EventQueue(request.App))
             content = content with { Origin = null };
         if (_batch is [var first, ..] && (first.Message.IsIsolated || message.IsIsolated
-            || BatchKey(first.Content) != BatchKey(content) || _batch.Count >= content.Origin?.BatchSize))
+            || BatchKey(first.Content) != BatchKey(content) || _batch.Count >= content.Origin?.BatchSize
+            || (_batch.Count == 1 && IsEventOfProcess(content))))
             return false;
         _batch.Add((message, content));
         return true;
+    }
+
+    /// <summary>As in Lambda, a function's process gets such events one by one, each with the whole timeout.</summary>
+    bool IsEventOfProcess(Content content)
+    {
+        try
+        {
+            return content.Origin is { } origin && AppRows.Manifest(
+                tx, request.Serial, FunctionService.Resolve(tx, request.Serial, origin.Qualifier)).IsProcessFunction;
+        }
+        catch (Refusal)
+        {
+            // Its version is gone, which routing reports.
+            return false;
+        }
     }
 
     static (int, EventOrigin?) BatchKey(Content content)
