@@ -87,6 +87,7 @@ static class ServiceDispatcher
             FunctionRoles.Alarm => VersionRetention.OnRoleAlarm,
             MemberLeases.Alarm => ProcessService.OnLeaseAlarm,
             ProcessRows.Alarm => ProcessService.OnPlanAlarm,
+            DatabaseRetention.Alarm => DatabaseRetention.OnAlarm,
             JobService.Alarm => JobService.OnAlarm,
             _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
         };

@@ -81,6 +81,28 @@ public sealed class DatabaseRetentionTests
     }
 
     [Fact]
+    public void A_long_history_is_deleted_in_steps()
+    {
+        Create("shop");
+        for (var count = 0; count < Alarms.StepRows + 5; count++)
+            Write("shop", withSnapshot: true);
+
+        Ask(AppCalls.Remove("shop", withData: true));
+        Assert.Equal(Alarms.StepRows, _rows.CountUnder(DatabaseDeletions.Prefix));
+        while (Run(Alarms.TakeDue) is var (kind, name))
+        {
+            Run(tx =>
+            {
+                ServiceDispatcher.FireAlarm(tx, kind, name);
+                return kind;
+            });
+        }
+        Expire();
+
+        Assert.Equal((0, 0), (_objects.Count, _rows.CountUnder("app-db")));
+    }
+
+    [Fact]
     public void Neither_a_removed_app_nor_a_lost_table_deletes_objects()
     {
         Write(Create("shop"), withSnapshot: false);
@@ -179,7 +201,8 @@ public sealed class DatabaseRetentionTests
         {
             foreach (var deletion in garbage.Deletions)
             {
-                _objects.RemoveWhere(key => deletion.Ranges().Any(range => range.Contains(key)));
+                foreach (var range in deletion.Ranges())
+                    _objects.RemoveWhere(range.Contains);
                 Ask(DatabaseToolCalls.Deleted(deletion));
             }
         }

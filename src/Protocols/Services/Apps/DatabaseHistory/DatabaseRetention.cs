@@ -6,7 +6,9 @@ namespace QuilActors.Protocols.Services.Apps;
 /// after it never expire, so a wrong clock can cost history, but no current data.</summary>
 static class DatabaseRetention
 {
-    public const long HistoryMs = 7 * 86_400_000;
+    public const string Alarm = "app-db-removal";
+
+    const long HistoryMs = 7 * 86_400_000;
 
     /// <summary>Objects outlive their rows, so that an export or a recovery point that has read the rows can finish.
     /// </summary>
@@ -32,8 +34,7 @@ static class DatabaseRetention
         if (snapshots is not [var oldest, var next] || next.Position.Time > tx.Now - HistoryMs
             || UpTo(tx, DatabaseRows.BatchPrefix(id), next).Any())
             return expired.Count > 0;
-        tx.Remove(DatabaseRows.SnapshotKey(id, oldest.Position.Sequence));
-        DatabaseDeletions.Add(tx, id, oldest, next.Position.Sequence, ExpiryDelayMs);
+        Drop(tx, id, oldest, next.Position.Sequence, ExpiryDelayMs);
         BranchHolds.Release(tx, id, next.Position.Sequence);
         return true;
     }
@@ -50,20 +51,32 @@ static class DatabaseRetention
         return ["its database is deleted"];
     }
 
+    /// <summary>Turns the snapshots of a deleted database into deletions, step by step. Each gets its own, so that a
+    /// branch holds up only the part that it shares.</summary>
+    public static void OnAlarm(TableTransaction tx, string database)
+    {
+        var id = TableTransaction.NumberAt(database, 0);
+        var snapshots = tx.All<SnapshotRow>(DatabaseRows.SnapshotPrefix(id)).Take(Alarms.StepRows + 1).ToList();
+        var ends = snapshots.Skip(1).Select(next => next.Position.Sequence).Append(LastSequence);
+        foreach (var (snapshot, end) in snapshots.Zip(ends).Take(Alarms.StepRows))
+            Drop(tx, id, snapshot, end, RemovalDelayMs);
+        if (snapshots.Count > Alarms.StepRows)
+            tx.SetAlarm(tx.Now, Alarm, database);
+    }
+
     static void Delete(TableTransaction tx, DatabaseRow database)
     {
-        var (id, end) = (database.Id, LastSequence);
-        // One record for each snapshot, so that a branch holds up only the part that it shares.
-        foreach (var snapshot in tx.All<SnapshotRow>(DatabaseRows.SnapshotPrefix(id)).Reverse())
-        {
-            DatabaseDeletions.Add(tx, id, snapshot, end, RemovalDelayMs);
-            end = snapshot.Position.Sequence;
-        }
-        BranchHolds.Release(tx, id, LastSequence);
+        BranchHolds.Release(tx, database.Id, LastSequence);
         tx.Remove(DatabaseRows.Prefix + database.App);
-        tx.Discard(DatabaseRows.SnapshotPrefix(id));
-        tx.Discard(DatabaseRows.SegmentPrefix(id));
-        tx.Discard(DatabaseRows.BatchPrefix(id));
+        tx.Discard(DatabaseRows.SegmentPrefix(database.Id));
+        tx.Discard(DatabaseRows.BatchPrefix(database.Id));
+        OnAlarm(tx, TableTransaction.Sorted(database.Id));
+    }
+
+    static void Drop(TableTransaction tx, long id, SnapshotRow snapshot, long end, long delayMs)
+    {
+        tx.Remove(DatabaseRows.SnapshotKey(id, snapshot.Position.Sequence));
+        DatabaseDeletions.Add(tx, id, snapshot, end, delayMs);
     }
 
     static IEnumerable<Row> UpTo(TableTransaction tx, string prefix, SnapshotRow snapshot) => tx.Rows.Under(prefix)
