@@ -38,9 +38,9 @@ sealed partial class AppDatabaseEndpoints(AdminContext context) : ICommandPalett
     static long? TimeOf(HttpContext http)
     {
         // An empty value, as from an unset variable, must not mean now.
-        if (!http.Request.Query.TryGetValue(AppDatabaseRoutes.At.Name, out var given))
+        if (http.Query(AppDatabaseRoutes.At) is not { } given)
             return null;
-        var text = given.ToString().Trim().ToUpperInvariant();
+        var text = given.Trim().ToUpperInvariant();
         if (!ZonedTime.IsMatch(text)
             || !DateTimeOffset.TryParse(text.Replace(',', '.'), CultureInfo.InvariantCulture, out var time))
             throw Input.Wrong($"the time '{given}'", $"in RFC 3339 with a time zone, {Example}");
