@@ -9,7 +9,8 @@ namespace QuilActors.Bench.S3;
 /// <summary>The nodes of <c>quil up</c> on free ports, with a temporary folder that goes when they go.</summary>
 sealed class LocalNetwork : IDisposable
 {
-    const int FirstPort = 37_000, PortsEach = 200;
+    // Below the ephemeral ports, which any outgoing connection could take.
+    const int FirstPort = 13_000, PortsEach = 200;
     static readonly TimeSpan StartMax = TimeSpan.FromMinutes(6), StopMax = TimeSpan.FromSeconds(10);
 
     readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("quil-bench-");
