@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using QuilActors.Gateways.S3;
@@ -31,8 +33,7 @@ sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
         options.Limits.MaxConcurrentUpgradedConnections = ConnectionsMax;
         S3Gateway.Configure(options);
         options.Listen(listen, static port => port.Protocols = HttpProtocols.Http1);
-        var sockets = Options.Create(new SocketTransportOptions { MaxReadBufferSize = 64 << 10 });
-        _server = new KestrelServer(Options.Create(options), new SocketTransportFactory(sockets, logs), logs);
+        _server = new KestrelServer(Options.Create(options), TransportOf(logs), logs);
         _handle = handle;
     }
 
@@ -76,5 +77,18 @@ sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
         using var limit = new CancellationTokenSource(DrainTime);
         await _server.StopAsync(limit.Token);
         _server.Dispose();
+    }
+
+    static SocketTransportFactory TransportOf(ILoggerFactory logs)
+    {
+        // Only a web host can choose the memory pool of these options.
+        using var host = GatewayServer.Build(
+            logs, static _ => { }, static services => services.AddSingleton<IMemoryPoolFactory<byte>, LargeBuffers>());
+        var sockets = host.Services.GetRequiredService<IOptions<SocketTransportOptions>>();
+        sockets.Value.MaxReadBufferSize = 64 << 10;
+        // Saves two thread switches per request. Sockets still complete on the thread pool, so a slow handler delays
+        // only its own connection.
+        sockets.Value.UnsafePreferInlineScheduling = true;
+        return new SocketTransportFactory(sockets, logs);
     }
 }
