@@ -197,7 +197,6 @@ sealed class InstanceRun(
         finally
         {
             (instance.Endpoint, instance.Link) = (null, null);
-            instance.Console?.UnblockOutput();
             await link.DisposeAsync();
         }
     }

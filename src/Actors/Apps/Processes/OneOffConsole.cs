@@ -35,13 +35,6 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
 
     public void Fail(string reason) => Exit ??= new(ExitCause.Stopped, FailureCode, $"was stopped: {reason}");
 
-    /// <summary>Keeps a client that does not read from delaying the end of a killed command.</summary>
-    public void UnblockOutput()
-    {
-        _output.Writer.CancelPendingFlush();
-        _error.Writer.CancelPendingFlush();
-    }
-
     /// <summary>Ends the streams, and gives the client some time to collect the rest.</summary>
     public async Task FinishAsync()
     {
