@@ -151,7 +151,7 @@ public sealed class ProcessPlanTests
     [InlineData("\"Action\":\"*\"", "")]
     [InlineData("\"Action\":\"lambda:*\"", Refusal.Denied)]
     [InlineData("\"NotAction\":\"iam:*\"", Refusal.Denied)]
-    public void A_deploy_needs_an_administrator_and_the_level(string actions, string code)
+    public void Choosing_process_code_needs_an_administrator_and_the_level(string actions, string code)
     {
         var policy = $$"""{"Version":"2012-10-17","Statement":[{"Effect":"Allow",{{actions}},"Resource":"*"}]}""";
         _world.Ask(Call.Of("iam", "CreateUser", new() { ["UserName"] = "ann" })).Open();
@@ -159,6 +159,12 @@ public sealed class ProcessPlanTests
             new() { ["UserName"] = "ann", ["PolicyName"] = "p", ["PolicyDocument"] = policy })).Open();
 
         Assert.Equal(code, _world.Ask(Deploy(Web) with { User = "ann" }).Code);
+        var function = new FunctionSettings("nodejs22.x", "index.handler", "none", "", new("zip", "", 0))
+        {
+            Engine = FunctionEngine.Node,
+        };
+        _world.Ask(AppCalls.Deploy(new() { Name = "resize", Main = "index.js", Function = function })).Open();
+        Assert.Equal(code, _world.Ask(AppCalls.SetSecret("resize", "NODE_OPTIONS", "") with { User = "ann" }).Code);
         _world.Level = ProcessRules.Level - 1;
         Assert.Matches("quil upgrade finish", _world.Ask(Deploy(Web)).Message);
     }

@@ -84,7 +84,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     public AppUpdate SetSecrets(Dictionary<string, string> secrets)
     {
         // A variable such as NODE_OPTIONS can choose the code.
-        if (AppRows.Manifest(tx, App).Process is not null)
+        if (AppRows.Manifest(tx, App) is { Process: not null } or { IsProcessFunction: true })
             ProcessRules.RequireMayDeploy(tx);
         RequireSettled();
         var serving = Plan.Instances.FindAll(one => one is { Goal: InstanceGoal.Run, IsOneOff: false });
