@@ -49,7 +49,8 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         return app.Manifest.Process is null ? detail : detail with
         {
             Instances = await AppProcessViews.ListAsync(apps, await AppRequests.FindAsync(context, http, apps)),
-            Database = await apps.Databases.FindAsync(name, http.RequestAborted),
+            Database = await apps.Databases.FindAsync(name, http.RequestAborted) is { } database
+                ? database with { Problem = database.Problem ?? app.DatabaseWarning } : null,
         };
     }
 

@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Admin;
 /// <param name="Position">The number of the last replicated batch of commits.</param>
 /// <param name="Changed">The time of that batch.</param>
 /// <param name="Earliest">The first time that can be restored.</param>
-/// <param name="Problem">The primary's latest failure, if any.</param>
+/// <param name="Problem">The primary's latest failure or a warning, if any.</param>
 sealed record AppDatabaseView(
     string App, string State, string? Primary, long Bytes, long LimitBytes, long Position, Instant Changed,
     Instant Earliest, string? Problem);

@@ -81,7 +81,8 @@ sealed class AppDeployer(
         var now = AppCalls.ReadDescription(await services.AskAsync(AppCalls.Describe(name), cancel));
         var app = now.App with { Version = rollout.Version, Revision = rollout.Revision };
         var hasBuckets = now.Manifest.Triggers.Any(static trigger => trigger.Kind == TriggerKind.Bucket);
-        return await FinishAsync(new(app, now.Manifest, []) { AffectsBuckets = hasBuckets }, [], cancel);
+        List<string> notes = now.DatabaseWarning is { } warning ? [warning] : [];
+        return await FinishAsync(new(app, now.Manifest, []) { AffectsBuckets = hasBuckets }, notes, cancel);
     }
 
     /// <param name="version">Null for the one that the live version replaced.</param>

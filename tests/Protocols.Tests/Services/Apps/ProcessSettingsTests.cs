@@ -25,6 +25,21 @@ public sealed class ProcessSettingsTests
     }
 
     [Fact]
+    public void An_app_that_seems_to_use_another_database_file_gets_a_warning()
+    {
+        var world = new ProcessWorld();
+        world.Apply(Deploy(Web));
+        Assert.Null(Warning());
+        world.Apply(Deploy(Web with { HasDatabase = true }));
+        Assert.Matches("no tables", Warning());
+        world.Apply(AppCalls.SetSecret(Name, "DATABASE_URL", "file:./dev.db"));
+        Assert.Matches("own DATABASE_URL", Warning());
+        Assert.Null(InstanceSpecs.DatabaseWarning(Shop, Set("file:/data/app.db?timeout=5", "DATABASE_URL"), pages: 2));
+
+        string? Warning() => AppCalls.ReadDescription(world.Ask(AppCalls.Describe(Name))).DatabaseWarning;
+    }
+
+    [Fact]
     public void A_setting_that_cannot_be_honoured_is_refused() => Assert.All<(string Cause, AppManifest Manifest)>(
     [
         ("main is for Wasm", Shop with { Main = "index.js" }),

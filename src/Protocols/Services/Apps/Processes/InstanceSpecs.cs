@@ -30,6 +30,21 @@ static class InstanceSpecs
         };
     }
 
+    /// <summary>Signs that an app with a database keeps its data in another file, which no restart preserves.</summary>
+    /// <param name="pages">The size of the replicated file. Every table adds a page to the first.</param>
+    public static string? DatabaseWarning(AppManifest manifest, IReadOnlyDictionary<string, string> secrets, long pages)
+    {
+        const string Consequence = "data in any other file is lost when the app restarts";
+        foreach (var name in (string[])["DATABASE_PATH", "DATABASE_URL"])
+        {
+            if ((secrets.GetValueOrDefault(name) ?? manifest.Vars.GetValueOrDefault(name)) is { } value
+                && !value.Contains(DatabasePath, StringComparison.Ordinal))
+                return $"the app's own {name} does not name {DatabasePath}, and {Consequence}; remove that variable";
+        }
+        return pages > 1 ? null
+            : $"{DatabasePath} has no tables yet, and {Consequence}; check that the app opens DATABASE_PATH";
+    }
+
     /// <summary>Later sources override earlier ones. An image may change conventions, but not where things are.
     /// </summary>
     static Dictionary<string, string> EnvironmentOf(DeployedApp app, AppProcess process, Account account, string node)

@@ -173,7 +173,13 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     AppDescription Describe(AppRow app) => new(app, AppRows.Manifest(tx, app),
         [.. AppRows.Versions(tx, app.Serial).Select(version => version with { Policy = null })],
-        [.. AppSecrets.Of(tx, app).Keys.Order(StringComparer.Ordinal)], TriggerSetup.DeadLetters(tx, app.Name));
+        [.. AppSecrets.Of(tx, app).Keys.Order(StringComparer.Ordinal)], TriggerSetup.DeadLetters(tx, app.Name))
+    {
+        DatabaseWarning = AppRows.Manifest(tx, app) is { Process.HasDatabase: true } manifest
+            ? InstanceSpecs.DatabaseWarning(
+                manifest, AppSecrets.Of(tx, app), DatabaseRows.Find(tx, app.Name)?.Head.Image.PageCount ?? 0)
+            : null,
+    };
 
     AppSummaryPage List()
     {

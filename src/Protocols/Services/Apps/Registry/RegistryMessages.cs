@@ -35,7 +35,11 @@ sealed record AppSummaryPage(IReadOnlyList<AppSummary> Apps, string? Next);
 /// <param name="Secrets">Only their names.</param>
 sealed record AppDescription(
     AppRow App, AppManifest Manifest, IReadOnlyList<AppVersionRow> Versions, IReadOnlyList<string> Secrets,
-    int DeadLetters);
+    int DeadLetters)
+{
+    /// <summary>See <see cref="InstanceSpecs.DatabaseWarning"/>.</summary>
+    public string? DatabaseWarning { get; init; }
+}
 
 /// <summary>An app after a change, or as it was before its removal.</summary>
 /// <param name="Notes">Sentences for the user, such as which queues were created.</param>
