@@ -79,6 +79,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<GetFilesStatus>(_ => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)
         { IsStarting = !_atoms.Known.AreHeard }));
         Receive<IQuotaRequest>(message => AfterSync(sender => Quotas().Tell(message, sender)));
+        Receive<ReserveQuota>(message => Quotas().Forward(message with { Wanted = WithReplaced(message.Wanted) }));
+        Receive<ReleaseQuota>(message => Quotas().Forward(message));
         Receive<GetStaleness>(_ => TellStaleness());
         Buckets();
         Uploads();
@@ -446,19 +448,19 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         };
         var goal = new UploadGoal.Whole(target, message.Condition,
             message.Condition.Match.Count > 0 ? _catalog.CurrentFile(message.Bucket, message.Key) : null)
-        { Quota = QuotaOf(new(message.Bucket, message.Owner, file), message.Key) };
+        { Quota = QuotaOf(new(message.Bucket, message.Owner, file, message.Key)) };
         if (Start(file, message.DataKey?.JoinedWith(key) ?? key, goal, uploadId, sender) is { } begun)
             sender.Tell(new UploadBegun(begun));
     }
 
-    /// <param name="key">Null for a part, which replaces no object.</param>
-    (IActorRef, QuotaReservation)? QuotaOf(QuotaReservation upload, string? key = null)
-    {
-        if (!_catalog.Quotas.ContainsKey(upload.Bucket) && !_catalog.Quotas.ContainsKey(upload.Owner ?? ""))
-            return null;
-        return key is null || _catalog.RulesOf(upload.Bucket).Versioning == Versioning.Enabled ? (Quotas(), upload)
-            : (Quotas(), upload with { Replaces = _catalog.StateOf(upload.Bucket, key).Named });
-    }
+    (IActorRef, QuotaReservation)? QuotaOf(QuotaReservation upload)
+        => _catalog.Quotas.ContainsKey(upload.Bucket) || _catalog.Quotas.ContainsKey(upload.Owner ?? "")
+            ? (Self, upload) : null;
+
+    /// <summary>Looked up for each reservation, since the object and versioning can change during an upload.</summary>
+    QuotaReservation WithReplaced(QuotaReservation upload)
+        => upload.Key is null || _catalog.RulesOf(upload.Bucket).Versioning == Versioning.Enabled ? upload
+            : upload with { Replaces = _catalog.StateOf(upload.Bucket, upload.Key).Named };
 
     FilesFailed? RefuseObject(string bucket, string key)
         => _settings.Quota.Objects is not null && _catalog.CurrentFile(bucket, key) is null

@@ -102,6 +102,26 @@ public sealed class StorageQuotaTests
     });
 
     [Fact]
+    public void An_overwrite_needs_its_whole_size_if_versioning_was_enabled_meanwhile() => Run(async () =>
+    {
+        Assert.True(await PutAsync(0, "a", 60));
+        var id = (await _net[0].AskAsync<UploadBegun>(new BeginUpload("docs", "a", "", FilesLimits.NoNotes))).UploadId;
+        await _net[1].AskAsync<BucketSet>(new SetBucket("docs", BucketSetting.Versioning, "Enabled"));
+
+        Assert.False(await FitsAsync(0, id, 60, new CompleteUpload(id, Md5, 60)));
+    });
+
+    [Fact]
+    public void An_overwrite_fits_although_another_has_finished_first() => Run(async () =>
+    {
+        Assert.True(await PutAsync(0, "a", 60));
+        var id = (await _net[0].AskAsync<UploadBegun>(new BeginUpload("docs", "a", "", FilesLimits.NoNotes))).UploadId;
+        Assert.True(await PutAsync(1, "a", 60));
+
+        Assert.True(await FitsAsync(0, id, 60, new CompleteUpload(id, Md5, 60)));
+    });
+
+    [Fact]
     public void Quotas_and_customer_keys_need_the_level()
     {
         var old = new VirtualFiles { Level = ChainLevel.Deployments };

@@ -7,7 +7,8 @@ namespace QuilActors.Protocols.Files.Quotas;
 
 /// <summary>The space that an upload in progress has taken so far.</summary>
 /// <param name="Owner">Null for the root key and anonymous callers.</param>
-sealed record QuotaReservation(string Bucket, string? Owner, Bytes32 File)
+/// <param name="Key">Null for a part, which replaces no object.</param>
+sealed record QuotaReservation(string Bucket, string? Owner, Bytes32 File, string? Key = null)
 {
     /// <summary>The File that the upload will remove.</summary>
     public Bytes32? Replaces { get; init; }
