@@ -19,6 +19,9 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             context.Say(parsed, $"the app needs another node than this one: {problem}");
         var build = await BuildAsync(folder, check.HasDatabase, cancel);
         check = await admin.CallAsync(AppProcessRoutes.Check, build, cancel);
+        if (check.Problem?.Contains($"{InstalledRuntime.Python} package", StringComparison.Ordinal) == true)
+            context.Say(parsed, "the build used Python packages of your machine that this node lacks; to deploy them "
+                + "with the app, set `vars.PIP_IGNORE_INSTALLED = 1` in app.conf");
         return await UploadAsync(build, folder, check.Missing, cancel);
     }
 

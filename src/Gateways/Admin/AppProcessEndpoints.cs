@@ -48,8 +48,9 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     {
         var manifest = await ReadBuildAsync(http, apps, http.Request.Body);
         var missing = await apps.ProcessDeployer.CheckAsync(Root, manifest, http.RequestAborted);
-        var support = apps.Sandbox is { } sandbox ? await sandbox.SupportAsync(http.RequestAborted) : null;
-        return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase, support?.Problem);
+        var problem = apps.Sandbox is not { } sandbox ? null
+            : RuntimeMatch.Problem(manifest.Process!, await sandbox.SupportAsync(http.RequestAborted));
+        return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase, problem);
     }
 
     static async Task<AppUpdate> DeployAsync(HttpContext http, AppPlatform apps)

@@ -32,7 +32,7 @@ sealed record AppInstanceView(
 /// <summary>What a deploy of a build would need.</summary>
 /// <param name="Missing">The SHA-256 of each archive that must be uploaded.</param>
 /// <param name="HasDatabase">Whether the new version would have a database.</param>
-/// <param name="Problem">Why this node runs no process apps. Other members still may.</param>
+/// <param name="Problem">Why this node cannot run it. Other members still may.</param>
 sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, string? Problem);
 
 /// <summary>The progress of a change that replaces an app's instances.</summary>

@@ -15,7 +15,8 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
     public async Task The_build_runs_in_a_copy_without_private_files()
     {
         Write(".git/config", ".env", "lib/.env.local", ".env.production", "node_modules/old.js", ".venv/a", ".npmrc",
-            "env/pyvenv.cfg", "lib/a.log", "lib/ü b.js|1", ".quilignore|\uFEFF*.log\r\n!.env.production\r\n");
+            "lib/.npmrc", "NuGet.Config", "env/pyvenv.cfg", "lib/a.log", "lib/ü b.js|1",
+            ".quilignore|\uFEFF*.log\r\n!.env.production\r\n");
         await BuildAsync("test -f .npmrc && touch $NAME", "vars.NAME = built");
         Assert.Equal([".env.production", ".quilignore", "app.conf", "built", "lib", "lib/ü b.js"], _packed.Keys);
         Assert.False(File.Exists(Path.Combine(Folder, "built")));
@@ -99,11 +100,21 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
     }
 
     [Theory]
+    [InlineData("npm start", "file:/data/app.db")]
+    [InlineData("gunicorn app:app", null)]
+    public async Task A_package_json_that_only_builds_assets_does_not_choose_the_database_url(string web, string? url)
+    {
+        Write("package.json|{}", "requirements.txt");
+        var process = await BuildAsync("", $"database = on\nprocess.web = \"{web}\"");
+        Assert.Equal(url, process.Defaults.GetValueOrDefault("DATABASE_URL"));
+    }
+
+    [Theory]
     [InlineData("*.log", "a/b.log", "a.log.txt")]
     [InlineData("/tmp", "tmp", "a/tmp")]
     [InlineData("./tmp", "tmp", "a/tmp")]
     [InlineData("tmp/", "a/tmp/", "a/tmp")]
-    [InlineData("docs/*.md", "docs/a.md", "docs/a/b.md")]
+    [InlineData("text/*.txt", "text/a.txt", "text/a/b.txt")]
     [InlineData("a/**/b", "a/x/y/b", "a/xb")]
     [InlineData("a/**", "a/x/y", "a/")]
     [InlineData("*.py[cod]", "a.pyc", "a.pyx")]
@@ -121,7 +132,8 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
         Write($"app.conf|process.web = ./server\nbuild = \"{command}\"\n{settings}");
         var project = Load();
         using var folder = new BuildFolder(project.Draft.Name);
-        var build = await new ProcessBuilder(project, folder, _log.Add).BuildAsync(hasDatabase: false, default);
+        var build = await new ProcessBuilder(project, folder, _log.Add)
+            .BuildAsync(project.Manifest.Process!.HasDatabase, default);
         foreach (var archive in build.Process.Archives)
         {
             await using var tar = new TarReader(

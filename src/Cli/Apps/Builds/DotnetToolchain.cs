@@ -6,7 +6,7 @@ namespace QuilActors.Cli.Apps;
 /// <summary>Folders with one .NET project, or with a solution that has one web project.</summary>
 sealed class DotnetToolchain(SourceFolder source) : Toolchain
 {
-    const string RuntimeConfig = ".runtimeconfig.json", Published = "../published";
+    const string RuntimeConfig = ".runtimeconfig.json", Published = "../published", HerokuOutput = "bin/publish";
 
     readonly List<string> _projects = [.. source.Find("*.?sproj", depth: source.Find("*.sln*").Count > 0 ? 3 : 0)
         .Where(static file => Path.GetExtension(file) is ".csproj" or ".fsproj")];
@@ -45,9 +45,12 @@ sealed class DotnetToolchain(SourceFolder source) : Toolchain
         foreach (var folder in OutputFolders.Select(source.PathOf).Where(Directory.Exists))
             Directory.Delete(folder, recursive: true);
         // ASP.NET looks for wwwroot and its settings in the working directory.
+        var output = Procfile.Read(source).Web?.Contains(HerokuOutput, StringComparison.Ordinal) == true
+            ? source.PathOf(Path.Combine(Path.GetDirectoryName(Project)!, HerokuOutput)) : source.Root;
+        Directory.CreateDirectory(output);
         foreach (var entry in new SourceFolder(source.PathOf(Published)).Walk(static _ => false))
         {
-            var target = source.PathOf(entry.Path);
+            var target = Path.Combine(output, entry.Path);
             if (entry.IsFolder)
                 Directory.CreateDirectory(target);
             // Only the launcher, which is not needed, can have the name of a project's folder.

@@ -35,8 +35,13 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
         var isLocked = source.Has("package-lock.json") || source.Has("npm-shrinkwrap.json");
         if (!isLocked && Array.Find(["pnpm-lock.yaml", "bun.lock", "bun.lockb"], source.Has) is { } foreign)
             shell.Say($"npm ignores {foreign}; to use another package manager, set `build` in app.conf");
+        shell.Variables.TryAdd("NODE_ENV", "production");
+        // As a variable, this also reaches the installs that a build script runs.
+        shell.Variables.TryAdd("NPM_CONFIG_INCLUDE", "dev");
+        if (Script("heroku-prebuild") is not null)
+            await shell.RunAsync("npm run heroku-prebuild", cancel);
         var verb = isLocked && !Directory.Exists(source.PathOf(Modules)) ? "ci" : "install";
-        await shell.RunAsync($"npm {verb} --include=dev --no-audit --no-fund", cancel);
+        await shell.RunAsync($"npm {verb} --no-audit --no-fund", cancel);
         if (BuildScript is { } script)
             await shell.RunAsync($"npm run {script}", cancel);
     }

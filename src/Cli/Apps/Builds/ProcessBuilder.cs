@@ -9,8 +9,12 @@ namespace QuilActors.Cli.Apps;
 /// <param name="say">Receives the build's log.</param>
 sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, Action<string> say)
 {
-    /// <summary>Only the build needs these. The first can hold a registry's token.</summary>
-    static readonly IgnoreRules BuildOnly = new(["/.npmrc", "/node_modules/.cache/", "/.next/cache/", "/.next/trace*"]);
+    /// <summary>Only the build needs these: files that can hold a registry's token, and caches.</summary>
+    static readonly IgnoreRules BuildOnly = new(
+    [
+        ".npmrc", ".yarnrc.yml", ".netrc", "[Nn]u[Gg]et.[Cc]onfig",
+        "/node_modules/.cache/", "/.next/cache/", "/.next/trace*",
+    ]);
 
     [GeneratedRegex(@"[\w.-]+")]
     private static partial Regex Word { get; }
@@ -41,6 +45,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     static IEnumerable<string> CommandsOf(AppProcess process)
         => new[] { process.Web, process.Release }.OfType<string>().Concat(process.Workers.Values);
 
+    static bool IsNodeProject(List<Toolchain> needed) => needed is [NodeToolchain { Matches: true }, ..];
+
     AppProcess PackImage(string path, CancellationToken cancel)
     {
         if (project.Build is not null && !project.Flags.SkipsBuild)
@@ -65,7 +71,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         var process = WithCommands(matching, hasDatabase);
         var needed = Needed(toolchains, process);
         var defaults = needed.SelectMany(static one => one.Defaults).ToDictionary();
-        if (hasDatabase && matching.OfType<NodeToolchain>().Any())
+        if (hasDatabase && IsNodeProject(needed))
             defaults["DATABASE_URL"] = $"file:{ProcessSpec.DataPath}/app.db";
         var local = needed.Count == 0 ? [] : (await MachineRuntimes.FindAsync(cancel)).Installed;
         var runtimes = needed.ConvertAll(toolchain => toolchain.Requirement(
@@ -89,8 +95,9 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         // Some builds load the app's settings, which then need a database, but must not reach the real one.
         if (hasDatabase)
         {
+            var isNode = IsNodeProject(Needed(toolchains, project.Manifest.Process!));
             var scratch = shell.Variables["DATABASE_PATH"] = folder.PathOf("scratch.db");
-            shell.Variables["DATABASE_URL"] = (toolchains is [NodeToolchain, ..] ? "file:" : "sqlite:///") + scratch;
+            shell.Variables["DATABASE_URL"] = (isNode ? "file:" : "sqlite:///") + scratch;
         }
         if (!string.IsNullOrWhiteSpace(project.Build))
             await shell.RunAsync(project.Build, cancel);

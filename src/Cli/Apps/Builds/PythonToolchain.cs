@@ -10,6 +10,7 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
     public const string Venv = ".venv";
 
     const string Requirements = "requirements.txt", Manage = "manage.py", DjangoFile = "db.sqlite3";
+    const string SkipStatic = "DISABLE_COLLECTSTATIC";
 
     const string DevelopmentServer = "this is the framework's development server; for production, add a Procfile with "
         + "a line such as `web: gunicorn ";
@@ -47,27 +48,36 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
     [GeneratedRegex(@"^Requirement already satisfied: (?<name>[\w.-]+)\S* in (?!.*\.venv/)")]
     private static partial Regex SystemPackage { get; }
 
-    [GeneratedRegex(@"(?<![a-z])port\b|8080", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\bPORT\b|8080|\bport\s*=\s*[A-Za-z_]")]
     private static partial Regex PortSetting { get; }
+
+    [GeneratedRegex(@"\b(?<name>\w+)\s*(:[ \w.]+)?=\s*(\w+\.)?(?<framework>Flask|FastAPI)\(")]
+    private static partial Regex AppObject { get; }
 
     [GeneratedRegex(@"^\s*STATIC_ROOT\s*=", RegexOptions.Multiline)]
     private static partial Regex StaticRoot { get; }
 
     public override StartCommand? FindCommand()
     {
-        if (Array.Find(["app.py", "main.py"], source.Has) is { } file)
+        if (IsDjango)
         {
-            // Left to itself, Flask would listen on port 5000, or not at all.
-            var (code, module) = (source.Read(file), Path.GetFileNameWithoutExtension(file));
-            return !code.Contains("Flask(", StringComparison.Ordinal) || PortSetting.IsMatch(code)
-                ? new($"python3 {file}", file)
-                : new($"python3 -m flask --app {module} run --port $PORT", file)
-                { Note = $"{DevelopmentServer}{module}:app`" };
+            return new($"python3 {Manage} runserver --noreload --insecure $PORT")
+            {
+                Migration = $"python3 {Manage} migrate --noinput",
+                Note = $"{DevelopmentServer}PROJECT.wsgi`",
+            };
         }
-        return !IsDjango ? null : new($"python3 {Manage} runserver --noreload --insecure $PORT")
+        if (Array.Find(["app.py", "main.py"], source.Has) is not { } file)
+            return null;
+        // Unless the script chooses its port, these frameworks would listen on another one, or not at all.
+        var (code, module) = (source.Read(file), Path.GetFileNameWithoutExtension(file));
+        var app = PortSetting.IsMatch(code) ? Match.Empty : AppObject.Match(code);
+        return app.Groups["framework"].Value switch
         {
-            Migration = $"python3 {Manage} migrate --noinput",
-            Note = $"{DevelopmentServer}PROJECT.wsgi`",
+            "Flask" => new($"python3 -m flask --app {module} run --port $PORT", file)
+            { Note = $"{DevelopmentServer}{module}:app`" },
+            "FastAPI" => new($"python3 -m uvicorn {module}:{app.Groups["name"]} --port $PORT", file),
+            _ => new($"python3 {file}", file),
         };
     }
 
@@ -90,7 +100,7 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             await File.WriteAllTextAsync(source.PathOf("../add_scripts.py"), ScriptWriter, cancel);
             await shell.RunAsync($"{Venv}/bin/python ../add_scripts.py {string.Join(' ', _systemPackages)}", cancel);
         }
-        if (IsDjango && StaticRoot.IsMatch(DjangoSettings()))
+        if (IsDjango && !shell.Variables.ContainsKey(SkipStatic) && StaticRoot.IsMatch(DjangoSettings()))
             await CollectStaticAsync(shell, cancel);
     }
 
@@ -101,8 +111,8 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             foreach (var entry in new SourceFolder(venv.FullName).Walk(static _ => false).Where(MayNameFolder))
                 ReplacePath(entry.Info.FullName, builtAt);
         }
-        else if (Array.Find(["pyproject.toml", "Pipfile"], source.Has) is { } other)
-            say($"the packages in {other} are not installed; list them in {Requirements}");
+        if (!source.Has(Requirements) && Array.Find(["pyproject.toml", "Pipfile"], source.Has) is { } other)
+            say($"the standard build ignores the packages in {other}; list them in {Requirements}");
         if (!IsDjango || !DjangoSettings().Contains(DjangoFile, StringComparison.Ordinal))
             return;
         if (!hasDatabase)
@@ -140,17 +150,17 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             File.WriteAllText(file, text.Replace(path, ProcessSpec.AppPath, StringComparison.Ordinal), Encoding.Latin1);
     }
 
-    /// <summary>The settings may need secrets, which a build does not get.</summary>
+    /// <summary>Without its static files, a version may well start, and then fail each request.</summary>
     static async Task CollectStaticAsync(BuildShell shell, CancellationToken cancel)
     {
         try
         {
             await shell.RunAsync($"{Venv}/bin/python {Manage} collectstatic --noinput", cancel);
         }
-        catch (CliException)
+        catch (CliException e)
         {
-            shell.Say("continuing without collected static files; if the app needs them, run collectstatic in its "
-                + "web command");
+            throw new CliException(e.ExitCode, e.Code, e.Message, "a build gets no secrets, so export placeholders for "
+                + $"those that the settings need, or skip this step with `vars.{SkipStatic} = 1` in app.conf");
         }
     }
 
