@@ -80,6 +80,7 @@ sealed class JsonSchemas
         AddressConverter or JsonConverter<string> => Typed("string"),
         Protocols.Services.Apps.EmbeddedJsonConverter => [],
         JsonConverter<byte[]> => Typed("string", "contentEncoding", "base64"),
+        JsonConverter<TimeSpan> => Typed("string", "pattern", @"^(\d+\.)?\d\d:\d\d:\d\d(\.\d+)?$"),
         JsonConverter<bool> => Typed("boolean"),
         JsonConverter<byte> or JsonConverter<ushort> or JsonConverter<int> => Typed("integer"),
         JsonConverter<uint> or JsonConverter<long> => Typed("integer", "format", "int64"),

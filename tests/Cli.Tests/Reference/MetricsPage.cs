@@ -61,6 +61,8 @@ static partial class MetricsPage
         _ = new VdfMetrics(meter);
         _ = new MixMetrics(meter);
         AppMetrics.Register(meter, new AppActivity(node.System, new(null!, null!, null!)));
+        ProcessMetrics.Register(meter, new LocalApps(node.System, new(null!, null!, null!), null!));
+        DatabaseMetrics.Register(meter, new(null!));
         _ = new MqttGateway(ActorRefs.Nobody, new NoAccessKeys(), meter, []);
 
         var instruments = new ConcurrentQueue<Instrument>();
