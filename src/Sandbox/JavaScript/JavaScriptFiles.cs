@@ -18,7 +18,7 @@ static class JavaScriptFiles
     public static Dictionary<string, byte[]> ReadCode() => IsAvailable
         ? Names.Where(name => Path.GetExtension(name) != ".txt").ToDictionary(name => name, Read)
         : throw new Refusal(
-            IGuestRunner.InvalidCode, $"this node was built without npm, so it cannot run JavaScript; {Remedy}");
+            IGuestRunner.InvalidCode, $"{IGuestRunner.NoJavaScript}; {Remedy}");
 
     static byte[] Read(string name)
     {

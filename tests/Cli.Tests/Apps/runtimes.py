@@ -142,6 +142,8 @@ def engines():
     api.update_function_configuration(**on_node)
     assert invoke(name, "", user) == "\n"
     api.update_function_configuration(FunctionName=name, Environment={"Variables": {}})
+    assert invoke(name, "") == "\n"
+    api.update_function_configuration(FunctionName=name, Environment={"Variables": {"QUIL_ENGINE": "quickjs"}})
     expect_errors(name, {"": "Error"})
 
 

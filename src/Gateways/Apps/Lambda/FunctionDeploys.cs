@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Services;
@@ -43,6 +44,13 @@ sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRe
     public async Task<JsonObject> UpdateConfigurationAsync()
         => Describe(await store.RetryAsync(function, ReconfigureAsync));
 
+    /// <summary>A function must not leave Node.js only because an import has moved into its handler.</summary>
+    static bool StillNeedsNode(AppManifest manifest, AppArchive code)
+        => manifest.Function is { Engine: FunctionEngine.Node, IsJavaScript: true }
+            && !manifest.Vars.ContainsKey(FunctionSettings.EngineVariable)
+            && code.Paths.Where(AppArchive.IsCode).Any(path => code.SizeOf(path) > AppLimits.CodeBytesMax
+                || FunctionEngines.NodeApi.IsMatch(Encoding.UTF8.GetString(code.Read(path))));
+
     async Task<AppUpdate> ReconfigureAsync(DeployedApp app)
     {
         var manifest = FunctionManifests.Configure(app.Manifest, _input);
@@ -61,7 +69,8 @@ sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRe
     AppManifest WithCode(AppManifest manifest, AppArchive code)
     {
         var bootstrap = code.Has(FunctionManifests.Bootstrap) ? code.ReadMagic(FunctionManifests.Bootstrap) : [];
-        manifest = FunctionEngines.With(manifest, FunctionEngines.Demanded(manifest, bootstrap, code.Has));
+        manifest = FunctionEngines.With(manifest, FunctionEngines.Demanded(manifest, bootstrap, code.Has)
+            ?? (StillNeedsNode(manifest, code) ? FunctionEngine.Node : null));
         manifest = FunctionManifests.WithMain(FunctionManifests.WithArchitecture(manifest, _input), code.Has);
         var defaults = new AppManifest { Name = manifest.Name, Main = manifest.Main, Function = manifest.Function };
         return FunctionManifests.WithConf(

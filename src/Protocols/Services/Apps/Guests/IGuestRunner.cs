@@ -9,6 +9,9 @@ interface IGuestRunner
     /// <summary>The error code for code that does not compile, or whose top level fails.</summary>
     const string InvalidCode = "InvalidCode";
 
+    /// <summary>Begins the one message of that error which says nothing about the code.</summary>
+    const string NoJavaScript = "this node was built without npm, so it cannot run JavaScript";
+
     /// <summary>Loads the program if necessary and runs the call. Every failure is a result, not an exception.
     /// </summary>
     Task<GuestResult> RunAsync(GuestCall call, IGuestHost host);

@@ -1,11 +1,16 @@
+using System.Text.RegularExpressions;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Decides whether a function runs as a process. Code that loads as Wasm stays there unless it asks otherwise,
 /// because a process gets all rights of its execution role.</summary>
-static class FunctionEngines
+static partial class FunctionEngines
 {
+    /// <summary>Finds uses of Node's modules and globals, which QuickJS misses only when they run.</summary>
+    [GeneratedRegex("""\b(require|import)\(['"`][^.]|\bBuffer\.|\bprocess\.(?!env\b)\w""")]
+    public static partial Regex NodeApi { get; }
+
     /// <summary>The engine that the settings and the code demand; null to try Wasm first.</summary>
     /// <param name="bootstrap">The first four bytes of that file, if the code has it.</param>
     /// <param name="exists">Whether the code has a file.</param>
@@ -29,9 +34,12 @@ static class FunctionEngines
             => FunctionManifests.MainCandidates(settings with { Engine = engine }).Any(exists);
     }
 
-    /// <summary>Whether code that QuickJS has refused is tried on Node.js.</summary>
+    /// <summary>Whether code that QuickJS has refused is tried on Node.js. It is not if another node
+    /// might have loaded it.</summary>
     public static bool MayFallBack(AppManifest manifest, Refusal refusal)
         => refusal.Code is IGuestRunner.InvalidCode or Refusal.OverLimit
+            && !refusal.Message.StartsWith(IGuestRunner.NoJavaScript, StringComparison.Ordinal)
+            && !refusal.Message.Contains(nameof(CallOutcome.TimedOut), StringComparison.Ordinal)
             && manifest is { Function: { Engine: null, IsJavaScript: true } }
             && Path.GetExtension(manifest.Main) != ".ts" && !manifest.Vars.ContainsKey(FunctionSettings.EngineVariable);
 
