@@ -13,7 +13,10 @@ static class FileTree
 
     const int BlockBytes = 4_096;
 
-    static readonly EnumerationOptions Everything = new() { RecurseSubdirectories = true, AttributesToSkip = 0 };
+    // For a tree that is too deep to walk. It is above every limit.
+    const long UnmeasurableBytes = 1L << 51;
+
+    static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0 };
 
     public static bool IsFileError(Exception fault) => fault is IOException or UnauthorizedAccessException;
 
@@ -25,21 +28,30 @@ static class FileTree
     /// <summary>Each entry counts as at least a block, so that a limit on the size also limits their number.</summary>
     public static long Size(string folder)
     {
-        var total = 0L;
-        try
+        var (total, pending) = (0L, new Stack<string>([folder]));
+        while (pending.TryPop(out var next))
         {
-            var lengths = new FileSystemEnumerable<long>(folder, (ref entry) => entry.Length, Everything)
+            try
             {
-                ShouldRecursePredicate = (ref entry) => !entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
-            };
-            foreach (var length in lengths)
-                total += Math.Max(length, BlockBytes);
-        }
-        catch (Exception fault) when (IsFileError(fault))
-        {
-            // The app has changed the folder meanwhile.
+                total += new FileSystemEnumerable<long>(next, Visit, Everything).Sum();
+            }
+            catch (Exception fault) when (IsTooDeep(fault))
+            {
+                return UnmeasurableBytes;
+            }
+            catch (Exception fault) when (IsFileError(fault))
+            {
+                // The app has changed this folder meanwhile.
+            }
         }
         return total;
+
+        long Visit(ref FileSystemEntry entry)
+        {
+            if (entry.IsDirectory && !entry.Attributes.HasFlag(FileAttributes.ReparsePoint))
+                pending.Push(entry.ToFullPath());
+            return Math.Max(entry.Length, BlockBytes);
+        }
     }
 
     /// <summary>Deletes as much as it can.</summary>
@@ -50,7 +62,7 @@ static class FileTree
             if (Directory.Exists(folder))
                 Directory.Delete(folder, recursive: true);
         }
-        catch (Exception fault) when (IsFileError(fault))
+        catch (Exception fault) when (IsFileError(fault) || IsTooDeep(fault))
         {
             // .NET fails on read-only directories, very long paths, and names that are not UTF-8.
             using var shell = Process.Start(
@@ -58,4 +70,7 @@ static class FileTree
             shell.WaitForExit();
         }
     }
+
+    /// <summary>.NET lists a path beyond PATH_MAX as an empty string, which it then rejects.</summary>
+    static bool IsTooDeep(Exception fault) => fault is PathTooLongException or ArgumentException;
 }
