@@ -51,14 +51,15 @@ sealed class SandboxFolder
     /// <summary>The spec's variables and the sandbox's defaults.</summary>
     public Dictionary<string, string> Variables()
     {
-        string[] own = Spec.IsImage ? [] :
+        string[] path = Spec.IsImage ? [Programs.SystemPath] :
         [
             $"{Spec.MountPoint}/.venv/bin", $"{Spec.MountPoint}/node_modules/.bin", CommandsPath,
             .. _runtimes.Locations.Select(one => Path.GetDirectoryName(one.Program)!)
                 .Except(Programs.Folders(Programs.SystemPath)),
+            Programs.SystemPath, $"{Spec.MountPoint}/bin",
         ];
         var variables = new Dictionary<string, string>(Spec.Environment);
-        variables.TryAdd("PATH", string.Join(':', own.Append(Programs.SystemPath)));
+        variables.TryAdd("PATH", string.Join(':', path));
         variables.TryAdd("HOME", Spec.IsImage || Spec.IsReadOnly ? "/tmp" : Spec.MountPoint);
         variables.TryAdd("LANG", "C.UTF-8");
         // npm would otherwise ask its registry at every start, and be refused.
@@ -67,6 +68,8 @@ sealed class SandboxFolder
         variables.TryAdd("DOTNET_EnableWriteXorExecute", "0");
         if (!Spec.IsImage && _runtimes.Find(InstalledRuntime.Dotnet) is { } dotnet)
             variables.TryAdd("DOTNET_ROOT", Path.GetDirectoryName(dotnet.Program)!);
+        foreach (var (name, value) in MemoryHints.Variables(Spec.Limits.MemoryBytes))
+            variables.TryAdd(name, value);
         return variables;
     }
 

@@ -123,7 +123,8 @@ sealed class SandboxedProcess : ISandboxedProcess
         _streams.Dispose();
         foreach (var listener in _listeners.Values)
             listener.Dispose();
-        return _sandbox.RanOutOfMemory ? _sandbox.Plan.Exceeded(ExitCause.MemoryLimit, exit.Code) : exit;
+        return _sandbox.RanOutOfMemory || (_streams.ReportedFullHeap && exit is { Cause: ExitCause.Exited, Code: > 0 })
+            ? _sandbox.Plan.Exceeded(ExitCause.MemoryLimit, exit.Code) : exit;
     }
 
     async Task RemoveAsync()

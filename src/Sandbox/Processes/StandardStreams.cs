@@ -24,7 +24,12 @@ sealed class StandardStreams : IDisposable
 
     public StandardStreams(ProcessSpec spec, int? owner)
     {
-        (_console, _lines) = (spec.Console, new(spec.OnOutput));
+        _console = spec.Console;
+        _lines = new(line =>
+        {
+            ReportedFullHeap |= MemoryHints.ReportsFullHeap(line);
+            spec.OnOutput(line);
+        });
         // One pipe for both keeps the lines of a log in order.
         _error = _console is null ? _output : new(PipeDirection.In);
         SandboxEnds = [_input.ClientSafePipeHandle, _output.ClientSafePipeHandle, _error.ClientSafePipeHandle];
@@ -34,6 +39,8 @@ sealed class StandardStreams : IDisposable
     }
 
     public SafeHandle[] SandboxEnds { get; }
+
+    public bool ReportedFullHeap { get; private set; }
 
     /// <summary>Transfers until the output ends. Call it once the broker has <see cref="SandboxEnds"/>.</summary>
     /// <param name="abandon">Ends the wait for a console that does not take the output.</param>

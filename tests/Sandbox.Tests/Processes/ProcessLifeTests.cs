@@ -79,7 +79,17 @@ public sealed class ProcessLifeTests(TestSandbox box) : IClassFixture<TestSandbo
         ExceedAsync(ExitCause.DiskLimit, "for f in a /tmp/b /data/c; do head -c 2M /dev/zero > $f; done; sleep inf"),
         ExceedAsync(ExitCause.DiskLimit, "head -c 50M /dev/zero > large"),
         ExceedAsync(ExitCause.DiskLimit, "exec > /tmp/gone; rm /tmp/gone; head -c 5M /dev/zero; sleep inf"),
+        ExceedAsync(ExitCause.DiskLimit, "mkdir -p $(seq -f %0200g -s/ 25); sleep inf"),
         ExceedAsync(ExitCause.ProcessLimit, "for n in $(seq 200); do sleep inf & done"));
+
+    [SandboxFact]
+    public async Task Node_sizes_its_heap_by_the_limit_and_a_full_heap_is_named()
+    {
+        var heap = TestArchive.Tar("bin/heap=#!/bin/sh\nnode -p 'v8.getHeapStatistics().heap_size_limit < 700e6'");
+        Assert.Equal(["true"], await box.RunAsync(Shell("heap"), heap));
+        var app = await box.StartAsync(Shell("node --max-old-space-size=16 -e 'for (a = []; ; ) a.push({})'"));
+        Assert.Equal(ExitCause.MemoryLimit, (await app.Exited).Cause);
+    }
 
     [SandboxFact]
     public async Task Memory_that_forked_workers_share_counts_once()
