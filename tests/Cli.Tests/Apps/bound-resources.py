@@ -23,6 +23,7 @@ content = os.urandom(9 << 20)
 s3.upload_fileobj(io.BytesIO(content), bucket, "own/parts")
 assert s3.get_object(Bucket=bucket, Key="own/parts")["Body"].read() == content
 assert s3.list_objects_v2(Bucket=bucket, Prefix="own/")["KeyCount"] == 1
+s3.get_bucket_location(Bucket=bucket)
 upload = s3.create_multipart_upload(Bucket=bucket, Key="own/aborted")
 s3.abort_multipart_upload(Bucket=bucket, Key="own/aborted", UploadId=upload["UploadId"])
 sqs.send_message(QueueUrl=queue, MessageBody="job")

@@ -38,6 +38,15 @@ public sealed class AppKeyTests : RegistryTest
     public void The_key_of_another_network_is_not_looked_up() => Assert.Null(Signer.Question(
         World.Account, new AppKeyId(1, 1).Encode(new Account(default, Enumerable.Repeat((byte)9, 32).ToArray()))));
 
+    [Theory]
+    [InlineData("AKIAEXAMPLE", false)]
+    [InlineData("AKQAEXAMPLE", true)]
+    public void An_app_with_a_key_of_Amazon_is_not_sent_to_the_node(string key, bool hasEndpoint)
+    {
+        Deploy(Shop with { Vars = new Dictionary<string, string> { ["AWS_ACCESS_KEY_ID"] = key } });
+        Assert.Equal(hasEndpoint, AppAwsVariables.Of(World.Account, Live()).ContainsKey("AWS_ENDPOINT_URL"));
+    }
+
     Signer? Find(Dictionary<string, string> variables)
         => Signer.Of(Ask(Signer.Question(World.Account, variables["AWS_ACCESS_KEY_ID"])!));
 }

@@ -10,6 +10,8 @@ static class AppAwsVariables
     /// <summary>Where the node serves the AWS APIs inside each sandbox.</summary>
     public const int Port = 4566;
 
+    const string KeyId = "AWS_ACCESS_KEY_ID";
+
     static readonly string Endpoint = $"http://127.0.0.1:{Port}";
 
     public static Dictionary<string, string> Of(Account account, DeployedApp app)
@@ -17,13 +19,14 @@ static class AppAwsVariables
         var key = new AppKeyId(app.Serial, app.Version);
         var variables = new Dictionary<string, string>
         {
-            ["AWS_ENDPOINT_URL"] = Endpoint,
-            ["AWS_ACCESS_KEY_ID"] = key.Encode(account),
+            [KeyId] = key.Encode(account),
             ["AWS_SECRET_ACCESS_KEY"] = key.SecretIn(account),
             ["AWS_REGION"] = Account.Region,
             ["AWS_DEFAULT_REGION"] = Account.Region,
             ["AWS_EC2_METADATA_DISABLED"] = "true",
         };
+        if (!HasKeyOfAmazon(app))
+            variables["AWS_ENDPOINT_URL"] = Endpoint;
         foreach (var binding in app.Manifest.Bindings)
         {
             variables[binding.Name] = binding.Kind switch
@@ -35,6 +38,11 @@ static class AppAwsVariables
         }
         return variables;
     }
+
+    /// <summary>Such an app means to use AWS itself.</summary>
+    static bool HasKeyOfAmazon(DeployedApp app)
+        => (app.Secrets.GetValueOrDefault(KeyId) ?? app.Manifest.Vars.GetValueOrDefault(KeyId)) is { Length: > 4 } id
+            && id[..4] is "AKIA" or "ASIA";
 
     /// <summary>The deploy has resolved the aliases, and left a statement for each key in the app's policy, in order.
     /// If an execution role has removed some of them, KMS resolves the alias instead.</summary>

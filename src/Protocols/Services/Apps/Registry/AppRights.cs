@@ -102,6 +102,7 @@ static class AppRights
         BindingKind.Bucket when !isWasm =>
         [
             new(setting, ArnOf(binding.Target), "s3:ListBucket") { ListPrefix = binding.Prefix },
+            new(setting, ArnOf(binding.Target), "s3:GetBucketLocation"),
             new(setting, ArnOf(binding.Target, binding.Prefix + "*"),
                 binding.CanWrite ? SdkWriteActions : ["s3:GetObject"]),
         ],
