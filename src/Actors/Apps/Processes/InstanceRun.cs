@@ -23,6 +23,8 @@ sealed class InstanceRun(
 
     TimeSpan Now => _changes.Now;
 
+    string? Host => app.Manifest.Http.Hosts is [var first, ..] ? first : null;
+
     public async Task RunAsync(bool runsRelease, Func<Task<IDatabaseSession>> startDatabase)
     {
         if (!await UntilAsync(database.TryTakeSlot, instance.Assigned.IsOneOff ? ProcessRules.StartMax : null))
@@ -115,7 +117,7 @@ sealed class InstanceRun(
     /// <param name="path">Null to wait only for the port.</param>
     async Task AwaitCheckAsync(IInstanceLink link, string? path, TimeSpan began)
     {
-        while (await link.ProbeAsync(path, Background.Stopping) is { } problem)
+        while (await link.ProbeAsync(path, Host, Background.Stopping) is { } problem)
         {
             // Polling adds at most a few percent to the time that a start takes.
             await PauseAsync(path is null ? PortPollMin + ((Now - began) / 50) : RetryPause);
@@ -168,7 +170,7 @@ sealed class InstanceRun(
             instance.Status = instance.Status with { IsIdle = endpoint.IdleTime >= _settings.Idle };
             if (Now - checkedAt < ProcessRules.HealthInterval)
                 continue;
-            var problem = await link.ProbeAsync(_settings.Health, Background.Stopping);
+            var problem = await link.ProbeAsync(_settings.Health, Host, Background.Stopping);
             (checkedAt, failures) = (Now, problem is null ? 0 : failures + 1);
             if (failures == ProcessRules.FailedChecksMax)
                 throw new Refusal("Unhealthy", $"{instance.Name} failed {failures} health checks in a row: {problem}");

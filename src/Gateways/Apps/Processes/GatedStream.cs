@@ -24,17 +24,18 @@ sealed class GatedStream : AsyncStream
     readonly Channel<Part> _parts = Channel.CreateBounded<Part>(
         new BoundedChannelOptions(PartsMax) { AllowSynchronousContinuations = true });
     readonly BackgroundWork _work = new();
+    readonly ReadAheadBudget.Share _share;
     Part? _waiting;
-    int _heldBytes, _releasedBytes;
+    int _releasedBytes;
 
     /// <param name="gate">See <see cref="IOutputGate.WaitAsync"/>.</param>
-    public GatedStream(Stream socket, Func<Task> gate)
+    public GatedStream(Stream socket, Func<Task> gate, ReadAheadBudget budget)
     {
-        _socket = socket;
+        (_socket, _share) = (socket, new(budget));
         _work.Run(() => ReadAheadAsync(gate, _work.Stopping));
     }
 
-    public override bool IsHoldingInput => _heldBytes > 0;
+    public override bool IsHoldingInput => _share.Bytes > 0;
 
     /// <exception cref="IOException">The gate is shut, or the socket has failed.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -57,7 +58,7 @@ sealed class GatedStream : AsyncStream
         taken.CopyTo(buffer.Span);
         _held.Reader.AdvanceTo(taken.End);
         _releasedBytes -= count;
-        Interlocked.Add(ref _heldBytes, -count);
+        _share.Add(-count);
         return count;
     }
 
@@ -68,6 +69,7 @@ sealed class GatedStream : AsyncStream
     {
         _work.Stop();
         _socket.Dispose();
+        _share.Dispose();
         base.Dispose(disposing);
     }
 
@@ -77,9 +79,10 @@ sealed class GatedStream : AsyncStream
         {
             for (var isOpen = true; isOpen;)
             {
+                await _share.WaitAsync(stop);
                 var (count, fault) = await ReceiveAsync(stop);
                 stop.ThrowIfCancellationRequested();
-                Interlocked.Add(ref _heldBytes, count);
+                _share.Add(count);
                 await _parts.Writer.WriteAsync(new Part(count, gate(), fault), stop);
                 await _held.Writer.FlushAsync(stop);
                 isOpen = count > 0;

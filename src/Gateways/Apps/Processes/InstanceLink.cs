@@ -32,13 +32,13 @@ sealed class InstanceLink : IInstanceLink
 
     public Http1Client Client { get; }
 
-    public async Task<string?> ProbeAsync(string? path, CancellationToken cancel)
+    public async Task<string?> ProbeAsync(string? path, string? host, CancellationToken cancel)
     {
         try
         {
             await using var socket = await ConnectAsync(cancel);
             return socket is null ? $"nothing listens on port {_port}"
-                : path is null ? null : await GetAsync(socket, path, cancel);
+                : path is null ? null : await GetAsync(socket, path, host ?? $"localhost:{_port}", cancel);
         }
         catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
         {
@@ -68,11 +68,13 @@ sealed class InstanceLink : IInstanceLink
         }
     }
 
-    async Task<string?> GetAsync(Stream socket, string path, CancellationToken cancel)
+    async Task<string?> GetAsync(Stream socket, string path, string host, CancellationToken cancel)
     {
         using var connection = new Http1Connection(socket, reuse: static _ => { }, _time);
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://localhost:{_port}{path}");
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{host}{path}");
         request.Headers.ConnectionClose = true;
+        // An app that forces HTTPS would otherwise redirect.
+        request.Headers.Add(ProxyHeaders.Proto, "https");
         request.Headers.Add("User-Agent", "quil-health-check");
         using var response = await connection.SendAsync(request, [], ProbeTimeout, cancel);
         // Many servers log an error if their client leaves early. An endless body does not fail the check.

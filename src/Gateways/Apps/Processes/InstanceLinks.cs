@@ -13,6 +13,7 @@ sealed class InstanceLinks(RequestDelegate aws, TimeProvider time, ILoggerFactor
     /// <summary>As for the bindings of a Wasm app: the request has no address, and crosses no network.</summary>
     static readonly RequestContext Sandbox = new(SourceIp: null, IsSecure: true);
 
+    readonly ReadAheadBudget _readAhead = new(64 << 20);
     readonly StreamServer _server = new(http =>
     {
         http.Features.Set(Sandbox);
@@ -25,7 +26,7 @@ sealed class InstanceLinks(RequestDelegate aws, TimeProvider time, ILoggerFactor
         spec = spec with { Listeners = [.. spec.Listeners.Union([AppAwsVariables.Port])], WrapOutbound = Gated };
         return new InstanceLink(await sandbox.StartAsync(spec, cancel), port, Gated, _server, time);
 
-        Stream Gated(Stream socket) => gate is null ? socket : new GatedStream(socket, gate);
+        Stream Gated(Stream socket) => gate is null ? socket : new GatedStream(socket, gate, _readAhead);
     }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();

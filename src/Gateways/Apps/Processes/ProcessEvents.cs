@@ -34,7 +34,8 @@ sealed class ProcessEvents(ProcessNetwork network, AppHosts hosts, TimeProvider 
         using var document = HeaderRules.ParseHead(message);
         var head = document.RootElement;
         var method = HttpMethod.Parse(head.GetProperty("method").GetString());
-        var url = new Uri(new Uri($"http://{hosts.HostOf(app.Name)}"), head.GetProperty("url").GetString());
+        var host = app.Manifest.Http.Hosts is [var first, ..] ? first : hosts.HostOf(app.Name);
+        var url = new Uri(new Uri($"http://{host}"), head.GetProperty("url").GetString());
         var request = new HttpRequestMessage(method, url)
         {
             Content = message.Body.IsEmpty && method == HttpMethod.Get ? null : new ReadOnlyMemoryContent(message.Body),
@@ -46,6 +47,8 @@ sealed class ProcessEvents(ProcessNetwork network, AppHosts hosts, TimeProvider 
         }
         if (!request.Headers.Contains(ProxyHeaders.Event))
             request.Headers.Add(ProxyHeaders.Event, "invoke");
+        // An app that forces HTTPS would otherwise redirect.
+        request.Headers.Add(ProxyHeaders.Proto, "https");
         return request;
     }
 }

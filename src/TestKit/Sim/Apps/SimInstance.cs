@@ -86,7 +86,7 @@ sealed class SimInstance(SimNode node, ActorSystem system, ProcessSpec spec, Fun
         _hasEnded = true;
     }
 
-    public Task<string?> ProbeAsync(string? path, CancellationToken cancel) => Task.FromResult(
+    public Task<string?> ProbeAsync(string? path, string? host, CancellationToken cancel) => Task.FromResult(
         _handler is null || !IsRunning ? "nothing listens"
             : path is null || IsHealthy ? null : $"GET {path} returned 500");
 

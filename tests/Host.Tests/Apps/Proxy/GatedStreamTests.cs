@@ -13,7 +13,7 @@ public sealed class GatedStreamTests
     public async Task Bytes_and_the_end_each_wait_for_a_round_that_began_after_they_arrived()
     {
         var (app, buffer) = (new Pipe(), new byte[10]);
-        await using var gated = new GatedStream(app.Reader.AsStream(), BeginRoundAsync);
+        await using var gated = new GatedStream(app.Reader.AsStream(), BeginRoundAsync, new(1_000));
         await app.Writer.WriteAsync(new byte[2]);
         var first = await NextRoundAsync();
         await app.Writer.WriteAsync(new byte[3]);
@@ -29,11 +29,20 @@ public sealed class GatedStreamTests
     }
 
     [Fact]
-    public async Task It_reads_ahead_up_to_its_limit()
+    public async Task It_reads_ahead_up_to_its_own_limit_and_that_of_the_node()
     {
-        var app = new MemoryStream(new byte[4 * GatedStream.ReadAheadBytes]);
-        await using var gated = new GatedStream(app, BeginRoundAsync);
-        Assert.Equal(GatedStream.ReadAheadBytes, app.Position);
+        const int Limit = GatedStream.ReadAheadBytes;
+        var (budget, content) = (new ReadAheadBudget(Limit * 3 / 2), new byte[4 * Limit]);
+        var apps = Enumerable.Range(0, 4).Select(_ => new MemoryStream(content)).ToArray();
+        await using GatedStream first = Open(0), second = Open(1), third = Open(2);
+        Assert.Equal([Limit, Limit / 2, 64 << 10, 0], apps.Select(app => app.Position));
+
+        await third.ReadExactlyAsync(new byte[content.Length]).AsTask().WaitAsync(Hang.Limit);
+        await first.DisposeAsync();
+        await using var fourth = Open(3);
+        Assert.Equal(Limit, apps[3].Position);
+
+        GatedStream Open(int index) => new(apps[index], () => Task.CompletedTask, budget);
     }
 
     [Fact]
@@ -56,18 +65,19 @@ public sealed class GatedStreamTests
         await RespondAsync(Response);
         Assert.Matches("^HTTP/1.1 503", await client.ReadAsync());
 
-        var probe = rig.Link.ProbeAsync("/up", default);
-        await RespondAsync(Response);
+        var probe = rig.Link.ProbeAsync("/up", "shop.example", default);
+        Assert.Matches("^GET /up .*Host: shop.example.*Proto: https", await RespondAsync(Response));
         Assert.Null(await probe);
-        probe = rig.Link.ProbeAsync("/up", default);
+        probe = rig.Link.ProbeAsync("/up", null, default);
         await RespondAsync("HTTP/1.1 302 Found||");
         Assert.Equal("GET /up returned 302", await probe);
 
-        async Task RespondAsync(string response)
+        async Task<string> RespondAsync(string response)
         {
             using var app = await rig.Instance.AcceptAsync();
-            await app.ReadAsync();
+            var request = await app.ReadAsync();
             await app.SendAsync(response);
+            return request;
         }
     }
 

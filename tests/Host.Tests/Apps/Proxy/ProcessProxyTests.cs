@@ -212,7 +212,8 @@ public abstract class ProcessProxyTests(bool isRemote, Func<Task>? gate) : IAsyn
         var message = GuestMessage.Of(new() { ["method"] = "POST", ["url"] = "/hook" }, "{}"u8);
         var call = Rig.Events.SendAsync(Rig.App, message, Hang.Limit, default);
         using var app = await Rig.Instance.AcceptAsync();
-        Assert.Matches("^POST /hook .*Host: shop.localhost.*x-quil-event: invoke.*{}", await app.ReadAsync("{}"));
+        Assert.Matches("^POST /hook .*Host: shop.localhost.*x-quil-event: invoke.*Proto: https.*{}",
+            await app.ReadAsync("{}"));
         await app.SendAsync(Ok);
         Assert.Equal("{\"status\":200}\nok", Encoding.UTF8.GetString((await call).Output.Bytes.Span));
     }

@@ -17,6 +17,7 @@ interface IInstanceLink : IAsyncDisposable
 
     /// <summary>One health check, which bypasses the output gate and takes at most ten seconds.</summary>
     /// <param name="path">It must return 2xx; null to check only that the port accepts a connection.</param>
+    /// <param name="host">For the Host header; null for localhost.</param>
     /// <returns>Null if it passed; otherwise why not, as in <c>GET /up returned 500</c>.</returns>
-    Task<string?> ProbeAsync(string? path, CancellationToken cancel);
+    Task<string?> ProbeAsync(string? path, string? host, CancellationToken cancel);
 }
