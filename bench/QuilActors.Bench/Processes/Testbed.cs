@@ -22,7 +22,7 @@ sealed class Testbed(Action<string> note) : IDisposable
     /// <param name="settings">Lines of app.conf.</param>
     public void Deploy(string name, string settings = "")
     {
-        if (!_deployed.Add(name))
+        if (_deployed.Contains(name))
             return;
         var folder = NewFolder();
         foreach (var file in Directory.GetFiles(AppFolder))
@@ -35,6 +35,7 @@ sealed class Testbed(Action<string> note) : IDisposable
             {settings}
             """);
         Network.Ask("app", "deploy", folder);
+        _deployed.Add(name);
     }
 
     /// <summary>The node that runs the app, which must be awake.</summary>
