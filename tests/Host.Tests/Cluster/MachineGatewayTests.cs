@@ -2,11 +2,13 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Gateways.S3;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Host.Tests.Apps;
 using QuilActors.Protocols.Machines;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Blobs;
@@ -70,6 +72,30 @@ public sealed class MachineGatewayTests : IAsyncLifetime
             Assert.Equal("True a", await ofApp.Content.ReadAsStringAsync());
             Assert.Equal("False a", await ofS3.Content.ReadAsStringAsync());
         }
+    }
+
+    [Theory]
+    [InlineData("POST", "Transfer-Encoding: chunked")]
+    [InlineData("GET", "Connection: Upgrade|Upgrade: websocket")]
+    public async Task The_requests_of_apps_stream_in_both_directions(string method, string headers)
+    {
+        await using var stay = _machines[0].Gateway.Serve(async http =>
+        {
+            var upgrade = http.Features.GetRequiredFeature<IHttpUpgradeFeature>();
+            http.Response.Headers.Upgrade = http.Request.Headers.Upgrade;
+            var socket = upgrade.IsUpgradableRequest ? await upgrade.UpgradeAsync() : null;
+            var echo = (socket ?? http.Request.Body).CopyToAsync(socket ?? http.Response.Body);
+            await (socket ?? http.Response.Body).FlushAsync();
+            await echo;
+        });
+        Tell(_machines[0].Machine with { Epoch = 1 });
+        var machine = _machines[1];
+        await machine.Gateway.OpenAppsAsync(new IPEndPoint(IPAddress.Loopback, 0), Assert.Fail);
+        using var client = new HttpWire(await HttpWire.ConnectAsync(machine.Gateway.Apps!.Number));
+        await client.SendAsync($"{method} / HTTP/1.1|Host: a|{headers}||");
+        Assert.Matches("^HTTP/1.1 (200|101)", await client.ReadAsync());
+        await client.SendAsync("1|x|");
+        Assert.Equal("1|x|", await client.ReadAsync("x|"));
     }
 
     [Fact]
