@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Services.Apps;
 
@@ -81,3 +82,11 @@ static class AppProcessRoutes
         IsLongRunning = true,
     };
 }
+
+/// <summary>The JSON of a build, with the conventions of the admin API.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, IgnoreReadOnlyProperties = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(ProcessBuild))]
+sealed partial class ProcessBuildJson : JsonSerializerContext;

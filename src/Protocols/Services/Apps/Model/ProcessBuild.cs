@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>A process app as a client has built it.</summary>
@@ -42,11 +40,3 @@ sealed record ProcessBuild(string Name, AppProcess Process)
 
     static bool HasNoNull(string?[] values) => Array.TrueForAll(values, static value => value is not null);
 }
-
-/// <summary>The JSON of a build, with the conventions of the admin API.</summary>
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, IgnoreReadOnlyProperties = true,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,
-    GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(ProcessBuild))]
-sealed partial class ProcessBuildJson : JsonSerializerContext;
