@@ -41,9 +41,12 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
     public Task<bool> TryReuseAsync(DatabaseImage image) => RunAsync(() =>
     {
         Directory.CreateDirectory(folder);
+        DatabaseFiles.Unlock(folder);
         var isKept = image.PageCount > 0 && TryAdopt(image);
+        // On a full disk, a restore may still take the place of the copy that it replaces.
+        var room = Math.Max(0, settings.SpareBytes()) + (SharedFile.StampOf(_path)?.Bytes ?? 0) + ReserveShare;
         DatabaseFiles.Empty(folder, except: isKept ? Name : null);
-        if (!isKept && image.Bytes > Math.Max(0, settings.SpareBytes()) + ReserveShare)
+        if (!isKept && image.Bytes > Math.Max(room, settings.SpareBytes()))
             throw DatabaseException.DiskFull();
         // A new database has no file, since some apps create their tables only then.
         return isKept || image.PageCount == 0;

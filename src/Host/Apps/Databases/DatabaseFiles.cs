@@ -22,11 +22,17 @@ sealed class DatabaseFiles(string root) : IDatabaseFiles
     /// <summary>The pause after a checkpoint that a long transaction prevented.</summary>
     public TimeSpan CheckpointPause { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Follows no links, and ignores the permissions that the app has set. The app must have ended.</summary>
-    public static void Empty(string folder, string? except = null)
+    /// <summary>Resets the permissions, which the app may have changed.</summary>
+    public static void Unlock(string folder)
     {
         if (OperatingSystem.IsLinux())
             File.SetUnixFileMode(folder, OwnerOnly);
+    }
+
+    /// <summary>Follows no links. The app must have ended.</summary>
+    public static void Empty(string folder, string? except = null)
+    {
+        Unlock(folder);
         foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos().Where(one => one.Name != except))
         {
             if (entry is DirectoryInfo { LinkTarget: null })

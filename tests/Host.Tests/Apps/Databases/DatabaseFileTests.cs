@@ -281,15 +281,18 @@ public sealed class DatabaseFileTests : IDisposable
     public async Task On_a_full_disk_only_growth_is_refused()
     {
         var app = await StartAttachedAsync();
-        await app.RunAsync(Insert(10));
+        await app.RunAsync(Insert(5_000));
         await ReplicateAsync();
         _spareBytes = 0;
 
-        await app.RunAsync($"delete from t; {Insert(5)}");
+        await app.RunAsync($"delete from t where id <= 8; {Insert(5)}");
         await AssertReplicatedAsync(app);
         await app.RunAsync(Insert(10));
 
         await AssertFailsAsync(DatabaseFault.NoSpace, "disk is full", () => ReplicateAsync());
+        app.Kill();
+        Assert.False(await _files.Open(1).TryReuseAsync(_replica.Image));
+        await AssertFailsAsync(DatabaseFault.NoSpace, "is full", () => _files.Open(2).TryReuseAsync(_replica.Image));
     }
 
     public void Dispose()
