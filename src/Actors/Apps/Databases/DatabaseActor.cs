@@ -54,6 +54,8 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
 
     TimeSpan Now => _scope.System.Scheduler.MonotonicClock;
 
+    bool IsSnapshotDue => _upkeep.IsSnapshotDue(_database, Now, Clock.Agreed(_scope.System)?.UnixMilliseconds);
+
     /// <summary>Starts a session as a child. The parent receives <see cref="DatabaseLost"/> if it fails.</summary>
     public static IDatabaseSession Start(IActorContext parent, AppScope scope, string app, long serial, long token)
     {
@@ -120,7 +122,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         {
             (_isPollDue, _busySince) = (false, Now);
             var checkpoint = _snapshot is not null ? CheckpointMode.Never
-                : _upkeep.IsSnapshotDue(_database, Now) ? CheckpointMode.Now : CheckpointMode.WhenDue;
+                : IsSnapshotDue ? CheckpointMode.Now : CheckpointMode.WhenDue;
             Background.Pipe(() => RoundAsync(_session.Gate.BeginRound(), checkpoint), Self);
         }
     }
@@ -241,7 +243,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         // A snapshot prevents checkpoints, so it gives way before the write-ahead log reaches its limit.
         if (_file.WalBytes > _ports.Files.BytesMax / 2)
             _snapshot?.Cancel();
-        if (_upkeep.IsSnapshotDue(_database, Now) && _file.ReadSnapshot() is { } pages)
+        if (IsSnapshotDue && _file.ReadSnapshot() is { } pages)
             BeginSnapshot(_database, pages);
     }
 

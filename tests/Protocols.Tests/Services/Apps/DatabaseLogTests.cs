@@ -75,6 +75,19 @@ public sealed class DatabaseLogTests
     }
 
     [Fact]
+    public void A_quiet_database_gets_one_snapshot_after_a_week()
+    {
+        var (lease, week) = (Open(), (long)DatabaseLimits.SnapshotAge.TotalMilliseconds);
+        var upkeep = new LogUpkeep(Run<RestorePlan>(DatabaseCalls.Open(lease)), TimeSpan.Zero);
+        var database = Append(lease, 1);
+
+        Assert.False(upkeep.IsSnapshotDue(database, TimeSpan.Zero, _now + week));
+        Assert.True(upkeep.IsSnapshotDue(database, TimeSpan.Zero, _now + week + 1));
+        upkeep.EndSnapshot(database, failure: null, TimeSpan.Zero);
+        Assert.False(upkeep.IsSnapshotDue(database, TimeSpan.Zero, _now + (9 * week)));
+    }
+
+    [Fact]
     public void A_database_needs_the_level_of_this_release()
     {
         _level = ChainLevel.Safety - 1;

@@ -24,10 +24,10 @@ static class DatabaseLimits
     /// <summary>Fetching an object counts like replaying this many bytes of pages.</summary>
     public const int ObjectCost = 256 << 10;
 
-    /// <summary>A log that is cheaper to replay gets no snapshot, however small its database.</summary>
+    /// <summary>A log that is cheaper to replay gets a snapshot only after <see cref="SnapshotAge"/>.</summary>
     public const long ReplayCostMin = 32 << 20;
 
-    public static readonly TimeSpan SegmentAge = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan SegmentAge = TimeSpan.FromMinutes(1), SnapshotAge = TimeSpan.FromDays(7);
 
     /// <summary>How often a primary looks for commits that no output waits for.</summary>
     public static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);

@@ -7,6 +7,7 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
     static readonly TimeSpan SegmentRetry = TimeSpan.FromSeconds(5), SnapshotRetry = TimeSpan.FromMinutes(1);
 
     long _rowBytes = plan.RowBytes, _snapshotCost = plan.Snapshot.ReplayCost;
+    DatabasePosition _snapshot = plan.Snapshot.Position;
     TimeSpan? _segmentDue = plan.RowBytes > 0 ? opened : null;
     TimeSpan _snapshotAllowed;
     string? _segmentProblem, _snapshotProblem;
@@ -40,9 +41,15 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
             _segmentDue = now + SegmentRetry;
     }
 
-    /// <summary>A restore then never costs much more than twice the database.</summary>
-    public bool IsSnapshotDue(DatabaseRow database, TimeSpan now) => !IsStoringSnapshot && now >= _snapshotAllowed
-        && database.ReplayCost - _snapshotCost > DatabaseLimits.ReplayCostMin + (database.Head.Image.Bytes / 4 * 5);
+    /// <summary>A snapshot keeps restores short, and lets the history before it expire.</summary>
+    /// <param name="agreedTime">In milliseconds since 1970; null while it is unknown.</param>
+    public bool IsSnapshotDue(DatabaseRow database, TimeSpan now, long? agreedTime)
+    {
+        var costMax = DatabaseLimits.ReplayCostMin + (database.Head.Image.Bytes / 4 * 5);
+        return !IsStoringSnapshot && now >= _snapshotAllowed && database.Head.Sequence > _snapshot.Sequence
+            && (database.ReplayCost - _snapshotCost > costMax
+                || agreedTime - _snapshot.Time > DatabaseLimits.SnapshotAge.TotalMilliseconds);
+    }
 
     public void BeginSnapshot() => IsStoringSnapshot = true;
 
@@ -52,7 +59,7 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
         IsStoringSnapshot = false;
         _snapshotProblem = failure is null ? null : $"a snapshot could not be stored: {failure}";
         if (failure is null)
-            _snapshotCost = database.ReplayCost;
+            (_snapshot, _snapshotCost) = (database.Head, database.ReplayCost);
         else
             _snapshotAllowed = now + SnapshotRetry;
     }
