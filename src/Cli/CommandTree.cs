@@ -3,6 +3,7 @@ using QuilActors.Cli.Accounts;
 using QuilActors.Cli.Actor;
 using QuilActors.Cli.Apps;
 using QuilActors.Cli.Backup;
+using QuilActors.Cli.Certificates;
 using QuilActors.Cli.Chat;
 using QuilActors.Cli.Cluster;
 using QuilActors.Cli.Doctor;
@@ -125,7 +126,8 @@ static class CommandTree
             ("services", Os.ServiceCommand.BuildAll(context)),
             ("network", [
                 NodeCommand.Build(context), MeshCommand.Build(context), FrameCommand.Build(context),
-                ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context)]),
+                ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context),
+                CertCommand.Build(context)]),
             ("storage",
                 [new StorageVerbs(context).Build(), AccountCommand.Build(context), HolderCommand.Build(context),
                 MarketCommand.Build(context), BackupCommand.Build(context), QuotaCommand.Build(context)]),

@@ -7,4 +7,10 @@ static partial class Log
 {
     [LoggerMessage(700, LogLevel.Error, "request {RequestId} failed")]
     public static partial void RequestFailed(ILogger logger, string requestId, Exception exception);
+
+    [LoggerMessage(750, LogLevel.Warning, "the order of a certificate for {Host} failed: {Error}")]
+    public static partial void OrderFailed(ILogger logger, string host, string error);
+
+    [LoggerMessage(751, LogLevel.Error, "the renewal of certificates failed, and will be repeated")]
+    public static partial void RenewalFailed(ILogger logger, Exception exception);
 }

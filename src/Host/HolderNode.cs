@@ -111,7 +111,8 @@ static class HolderNode
         var (first, admin) = (await ask(new GetHolderView()).WaitAsync(stop), settings.Admin);
         var port = new HolderAdminPort(new HolderAdmin(ask, findWallet)
             .Handler(AdminAccess.Token(admin.TokenFile), !IPAddress.IsLoopback(admin.Listen.Address)));
-        await port.ServeAsync(admin.Listen, admin.Socket, async () =>
+        var tls = admin.TlsListen is null ? null : GatewayTls.At(admin.TlsListen, ServerCertificates.Of(settings));
+        await port.ServeAsync(admin.PlainListen, tls, admin.Socket, async () =>
         {
             system.Log.Info("holder {0} has {1} pieces; {2}", first.Name, first.Pieces,
                 settings.Holder.MarketFile is not null ? "it sells storage on a market, which is experimental"

@@ -51,34 +51,29 @@ sealed class NodeGateways(
         onStop(platform.DisposeAsync);
         var s3 = BuildS3(node, platform);
         platform.ServeAws(s3.HandleAsync);
-        var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
-        GatewayTls?[] secured = [tls, cluster?.Tls];
-        ports.Feed.Certificates = ()
-            => secured.SelectMany(one => one?.Periods() ?? []).Union(cluster?.Certificate.Periods ?? []);
+        var tls = OpenTls(node, apps);
         var mqtt = new MqttGateway(actors.Files, node.RootKeys, meter, settings.Mqtt.Origins)
         {
             Audit = actors.Audit,
             SubscriptionsMax = settings.Mqtt.SubscriptionsMax,
         };
         OpenMqtt(settings.Mqtt.Listen, mqtt, null);
-        OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls);
-        var admin = BuildAdmin(node, metrics) with { Mqtt = mqtt, Apps = platform, Handover = handover };
+        OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls.Certificates);
+        var admin = BuildAdmin(node, metrics) with
+        { Mqtt = mqtt, Apps = platform, Handover = handover, Certificates = tls.Renewer };
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
+        var serveApp = tls.BeforeApps(http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync));
         if (cluster is not null)
             onStop(cluster.Gateway.Serve(proxies.Before(ServeRelayed), skipDrain).DisposeAsync);
         var server = await GatewayServer.StartAsync(
-            new GatewayListeners(
-                cluster is null ? settings.Gateway.Listen : null, settings.Admin.Listen, settings.Admin.Socket)
-            { Tls = cluster is null ? tls : null, Proxies = proxies },
-            s3, admin, node.Logs, cancel);
+            ListenersWith(tls.Certificates) with { Proxies = proxies }, s3, admin, node.Logs, cancel);
         // Opened last, so that its default port cannot displace one that the settings name.
-        platform.Port = (cluster is null
-            ? await OpenAppsAsync(proxies.Before(ServeApp), node.Logs) : cluster.Gateway.Apps)?.Number;
+        (platform.Port, platform.IsSecure) = tls.Advertised(cluster is null
+            ? await OpenAppsAsync(proxies.Before(serveApp), tls.Certificates, node.Logs) : cluster.Gateway.Apps);
+        tls.Renewer?.Start();
         return server;
 
-        Task ServeApp(HttpContext http) => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync);
-
-        Task ServeRelayed(HttpContext http) => S3Relay.IsForApp(http) ? ServeApp(http) : s3.HandleAsync(http);
+        Task ServeRelayed(HttpContext http) => S3Relay.IsForApp(http) ? serveApp(http) : s3.HandleAsync(http);
     }
 
     NodeServices OpenServices(Meter meter)
@@ -144,24 +139,46 @@ sealed class NodeGateways(
         AllowWrite = settings.Admin.AllowWrite,
         Genesis = ports.Genesis,
         Cluster = cluster?.Access,
-        DashboardUrl = AdminAccess.DashboardUrl(settings.Admin.Listen),
+        DashboardUrl = AdminAccess.DashboardUrl(settings.Admin),
         Config = settings.Listing,
         JournalBytes = () => new DirectoryInfo(settings.Node.Data).EnumerateFiles(DataFolder.JournalFile + "*")
             .Sum(file => file.Length),
     };
 
-    async Task<AppsPort?> OpenAppsAsync(RequestDelegate serve, ILoggerFactory logs)
+    NodeTls OpenTls(NodeServices node, NodeApps apps)
     {
-        var port = await AppsPort.TryOpenAsync(
-            settings.Apps.Listen, serve, logs, line => system.Log.Warning("{0}", line));
-        if (port is not null)
-            onStop(port.DisposeAsync);
-        return port;
+        var tls = new NodeTls(settings, node.Services, apps.Ports.Directory, node.Time, node.Logs);
+        cluster?.Gateway.Certificates.Table = node.Services;
+        onStop(() =>
+        {
+            cluster?.Gateway.Certificates.Table = null;
+            return tls.DisposeAsync();
+        });
+        ports.Feed.CertificateIssues = now
+            => tls.IssuesAt(now, [.. cluster?.Tls?.Periods() ?? [], .. cluster?.Certificate.Periods ?? []]);
+        return tls;
+    }
+
+    /// <summary>A cluster machine has opened the gateway's ports itself.</summary>
+    GatewayListeners ListenersWith(ServerCertificates? certificates)
+        => new(cluster is null ? settings.Gateway.PlainListen : null, settings.Admin.Listen, settings.Admin.Socket)
+        {
+            Tls = cluster is null ? GatewayTls.At(settings.Gateway.Tls?.Listen, certificates) : null,
+            AdminTls = GatewayTls.At(settings.Admin.TlsListen, certificates),
+            IsPlainAdminOff = settings.Admin.IsPlainOff,
+        };
+
+    async Task<AppsPorts> OpenAppsAsync(RequestDelegate serve, ServerCertificates? certificates, ILoggerFactory logs)
+    {
+        var open = await AppsPorts.OpenAsync(
+            settings.Apps, certificates, serve, logs, line => system.Log.Warning("{0}", line));
+        onStop(open.DisposeAsync);
+        return open;
     }
 
     /// <summary>A port conflict does not prevent startup, because <c>quil up</c> also assigns MQTT ports to networks
     /// whose ports were chosen without them.</summary>
-    void OpenMqtt(IPEndPoint? listen, MqttGateway gateway, GatewayTls? tls)
+    void OpenMqtt(IPEndPoint? listen, MqttGateway gateway, ServerCertificates? tls)
     {
         try
         {

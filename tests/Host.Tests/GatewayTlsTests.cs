@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
@@ -39,7 +40,10 @@ public sealed class GatewayTlsTests : IDisposable
     [InlineData("quil.gateway.region", "\"eu/1\"")]
     [InlineData("quil.gateway.trusted-proxies", "[proxy.example]")]
     [InlineData("quil.gateway.signature-v2", "maybe")]
-    [InlineData("quil.mqtt.tls-listen", "\"127.0.0.1:8605\"")]
+    [InlineData("quil.gateway.listen", "off")]
+    [InlineData("quil.admin.tls-listen", "8608")]
+    [InlineData("quil.apps.redirect-to-https", "on")]
+    [InlineData("quil.acme.names", "[s3.example]")]
     [InlineData("quil.mqtt.subscriptions-max", "0")]
     [InlineData("quil.mqtt.origins", "[\"http://app.example/\"]")]
     public void A_wrong_setting_is_named(string path, string value)
@@ -99,7 +103,8 @@ public sealed class GatewayTlsTests : IDisposable
 
     static NodeSettings Load(params string[] sets) => SettingsLoader.Read(SettingsLoader.LoadTree([], sets, _ => null));
 
-    GatewayTls Open(string set) => GatewayTls.Of(Load(set, "quil.gateway.tls.listen=\"127.0.0.1:8603\"",
+    ServerCertificates Open(string set) => ServerCertificates.Of(Load(set,
+        "quil.gateway.tls.listen=\"127.0.0.1:8603\"",
         $"quil.node.cluster-key-file=\"{Path.Combine(_folder.FullName, "cluster.key")}\""))!;
 
     void Renew(int day, string? name)

@@ -97,8 +97,7 @@ sealed class HealthProbes(
             AuditProblem = actors.Audit?.Problems.Values.Min(StringComparer.Ordinal),
             State = RollbackStatus.Of(system).Verdict,
             IsClockDisputed = clock.IsDisputed,
-            CertificateIssues = [.. (feed.Certificates?.Invoke() ?? [])
-                .Select(one => one.IssueAt(system.Scheduler.Now)).OfType<HealthIssue>()],
+            CertificateIssues = [.. feed.CertificateIssues?.Invoke(system.Scheduler.Now) ?? []],
             Disk = settings.Disk(),
             MissingBlocks = _blocks.Missing,
             LostBlocks = _blocks.Lost,

@@ -12,7 +12,7 @@ public sealed class AdminFeed
     volatile NodeVitals _vitals = NodeVitals.None;
     volatile StorageStatusView _storage = new();
     volatile bool _areShardsRead;
-    volatile Func<IEnumerable<CertificatePeriod>>? _certificates;
+    volatile Func<DateTimeOffset, IEnumerable<HealthIssue>>? _certificateIssues;
     volatile NodeStatus? _status;
     volatile EarningsView? _earnings;
     volatile IReadOnlyList<PeerView> _peers = [];
@@ -22,8 +22,12 @@ public sealed class AdminFeed
     volatile IReadOnlyList<DeadLetterView> _deadLetters = [];
     volatile IReadOnlyList<ReorgView> _reorgs = [];
 
-    /// <summary>Lists the certificates in use, after loading renewed ones; null if the node has none.</summary>
-    internal Func<IEnumerable<CertificatePeriod>>? Certificates { get => _certificates; set => _certificates = value; }
+    /// <summary>Checks the certificates in use at a given time; null if the node has none.</summary>
+    internal Func<DateTimeOffset, IEnumerable<HealthIssue>>? CertificateIssues
+    {
+        get => _certificateIssues;
+        set => _certificateIssues = value;
+    }
 
     /// <summary>Null until the first collection.</summary>
     public NodeStatus? Status

@@ -65,5 +65,7 @@ static class EnvCommand
         ["appsPort"] = node.AppsPort,
         ["tlsPort"] = hasTls ? node.TlsPort : null,
         ["mqttTlsPort"] = hasTls ? node.MqttTlsPort : null,
+        ["adminTlsPort"] = hasTls ? node.AdminTlsPort : null,
+        ["appsTlsPort"] = hasTls ? node.AppsTlsPort : null,
     }.Tidy();
 }

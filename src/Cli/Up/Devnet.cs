@@ -126,7 +126,7 @@ sealed class Devnet(
     }
 
     static IEnumerable<int> PortsOf(DevnetLayout layout, NodeLayout node)
-        => layout.HasTls && layout.Nodes.Contains(node) ? node.Ports.Append(node.TlsPort) : node.Ports;
+        => layout.HasTls && layout.Nodes.Contains(node) ? [.. node.Ports, node.TlsPort, node.AdminTlsPort] : node.Ports;
 
     async Task WhileItStartsAsync(ChildNode node)
     {

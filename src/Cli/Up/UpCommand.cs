@@ -25,7 +25,7 @@ static class UpCommand
         };
         var basePort = NumberOption.Of(
             "--base-port", "gateway port of n1", 1_300, 65_000, DevnetLayout.DefaultBasePort);
-        var tls = new Option<bool>("--tls") { Description = "HTTPS and MQTT over TLS too, see `quil env`" };
+        var tls = new Option<bool>("--tls") { Description = "TLS ports for all services too, see `quil env`" };
         var allowWrite = RunCommand.AllowWriteOption();
         var sets = ConfigOptions.SetOption("one setting of all nodes");
         return Verb.Plain("up", "Start a local network", async (parsed, cancel) =>

@@ -28,7 +28,8 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         foreach (var node in layout.Nodes)
             Row(node == first ? "S3 gateway" : $"  {node.Name}", GatewaysOf(node, layout));
         Row("MQTT", layout.HasTls ? $"{first.MqttUrl}  {first.MqttTlsUrl}" : first.MqttUrl);
-        Row("apps", $"http://NAME.localhost:{first.AppsPort}");
+        Row("apps", $"http://NAME.localhost:{first.AppsPort}"
+            + (layout.HasTls ? $"  https://NAME.localhost:{first.AppsTlsPort}" : ""));
         if (Storage is { } storage)
             Row("holders", $"{storage.Holders.Count}; {NextStep(storage, layout)}");
         Row("data", layout.Home);

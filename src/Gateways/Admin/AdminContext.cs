@@ -27,6 +27,9 @@ public sealed record AdminContext
     /// <summary>Null if the node does not run apps.</summary>
     internal Apps.AppPlatform? Apps { get; init; }
 
+    /// <summary>Null if the node does not use ACME.</summary>
+    internal Certificates.CertificateRenewer? Certificates { get; init; }
+
     /// <summary>Root access keys, which the graph routes accept like the admin token; null for none.</summary>
     public SigV4.IAccessKeys? RootKeys { get; init; }
 

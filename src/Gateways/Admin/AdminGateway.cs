@@ -32,7 +32,7 @@ public sealed class AdminGateway
             new KeyEndpoints(context), new BucketEndpoints(context), new QuotaEndpoints(context),
             new LookupEndpoints(context), new MarketEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),
-            new ClusterEndpoints(context.Cluster),
+            new ClusterEndpoints(context.Cluster), new CertificateEndpoints(context.Certificates),
             new ServiceEndpoints(context.Services, context.Files),
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
             new AppProcessEndpoints(context), new AppRunEndpoints(context), new AppDatabaseEndpoints(context),

@@ -9,9 +9,9 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Marks a connection over the node's Unix socket, which only the file's owner can open.</summary>
 public sealed class LocalSocketFeature;
 
-/// <summary>Authenticates admin requests. The Host header must name loopback, which prevents DNS rebinding. The API
-/// needs the admin token, or a session cookie obtained with a one-time token. With the cookie, a write also needs a
-/// CSRF header. Sessions are signed, not stored.</summary>
+/// <summary>Authenticates admin requests. Without TLS, the Host header must name loopback, which prevents DNS
+/// rebinding. The API needs an admin token, or a session cookie obtained with a one-time token. With the cookie, a
+/// write also needs a CSRF header. Sessions are signed, not stored.</summary>
 sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProvider time)
 {
     public const string CsrfHeader = "x-quil-csrf";
@@ -30,10 +30,11 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     /// <exception cref="AdminException">The host is not allowed.</exception>
     public static void CheckHost(HttpContext http)
     {
-        if (IsLocalSocket(http) || http.Request.Host.Host is "127.0.0.1" or "localhost" or "[::1]" or "::1")
+        if (IsLocalSocket(http) || http.Request.IsHttps
+            || http.Request.Host.Host is "127.0.0.1" or "localhost" or "[::1]" or "::1")
             return;
         throw new AdminException(403, AdminErrors.Denied, "this port serves the loopback interface only",
-            "use http://127.0.0.1");
+            "use http://127.0.0.1, or HTTPS at quil.admin.tls-listen");
     }
 
     /// <exception cref="AdminException">Neither token nor session, or no CSRF header.</exception>
@@ -97,6 +98,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         http.Response.Cookies.Append(CookieName(http), cookie, new CookieOptions
         {
             HttpOnly = true,
+            Secure = http.Request.IsHttps,
             SameSite = SameSiteMode.Strict,
             Path = "/",
             Expires = expires,

@@ -57,7 +57,7 @@ sealed class AdminPipeline(
             NodeRoutes.ListPalettes.Handle(_ => new ItemList<PaletteView>([.. palettes.Select(ViewOf)])),
             SessionRoutes.Open.Handle(OpenSessionAsync),
             SessionRoutes.Get.Handle(_guard.Session),
-            SessionRoutes.CreateLink.Handle(_ => IssueToken(dashboardUrl)),
+            SessionRoutes.CreateLink.Handle(http => IssueToken(http, dashboardUrl)),
         ];
         foreach (var handler in handlers)
             app.MapMethods(handler.Route.Path, [handler.Route.Method], handler.Handle).WithMetadata(handler);
@@ -133,8 +133,9 @@ sealed class AdminPipeline(
                 "`quil dashboard` prints a new address");
     }
 
-    DashboardLinkView IssueToken(string dashboardUrl)
+    DashboardLinkView IssueToken(HttpContext http, string localUrl)
     {
+        var dashboardUrl = http.Request.IsHttps ? $"https://{http.Request.Host}" : localUrl;
         var (token, expires) = _guard.Tokens.Issue();
         return new DashboardLinkView(
             $"{dashboardUrl}/#token={token}", token, new Instant(expires.UtcTicks));

@@ -52,6 +52,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     /// <summary>The apps' port; null while it is not open.</summary>
     public int? Port { get; set; }
 
+    /// <summary>Whether <see cref="Port"/> serves HTTPS.</summary>
+    public bool IsSecure { get; set; }
+
     public IGuestRunner Runner => ports.Runner;
 
     public IFunctionHost Functions
@@ -124,8 +127,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         => field ?? Create(ref field, () => new OutboundClient(new OutboundRules(Outbound), Network));
 
     /// <summary>An app's URL on this node, without a final slash; null if the node has no port for apps.</summary>
-    public string? UrlOf(string name)
-        => Port is { } port ? $"http://{new AppHosts(Domain).HostOf(name)}{(port == 80 ? "" : $":{port}")}" : null;
+    public string? UrlOf(string name) => Port is not { } port ? null
+        : $"{(IsSecure ? "https" : "http")}://{new AppHosts(Domain).HostOf(name)}"
+            + (port == (IsSecure ? 443 : 80) ? "" : $":{port}");
 
     /// <summary>Supplies the AWS APIs for sandboxes. They come last, because Lambda's is built on this platform.
     /// </summary>

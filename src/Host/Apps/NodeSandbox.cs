@@ -24,7 +24,8 @@ static class NodeSandbox
         };
         var rules = new OutboundRules(node.Apps.Outbound)
         {
-            IsAdminPort = (address, port) => port == node.Admin.Listen.Port && IsThisMachine(address),
+            IsAdminPort = (address, port)
+                => (port == node.Admin.Listen.Port || port == node.Admin.TlsListen?.Port) && IsThisMachine(address),
         };
         return new ProcessSandbox(settings, new(rules, new OutboundSockets()));
     }
@@ -33,7 +34,8 @@ static class NodeSandbox
     static string?[] PrivateFiles(NodeSettings node) =>
     [
         node.Node.KeyFile, node.Node.ClusterKeyFile, node.Node.AccessKeyFile, node.Node.GenesisFile, node.Admin.Socket,
-        node.Admin.TokenFile, node.PassphraseFile, node.Journal.Postgres.PasswordFile, node.Gateway.Tls?.KeyFile,
+        node.Admin.TokenFile, node.PassphraseFile, node.Journal.Postgres.PasswordFile,
+        node.Gateway.Certificate.KeyFile ?? node.Gateway.Certificate.CertificateFile,
     ];
 
     static bool IsThisMachine(IPAddress address)

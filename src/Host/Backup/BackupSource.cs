@@ -69,6 +69,8 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
             + SettingsText.Changes(Tree, SettingsLoader.LoadTree([], [], static _ => null), paths));
     }
 
+    CertificateSettings? Certificate => Settings.TlsListeners.Any() ? Settings.Gateway.Certificate : null;
+
     (string Setting, string? From, string To)[] NamedFiles() =>
     [
         ("quil.node.genesis-file", Settings.Node.GenesisFile, "genesis.json"),
@@ -77,7 +79,8 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
         ("quil.node.key-file", Settings.Node.KeyFile, $"{Node}/node.key"),
         (SettingsText.PasswordFile, Settings.Journal.Postgres.PasswordFile, $"{Folder}/db.password"),
         ("quil.cluster.certificate", Settings.Cluster?.Certificate, $"{Folder}/machine.key"),
-        ("quil.gateway.tls.certificate-file", Settings.Gateway.Tls?.CertificateFile, $"{Folder}/tls.pem"),
-        ("quil.gateway.tls.key-file", Settings.Gateway.Tls?.KeyFile, $"{Folder}/tls.key"),
+        ("quil.gateway.tls.certificate-file", Certificate?.CertificateFile, $"{Folder}/tls.pem"),
+        ("quil.gateway.tls.key-file", Certificate?.KeyFile, $"{Folder}/tls.key"),
+        ("quil.acme.ca-file", Settings.Acme?.TrustFile, $"{Folder}/acme-ca.pem"),
     ];
 }

@@ -8,6 +8,7 @@ using QuilActors.Actors.Machines;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Gateways.Admin;
+using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Hypergraph;
@@ -84,7 +85,7 @@ public sealed class MachineCluster : IAsyncDisposable
     public ClusterCertificate Certificate { get; }
 
     /// <summary>This machine's HTTPS listener, if it has one.</summary>
-    internal GatewayTls? Tls { get; private set; }
+    internal ServerCertificates? Tls { get; private set; }
 
     /// <summary>S3 on this machine.</summary>
     internal MachineGateway Gateway { get; private set; } = null!;
@@ -237,10 +238,13 @@ public sealed class MachineCluster : IAsyncDisposable
                 folder.Dispose();
                 return ValueTask.CompletedTask;
             });
-            Tls = GatewayTls.Of(settings);
+            Tls = ServerCertificates.Of(settings);
             Gateway = await MachineGateway.StartAsync(
-                settings.Gateway.Listen, settings.Cluster, View, Certificate, Disk, NullLoggerFactory.Instance, Tls);
-            await Gateway.OpenAppsAsync(settings.Apps.Listen, _log.Info);
+                settings.Gateway.PlainListen, settings.Cluster, View, Certificate, Disk, NullLoggerFactory.Instance,
+                GatewayTls.At(settings.Gateway.Tls?.Listen, Tls));
+            if (settings.Acme is not null)
+                Tls!.Shared = Gateway.FollowCertificates();
+            await Gateway.OpenAppsAsync(settings.Apps, Tls, _log.Info);
             if (settings.Journal.Store == JournalStoreSetting.Postgres
                 && settings.Cluster.Roles.HasFlag(MachineRoles.Worker))
                 _shards = new MachineShards(settings, _self, Disks.Blobs, _log);

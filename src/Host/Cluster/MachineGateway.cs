@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Certificates;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.S3;
 using QuilActors.Host.Listeners;
@@ -30,23 +31,27 @@ sealed class MachineGateway : IAsyncDisposable
     readonly LeaderRouter _node;
     readonly List<WebApplication> _servers = [];
     S3Relay? _relay;
+    SharedCertificates? _shared;
 
     MachineGateway(ClusterView view, ClusterCertificate certificate)
     {
         Metrics = new MetricsText(meter => meter == _meter);
         _node = new LeaderRouter(view, leader => new MachineLink(leader, certificate));
+        Certificates = new CertificateRelay(view, certificate);
     }
+
+    public CertificateRelay Certificates { get; }
 
     /// <summary>The relay's metrics, served while this machine is on standby.</summary>
     public MetricsText Metrics { get; }
 
-    /// <summary>Null if the port for apps is not open.</summary>
-    public AppsPort? Apps { get; private set; }
+    /// <summary>Null before <see cref="OpenAppsAsync"/>.</summary>
+    public AppsPorts? Apps { get; private set; }
 
     /// <summary>Begins to listen for clients and for the other machines.</summary>
     /// <exception cref="ListenerException">A port cannot be bound.</exception>
     public static async Task<MachineGateway> StartAsync(
-        IPEndPoint clients, ClusterSettings cluster, ClusterView view, ClusterCertificate certificate, IBlobStore disk,
+        IPEndPoint? clients, ClusterSettings cluster, ClusterView view, ClusterCertificate certificate, IBlobStore disk,
         ILoggerFactory logs, GatewayTls? https = null)
     {
         var gateway = new MachineGateway(view, certificate);
@@ -72,8 +77,8 @@ sealed class MachineGateway : IAsyncDisposable
             var back = GatewayServer.Build(logs, options => options.Listen(streams, port => port.UseHttps(tls)),
                 static services => services.AddSingleton<IMemoryPoolFactory<byte>, LargeBuffers>());
             var blobs = new BlobServer(disk);
-            back.Run(http => MachineStream.IsFor(MachineStream.Blobs, http)
-                ? blobs.HandleAsync(http)
+            back.Run(http => MachineStream.IsFor(MachineStream.Blobs, http) ? blobs.HandleAsync(http)
+                : MachineStream.IsFor(MachineStream.Certificates, http) ? gateway.Certificates.HandleAsync(http)
                 : gateway.AnswerMachineAsync(http));
             await gateway.StartAsync(back, "port for other machines", $"{streams}");
             return gateway;
@@ -87,12 +92,15 @@ sealed class MachineGateway : IAsyncDisposable
 
     /// <summary>Relays the apps' port too. The leader tells its requests apart by <see cref="S3Relay.IsForApp"/>.
     /// </summary>
-    public async Task OpenAppsAsync(IPEndPoint? listen, Action<string> warn)
-        => Apps = await AppsPort.TryOpenAsync(listen, http =>
+    public async Task OpenAppsAsync(AppsSettings settings, ServerCertificates? certificates, Action<string> warn)
+        => Apps = await AppsPorts.OpenAsync(settings, certificates, http =>
         {
             http.Features.Set(new AppRequestFeature());
             return _relay!.HandleAsync(http);
         }, NullLoggerFactory.Instance, warn);
+
+    /// <summary>Keeps a copy of the ACME certificates for the life of this gateway.</summary>
+    public SharedCertificates FollowCertificates() => _shared ??= new(Certificates.WatchAsync, TimeProvider.System);
 
     /// <summary>Serves requests locally until the result is disposed, which drains those in flight.</summary>
     /// <param name="answer">Answers a request.</param>
@@ -102,6 +110,9 @@ sealed class MachineGateway : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (_shared is not null)
+            await _shared.DisposeAsync();
+        Certificates.Dispose();
         var apps = Apps?.DisposeAsync().AsTask() ?? Task.CompletedTask;
         foreach (var server in _servers)
             await GatewayServer.StopAsync(server);

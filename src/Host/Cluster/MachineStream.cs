@@ -15,6 +15,9 @@ static class MachineStream
     /// <summary>Blobs of the node: see <see cref="BlobServer"/>.</summary>
     public const string Blobs = "blobs";
 
+    /// <summary>See <see cref="CertificateRelay"/>.</summary>
+    public const string Certificates = "certificates";
+
     public static bool IsFor(string purpose, HttpContext http)
         => http.Features.Get<ITlsHandshakeFeature>()?.HostName == purpose;
 

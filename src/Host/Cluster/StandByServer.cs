@@ -25,13 +25,14 @@ public sealed class StandByServer : IAsyncDisposable
             Cluster = cluster.Access,
             Metrics = cluster.Gateway.Metrics,
             Token = AdminAccess.Token(settings.Admin.TokenFile),
-            DashboardUrl = AdminAccess.DashboardUrl(settings.Admin.Listen),
+            DashboardUrl = AdminAccess.DashboardUrl(settings.Admin),
             IsOpenToOthers = !System.Net.IPAddress.IsLoopback(settings.Admin.Listen.Address),
             AllowWrite = settings.Admin.AllowWrite,
         };
         try
         {
-            var admin = await AdminPort.StartAsync(settings.Admin.Listen, settings.Admin.Socket,
+            var tls = GatewayTls.At(settings.Admin.TlsListen, cluster.Tls);
+            var admin = await AdminPort.StartAsync(settings.Admin.PlainListen, tls, settings.Admin.Socket,
                 app =>
                 {
                     AdminGateway.MapStandBy(app, context, logs.CreateLogger<AdminGateway>());

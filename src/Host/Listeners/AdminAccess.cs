@@ -1,5 +1,7 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Host.Listeners;
@@ -7,12 +9,9 @@ namespace QuilActors.Host.Listeners;
 /// <summary>The address and the token with which an operator reaches the admin API.</summary>
 static class AdminAccess
 {
-    /// <summary>Uses loopback for a wildcard listener, because the admin guard rejects other host names.</summary>
-    public static string DashboardUrl(System.Net.IPEndPoint listen)
-        => $"http://{new System.Net.IPEndPoint(
-            listen.Address.Equals(System.Net.IPAddress.Any) ? System.Net.IPAddress.Loopback
-            : listen.Address.Equals(System.Net.IPAddress.IPv6Any) ? System.Net.IPAddress.IPv6Loopback
-            : listen.Address, listen.Port)}";
+    /// <summary>Empty if the admin API has no TCP port.</summary>
+    public static string DashboardUrl(AdminSettings admin) => admin.PlainListen is { } plain ? $"http://{Local(plain)}"
+        : admin.TlsListen is { } secure ? $"https://{Local(secure)}" : "";
 
     public static string Token(string path)
     {
@@ -20,4 +19,9 @@ static class AdminAccess
             SecretFile.Write(path, Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(32, lowercase: true)));
         return Encoding.ASCII.GetString(SecretFile.Read(path)).Trim();
     }
+
+    /// <summary>Uses loopback for a wildcard listener, because the admin guard rejects other host names.</summary>
+    static IPEndPoint Local(IPEndPoint listen) => new(
+        listen.Address.Equals(IPAddress.Any) ? IPAddress.Loopback
+        : listen.Address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : listen.Address, listen.Port);
 }

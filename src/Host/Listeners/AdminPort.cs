@@ -7,7 +7,7 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Host.Listeners;
 
-/// <summary>The admin API's HTTP server, on a TCP port and a Unix socket.</summary>
+/// <summary>The admin API's HTTP server, on its TCP ports and a Unix socket.</summary>
 sealed class AdminPort : IAsyncDisposable
 {
     /// <summary>SPARQL clients such as rdflib send even long queries with GET.</summary>
@@ -21,22 +21,29 @@ sealed class AdminPort : IAsyncDisposable
     /// <summary>The bound address.</summary>
     public Uri Url => GatewayServer.UrlOf(_app);
 
-    /// <param name="listen">The port.</param>
+    /// <param name="listen">The plain port; null for none.</param>
+    /// <param name="tls">The HTTPS port; null for none.</param>
     /// <param name="socket">Path of the socket, mode 0600; empty for none.</param>
     /// <param name="map">Adds the routes.</param>
     /// <param name="logs">The server's logger factory.</param>
     /// <param name="cancel">Cancels startup.</param>
     /// <exception cref="ListenerException">The port or socket cannot be bound.</exception>
     public static async Task<AdminPort> StartAsync(
-        IPEndPoint listen, string socket, Action<WebApplication> map, ILoggerFactory logs, CancellationToken cancel)
+        IPEndPoint? listen, GatewayTls? tls, string socket, Action<WebApplication> map, ILoggerFactory logs,
+        CancellationToken cancel)
     {
         using var name = new SocketName(socket);
-        var app = GatewayServer.Build(logs, options => Listen(options, listen, socket, name));
+        var app = GatewayServer.Build(logs, options =>
+        {
+            Listen(options, listen, socket, name);
+            tls?.AddTo(options);
+        });
         map(app);
         var server = new AdminPort(app, socket);
         try
         {
-            await BindAsync(listen, socket, address => GatewayServer.StartAsync(app, "admin port", address, cancel));
+            await BindAsync(socket, () => GatewayServer.StartAsync(
+                app, "admin port", GatewayServer.AddressOf(listen, tls, socket), cancel));
             return server;
         }
         catch
@@ -46,22 +53,22 @@ sealed class AdminPort : IAsyncDisposable
         }
     }
 
-    public static void Listen(KestrelServerOptions options, IPEndPoint listen, string socket, SocketName name)
+    public static void Listen(KestrelServerOptions options, IPEndPoint? listen, string socket, SocketName name)
     {
         options.Limits.MaxRequestLineSize = RequestLineBytesMax;
-        options.Listen(listen);
+        if (listen is not null)
+            options.Listen(listen);
         if (socket.Length > 0)
             options.ListenUnixSocket(name.Short, MarkLocal);
     }
 
     /// <summary>Starts a server, and restricts its socket to the owner.</summary>
-    /// <param name="start">Gets the addresses for an error message.</param>
-    public static async Task BindAsync(IPEndPoint listen, string socket, Func<string, Task> start)
+    public static async Task BindAsync(string socket, Func<Task> start)
     {
         // A killed node leaves its socket behind. The data folder's lock makes sure that nobody uses it.
         if (socket.Length > 0)
             File.Delete(socket);
-        await start(socket.Length > 0 ? $"{listen} and {socket}" : listen.ToString());
+        await start();
         if (socket.Length > 0 && !OperatingSystem.IsWindows())
             File.SetUnixFileMode(socket, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }

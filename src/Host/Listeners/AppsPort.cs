@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -26,26 +27,37 @@ sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
     readonly KestrelServer _server;
     readonly RequestDelegate _handle;
 
-    AppsPort(IPEndPoint listen, RequestDelegate handle, ILoggerFactory logs)
+    /// <summary>Never started. HTTPS and the choice of a memory pool need its services.</summary>
+    readonly WebApplication _host;
+
+    AppsPort(IPEndPoint listen, RequestDelegate handle, ILoggerFactory logs, ServerCertificates? certificates)
     {
         var options = new KestrelServerOptions { Limits = { MaxConcurrentConnections = ConnectionsMax } };
         // A WebSocket no longer counts as a connection.
         options.Limits.MaxConcurrentUpgradedConnections = ConnectionsMax;
         S3Gateway.Configure(options);
-        options.Listen(listen, static port => port.Protocols = HttpProtocols.Http1);
-        _server = new KestrelServer(Options.Create(options), TransportOf(logs), logs);
+        _host = GatewayServer.Build(
+            logs, static _ => { }, static services => services.AddSingleton<IMemoryPoolFactory<byte>, LargeBuffers>());
+        options.ApplicationServices = _host.Services;
+        if (certificates is null)
+            options.Listen(listen, static port => port.Protocols = HttpProtocols.Http1);
+        else
+            GatewayTls.At(listen, certificates)!.AddTo(options);
+        _server = new KestrelServer(Options.Create(options), TransportOf(_host, logs), logs);
         _handle = handle;
     }
 
     /// <summary>Null if the port cannot be bound. The node then continues, because its other ports may have been chosen
     /// without this one in mind.</summary>
     /// <param name="listen">Null opens no port.</param>
+    /// <param name="certificates">Null for plain HTTP.</param>
     public static async Task<AppsPort?> TryOpenAsync(
-        IPEndPoint? listen, RequestDelegate handle, ILoggerFactory logs, Action<string> warn)
+        IPEndPoint? listen, RequestDelegate handle, ILoggerFactory logs, Action<string> warn,
+        ServerCertificates? certificates = null)
     {
         if (listen is null)
             return null;
-        var port = new AppsPort(listen, handle, logs);
+        var port = new AppsPort(listen, handle, logs, certificates);
         try
         {
             await port._server.StartAsync(port, CancellationToken.None);
@@ -55,7 +67,7 @@ sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
         {
             await port.DisposeAsync();
             warn($"{new ListenerException("server for apps", $"{listen}", e).Message}; continuing without it; "
-                + "to enable it, set quil.apps.listen to another port");
+                + $"to enable it, set quil.apps.{(certificates is null ? "listen" : "tls-listen")} to another port");
             return null;
         }
     }
@@ -77,13 +89,11 @@ sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
         using var limit = new CancellationTokenSource(DrainTime);
         await _server.StopAsync(limit.Token);
         _server.Dispose();
+        await _host.DisposeAsync();
     }
 
-    static SocketTransportFactory TransportOf(ILoggerFactory logs)
+    static SocketTransportFactory TransportOf(WebApplication host, ILoggerFactory logs)
     {
-        // Only a web host can choose the memory pool of these options.
-        using var host = GatewayServer.Build(
-            logs, static _ => { }, static services => services.AddSingleton<IMemoryPoolFactory<byte>, LargeBuffers>());
         var sockets = host.Services.GetRequiredService<IOptions<SocketTransportOptions>>();
         sockets.Value.MaxReadBufferSize = 64 << 10;
         // Saves two thread switches per request. Sockets still complete on the thread pool, so a slow handler delays

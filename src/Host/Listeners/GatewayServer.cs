@@ -15,14 +15,19 @@ using QuilActors.Host.Listeners;
 namespace QuilActors.Host;
 
 /// <summary>Where the node listens for HTTP.</summary>
-/// <param name="Gateway">The S3 endpoint. Port 0 picks a free port; null if the cluster machine owns the
-/// listener.</param>
+/// <param name="Gateway">The S3 endpoint. Port 0 picks a free port; null if it is off, or if the cluster machine owns
+/// the listener.</param>
 /// <param name="Admin">The dashboard and the admin API.</param>
 /// <param name="Socket">Path of the unix socket of the admin API, mode 0600; empty for none.</param>
 public sealed record GatewayListeners(IPEndPoint? Gateway, IPEndPoint Admin, string Socket)
 {
     /// <summary>The S3 endpoint's HTTPS listener; null for none.</summary>
     public GatewayTls? Tls { get; init; }
+
+    internal GatewayTls? AdminTls { get; init; }
+
+    /// <summary>If true, <see cref="Admin"/> is unused.</summary>
+    internal bool IsPlainAdminOff { get; init; }
 
     internal TrustedProxies Proxies { get; init; } = TrustedProxies.None;
 }
@@ -48,14 +53,16 @@ public sealed class GatewayServer : IAsyncDisposable
         GatewayListeners listeners, S3Gateway s3, AdminContext admin, ILoggerFactory logs,
         CancellationToken cancellation = default)
     {
-        var s3App = listeners.Gateway is null ? null : BuildEdge(logs, listeners.Gateway, listeners.Tls);
+        var s3App = listeners is { Gateway: null, Tls: null } ? null
+            : BuildEdge(logs, listeners.Gateway, listeners.Tls);
         s3App?.Use(listeners.Proxies.Before);
         s3App?.Run(listeners.Tls is not null && admin.Mqtt is { } mqtt ? mqtt.Before(s3.HandleAsync) : s3.HandleAsync);
         try
         {
             if (s3App is not null)
-                await StartAsync(s3App, "gateway", AddressOf(listeners.Gateway!, listeners.Tls), cancellation);
-            var adminPort = await AdminPort.StartAsync(listeners.Admin, listeners.Socket, app =>
+                await StartAsync(s3App, "gateway", AddressOf(listeners.Gateway, listeners.Tls), cancellation);
+            var plain = listeners.IsPlainAdminOff ? null : listeners.Admin;
+            var adminPort = await AdminPort.StartAsync(plain, listeners.AdminTls, listeners.Socket, app =>
             {
                 app.Use(listeners.Proxies.Before);
                 AdminGateway.MapQuilAdmin(app, admin, logs.CreateLogger<AdminGateway>());
@@ -79,12 +86,13 @@ public sealed class GatewayServer : IAsyncDisposable
 
     /// <summary>A server on the ports of the gateway; for the rest see <see cref="Build"/>.</summary>
     internal static WebApplication BuildEdge(
-        ILoggerFactory logs, IPEndPoint plain, GatewayTls? tls, Action<IServiceCollection>? add = null,
+        ILoggerFactory logs, IPEndPoint? plain, GatewayTls? tls, Action<IServiceCollection>? add = null,
         TimeSpan? farewell = null)
     {
         var app = Build(logs, options =>
         {
-            options.Listen(plain);
+            if (plain is not null)
+                options.Listen(plain);
             tls?.AddTo(options);
         }, services =>
         {
@@ -92,12 +100,12 @@ public sealed class GatewayServer : IAsyncDisposable
             add?.Invoke(services);
         }, farewell);
         if (tls is not null)
-            GatewayTls.ForwardScheme(app);
+            app.Use(GatewayTls.ForwardScheme);
         return app;
     }
 
-    internal static string AddressOf(IPEndPoint plain, GatewayTls? tls)
-        => tls is null ? $"{plain}" : $"{plain} and {tls.Listen}";
+    internal static string AddressOf(IPEndPoint? plain, GatewayTls? tls, string socket = "")
+        => string.Join(" and ", new[] { $"{plain}", $"{tls?.Listen}", socket }.Where(static one => one.Length > 0));
 
     /// <param name="logs">The server's logger factory.</param>
     /// <param name="listen">Configures the listeners.</param>
@@ -146,6 +154,5 @@ public sealed class GatewayServer : IAsyncDisposable
 
     internal static Uri UrlOf(WebApplication app)
         => new(app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses
-            .First(address => address.StartsWith("http://", StringComparison.Ordinal)
-                && !address.Contains("unix:", StringComparison.Ordinal)));
+            .First(address => !address.Contains("unix:", StringComparison.Ordinal)));
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -19,16 +20,25 @@ sealed class HolderAdminPort(RequestDelegate handle) : IHttpApplication<HttpCont
 
     /// <summary>Listens, and serves until <paramref name="run"/> ends.</summary>
     /// <exception cref="ListenerException">The port or socket cannot be bound.</exception>
-    public async Task ServeAsync(IPEndPoint listen, string socket, Func<Task> run, CancellationToken cancel)
+    public async Task ServeAsync(
+        IPEndPoint? listen, GatewayTls? tls, string socket, Func<Task> run, CancellationToken cancel)
     {
         var (options, logs) = (new KestrelServerOptions { AddServerHeader = false }, NullLoggerFactory.Instance);
+        if (tls is not null)
+        {
+            // Kestrel's HTTPS needs the services of a host.
+            await using (await AdminPort.StartAsync(listen, tls, socket, app => app.Run(handle), logs, cancel))
+                await run();
+            return;
+        }
         using var name = new SocketName(socket);
         AdminPort.Listen(options, listen, socket, name);
         var sockets = new SocketTransportFactory(Options.Create(new SocketTransportOptions()), logs);
         using var server = new KestrelServer(Options.Create(options), sockets, logs);
         try
         {
-            await AdminPort.BindAsync(listen, socket, address => StartAsync(server, address, cancel));
+            await AdminPort.BindAsync(
+                socket, () => StartAsync(server, GatewayServer.AddressOf(listen, null, socket), cancel));
             await run();
         }
         finally

@@ -19,11 +19,11 @@ sealed class MqttPort : IAsyncDisposable
     static readonly TimeSpan FaultPause = TimeSpan.FromMilliseconds(200), HandshakeMax = TimeSpan.FromSeconds(10);
 
     readonly Socket _listener;
-    readonly GatewayTls? _tls;
+    readonly ServerCertificates? _tls;
     readonly BackgroundWork _work = new();
     int _sockets, _handshakes;
 
-    MqttPort(Socket listener, MqttGateway gateway, GatewayTls? tls)
+    MqttPort(Socket listener, MqttGateway gateway, ServerCertificates? tls)
     {
         (_listener, _tls) = (listener, tls);
         _work.Run(() => AcceptAsync(gateway, _work.Stopping));
@@ -33,7 +33,7 @@ sealed class MqttPort : IAsyncDisposable
     /// <param name="gateway">Serves its clients.</param>
     /// <param name="tls">Has the certificate; null for a plain port.</param>
     /// <exception cref="ListenerException">The port cannot be bound.</exception>
-    public static MqttPort Open(IPEndPoint listen, MqttGateway gateway, GatewayTls? tls)
+    public static MqttPort Open(IPEndPoint listen, MqttGateway gateway, ServerCertificates? tls)
     {
         var listener = new Socket(listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -121,7 +121,7 @@ sealed class MqttPort : IAsyncDisposable
             // Not on the thread that accepts: the client's first bytes may be here already.
             await Task.Yield();
             await secure.AuthenticateAsServerAsync(
-                new SslServerAuthenticationOptions { ServerCertificateContext = _tls!.Newest() }, limit.Token);
+                (_, hello, _, cancel) => _tls!.SelectAsync(hello.ServerName, cancel), null, limit.Token);
             return true;
         }
         finally

@@ -15,6 +15,11 @@ sealed record AppsSettings(IPEndPoint? Listen, string? Domain, IReadOnlyList<Out
     public ProcessSettings? Processes { get; init; }
 
     public bool HasOutputGate { get; init; } = true;
+
+    /// <summary>Null: apps are not served over HTTPS.</summary>
+    public IPEndPoint? TlsListen { get; init; }
+
+    public bool RedirectsToHttps { get; init; }
 }
 
 sealed record ProcessSettings(bool IsIsolated, string? Cgroup, long DiskBytes);
@@ -29,10 +34,14 @@ static class AppsReader
                 c.Bytes("memory", atLeast: 256 << 20)))
         {
             HasOutputGate = c.Bool("output-gate"),
+            TlsListen = SettingsLoader.EndPointOrNull(c, "tls-listen", problems),
+            RedirectsToHttps = c.Bool("redirect-to-https"),
         };
         var processes = new ProcessSettings(
             c.Bool("sandbox"), c.PathOrNull("cgroup"), c.Bytes("disk", atLeast: 16 << 20, atMost: 1L << 50));
         settings = settings with { Processes = c.Bool("processes") ? processes : null };
+        if (settings is { RedirectsToHttps: true, TlsListen: null })
+            problems.Add($"{c.FullPath}.redirect-to-https", "needs quil.apps.tls-listen too");
         c.Done();
         return settings;
     }
@@ -40,16 +49,15 @@ static class AppsReader
     static IPEndPoint? Listen(HoconReader c, NodeSettings node, SettingsProblems problems)
         => c.TextOrNull("listen")?.Trim().ToLowerInvariant() switch
         {
-            null => null,
-            "auto" => DefaultEndPoint(node),
-            _ => SettingsLoader.EndPoint(c, "listen", problems),
+            "auto" => node.Gateway.IsPlainOff ? null : DefaultEndPoint(node),
+            _ => SettingsLoader.EndPointOrNull(c, "listen", problems),
         };
 
     /// <summary>Null if another setting has the port. A cluster machine binds those only when it leads.</summary>
     static IPEndPoint? DefaultEndPoint(NodeSettings node)
     {
         var port = node.Gateway.Listen.Port + AppsSettings.PortOffset;
-        IPEndPoint?[] others = [node.P2p.Listen, node.Admin.Listen, node.Mqtt.Listen, node.Mqtt.TlsListen];
+        IPEndPoint?[] others = [node.P2p.Listen, node.Admin.Listen, node.Mqtt.Listen, .. node.TlsListeners];
         return port > IPEndPoint.MaxPort || others.Any(other => other?.Port == port) ? null
             : new IPEndPoint(IPAddress.Loopback, port);
     }

@@ -4,6 +4,7 @@ using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Topics;
+using QuilActors.Gateways.Certificates;
 using QuilActors.Host.Net;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
@@ -35,6 +36,13 @@ public sealed record NodeSettings(
     public MqttSettings Mqtt { get; init; } = new(null, []);
 
     internal AppsSettings Apps { get; init; } = new(null, null, [], new());
+
+    /// <summary>Null if no certificates are ordered.</summary>
+    internal AcmeSettings? Acme { get; init; }
+
+    /// <summary>The TLS ports for clients.</summary>
+    internal IEnumerable<IPEndPoint> TlsListeners
+        => new[] { Gateway.Tls?.Listen, Mqtt.TlsListen, Apps.TlsListen, Admin.TlsListen }.OfType<IPEndPoint>();
 
     internal HolderSettings Holder { get; init; } = HolderSettings.Default;
 
@@ -159,6 +167,18 @@ public sealed record GarbageSettings(TimeSpan Grace);
 /// <param name="Tls">Null disables HTTPS.</param>
 public sealed record GatewaySettings(IPEndPoint Listen, TlsSettings? Tls = null)
 {
+    /// <summary>If true, <see cref="Listen"/> is unused.</summary>
+    internal bool IsPlainOff { get; init; }
+
+    internal IPEndPoint? PlainListen => IsPlainOff ? null : Listen;
+
+    /// <summary>That of <see cref="Tls"/>, if it is set. The other TLS ports also use it without.</summary>
+    internal CertificateSettings Certificate
+    {
+        get => Tls is null ? field : new(Tls.CertificateFile, Tls.KeyFile, Tls.Names);
+        init;
+    } = new(null, null, []);
+
     /// <summary>Null accepts S3 requests that are signed for any region.</summary>
     internal string? Region { get; init; }
 
@@ -186,4 +206,13 @@ public sealed record MqttSettings(IPEndPoint? Listen, IReadOnlyList<string> Orig
 
 /// <param name="Socket">Absolute path of the unix socket, mode 0600.</param>
 /// <param name="AllowWrite">Enables changes to actors, the journal, shard placement and cluster machines.</param>
-public sealed record AdminSettings(IPEndPoint Listen, string Socket, string TokenFile, bool AllowWrite);
+public sealed record AdminSettings(IPEndPoint Listen, string Socket, string TokenFile, bool AllowWrite)
+{
+    /// <summary>If true, <see cref="Listen"/> is unused.</summary>
+    internal bool IsPlainOff { get; init; }
+
+    internal IPEndPoint? PlainListen => IsPlainOff ? null : Listen;
+
+    /// <summary>Null disables HTTPS.</summary>
+    internal IPEndPoint? TlsListen { get; init; }
+}

@@ -70,8 +70,7 @@ public static class SettingsLoader
             Steward = StewardSettings.Read(quil.Child("storage")),
         };
         settings = settings with { Apps = AppsReader.Read(quil.Child("apps"), settings, problems) };
-        if (settings is { Mqtt.TlsListen: not null, Gateway.Tls: null })
-            problems.Add("quil.mqtt.tls-listen", "needs quil.gateway.tls.listen too, because it uses that certificate");
+        settings = settings with { Acme = TlsReader.ReadAcme(quil.Child("acme"), settings) };
         quil.Done();
         return settings;
     }
@@ -108,7 +107,7 @@ public static class SettingsLoader
 
     static P2pSettings ReadP2p(HoconReader c, SettingsProblems problems)
     {
-        var listen = RelayReader.IsOff(c, "listen") ? null : EndPoint(c, "listen", problems);
+        var listen = EndPointOrNull(c, "listen", problems);
         var settings = new P2pSettings(listen ?? new IPEndPoint(IPAddress.Loopback, 0), c.TextList("bootstrap"),
             c.Int("peers-max", atLeast: 1, atMost: 10_000), c.OneOf<DiscoveryMode>("discovery"),
             c.Int("peers-wanted", atLeast: 1, atMost: 1_000), Security(c, problems))
@@ -193,8 +192,14 @@ public static class SettingsLoader
 
     static GatewaySettings ReadGateway(HoconReader c, SettingsProblems problems)
     {
-        var settings = new GatewaySettings(EndPoint(c, "listen", problems), ReadTls(c.Child("tls"), problems))
+        var listen = EndPointOrNull(c, "listen", problems);
+        var (tls, certificate) = TlsReader.Read(c.Child("tls"), problems);
+        if (listen is null && tls is null)
+            problems.Add($"{c.FullPath}.listen", "can be off only if quil.gateway.tls.listen is set");
+        var settings = new GatewaySettings(listen ?? new IPEndPoint(IPAddress.Loopback, 0), tls)
         {
+            IsPlainOff = listen is null,
+            Certificate = certificate,
             Region = c.TextOrNull("region"),
             AcceptsSignatureV2 = c.Bool("signature-v2"),
             TrustedProxies = [.. ReadProxies(c, problems)],
@@ -217,19 +222,6 @@ public static class SettingsLoader
         }
     }
 
-    static TlsSettings? ReadTls(HoconReader c, SettingsProblems problems)
-    {
-        var (listen, names) = (EndPointOrNull(c, "listen", problems), c.TextList("names"));
-        var (certificate, key) = (c.PathOrNull("certificate-file"), c.SecretPathOrNull("key-file"));
-        if (key is not null && certificate is null)
-            problems.Add($"{c.FullPath}.key-file", "needs certificate-file too");
-        foreach (var name in names.Where(name => Uri.CheckHostName(
-            name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown))
-            problems.Add($"{c.FullPath}.names", $"'{name}' is not a valid host name or IP address");
-        c.Done();
-        return listen is null ? null : new TlsSettings(listen, certificate, key, names);
-    }
-
     static MqttSettings ReadMqtt(HoconReader c, SettingsProblems problems)
     {
         var settings = new MqttSettings(
@@ -244,13 +236,19 @@ public static class SettingsLoader
         return settings;
     }
 
-    static IPEndPoint? EndPointOrNull(HoconReader c, string key, SettingsProblems problems)
-        => c.TextOrNull(key) is null ? null : EndPoint(c, key, problems);
+    /// <summary>Null if the setting is null or off.</summary>
+    internal static IPEndPoint? EndPointOrNull(HoconReader c, string key, SettingsProblems problems)
+        => RelayReader.IsOff(c, key) ? null : EndPoint(c, key, problems);
 
     static AdminSettings ReadAdmin(HoconReader c, SettingsProblems problems)
     {
-        var settings = new AdminSettings(EndPoint(c, "listen", problems), c.Path("socket"), c.SecretPath("token-file"),
-            c.Bool("allow-write"));
+        var listen = EndPointOrNull(c, "listen", problems);
+        var settings = new AdminSettings(listen ?? new IPEndPoint(IPAddress.Loopback, 0), c.Path("socket"),
+            c.SecretPath("token-file"), c.Bool("allow-write"))
+        {
+            IsPlainOff = listen is null,
+            TlsListen = EndPointOrNull(c, "tls-listen", problems),
+        };
         c.Done();
         return settings;
     }

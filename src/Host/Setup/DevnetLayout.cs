@@ -25,7 +25,7 @@ public sealed record DevnetLayout(string Home, int NodeCount, int BasePort)
             AdminPort: BasePort + PortStep * (i - 1) + 1,
             P2pPort: BasePort + PortStep * (i - 1) + P2pOffset))];
 
-    /// <summary>Whether the gateways serve HTTPS too, and MQTT has TLS.</summary>
+    /// <summary>Whether each service has a TLS port too.</summary>
     public bool HasTls { get; init; }
 
     /// <summary>Folders and ports of the machines that run the first node together.</summary>
@@ -86,6 +86,10 @@ public sealed record NodeLayout(string Name, string Folder, int GatewayPort, int
     internal bool HasGateway => GatewayPort != AdminPort;
 
     internal int AppsPort => GatewayPort + Settings.AppsSettings.PortOffset;
+
+    internal int AdminTlsPort => GatewayPort + 8;
+
+    internal int AppsTlsPort => GatewayPort + 7;
 
     /// <summary>The ports that the node needs in order to start.</summary>
     public IReadOnlyList<int> Ports => [GatewayPort, AdminPort, P2pPort];

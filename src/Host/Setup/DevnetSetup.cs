@@ -99,6 +99,8 @@ public static class DevnetSetup
             .AppendLine($"  mqtt {{ listen = \"{new IPEndPoint(listen, node.MqttPort)}\" }}")
             .Append(layout.HasTls ? $"  mqtt.tls-listen = \"{new IPEndPoint(listen, node.MqttTlsPort)}\"\n" : "")
             .AppendLine($"  apps {{ listen = \"{new IPEndPoint(listen, appsPort)}\" }}")
+            .Append(layout.HasTls ? $"  apps.tls-listen = \"{new IPEndPoint(listen, node.AppsTlsPort)}\"\n" : "")
+            .Append(layout.HasTls ? $"  admin.tls-listen = \"{new IPEndPoint(listen, node.AdminTlsPort)}\"\n" : "")
             .AppendLine($"  admin {{ listen = \"{new IPEndPoint(listen, node.AdminPort)}\", socket = \"./quil.sock\"")
             .AppendLine("          token-file = \"./admin.token\" }")
             .AppendLine("}")

@@ -5,6 +5,7 @@ using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Iam;
 using QuilActors.Protocols.Services.Keys;
@@ -40,6 +41,7 @@ static class ServiceDispatcher
             ("lease", _) => new LeaseService(tx, input).Run(call.Action),
             ("task", _) => new TaskService(tx, input).Run(call.Action),
             ("scheduler", _) => new ScheduleService(tx, input).Run(call.Action),
+            (CertificateCalls.Service, _) => new CertificateService(tx, input).Run(call.Action),
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
             (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
             (DatabaseToolCalls.Service, _) => new DatabaseToolService(tx, input).Run(call.Action),
@@ -76,6 +78,7 @@ static class ServiceDispatcher
             QueueService.Alarm => QueueService.OnAlarm,
             Redrive.Alarm => Redrive.OnAlarm,
             KeyService.Alarm => KeyService.OnAlarm,
+            CertificateService.Alarm => CertificateService.OnAlarm,
             LeaseService.Alarm => LeaseService.OnAlarm,
             TaskService.Alarm => TaskService.OnAlarm,
             Firing.Alarm => TriggerService.OnSchedule,
@@ -119,6 +122,7 @@ sealed partial class RowJson : JsonSerializerContext
 {
     public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)
         ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
+        ?? CertificateJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)

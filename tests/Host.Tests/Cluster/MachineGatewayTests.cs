@@ -5,13 +5,16 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Gateways.S3;
+using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Host.Tests.Apps;
 using QuilActors.Protocols.Machines;
+using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Blobs;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Cluster;
 
@@ -35,6 +38,23 @@ public sealed class MachineGatewayTests : IAsyncLifetime
         foreach (var machine in _machines)
             await machine.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_standby_follows_the_certificates_of_whichever_machine_leads()
+    {
+        var (table, shared) = (new MemoryTable(), _machines[2].Gateway.FollowCertificates());
+        foreach (var leader in _machines)
+        {
+            _machines.ForEach(one => one.Gateway.Certificates.Table = one == leader ? table.Client : null);
+            Tell(leader.Machine with { Epoch = 1 });
+            // The first may end a request that still waits at the previous leader.
+            foreach (var host in (string[])[$"a.{leader.Machine.Name}.test", $"b.{leader.Machine.Name}.test"])
+            {
+                await table.AskAsync(CertificateCalls.Begin(new(host, "order"), new([])));
+                Assert.True(await shared.WaitAsync(() => shared.Find(host) is not null, Hang.Limit, default));
+            }
+        }
     }
 
     [Fact]
@@ -66,8 +86,8 @@ public sealed class MachineGatewayTests : IAsyncLifetime
         using var client = new HttpClient { DefaultRequestHeaders = { { "Host", "a" }, { "x-quil-for-app", "1" } } };
         foreach (var machine in _machines)
         {
-            await machine.Gateway.OpenAppsAsync(new IPEndPoint(IPAddress.Loopback, 0), Assert.Fail);
-            using var ofApp = await client.GetAsync($"http://127.0.0.1:{machine.Gateway.Apps!.Number}");
+            await machine.Gateway.OpenAppsAsync(new(new(IPAddress.Loopback, 0), null, [], new()), null, Assert.Fail);
+            using var ofApp = await client.GetAsync($"http://127.0.0.1:{machine.Gateway.Apps!.Plain!.Number}");
             using var ofS3 = await client.GetAsync(machine.Url);
             Assert.Equal("True a", await ofApp.Content.ReadAsStringAsync());
             Assert.Equal("False a", await ofS3.Content.ReadAsStringAsync());

@@ -254,7 +254,7 @@ public sealed class SettingsLoaderTests : IDisposable
         string[] internalKeys =
         [
             "queues", "files.scrub", "gateway.domain", "gateway.region", "gateway.signature-v2",
-            "gateway.trusted-proxies", "mqtt.subscriptions-max", "p2p.relay",
+            "gateway.trusted-proxies", "mqtt.subscriptions-max", "p2p.relay", "acme", "admin.tls-listen",
         ];
         Assert.Equal(
             Properties(typeof(NodeSettings), "")

@@ -12,6 +12,12 @@ sealed class AppHosts(string? domain)
 
     public string HostOf(string app) => $"{app}.{_parents[0]}";
 
+    /// <summary>The names under which other machines reach an app, and which therefore need certificates.</summary>
+    public IEnumerable<string> DnsNamesOf(AppManifest app)
+        => app is { Function.UrlCreatedAt: null } or { Process.HasWeb: false, Site: null } ? []
+            : app.Http.Hosts.Where(host => NameIn(host) is null).Append(HostOf(app.Name))
+                .Where(static host => !host.EndsWith($".{Local}", StringComparison.Ordinal));
+
     /// <summary>A name directly below a parent domain always means the app of that name, so that no other app can claim
     /// it. The names under which the dashboard is served never mean an app.</summary>
     /// <param name="host">Without a port.</param>

@@ -1,0 +1,164 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Certificates;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Gateways.Certificates;
+
+/// <summary>Orders the certificates that are missing or due. Every node runs one, and the service table gives each
+/// order to the first that asks. Thread-safe.</summary>
+/// <param name="wanted">The host names that need a certificate. Clients have no influence on them.</param>
+/// <param name="time">The network's time.</param>
+sealed class CertificateRenewer(
+    AcmeSettings settings, ServicesClient services, Func<IEnumerable<string>> wanted, TimeProvider time, ILogger log)
+    : IAsyncDisposable
+{
+    const int OrdersMax = 4, IssuesMax = 5;
+
+    static readonly TimeSpan Interval = TimeSpan.FromSeconds(2), OrderTimeMax = CertificateService.Lease * 0.75;
+
+    readonly BackgroundWork _work = new();
+    volatile string[] _hosts = [];
+
+    /// <summary>Why the table refused the last round of orders.</summary>
+    volatile string? _refusal;
+
+    public SharedCertificates Shared { get; }
+        = new((revision, cancel) => services.AskAsync(CertificateCalls.Watch(revision), cancel), time);
+
+    long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    string? Problem => Shared.IsLoaded ? _refusal : Shared.Problem;
+
+    /// <summary>Call it once the node answers challenges.</summary>
+    public void Start() => _work.Run(() => RunAsync(_work.Stopping));
+
+    public IReadOnlyList<CertificateView> List() => [.. wanted().Order(StringComparer.Ordinal).Select(ViewOf)];
+
+    /// <summary>Waits for the next order of a host to end; null if the host needs no certificate.</summary>
+    public async Task<CertificateView?> RenewAsync(string host, CancellationToken cancel)
+    {
+        if (!wanted().Contains(host))
+            return null;
+        if (Problem is { } problem)
+            throw new Refusal(Refusal.Unavailable, problem);
+        var before = Shared.Find(host) ?? new(host);
+        (await services.AskAsync(CertificateCalls.Renew(host), cancel)).Open();
+        return await Shared.WaitAsync(HasEnded, 2 * CertificateService.Lease, cancel) ? ViewOf(host)
+            : throw new Refusal(Refusal.Unavailable, "the order is still waiting; see `quil cert ls`");
+
+        bool HasEnded() => Shared.Find(host) is { Order: null } row && (before.Order is not null
+            || row.Attempts != before.Attempts || row.Certificate?.Chain != before.Certificate?.Chain);
+    }
+
+    /// <summary>Warnings about failed orders, and about certificates near their end.</summary>
+    public IEnumerable<HealthIssue> IssuesAt(DateTimeOffset now)
+    {
+        var issues = _hosts.Select(Shared.Find).OfType<CertificateRow>()
+            .OrderBy(static row => row.Certificate?.NotAfter ?? long.MaxValue)
+            .Select(row => IssueOf(row, now)).OfType<HealthIssue>().ToList();
+        if (Problem is { } problem)
+            issues.Insert(0, Warning($"certificates cannot be ordered: {problem}"));
+        return issues.Count <= IssuesMax ? issues
+            : [.. issues.Take(IssuesMax), Warning($"{issues.Count - IssuesMax} more certificates need attention")];
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _work.DisposeAsync();
+        await Shared.DisposeAsync();
+    }
+
+    static HealthIssue Warning(string message, string fix = "see `quil cert ls`")
+        => new(HealthModel.Certificate, false, message, fix);
+
+    static HealthIssue? IssueOf(CertificateRow row, DateTimeOffset now)
+    {
+        var fix = $"`quil cert ls` shows the cause; correct it, then run `quil cert renew {row.Host}`";
+        var period = row.Certificate is not { } issued ? null : new CertificatePeriod($"for {row.Host}",
+            DateTimeOffset.FromUnixTimeMilliseconds(issued.NotBefore),
+            DateTimeOffset.FromUnixTimeMilliseconds(issued.NotAfter), fix);
+        return period?.IssueAt(now)
+            ?? (row.Error is null ? null : Warning($"the last order of a certificate for {row.Host} failed", fix));
+    }
+
+    CertificateView ViewOf(string host)
+    {
+        var row = Shared.Find(host) ?? new(host) { Error = Problem };
+        var issued = row.Certificate;
+        return new(host, issued is null ? "pending" : Now < issued.NotAfter ? "valid" : "expired", issued?.Issuer,
+            issued is null ? null : Instant.FromUnixMilliseconds(issued.NotAfter),
+            row.Order is null && Now < row.NextOrder ? Instant.FromUnixMilliseconds(row.NextOrder) : null, row.Error);
+    }
+
+    async Task RunAsync(CancellationToken stop)
+    {
+        var options = new ParallelOptions { MaxDegreeOfParallelism = OrdersMax, CancellationToken = stop };
+        while (true)
+        {
+            try
+            {
+                _hosts = [.. wanted()];
+                // Renewals come first, so that many new hosts cannot delay them.
+                var due = _hosts.Where(IsDue).OrderBy(host => Shared.Find(host)?.Certificate is null);
+                string? refusal = null;
+                await Parallel.ForEachAsync(due.TakeWhile(_ => refusal is null), options, async (host, _) =>
+                {
+                    if (await TryOrderAsync(host, stop) is { } reason)
+                        refusal = reason;
+                });
+                _refusal = refusal;
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested)
+            {
+                // A defect in one order must not end all renewals.
+                Log.RenewalFailed(log, e);
+            }
+            await Task.Delay(Interval, time, stop);
+        }
+    }
+
+    bool IsDue(string host) => Shared.IsLoaded && (Shared.Find(host)?.NextOrder ?? 0) <= Now;
+
+    /// <returns>Why the table allows no orders; null if it does.</returns>
+    async Task<string?> TryOrderAsync(string host, CancellationToken stop)
+    {
+        var order = new OrderStep(host, RandomNumberGenerator.GetHexString(16));
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var begun = await services.AskAsync(CertificateCalls.Begin(order, new(key.ExportPkcs8PrivateKey())), stop);
+        if (begun.IsRefusal)
+            return begun.Code == CertificateCalls.NotDue ? null : begun.Message;
+        key.ImportPkcs8PrivateKey(CertificateCalls.Read<AcmeAccount>(begun).Key, out _);
+        var outcome = await OrderAsync(order, key, stop);
+        while ((await services.AskAsync(outcome, stop)).Code == Refusal.Unavailable)
+            await Task.Delay(Interval, time, stop);
+        return null;
+    }
+
+    /// <returns>The call that records the outcome.</returns>
+    async Task<Call> OrderAsync(OrderStep order, ECDsa account, CancellationToken stop)
+    {
+        using var session = new AcmeSession(settings, account, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(OrderTimeMax);
+        try
+        {
+            var issued = await new AcmeOrder(session, order.Host, PublishAsync, time).RunAsync(limit.Token);
+            return CertificateCalls.Complete(order, issued);
+        }
+        catch (Exception e)
+            when (e is AcmeException or Refusal or OperationCanceledException && !stop.IsCancellationRequested)
+        {
+            var error = limit.IsCancellationRequested
+                ? $"the CA did not complete the order within {OrderTimeMax.TotalSeconds} s" : e.Message;
+            Log.OrderFailed(log, order.Host, error);
+            return CertificateCalls.Fail(order, error, (e as AcmeException)?.RetryAfter ?? default);
+        }
+
+        async Task PublishAsync(string response)
+            => (await services.AskAsync(CertificateCalls.Publish(order, response), limit.Token)).Open();
+    }
+}

@@ -1,0 +1,156 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using QuilActors.Gateways.Certificates;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
+
+namespace QuilActors.Host.Listeners;
+
+/// <summary>Chooses the certificate for each TLS connection of a client, by the server name that it asks for. Files
+/// are reloaded when they change, so renewal needs no restart. Thread-safe.</summary>
+sealed class ServerCertificates
+{
+    const int LocalMax = 1_024;
+
+    readonly CertificateSettings _settings;
+    readonly string _keys;
+    readonly ConcurrentDictionary<string, SslStreamCertificateContext> _local = new(StringComparer.Ordinal);
+    readonly Lock _renewing = new();
+    Loaded _certificate;
+    (DateTime, DateTime) _written;
+
+    ServerCertificates(NodeSettings node)
+    {
+        (_settings, _keys) = (node.Gateway.Certificate, Path.GetDirectoryName(node.Node.ClusterKeyFile)!);
+        _written = WrittenOf(_settings);
+        _certificate = IsFromFile ? Read(_settings) : Certify(node, _keys);
+    }
+
+    /// <summary>Whether the node's own certificate is the operator's, rather than from the local CA.</summary>
+    public bool IsFromFile => _settings.CertificateFile is not null;
+
+    /// <summary>Null without ACME.</summary>
+    public SharedCertificates? Shared { get; set; }
+
+    public Func<string, bool> IsAppHost { get; set; } = static _ => false;
+
+    /// <summary>Null if the node has no TLS port.</summary>
+    /// <exception cref="SetupException">The files do not contain a certificate and its key.</exception>
+    public static ServerCertificates? Of(NodeSettings settings) => settings.TlsListeners.Any() ? new(settings) : null;
+
+    /// <param name="serverName">Empty if the client sent none.</param>
+    public async ValueTask<SslServerAuthenticationOptions> SelectAsync(string serverName, CancellationToken cancel)
+        => new() { ServerCertificateContext = await FindAsync(AsciiNameOf(serverName), cancel) ?? Newest() };
+
+    /// <summary>The hosts for which the operator has given no certificate.</summary>
+    public IEnumerable<string> NotInFile(IEnumerable<string> hosts)
+    {
+        var own = IsFromFile ? Newest().TargetCertificate : null;
+        return hosts.Where(host => own?.MatchesHostname(host) != true);
+    }
+
+    /// <summary>Reloads changed files. If they do not match, as during a renewal, the old certificate stays in
+    /// use.</summary>
+    public SslStreamCertificateContext Newest()
+    {
+        lock (_renewing)
+        {
+            try
+            {
+                if (WrittenOf(_settings) is var written && written != _written)
+                    (_certificate, _written) = (Read(_settings), written);
+            }
+            catch (Exception e) when (e is SetupException or IOException or UnauthorizedAccessException)
+            {
+                // The next connection tries again.
+            }
+            return _certificate.Context;
+        }
+    }
+
+    /// <summary>Of the certificate that the next client gets, and of its chain.</summary>
+    public CertificatePeriod[] Periods()
+    {
+        lock (_renewing)
+        {
+            Newest();
+            return _certificate.Periods;
+        }
+    }
+
+    static (DateTime, DateTime) WrittenOf(CertificateSettings settings) => settings.CertificateFile is { } file
+        ? (Written(file), Written(settings.KeyFile ?? file)) : default;
+
+    /// <summary>Tools that renew certificates point a link at the new file.</summary>
+    static DateTime Written(string file) => File.Exists(file)
+        ? File.GetLastWriteTimeUtc(File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file) : default;
+
+    static Loaded Certify(NodeSettings node, string keys)
+    {
+        var addresses = node.TlsListeners.Select(static one => one.Address).Except([IPAddress.Any, IPAddress.IPv6Any]);
+        string[] apps = node.Apps is { TlsListen: not null, Domain: { } domain } ? [$"*.{domain}"] : [];
+        var (authority, now) = (LocalAuthority.Period(keys), DateTimeOffset.UtcNow);
+        if (now > authority.NotAfter && authority.IssueAt(now) is { } expired)
+            throw new SetupException(expired.Message, expired.Fix);
+        var certificate = LocalAuthority.Certify(
+            keys, [.. node.Gateway.Certificate.Names, .. apps, .. addresses.Select(static one => $"{one}")]);
+        return new(PemCertificates.ContextOf(certificate, []),
+            [authority, certificate.PeriodOf("from the local authority", "restart the node, which issues a new one")]);
+    }
+
+    static Loaded Read(CertificateSettings settings)
+    {
+        var (file, keyFile) = (settings.CertificateFile!, settings.KeyFile ?? settings.CertificateFile!);
+        const string Hint = "quil.gateway.tls.certificate-file must contain the PEM certificate and then its chain, "
+            + "and key-file its unencrypted key";
+        if (((string[])[file, keyFile]).FirstOrDefault(path => !File.Exists(path)) is { } missing)
+            throw new SetupException($"{missing} does not exist", Hint);
+        try
+        {
+            var chain = File.ReadAllText(file);
+            var key = System.Text.Encoding.ASCII.GetString(SecretFile.Read(keyFile));
+            var context = PemCertificates.ContextOf(chain, key);
+            return new(context, [.. PemCertificates.Parse(chain).Select(one => one.PeriodOf(
+                $"in {file}", "renew it; the node loads a matching certificate and key without a restart"))]);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            throw new SetupException($"{file} and {keyFile} do not contain a certificate and its key", Hint);
+        }
+    }
+
+    /// <summary>SslStream decodes an international name. Null if the text is no DNS name.</summary>
+    static string? AsciiNameOf(string serverName)
+    {
+        try
+        {
+            return Uri.CheckHostName(serverName) == UriHostNameType.Dns
+                ? new IdnMapping().GetAscii(serverName).TrimEnd('.').ToLowerInvariant() : null;
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Null for the node's own certificate.</summary>
+    async ValueTask<SslStreamCertificateContext?> FindAsync(string? host, CancellationToken cancel)
+    {
+        if (host is null || !NotInFile([host]).Any())
+            return null;
+        if (Shared is not null && await Shared.ContextOfAsync(host, cancel) is { } issued)
+            return issued;
+        if (IsFromFile || !IsAppHost(host))
+            return null;
+        // Each app gets its own, because clients reject a wildcard as short as *.localhost.
+        if (_local.Count >= LocalMax)
+            _local.Clear();
+        return _local.GetOrAdd(host, name => PemCertificates.ContextOf(LocalAuthority.Certify(_keys, [name]), []));
+    }
+
+    sealed record Loaded(SslStreamCertificateContext Context, CertificatePeriod[] Periods);
+}

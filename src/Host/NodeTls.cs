@@ -1,0 +1,59 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Certificates;
+using QuilActors.Gateways.Services;
+using QuilActors.Host.Listeners;
+using QuilActors.Host.Settings;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Host;
+
+/// <summary>Connects a running node's certificates to its apps and to the service table.</summary>
+sealed class NodeTls : IAsyncDisposable
+{
+    readonly AppsSettings _settings;
+    readonly AppDirectory _apps;
+
+    public NodeTls(
+        NodeSettings settings, ServicesClient services, AppDirectory apps, TimeProvider time, ILoggerFactory logs)
+    {
+        (_settings, _apps) = (settings.Apps, apps);
+        Certificates = ServerCertificates.Of(settings);
+        Certificates?.IsAppHost = host => new AppHosts(_settings.Domain).Find(apps, host) is not null;
+        if (settings.Acme is not { } acme)
+            return;
+        Renewer = new(acme, services, () => Certificates!.NotInFile(acme.Names.Union(HostsOfApps())), time,
+            logs.CreateLogger<CertificateRenewer>());
+        Certificates!.Shared = Renewer.Shared;
+    }
+
+    /// <summary>Null if the node has no TLS port.</summary>
+    public ServerCertificates? Certificates { get; }
+
+    /// <summary>Null unless the operator has named a CA.</summary>
+    public CertificateRenewer? Renewer { get; }
+
+    /// <summary>Middleware for the apps' ports: ACME challenges, then the redirect to HTTPS.</summary>
+    public RequestDelegate BeforeApps(RequestDelegate serve)
+    {
+        if (_settings is { RedirectsToHttps: true, TlsListen.Port: var port })
+            serve = AppsPorts.RedirectTo(port, serve);
+        return Renewer?.Shared.Before(serve) ?? serve;
+    }
+
+    /// <summary>The port for apps' URLs. HTTP is preferred while only the local CA vouches for HTTPS.</summary>
+    public (int? Port, bool IsSecure) Advertised(AppsPorts? open) => open?.Secure is { } secure
+        && (open.Plain is null || _settings.RedirectsToHttps || Renewer is not null || Certificates!.IsFromFile)
+            ? (secure.Number, true) : (open?.Plain?.Number, false);
+
+    /// <param name="others">Further certificates of this machine.</param>
+    public IEnumerable<HealthIssue> IssuesAt(DateTimeOffset now, IEnumerable<CertificatePeriod> others)
+        => others.Union(Certificates?.Periods() ?? []).Select(one => one.IssueAt(now)).OfType<HealthIssue>()
+            .Concat(Renewer?.IssuesAt(now) ?? []);
+
+    public ValueTask DisposeAsync() => Renewer?.DisposeAsync() ?? default;
+
+    IEnumerable<string> HostsOfApps() => _settings.TlsListen is null ? []
+        : _apps.All().SelectMany(app => new AppHosts(_settings.Domain).DnsNamesOf(app.Manifest));
+}

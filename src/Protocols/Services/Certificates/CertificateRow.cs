@@ -1,0 +1,38 @@
+namespace QuilActors.Protocols.Services.Certificates;
+
+/// <summary>The certificate of one host name, and the state of its next order. Times are milliseconds since 1970.
+/// </summary>
+sealed record CertificateRow(string Host)
+{
+    const long KeptMs = 30 * TimeSpan.MillisecondsPerDay;
+
+    /// <summary>Rises with every change, and is unique among all hosts.</summary>
+    public long Revision { get; init; }
+
+    public IssuedCertificate? Certificate { get; init; }
+
+    /// <summary>When a node may begin the next order.</summary>
+    public long NextOrder { get; init; }
+
+    /// <summary>Identifies the order that has begun and not ended; null if there is none.</summary>
+    public string? Order { get; init; }
+
+    /// <summary>That order's response to its HTTP-01 challenge: the token, a dot and the account's thumbprint.
+    /// </summary>
+    public string? KeyAuthorization { get; init; }
+
+    /// <summary>The orders that have begun since the last success.</summary>
+    public int Attempts { get; init; }
+
+    /// <summary>Why the last order failed; null after a success.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>By then the certificate has long expired, and no node has asked for another.</summary>
+    public long DeleteAt => Math.Max(NextOrder, Certificate?.NotAfter ?? 0) + KeptMs;
+
+    public bool IsOrdering(long now) => Order is not null && now < NextOrder;
+}
+
+/// <param name="Chain">PEM, beginning with the host's certificate.</param>
+/// <param name="Key">The private key in PKCS #8.</param>
+sealed record IssuedCertificate(string Chain, byte[] Key, string Issuer, long NotBefore, long NotAfter);

@@ -1,0 +1,144 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Hocon;
+using QuilActors.Host.Listeners;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Host.Tests.Certificates;
+
+/// <summary>The apps' ports of nodes that share a service table.</summary>
+public sealed class NodeTlsTests : IAsyncLifetime
+{
+    const string Shop = "xn--bcher-kva.test";
+
+    readonly string _folder = Directory.CreateTempSubdirectory("quil-tls-").FullName;
+    readonly MemoryTable _table = new();
+    readonly AppDirectory _apps = new();
+    readonly Stack<IAsyncDisposable> _started = [];
+
+    public Task InitializeAsync()
+    {
+        LocalAuthority.Prepare(_folder);
+        var manifest = new AppManifest { Name = "shop", Http = new(true, [Shop], []) };
+        _apps.Set(new() { Serial = 1, Version = 1, Manifest = manifest, User = Signer.Root("") });
+        return Task.CompletedTask;
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var part in _started)
+            await part.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [PebbleFact]
+    [Trait("speed", "slow")]
+    public async Task One_node_orders_another_answers_the_challenge_and_both_serve_and_renew_the_certificate()
+    {
+        using var pebble = new Pebble(_folder);
+        var root = await pebble.StartAsync();
+        var first = await StartAsync(Acme(pebble.Directory));
+        var renewer = first.Tls.Renewer!;
+        renewer.Start();
+        Assert.Contains("connection refused", (await renewer.RenewAsync(Shop, default))!.Error);
+        Assert.Contains(Shop, Assert.Single(renewer.IssuesAt(_table.GetUtcNow())).Message);
+
+        var second = await StartAsync(
+            [.. Acme(pebble.Directory), $"apps.listen=\"{pebble.ChallengeAddress}\"", "apps.redirect-to-https=on"]);
+        var view = await renewer.RenewAsync(Shop, default);
+        Assert.Equal((null, "valid"), (view!.Error, view.State));
+        await second.Tls.Renewer!.Shared.WaitAsync(
+            () => second.Tls.Renewer.List() is [{ State: "valid" }], Hang.Limit, default);
+        var serial = await SerialAsync(first.Ports, Shop, root);
+        Assert.Equal(serial, await SerialAsync(second.Ports, Shop, root));
+        Assert.Empty(renewer.IssuesAt(_table.GetUtcNow()));
+        Assert.Contains("expires on", Assert.Single(renewer.IssuesAt(_table.GetUtcNow().AddDays(80))).Message);
+        Assert.Null(await renewer.RenewAsync("other.test", default));
+
+        _table.Skip(TimeSpan.FromDays(61));
+        await Eventually.ReadAsync(() => SerialAsync(second.Ports, Shop, root), renewed => renewed != serial);
+    }
+
+    [Fact]
+    public async Task Without_a_directory_nothing_is_ordered_and_the_local_authority_certifies_only_apps()
+    {
+        var (tls, ports) = await StartAsync("apps.listen=off");
+        Assert.Null(tls.Renewer);
+        Assert.Equal((ports.Secure!.Number, true), tls.Advertised(ports));
+        var root = await File.ReadAllTextAsync(LocalAuthority.BundleFile(_folder));
+        await SerialAsync(ports, Shop, root);
+        await SerialAsync(ports, "shop.localhost", root);
+        await Assert.ThrowsAsync<AuthenticationException>(() => SerialAsync(ports, "other.test", root));
+    }
+
+    [Fact]
+    public async Task A_redirect_keeps_the_path_and_the_app_learns_the_scheme()
+    {
+        var (_, ports) = await StartAsync("apps.redirect-to-https=on");
+        var trust = TrustedRoots.PolicyOf(await File.ReadAllTextAsync(LocalAuthority.BundleFile(_folder)));
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = trust } });
+        using var response = await http.PostAsync($"http://127.0.0.1:{ports.Plain!.Number}/a%20b?c=%26", null);
+        Assert.Equal("POST https /a%20b?c=%26", await response.Content.ReadAsStringAsync());
+    }
+
+    [Theory]
+    [InlineData("acme.directory=\"http://127.0.0.1/dir\"", "directory")]
+    [InlineData("acme.accept-terms=off", "accept-terms")]
+    [InlineData("acme.email=nobody", "email")]
+    [InlineData("acme.names=[\"*.shop.test\"]", "names")]
+    [InlineData("acme.ca-file=missing.pem", "ca-file")]
+    [InlineData("apps.listen=off", "directory")]
+    [InlineData("apps.tls-listen=off", "directory")]
+    public void Settings_with_which_no_order_could_succeed_are_refused(string set, string key) => Assert.Equal(
+        $"quil.acme.{key}",
+        Assert.Throws<SettingsException>(() => Load([.. Acme("https://127.0.0.1/dir"), set])).Problems.Single().Path);
+
+    static async Task<string> SerialAsync(AppsPorts ports, string host, string root)
+    {
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPAddress.Loopback, ports.Secure!.Number);
+        await using var stream = new SslStream(client.GetStream());
+        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            CertificateChainPolicy = TrustedRoots.PolicyOf(root),
+            AllowTlsResume = false,
+        });
+        return stream.RemoteCertificate!.GetSerialNumberString();
+    }
+
+    static Task EchoAsync(HttpContext http) => http.Response.WriteAsync($"{http.Request.Method} "
+        + $"{http.Request.Headers["X-Forwarded-Proto"]} {http.Request.Path}{http.Request.QueryString}");
+
+    string[] Acme(string directory) =>
+    [
+        $"acme.directory=\"{directory}\"", "acme.accept-terms=on", "acme.email=\"ops@shop.test\"",
+        $"acme.ca-file=\"{LocalAuthority.BundleFile(_folder)}\"",
+    ];
+
+    NodeSettings Load(string[] sets) => SettingsLoader.Read(SettingsLoader.LoadTree([],
+    [
+        $"quil.node.cluster-key-file=\"{_folder}/cluster.key\"", $"quil.apps.listen=\"{Pebble.FreeAddress()}\"",
+        $"quil.apps.tls-listen=\"{Pebble.FreeAddress()}\"", .. sets.Select(static set => $"quil.{set}"),
+    ], static _ => null));
+
+    async Task<(NodeTls Tls, AppsPorts Ports)> StartAsync(params string[] sets)
+    {
+        var (settings, logs) = (Load(sets), NullLoggerFactory.Instance);
+        var tls = new NodeTls(settings, _table.Client, _apps, _table, logs);
+        _started.Push(tls);
+        var ports = await AppsPorts.OpenAsync(
+            settings.Apps, tls.Certificates, tls.BeforeApps(EchoAsync), logs, Assert.Fail);
+        _started.Push(ports);
+        return (tls, ports);
+    }
+}

@@ -1,0 +1,94 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Host.Tests.Certificates;
+
+sealed class PebbleFactAttribute : FactAttribute
+{
+    public PebbleFactAttribute() => Skip = File.Exists(Pebble.Program) ? null : "pebble is not installed";
+}
+
+/// <summary>A test CA on loopback, with a DNS server that resolves every name to loopback.</summary>
+sealed class Pebble(string folder) : IDisposable
+{
+    public const string Program = "/usr/bin/pebble";
+
+    readonly List<Process> _processes = [];
+    readonly string _acme = FreeAddress(), _management = FreeAddress(), _dns = FreeAddress();
+
+    public string Directory => $"https://{_acme}/dir";
+
+    /// <summary>Where it sends challenges.</summary>
+    public string ChallengeAddress { get; } = FreeAddress();
+
+    public static string FreeAddress()
+    {
+        using var socket = new TcpListener(IPAddress.Loopback, 0);
+        socket.Start();
+        return $"{socket.LocalEndpoint}";
+    }
+
+    /// <returns>The root of the certificates that it issues, as PEM.</returns>
+    public async Task<string> StartAsync()
+    {
+        var (pem, config) = (Path.Combine(folder, "pebble.pem"), Path.Combine(folder, "pebble.json"));
+        using var own = LocalAuthority.Certify(folder, []);
+        await File.WriteAllLinesAsync(
+            pem, [own.ExportCertificatePem(), own.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()]);
+        var pebble = new
+        {
+            listenAddress = _acme,
+            managementListenAddress = _management,
+            certificate = pem,
+            privateKey = pem,
+            httpPort = IPEndPoint.Parse(ChallengeAddress).Port,
+            certificateValidityPeriod = 90 * 86_400,
+        };
+        await File.WriteAllTextAsync(config, JsonSerializer.Serialize(new { pebble }));
+        Run($"{Program}-challtestsrv",
+            $"-dns01={_dns}", $"-management={FreeAddress()}", "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=");
+        Run(Program, "-strict", $"-config={config}", $"-dnsserver={_dns}");
+        return await Eventually.ReadAsync(TryReadRootAsync, static root => root.Length > 0);
+    }
+
+    public void Dispose()
+    {
+        foreach (var process in _processes)
+        {
+            process.Kill();
+            process.Dispose();
+        }
+    }
+
+    async Task<string> TryReadRootAsync()
+    {
+        var trust = TrustedRoots.PolicyOf(await File.ReadAllTextAsync(LocalAuthority.BundleFile(folder)));
+        using var http = new HttpClient(
+            new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } });
+        try
+        {
+            await http.GetStringAsync(Directory);
+            return await http.GetStringAsync($"https://{_management}/roots/0");
+        }
+        catch (HttpRequestException)
+        {
+            return "";
+        }
+    }
+
+    void Run(string program, params string[] arguments)
+    {
+        _processes.Add(Process.Start(new ProcessStartInfo(program, arguments)
+        {
+            RedirectStandardOutput = true,
+            Environment = { ["PEBBLE_VA_NOSLEEP"] = "1", ["PEBBLE_WFE_NONCEREJECT"] = "15" },
+        })!);
+        _processes[^1].BeginOutputReadLine();
+    }
+}

@@ -1,0 +1,125 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Certificates;
+
+namespace QuilActors.Protocols.Tests.Services;
+
+public sealed class CertificateServiceTests
+{
+    const long Minute = TimeSpan.MillisecondsPerMinute, Day = TimeSpan.MillisecondsPerDay;
+
+    static readonly OrderStep First = new("shop.test", "first"), Second = new("shop.test", "second");
+
+    Rows _rows = Rows.Empty;
+    long _now = 1_000 * Day;
+    int _level = CertificateService.Level;
+
+    CertificateRow Row => Assert.Single(Watch(null).Changed);
+
+    [Fact]
+    public void One_node_orders_until_its_lease_ends_and_all_use_the_first_account()
+    {
+        Begin(First);
+        Begin(First);
+        Run(CertificateCalls.Renew(First.Host));
+        Assert.Equal(CertificateCalls.NotDue, Assert.Throws<Refusal>(() => Begin(Second)).Code);
+        _now += 2 * Minute;
+        Assert.Equal([1], CertificateCalls.Read<AcmeAccount>(Run(CertificateCalls.Begin(Second, new([2])))).Key);
+        Assert.Throws<Refusal>(() => Run(CertificateCalls.Publish(First, "late")));
+        Assert.Throws<Refusal>(() => Run(CertificateCalls.Fail(First, "late")));
+        Assert.Equal(2, Row.Attempts);
+    }
+
+    [Fact]
+    public void Failed_renewals_keep_the_certificate_and_back_off_as_long_as_the_authority_asks()
+    {
+        Issue(First, days: 90);
+        Assert.Equal(_now + (60 * Day), Row.NextOrder);
+        Assert.Equal([2, 4, 8, 16, 32, 64, 128, 256, 360, 360], Enumerable.Range(0, 10).Select(_ => Fail()).ToList());
+        Assert.Equal(600, Fail(TimeSpan.FromHours(10)));
+        Assert.NotNull(Row.Certificate);
+        Run(CertificateCalls.Renew(First.Host));
+        Issue(Second, days: 90);
+        Assert.Null(Row.Error);
+        Assert.Equal(2, Fail());
+    }
+
+    [Fact]
+    public void A_late_order_replaces_only_an_older_certificate()
+    {
+        Issue(Second, days: 90);
+        Complete(First, days: 89);
+        Assert.Equal(Second.Order, Row.Certificate!.Chain);
+        Complete(First, days: 91);
+        Assert.Equal(First.Order, Row.Certificate!.Chain);
+    }
+
+    [Fact]
+    public void A_certificate_that_is_due_on_arrival_is_not_ordered_again_at_once()
+    {
+        Issue(First, days: 0);
+        Assert.Equal(_now + (360 * Minute), Row.NextOrder);
+    }
+
+    [Fact]
+    public void A_row_is_deleted_thirty_days_after_its_certificate_expired()
+    {
+        Issue(First, days: 90);
+        _now += 119 * Day;
+        Assert.NotNull(Row.Certificate);
+        _now += Day;
+        Assert.Empty(Watch(null).Changed);
+    }
+
+    [Fact]
+    public void Changes_come_in_pages_and_start_over_for_a_node_that_is_ahead()
+    {
+        for (var i = 0; i < 40; i++)
+            Issue(new($"h{i}.test", "order"), days: 90);
+        var first = Watch(long.MaxValue);
+        var second = Watch(first.Revision);
+        Assert.Equal((true, false), (first.HasMore, second.HasMore));
+        Assert.Equal(40, first.Changed.UnionBy(second.Changed, row => row.Host).Count());
+    }
+
+    [Fact]
+    public void Nothing_is_ordered_while_an_earlier_release_may_lead()
+    {
+        _level--;
+        Assert.Contains("quil upgrade finish", Assert.Throws<Refusal>(() => Begin(First)).Message);
+    }
+
+    void Begin(OrderStep order) => Run(CertificateCalls.Begin(order, new([1])));
+
+    void Complete(OrderStep order, int days)
+        => Run(CertificateCalls.Complete(order, new(order.Order, [], "", _now, _now + (days * Day))));
+
+    void Issue(OrderStep order, int days)
+    {
+        Begin(order);
+        Complete(order, days);
+    }
+
+    /// <returns>The minutes until the next order.</returns>
+    long Fail(TimeSpan retryAfter = default)
+    {
+        _now = Row.NextOrder;
+        Begin(First);
+        Run(CertificateCalls.Fail(First, "refused", retryAfter));
+        return (Row.NextOrder - _now) / Minute;
+    }
+
+    CertificateChanges Watch(long? after)
+        => CertificateCalls.Read<CertificateChanges>(Run(CertificateCalls.Watch(after)));
+
+    Answer Run(Call call)
+    {
+        var tx = new TableTransaction(_rows, new(default, new byte[32]), _now, _ => [], RowJson.Of) { Level = _level };
+        while (Alarms.TakeDue(tx) is var (kind, name))
+            ServiceDispatcher.FireAlarm(tx, kind, name);
+        var answer = ServiceDispatcher.Respond(tx, call);
+        _rows = tx.Rows;
+        return answer;
+    }
+}
