@@ -23,6 +23,7 @@ using QuilActors.Cli.Mix;
 using QuilActors.Cli.Node;
 using QuilActors.Cli.Oblivious;
 using QuilActors.Cli.Palette;
+using QuilActors.Cli.Remote;
 using QuilActors.Cli.Run;
 using QuilActors.Cli.Shard;
 using QuilActors.Cli.Sim;
@@ -56,6 +57,7 @@ static class CommandTree
         using var signals = new StopSignals(parsed.GetValue(RunCommand.ExitWithParent));
         try
         {
+            LocalCommands.Check(context, parsed);
             return await parsed.InvokeAsync(new InvocationConfiguration
             {
                 EnableDefaultExceptionHandler = false,
@@ -126,8 +128,10 @@ static class CommandTree
             ("services", Os.ServiceCommand.BuildAll(context)),
             ("network", [
                 NodeCommand.Build(context), MeshCommand.Build(context), FrameCommand.Build(context),
-                ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context),
-                CertCommand.Build(context)]),
+                ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context)]),
+            ("remote", [
+                LoginCommand.Build(context), ContextCommand.BuildLogout(context), ContextCommand.Build(context),
+                AdminTokenCommand.Build(context), CertCommand.Build(context)]),
             ("storage",
                 [new StorageVerbs(context).Build(), AccountCommand.Build(context), HolderCommand.Build(context),
                 MarketCommand.Build(context), BackupCommand.Build(context), QuotaCommand.Build(context)]),

@@ -92,7 +92,7 @@ static class HolderCommand
     static AdminClient Connect(CliContext context, ParseResult parsed)
     {
         var home = context.HomeOf(parsed);
-        if (parsed.GetValue(context.Options.Endpoint) is { Length: > 0 }
+        if (context.IsRemote(parsed)
             || parsed.GetValue(context.Options.Node) is not null || File.Exists(SocketIn(home)))
             return context.Admin(parsed);
         var sockets = (Directory.Exists(home) ? Directory.GetDirectories(home) : [])

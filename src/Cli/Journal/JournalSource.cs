@@ -54,7 +54,7 @@ sealed class JournalSource(CliContext context, Option<bool>? allowWrite = null)
     /// <summary>The settings of the chosen node; null where it has none, or no journal that could be read.</summary>
     NodeSettings? StoppedNode(ParseResult parsed)
     {
-        if (parsed.GetValue(context.Options.Endpoint) is not null || context.SettingsFile(parsed) is not { } file)
+        if (context.IsRemote(parsed) || context.SettingsFile(parsed) is not { } file)
             return null;
         var settings = SettingsLoader.Read(SettingsLoader.LoadTree([file], [], context.Environment));
         return allowWrite is not null || StoppedJournal.FileOf(settings) is not { } journal

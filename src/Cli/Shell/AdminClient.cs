@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using QuilActors.Host.Settings;
 
 namespace QuilActors.Cli.Shell;
 
@@ -45,10 +46,19 @@ sealed class AdminClient : IDisposable
                 : throw new CliException(ExitCode.Unavailable, "NoNode", $"there is no socket {path}",
                     "name the quil.sock of a running node, or its admin port as http://127.0.0.1:8601");
         }
-        var http = new HttpClient { BaseAddress = url };
+        return ForUrl(endpoint, token, null, timeout);
+    }
+
+    /// <param name="roots">The PEM certificates that verify the node; null for the system's trust store.</param>
+    public static AdminClient ForUrl(string url, string? token, string? roots, TimeSpan timeout)
+    {
+        var trust = roots is null ? null : TrustedRoots.PolicyOf(roots) ?? throw new CliException(
+            ExitCode.Usage, "Usage", "the CA file has no PEM certificate", "copy keys/tls-ca.pem from a member");
+        var http = new HttpClient(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = trust } })
+        { BaseAddress = new Uri(url) };
         if (token is not null)
             http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        return new AdminClient(http, endpoint, timeout);
+        return new AdminClient(http, url, timeout);
     }
 
     /// <summary>Calls a route without a request body.</summary>
@@ -189,10 +199,22 @@ sealed class AdminClient : IDisposable
             {
                 return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
             }
+            catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
+            {
+                throw new CliException(ExitCode.Unavailable, "NoTls",
+                    $"no trusted TLS connection to {_where}: {e.InnerException?.Message}",
+                    "use the port of quil.admin.tls-listen, and a name in the node's certificate; "
+                    + "for the network's own CA, run `quil login URL --ca-file tls-ca.pem`");
+            }
             catch (HttpRequestException e) when (request.Content is not null && e.InnerException is IOException cause)
             {
                 throw new CliException(ExitCode.Unavailable, "Broken",
                     $"the request to {_where} was interrupted: {cause.Message}", "see `quil status` and `quil log`");
+            }
+            catch (HttpRequestException e) when (_http.BaseAddress!.Scheme == Uri.UriSchemeHttps)
+            {
+                throw new CliException(ExitCode.Unavailable, "NoNode", $"no node at {_where}: {e.Message}",
+                    "check the node and its firewall, or choose another context from `quil context ls`");
             }
             catch (HttpRequestException)
             {

@@ -11,6 +11,8 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     /// <summary>The variable that holds the access key (ID:SECRET) for graph queries and updates.</summary>
     public const string KeyVariable = "QUIL_ACCESS_KEY";
 
+    public const string TokenVariable = "QUIL_TOKEN", ContextVariable = "QUIL_CONTEXT";
+
     public GlobalOptions Options { get; } = new();
 
     /// <summary>Standard input as UTF-8, or as its byte order mark says.</summary>
@@ -71,6 +73,32 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     public bool Colors(ParseResult parsed)
         => !parsed.GetValue(Options.NoColor) && Environment("NO_COLOR") is null or "";
 
+    public TimeSpan TimeoutOf(ParseResult parsed) => TimeSpan.FromSeconds(parsed.GetValue(Options.Timeout));
+
+    /// <summary>The context that overrides the current one; null if there is none.</summary>
+    public string? NamedContext(ParseResult parsed)
+        => parsed.GetValue(Options.Context) ?? (Environment(ContextVariable) is { Length: > 0 } name ? name : null);
+
+    /// <summary>The stored context that the command goes to; null for a node in the home, and with --endpoint.
+    /// </summary>
+    public RemoteContext? RemoteOf(ParseResult parsed)
+    {
+        var name = NamedContext(parsed);
+        var hasEndpoint = parsed.GetValue(Options.Endpoint) is { Length: > 0 };
+        if (name == ContextFile.Local || (hasEndpoint && parsed.GetValue(Options.Context) is null))
+            return null;
+        var file = ContextFile.Read(HomeOf(parsed));
+        var remote = file.Require(name ?? file.Current);
+        return remote is null || (!hasEndpoint && parsed.GetValue(Options.Node) is null) ? remote
+            : throw new CliException(ExitCode.Usage, "Usage",
+                $"the context '{remote.Name}' names its node, so --node and --endpoint cannot choose another",
+                $"run `quil login` with the other node's URL; for a local node, add --context {ContextFile.Local}");
+    }
+
+    /// <summary>Whether the command goes to an address, so that the nodes in the home do not concern it.</summary>
+    public bool IsRemote(ParseResult parsed)
+        => parsed.GetValue(Options.Endpoint) is { Length: > 0 } || RemoteOf(parsed) is not null;
+
     public AdminClient Admin(ParseResult parsed)
     {
         var client = Connect(parsed);
@@ -80,9 +108,11 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
 
     AdminClient Connect(ParseResult parsed)
     {
-        var timeout = TimeSpan.FromSeconds(parsed.GetValue(Options.Timeout));
+        var timeout = TimeoutOf(parsed);
+        if (RemoteOf(parsed) is { } remote)
+            return AdminClient.ForUrl(remote.Url, remote.Token, remote.Roots, timeout);
         if (parsed.GetValue(Options.Endpoint) is { Length: > 0 } endpoint)
-            return AdminClient.ForEndpoint(endpoint, Environment("QUIL_TOKEN"), timeout);
+            return AdminClient.ForEndpoint(endpoint, Environment(TokenVariable), timeout);
         var name = parsed.GetValue(Options.Node);
         var home = HomeOf(parsed);
         var own = Path.Combine(home, "quil.sock");
@@ -96,11 +126,10 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     public IReadOnlyList<AdminClient> Admins(ParseResult parsed)
     {
         var home = HomeOf(parsed);
-        var isChosen = parsed.GetValue(Options.Endpoint) is { Length: > 0 } || parsed.GetValue(Options.Node) is not null
+        var isChosen = IsRemote(parsed) || parsed.GetValue(Options.Node) is not null
             || File.Exists(Path.Combine(home, "quil.sock"));
         return !isChosen && DevnetFile.Read(home) is { } layout
-            ? [.. layout.Nodes.Select(node
-                => AdminClient.ForSocket(node.AdminSocket, TimeSpan.FromSeconds(parsed.GetValue(Options.Timeout))))]
+            ? [.. layout.Nodes.Select(node => AdminClient.ForSocket(node.AdminSocket, TimeoutOf(parsed)))]
             : [Admin(parsed)];
     }
 

@@ -35,6 +35,13 @@ sealed class GlobalOptions
         Recursive = true,
     };
 
+    public Option<string?> Context { get; } = new("--context")
+    {
+        Description = "a context of `quil login`, or local",
+        HelpName = "name",
+        Recursive = true,
+    };
+
     public Option<double> Timeout { get; } = NumberOption.Of(
         "--timeout", "seconds to wait for an answer, or for a sign of life", 0.001, 86_400.0, 30.0);
 
@@ -48,7 +55,7 @@ sealed class GlobalOptions
 
     public GlobalOptions() => Timeout.Recursive = true;
 
-    public IEnumerable<Option> All => [Output, Home, Node, Endpoint, Timeout, Quiet, NoColor, Debug];
+    public IEnumerable<Option> All => [Output, Home, Node, Endpoint, Context, Timeout, Quiet, NoColor, Debug];
 
     static OutputFormat Refuse(System.CommandLine.Parsing.ArgumentResult result)
     {

@@ -18,7 +18,10 @@ public sealed class AdminGateway
     {
         var pipeline = new AdminPipeline(context.Token, context.AllowWrite, context.Cluster is not null,
             context.IsOpenToOthers, context.Time, log)
-        { AdmitKey = (http, id, secret) => GraphPrincipal.AdmitAsync(context, http, id, secret) };
+        {
+            AdmitKey = (http, id, secret) => GraphPrincipal.AdmitAsync(context, http, id, secret),
+            IssuedTokens = context.Services is { } services ? new(services, context.Time) : null,
+        };
         app.Use((http, next) => AdminAudit.RecordAsync(context.Actors.Audit, http, next));
         pipeline.UseMiddleware(app);
         var mqtt = new Mqtt.MqttEndpoints(context.Mqtt);
@@ -33,7 +36,7 @@ public sealed class AdminGateway
             new LookupEndpoints(context), new MarketEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),
             new ClusterEndpoints(context.Cluster), new CertificateEndpoints(context.Certificates),
-            new ServiceEndpoints(context.Services, context.Files),
+            new ServiceEndpoints(context.Services, context.Files), new AdminTokenEndpoints(context.Services),
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
             new AppProcessEndpoints(context), new AppRunEndpoints(context), new AppDatabaseEndpoints(context),
             new AppJobEndpoints(context), new AppReceiptEndpoints(context), new StripeEndpoints(context),

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
@@ -11,7 +12,8 @@ public sealed class LocalSocketFeature;
 
 /// <summary>Authenticates admin requests. Without TLS, the Host header must name loopback, which prevents DNS
 /// rebinding. The API needs an admin token, or a session cookie obtained with a one-time token. With the cookie, a
-/// write also needs a CSRF header. Sessions are signed, not stored.</summary>
+/// write also needs a CSRF header. Sessions are signed, not stored. One that an <see cref="AdminToken"/> has opened
+/// contains its hash, and so has its scope and ends with it.</summary>
 sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProvider time)
 {
     public const string CsrfHeader = "x-quil-csrf";
@@ -37,41 +39,30 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             "use http://127.0.0.1, or HTTPS at quil.admin.tls-listen");
     }
 
-    /// <exception cref="AdminException">Neither token nor session, or no CSRF header.</exception>
-    public void CheckCaller(HttpContext http)
+    /// <summary>Sets the request's <see cref="AdminCaller"/>.</summary>
+    /// <param name="issued">Null if this process has no service table.</param>
+    /// <exception cref="AdminException">The caller is unknown, or may not make this request.</exception>
+    public async ValueTask CheckCallerAsync(HttpContext http, AdminTokenGuard? issued)
     {
+        var header = http.Request.Headers.Authorization.ToString();
+        var given = (BearerIn(header) ?? BasicIn(http)?.Password)?.Trim();
         if (IsLocalSocket(http))
-        {
             http.Features.Set(AdminCaller.Socket);
-            return;
-        }
-        if (http.Request.Headers.Authorization.ToString() is { Length: > 0 } header)
-        {
-            if ((BearerIn(header) ?? BasicIn(http)?.Password) is { } given && IsToken(given))
-            {
-                http.Features.Set(AdminCaller.NodeToken);
-                return;
-            }
-        }
-        else if (SessionIn(http) is { } cookie)
-        {
-            http.Features.Set(AdminCaller.Session);
-            var changes = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
-            if (!changes || Same(http.Request.Headers[CsrfHeader].ToString(), Csrf(cookie)))
-                return;
-            throw new AdminException(403, AdminErrors.Denied,
-                $"a write with a session cookie needs a valid {CsrfHeader} header");
-        }
-        if (TakesBasic(http))
-            throw AskForPassword(http, "an access key or the admin token is needed");
-        throw new AdminException(401, AdminErrors.Denied, "the admin token is needed",
-            "send the contents of admin.token (quil: set QUIL_TOKEN); in a browser, use the URL from `quil dashboard`");
+        else if (given is not null && IsToken(given))
+            http.Features.Set(AdminCaller.NodeToken);
+        else if (given is not null && AdminToken.IsWellFormed(given))
+            await Require(issued).AdmitSecretAsync(http, given);
+        else if (header.Length == 0 && SessionIn(http) is { } cookie)
+            await CheckSessionAsync(http, cookie, issued);
+        else
+            throw AskForToken(http);
     }
 
-    /// <summary>The Basic credentials of a graph request, unless the password is the admin token. This also applies on
+    /// <summary>The Basic credentials of a graph request, unless the password is an admin token. This also applies on
     /// the Unix socket: a caller that sends a key there gets only that key's permissions.</summary>
     public (string Id, string Secret)? KeyIn(HttpContext http)
-        => BasicIn(http) is var (name, password) && !IsToken(password) ? (name.Trim(), password.Trim()) : null;
+        => BasicIn(http) is var (name, password) && !IsToken(password) && !AdminToken.IsWellFormed(password.Trim())
+            ? (name.Trim(), password.Trim()) : null;
 
     /// <summary>Whether the request may use Basic authentication and has no credentials yet.</summary>
     public static bool NeedsBasicChallenge(HttpContext http)
@@ -90,10 +81,11 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     /// <summary>Exchanges a one-time token for a session cookie. Null if the token is not valid.</summary>
     public SessionView? TryOpenSession(HttpContext http, string given)
     {
-        if (!Tokens.TryUse(given.Trim()))
+        if (!Tokens.TryUse(given.Trim(), out var tokenHash))
             return null;
         var expires = time.GetUtcNow() + _session;
-        var text = expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
+        var text = expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)
+            + (tokenHash is null ? "" : $".{tokenHash}");
         var cookie = $"{text}.{Sign("session", text)}";
         http.Response.Cookies.Append(CookieName(http), cookie, new CookieOptions
         {
@@ -111,6 +103,16 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         => SessionIn(http) is { } cookie
             ? new SessionView(Csrf(cookie), allowWrite, hasCluster)
             : new SessionView("", AllowWrite: false);
+
+    static AdminException AskForToken(HttpContext http) => TakesBasic(http)
+        ? AskForPassword(http, "an access key or the admin token is needed")
+        : new(401, AdminErrors.Denied, "the admin token is needed",
+            "send one from `quil admin-token create`, or the contents of admin.token (quil: set QUIL_TOKEN); "
+            + "in a browser, use the URL from `quil dashboard`");
+
+    static AdminTokenGuard Require(AdminTokenGuard? issued) => issued ?? throw new AdminException(
+        503, AdminErrors.Unavailable, "a holder or a standby machine cannot check the network's admin tokens",
+        "send the request to a member's leading machine, or use this machine's own admin.token");
 
     static string? BearerIn(string header) => header.Split(' ', 2) is [var scheme, var given]
         && scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase) ? given : null;
@@ -144,6 +146,19 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         _ => true,
     };
 
+    async Task CheckSessionAsync(HttpContext http, string cookie, AdminTokenGuard? issued)
+    {
+        http.Features.Set(AdminCaller.Session);
+        if (cookie.Split('.') is [_, var tokenHash, _])
+            await Require(issued).AdmitAsync(http, tokenHash);
+        var changes = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
+        if (changes && !Same(http.Request.Headers[CsrfHeader].ToString(), Csrf(cookie)))
+        {
+            throw new AdminException(403, AdminErrors.Denied,
+                $"a write with a session cookie needs a valid {CsrfHeader} header");
+        }
+    }
+
     string? SessionIn(HttpContext http)
         => http.Request.Cookies[CookieName(http)] is { } cookie && IsSession(cookie) && !IsFromOtherOrigin(http.Request)
             ? cookie : null;
@@ -153,9 +168,9 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
 
     bool IsSession(string cookie)
     {
-        var dot = cookie.IndexOf('.', StringComparison.Ordinal);
+        var dot = cookie.LastIndexOf('.');
         return dot > 0 && Same(cookie[(dot + 1)..], Sign("session", cookie[..dot]))
-            && long.TryParse(cookie[..dot], NumberStyles.None, CultureInfo.InvariantCulture, out var expires)
+            && long.TryParse(cookie.Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var expires)
             && time.GetUtcNow().ToUnixTimeSeconds() < expires;
     }
 

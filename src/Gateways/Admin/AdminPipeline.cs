@@ -17,6 +17,9 @@ sealed class AdminPipeline(
     /// <summary>Throws unless the id and secret are a valid access key. Null if no route accepts keys.</summary>
     public Func<HttpContext, string, string, Task>? AdmitKey { get; init; }
 
+    /// <summary>Null if this process has no service table.</summary>
+    public AdminTokenGuard? IssuedTokens { get; init; }
+
     /// <summary>Adds the middleware. Call it before mapping any route.</summary>
     public void UseMiddleware(WebApplication app)
     {
@@ -61,7 +64,8 @@ sealed class AdminPipeline(
         ];
         foreach (var handler in handlers)
             app.MapMethods(handler.Route.Path, [handler.Route.Method], handler.Handle).WithMetadata(handler);
-        app.Map("/api/{**rest}", rest ?? NoRouteAsync);
+        // Commands tell a member from a holder by the routes that it lacks, whatever their token's scope.
+        app.Map("/api/{**rest}", rest ?? NoRouteAsync).WithMetadata(AdminRight.ReadOrDeploy);
     }
 
     PaletteView ViewOf(ICommandPalette palette) => new(palette.Name,
@@ -113,13 +117,14 @@ sealed class AdminPipeline(
             await AdmitKey!(http, id, secret);
         else if (!right.IsAnonymous && http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is null)
         {
-            _guard.CheckCaller(http);
+            await _guard.CheckCallerAsync(http, IssuedTokens);
             (http.Request.Body as ClientBody)?.DrainsAll = true;
         }
         AdminHandler.Of(http)?.RequireFeature?.Invoke();
         if (!allowWrite && right.GuardedChange is { } change)
             throw AdminException.WriteDisabled(change);
-        await next(http);
+        await (http.Features.Get<AdminCaller>()?.Token is { } issued
+            ? IssuedTokens!.WhileValidAsync(http, issued.Hash, next) : next(http));
     }
 
     async Task<SessionView> OpenSessionAsync(HttpContext http)
@@ -136,7 +141,7 @@ sealed class AdminPipeline(
     DashboardLinkView IssueToken(HttpContext http, string localUrl)
     {
         var dashboardUrl = http.Request.IsHttps ? $"https://{http.Request.Host}" : localUrl;
-        var (token, expires) = _guard.Tokens.Issue();
+        var (token, expires) = _guard.Tokens.Issue(AdminCaller.Of(http).Token?.Hash);
         return new DashboardLinkView(
             $"{dashboardUrl}/#token={token}", token, new Instant(expires.UtcTicks));
     }

@@ -3,7 +3,6 @@ using System.Text.Unicode;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -18,8 +17,8 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     [
         AppRoutes.List.Handle(context, ListAsync),
         AppRoutes.Get.Handle(context, ShowAsync),
-        Change(
-            AppRoutes.Deploy, (http, apps) => apps.Deployer.DeployAsync(Root, http.Request.Body, http.RequestAborted)),
+        Change(AppRoutes.Deploy,
+            (http, apps) => apps.Deployer.DeployAsync(http.Deployer(), http.Request.Body, http.RequestAborted)),
         Change(AppRoutes.Rollback, RollbackAsync),
         Change(AppRoutes.Disable, (http, _) => SetDisabledAsync(http, true)),
         Change(AppRoutes.Enable, (http, _) => SetDisabledAsync(http, false)),
@@ -28,8 +27,6 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         Change(AppRoutes.DeleteSecret, (http, apps) => SetSecretAsync(http, apps, null)),
         AppRoutes.Delete.Handle(context, RemoveAsync),
     ];
-
-    static Signer Root => Signer.Root("");
 
     Task<Answer> AskAsync(HttpContext http, Call call) => context.Services!.AskAsync(call, http.RequestAborted);
 
@@ -60,7 +57,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     static Task<AppUpdate> RollbackAsync(HttpContext http, AppPlatform apps)
     {
         var version = (int?)http.OptionalNumber(AppRoutes.Version);
-        return apps.Deployer.RollbackAsync(Root, AppRequests.Name(http), version, http.RequestAborted);
+        return apps.Deployer.RollbackAsync(http.Deployer(), AppRequests.Name(http), version, http.RequestAborted);
     }
 
     async Task<AppUpdate> SetDisabledAsync(HttpContext http, bool isDisabled)
@@ -68,7 +65,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
 
     static Task<AppUpdate> SetSecretAsync(HttpContext http, AppPlatform apps, string? value)
         => apps.Deployer.SetSecretAsync(
-            Root, AppRequests.Name(http), http.PathValue(AppRoutes.Secret), value, http.RequestAborted);
+            http.Deployer(), AppRequests.Name(http), http.PathValue(AppRoutes.Secret), value, http.RequestAborted);
 
     static async Task<string> ReadSecretAsync(HttpContext http)
     {
@@ -80,7 +77,8 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     static async Task<AppChangeView> RemoveAsync(HttpContext http, AppPlatform apps)
     {
         var withData = http.Flag(AppRoutes.WithData);
-        var update = await apps.Deployer.RemoveAsync(Root, AppRequests.Name(http), withData, http.RequestAborted);
+        var update = await apps.Deployer.RemoveAsync(
+            http.Deployer(), AppRequests.Name(http), withData, http.RequestAborted);
         return await AppChangeReplies.ReplyAsync(update, url: null,
             () => apps.Client.WaitForRemovalAsync(update.App.Name, update.App.Serial, http.RequestAborted));
     }

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -29,8 +28,6 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         _changes.Handle(AppProcessRoutes.Scale, ScaleAsync),
     ];
 
-    static Signer Root => Signer.Root("");
-
     static long RolloutOf(HttpContext http)
         => long.TryParse(http.PathValue(AppProcessRoutes.Rollout), CultureInfo.InvariantCulture, out var id) && id > 0
             ? id : throw AdminException.BadRequest("a rollout is a positive number");
@@ -47,7 +44,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     static async Task<AppCheckView> CheckAsync(HttpContext http, AppPlatform apps)
     {
         var manifest = await ReadBuildAsync(http, apps, http.Request.Body);
-        var missing = await apps.ProcessDeployer.CheckAsync(Root, manifest, http.RequestAborted);
+        var missing = await apps.ProcessDeployer.CheckAsync(http.Deployer(), manifest, http.RequestAborted);
         var problem = apps.Sandbox is not { } sandbox ? null
             : RuntimeMatch.Problem(manifest.Process!, await sandbox.SupportAsync(http.RequestAborted));
         return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase, problem);
@@ -64,7 +61,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         {
             var manifest = await NextAsync() is { Name: AppProcessRoutes.BuildPart } first
                 ? await ReadBuildAsync(http, apps, first.Content) : throw malformed;
-            return await apps.ProcessDeployer.DeployAsync(Root, manifest, NextAsync, http.RequestAborted);
+            return await apps.ProcessDeployer.DeployAsync(http.Deployer(), manifest, NextAsync, http.RequestAborted);
         }
         catch (Refusal)
         {

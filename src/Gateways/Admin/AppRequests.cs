@@ -1,5 +1,6 @@
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -28,6 +29,9 @@ static class AppRequests
                 throw ErrorOf(refusal);
             }
         });
+
+    /// <summary>The root key, limited by <see cref="DeployTokenRules"/> if the caller has a deploy token.</summary>
+    public static Signer Deployer(this HttpContext http) => Signer.Deployer(AdminCaller.Of(http).Token?.App);
 
     /// <summary>The route parameter <c>{app}</c>.</summary>
     public static string Name(HttpContext http) => http.PathValue(AppRoutes.App).ToLowerInvariant();

@@ -12,22 +12,23 @@ sealed class OneTimeTokens(TimeProvider time)
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
 
     readonly Lock _gate = new();
-    readonly LinkedList<(string Token, DateTimeOffset Expires)> _waiting = [];
+    readonly LinkedList<(string Token, DateTimeOffset Expires, string? Issuer)> _waiting = [];
 
-    public (string Token, DateTimeOffset Expires) Issue()
+    /// <param name="issuer">The hash of the admin token that asks; null for the node's own credentials.</param>
+    public (string Token, DateTimeOffset Expires) Issue(string? issuer = null)
     {
-        var issued = (RandomNumberGenerator.GetHexString(32, lowercase: true), time.GetUtcNow() + Lifetime);
+        var (token, expires) = (RandomNumberGenerator.GetHexString(32, lowercase: true), time.GetUtcNow() + Lifetime);
         lock (_gate)
         {
-            _waiting.AddLast(issued);
+            _waiting.AddLast((token, expires, issuer));
             if (_waiting.Count > WaitingMax)
                 _waiting.RemoveFirst();
         }
-        return issued;
+        return (token, expires);
     }
 
     /// <summary>Consumes a token. True if it was issued, unused and not expired.</summary>
-    public bool TryUse(string token)
+    public bool TryUse(string token, out string? issuer)
     {
         var now = time.GetUtcNow();
         lock (_gate)
@@ -37,9 +38,11 @@ sealed class OneTimeTokens(TimeProvider time)
                 if (!AdminGuard.Same(node.Value.Token, token))
                     continue;
                 _waiting.Remove(node);
+                issuer = node.Value.Issuer;
                 return now < node.Value.Expires;
             }
         }
+        issuer = null;
         return false;
     }
 }

@@ -1,3 +1,6 @@
+using Microsoft.AspNetCore.Http.Features;
+using QuilActors.Protocols.Services.AdminTokens;
+
 namespace QuilActors.Gateways.Http;
 
 /// <summary>A request feature: who sent an admin request. It is set as soon as the credential is recognized, so a
@@ -6,4 +9,10 @@ namespace QuilActors.Gateways.Http;
 sealed record AdminCaller(string Name)
 {
     public static readonly AdminCaller Socket = new("socket"), NodeToken = new("admin-token"), Session = new("session");
+
+    /// <summary>Null for the node's own credentials, which may do everything.</summary>
+    public AdminToken? Token { get; init; }
+
+    /// <summary>For the handler of a route that needs an administrator.</summary>
+    public static AdminCaller Of(HttpContext http) => http.Features.GetRequiredFeature<AdminCaller>();
 }

@@ -10,8 +10,9 @@ sealed record AdminHandler(AdminRoute Route, RequestDelegate Handle)
     /// help then.</summary>
     public Action? RequireFeature { get; init; }
 
-    /// <summary>What the request's route needs. A request without a declared route needs an administrator.</summary>
-    public static AdminRight RightOf(HttpContext http) => Of(http)?.Route.Right ?? AdminRight.Admin;
+    /// <summary>What the request's route needs. A request without a declared right needs an administrator.</summary>
+    public static AdminRight RightOf(HttpContext http)
+        => Of(http)?.Route.Right ?? http.GetEndpoint()?.Metadata.GetMetadata<AdminRight>() ?? AdminRight.Admin;
 
     public static AdminHandler? Of(HttpContext http) => http.GetEndpoint()?.Metadata.GetMetadata<AdminHandler>();
 }

@@ -72,7 +72,7 @@ public static class DevnetSetup
         var entries = Directory.GetFileSystemEntries(layout.Home).Select(path => Path.GetFileName(path)).ToArray();
         foreach (var folder in own.Intersect(entries))
             OwnerOnly.TryClose(Path.Combine(layout.Home, folder));
-        string[] files = ["devnet", "genesis", "up", "roster", "recovery", "cluster-key"];
+        string[] files = ["devnet", "genesis", "up", "roster", "recovery", "cluster-key", "contexts"];
         if (entries.Except(own).All(name => files.Contains(Path.GetFileNameWithoutExtension(name))))
             OwnerOnly.TryClose(layout.Home);
     }

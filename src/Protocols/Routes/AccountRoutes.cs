@@ -10,7 +10,7 @@ static class AccountRoutes
 
     public static readonly AdminRoute<AccountStatusView> GetStatus = new(
         "GET account", "Get the newest recovery point", AccountJson.Default)
-    { Commands = "quil account status" };
+    { Commands = "quil account status", Right = AdminRight.Read };
 
     public static readonly AdminRoute<JoinMarketRequest, PurchaseView> JoinMarket = new(
         "PUT account/market", "Join a market, or change the budget", PurchaseJson.Default)

@@ -30,11 +30,15 @@ static class ActorRoutes
     static readonly AdminRight Change = AdminRight.AllowWrite("change its actors");
 
     public static readonly AdminRoute<ActorView> GetTree = new("GET actors", "Get the actor tree", AdminJson.Default)
-    { Commands = "quil actor tree", Parameters = [Path, Depth, Limit] };
+    { Commands = "quil actor tree", Parameters = [Path, Depth, Limit], Right = AdminRight.Read };
 
     public static readonly AdminRoute<ActorPageView> List = new(
         "GET actors/list", "List the actors of a subtree", AdminJson.Default)
-    { Commands = "quil actor ls, quil actor top", Parameters = [Path, Type, Limit, Sort, After] };
+    {
+        Commands = "quil actor ls, quil actor top",
+        Parameters = [Path, Type, Limit, Sort, After],
+        Right = AdminRight.Read,
+    };
 
     public static readonly AdminRoute<ActorDetailView> Inspect = new(
         "GET actors/inspect", "Get an actor's details and state", AdminJson.Default)

@@ -1,10 +1,26 @@
+using QuilActors.Protocols.Services.AdminTokens;
+
 namespace QuilActors.Protocols.Routes;
+
+/// <summary>The value of a parameter in a request's path; empty if the path lacks it.</summary>
+delegate string PathValues(RouteParameter parameter);
 
 /// <summary>What a caller needs for a route. The server checks it before the handler runs.</summary>
 sealed record AdminRight
 {
-    /// <summary>The admin token, a dashboard session or the Unix socket.</summary>
+    /// <summary>The Unix socket, the node's own token, a token with the scope <c>all</c>, or a session of theirs.
+    /// </summary>
     public static readonly AdminRight Admin = new();
+
+    /// <summary>Also a read-only token. The route must change nothing, and reveal no secret or stored content.
+    /// </summary>
+    public static readonly AdminRight Read = ReadIf(static _ => true);
+
+    /// <summary>Also the deploy token of the app in the path. If the path names none, the handler must check it.
+    /// </summary>
+    public static readonly AdminRight Deploy = new() { AcceptsDeployToken = true };
+
+    public static readonly AdminRight ReadOrDeploy = Read with { AcceptsDeployToken = true };
 
     /// <summary>As <see cref="Admin"/>, or an access key, whose policies then apply.</summary>
     public static readonly AdminRight AccessKey = new() { AcceptsAccessKey = true };
@@ -22,10 +38,26 @@ sealed record AdminRight
 
     public bool AcceptsAccessKey { get; private init; }
 
+    public bool AcceptsDeployToken { get; private init; }
+
+    /// <summary>Null if no request of the route is open to read-only tokens.</summary>
+    public Func<PathValues, bool>? IsRead { get; private init; }
+
     /// <summary>What the node refuses without <c>--allow-write</c>; null if the flag is not needed.</summary>
     public string? GuardedChange { get; private init; }
 
     /// <summary>As <see cref="Admin"/>, and the node must run with <c>--allow-write</c>.</summary>
     /// <param name="change">Completes the error "this node does not allow clients to".</param>
     public static AdminRight AllowWrite(string change) => new() { GuardedChange = change };
+
+    /// <summary>As <see cref="Read"/>, for some of the route's paths.</summary>
+    public static AdminRight ReadIf(Func<PathValues, bool> isRead) => new() { IsRead = isRead };
+
+    public bool Allows(AdminToken token, PathValues path) => token switch
+    {
+        { Scope: AdminToken.All } => true,
+        { Scope: AdminToken.ReadOnly } => IsRead?.Invoke(path) == true,
+        { App: { } app } => AcceptsDeployToken && (path(AppRoutes.App) is "" || path(AppRoutes.App) == app),
+        _ => false,
+    };
 }

@@ -14,7 +14,7 @@ static class AppActorRoutes
 
     public static readonly AdminRoute<AppActorPageView> List = new(
         "GET apps/{app}/actors", "List actors that have state", AppActorJson.Default)
-    { Commands = "quil app actor ls", Parameters = [AppRoutes.App, Class, Id, After] };
+    { Commands = "quil app actor ls", Parameters = [AppRoutes.App, Class, Id, After], Right = AdminRight.Read };
 
     public static readonly AdminRoute<AppActorStatePageView> Export = new(
         "GET apps/{app}/actors/state", "Export the state of actors", ActorDocumentJson.Default)

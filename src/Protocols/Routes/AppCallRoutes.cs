@@ -25,7 +25,11 @@ static class AppCallRoutes
 
     public static readonly AdminRoute<AppLogPageView> ReadLog = new(
         "GET apps/{app}/logs", "Read an app's log from all members", AppViewJson.Default)
-    { Commands = "quil app logs", Parameters = [AppRoutes.App, Seconds, Call, Cursor, Limit] };
+    {
+        Commands = "quil app logs",
+        Parameters = [AppRoutes.App, Seconds, Call, Cursor, Limit],
+        Right = AdminRight.ReadOrDeploy,
+    };
 
     public static readonly AdminRoute<AppInvocationView> Invoke = new(
         "POST apps/{app}/invoke", "Call an app's code", AppViewJson.Default)

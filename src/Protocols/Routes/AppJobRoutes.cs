@@ -19,7 +19,7 @@ static class AppJobRoutes
 
     public static readonly AdminRoute<ItemList<AppJobView>> List = new(
         "GET apps/{app}/jobs", "List an app's jobs", AppJobJson.Default)
-    { Commands = "quil app job ls", Parameters = [AppRoutes.App] };
+    { Commands = "quil app job ls", Parameters = [AppRoutes.App], Right = AdminRight.Read };
 
     public static readonly AdminRoute<AppJobView> Get = new(
         "GET apps/{app}/jobs/{job}", "Get a job", AppJobJson.Default)

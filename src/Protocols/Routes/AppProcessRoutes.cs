@@ -19,6 +19,7 @@ static class AppProcessRoutes
     public static readonly AdminRoute<ProcessBuild, AppCheckView> Check = new(
         "POST app-builds/check", "Check a build of a process app", AppViewJson.Default, ProcessBuildJson.Default)
     {
+        Right = AdminRight.Deploy,
         Commands = "quil app deploy",
         RequestBytesMax = RequestBytesMax,
         RequiredFields = ["name", "process"],
@@ -29,6 +30,7 @@ static class AppProcessRoutes
     public static readonly AdminRoute<AppChangeView> Deploy = new(
         "POST app-builds", "Deploy a build of a process app", AppViewJson.Default)
     {
+        Right = AdminRight.Deploy,
         Commands = "quil app deploy",
         Parameters = [AppRoutes.Detach],
         Accepts = ["multipart/form-data"],
@@ -39,19 +41,29 @@ static class AppProcessRoutes
 
     public static readonly AdminRoute<AppRolloutView> GetRollout = new(
         "GET apps/{app}/rollouts/{rollout}", "Get the progress of a rollout", AppViewJson.Default)
-    { Commands = "quil app deploy", Parameters = [AppRoutes.App, Rollout, Step], IsLongRunning = true };
+    {
+        Commands = "quil app deploy",
+        Parameters = [AppRoutes.App, Rollout, Step],
+        IsLongRunning = true,
+        Right = AdminRight.ReadOrDeploy,
+    };
 
     public static readonly AdminRoute<AppRolloutView> CancelRollout = new(
         "DELETE apps/{app}/rollouts/{rollout}", "Cancel a rollout, unless it has ended", AppViewJson.Default)
-    { Commands = "quil app deploy", Parameters = [AppRoutes.App, Rollout] };
+    { Commands = "quil app deploy", Parameters = [AppRoutes.App, Rollout], Right = AdminRight.Deploy };
 
     public static readonly AdminRoute<AppInstancesView> ListInstances = new(
         "GET apps/{app}/instances", "List the instances of a process app", AppViewJson.Default)
-    { Commands = "quil app ps", Parameters = [AppRoutes.App] };
+    { Commands = "quil app ps", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };
 
     public static readonly AdminRoute<AppChangeView> Restart = new(
         "POST apps/{app}/restart", "Replace the instances of a process app", AppViewJson.Default)
-    { Commands = "quil app restart", Parameters = [AppRoutes.App, AppRoutes.Detach], IsLongRunning = true };
+    {
+        Commands = "quil app restart",
+        Parameters = [AppRoutes.App, AppRoutes.Detach],
+        IsLongRunning = true,
+        Right = AdminRight.Deploy,
+    };
 
     public static readonly AdminRoute<AppScaleRequest, AppChangeView> Scale = new(
         "POST apps/{app}/scale", "Set the number of instances", AppViewJson.Default)

@@ -20,10 +20,11 @@ static class AppRoutes
     public static readonly RouteParameter Secret = new("name", "The secret's name.");
 
     public static readonly AdminRoute<AppPageView> List = new("GET apps", "List apps", AppViewJson.Default)
-    { Commands = "quil app ls", Parameters = [Cursor] };
+    { Commands = "quil app ls", Parameters = [Cursor], Right = AdminRight.Read };
 
     public static readonly AdminRoute<AppChangeView> Deploy = new("POST apps", "Deploy an app", AppViewJson.Default)
     {
+        Right = AdminRight.Deploy,
         Commands = "quil app deploy",
         Accepts = ["application/zip"],
         IsLongRunning = true,
@@ -32,7 +33,7 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppDetailView> Get = new(
         "GET apps/{app}", "Get an app's settings, versions and nodes", AppViewJson.Default)
-    { Commands = "quil app show", Parameters = [App] };
+    { Commands = "quil app show", Parameters = [App], Right = AdminRight.ReadOrDeploy };
 
     public static readonly AdminRoute<AppChangeView> Delete = new(
         "DELETE apps/{app}", "Delete an app", AppViewJson.Default)
@@ -40,7 +41,12 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppChangeView> Rollback = new(
         "POST apps/{app}/rollback", "Make another version live", AppViewJson.Default)
-    { Commands = "quil app rollback", Parameters = [App, Version, Detach], IsLongRunning = true };
+    {
+        Commands = "quil app rollback",
+        Parameters = [App, Version, Detach],
+        IsLongRunning = true,
+        Right = AdminRight.Deploy,
+    };
 
     public static readonly AdminRoute<AppChangeView> Disable = new(
         "POST apps/{app}/disable", "Stop serving an app and pause its triggers", AppViewJson.Default)
@@ -53,6 +59,7 @@ static class AppRoutes
     public static readonly AdminRoute<AppChangeView> SetSecret = new(
         "PUT apps/{app}/secrets/{name}", "Set a secret", AppViewJson.Default)
     {
+        Right = AdminRight.Deploy,
         Commands = "quil app secret set",
         Parameters = [App, Secret, Detach],
         Accepts = ["text/plain"],
@@ -61,5 +68,10 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppChangeView> DeleteSecret = new(
         "DELETE apps/{app}/secrets/{name}", "Delete a secret", AppViewJson.Default)
-    { Commands = "quil app secret rm", Parameters = [App, Secret, Detach], IsLongRunning = true };
+    {
+        Commands = "quil app secret rm",
+        Parameters = [App, Secret, Detach],
+        IsLongRunning = true,
+        Right = AdminRight.Deploy,
+    };
 }

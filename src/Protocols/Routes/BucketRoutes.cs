@@ -16,11 +16,11 @@ static class BucketRoutes
 
     public static readonly AdminRoute<ItemList<BucketView>> List = new(
         "GET buckets", "List buckets", AdminJson.Default)
-    { Commands = "quil fs ls" };
+    { Commands = "quil fs ls", Right = AdminRight.Read };
 
     public static readonly AdminRoute<BucketView> Get = new(
         "GET bucket", "Get a bucket's configuration", AdminJson.Default)
-    { Commands = "quil fs show", Parameters = [Name] };
+    { Commands = "quil fs show", Parameters = [Name], Right = AdminRight.Read };
 
     public static readonly AdminRoute<BucketView> Create = new("PUT bucket", "Create a bucket", AdminJson.Default)
     { Commands = "quil fs mb", Parameters = [Name], Statuses = [201] };

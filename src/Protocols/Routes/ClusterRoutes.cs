@@ -10,11 +10,15 @@ static class ClusterRoutes
 
     public static readonly AdminRoute<ItemList<MachineView>> List = new(
         "GET cluster", "List the node's machines", AdminJson.Default)
-    { Commands = "quil cluster ls", Remark = "All cluster routes respond with 409 if the node has no cluster." };
+    {
+        Commands = "quil cluster ls",
+        Remark = "All cluster routes respond with 409 if the node has no cluster.",
+        Right = AdminRight.Read,
+    };
 
     public static readonly AdminRoute<ItemList<MachineMove>> ListMoves = new(
         "GET cluster/moves", "List moves of shards between machines, newest first", AdminJson.Default)
-    { Commands = "quil cluster moves" };
+    { Commands = "quil cluster moves", Right = AdminRight.Read };
 
     public static readonly AdminRoute<MachineRequest, MachineRequest> Leave = new(
         "POST cluster/leave", "Ask a machine to leave", AdminJson.Default)

@@ -11,7 +11,7 @@ static class DiskRoutes
         "orphans", "Also give up the blocks of no known object that this node has kept since its journal was lost.");
 
     public static readonly AdminRoute<StorageView> GetUsage = new("GET storage", "Get disk usage", AdminJson.Default)
-    { Commands = "quil fs df" };
+    { Commands = "quil fs df", Right = AdminRight.Read };
 
     public static readonly AdminRoute<GarbageView> Collect = new(
         "POST storage/gc", "Collect unreferenced blocks", AdminJson.Default)

@@ -21,13 +21,13 @@ static class EarningRoutes
 
     public static readonly AdminRoute<EarningsView> Get = new(
         "GET earnings", "Get this node's earnings", AdminJson.Default)
-    { Commands = "quil earn now" };
+    { Commands = "quil earn now", Right = AdminRight.Read };
 
     public static readonly AdminRoute<ItemList<EarningEntryView>> ListHistory = new(
         "GET earnings/history", "List up to 3,600 recent earnings entries", AdminJson.Default)
-    { Commands = "quil earn history", Parameters = [Since] };
+    { Commands = "quil earn history", Parameters = [Since], Right = AdminRight.Read };
 
     public static readonly LinesRoute<FrameAccountView> Explain = new(
         "GET earnings/explain", "Stream the reward calculation of frames", AdminJson.Default)
-    { Commands = "quil earn explain", Parameters = [From, To, Epoch, Profile] };
+    { Commands = "quil earn explain", Parameters = [From, To, Epoch, Profile], Right = AdminRight.Read };
 }

@@ -19,7 +19,7 @@ static class JournalRoutes
     static readonly AdminRight Change = AdminRight.AllowWrite("change its journal");
 
     public static readonly AdminRoute<JournalView> List = new("GET journal", "List event streams", AdminJson.Default)
-    { Commands = "quil journal ls", Parameters = [After, Limit] };
+    { Commands = "quil journal ls", Parameters = [After, Limit], Right = AdminRight.Read };
 
     public static readonly AdminRoute<JournalPageView> ListEvents = new(
         "GET journal/events", "List a stream's events", AdminJson.Default)
@@ -48,7 +48,7 @@ static class JournalRoutes
 
     public static readonly AdminRoute<ItemList<SnapshotView>> ListSnapshots = new(
         "GET snapshots", "List snapshots", AdminJson.Default)
-    { Commands = "quil snapshot ls", Parameters = [OnlyId] };
+    { Commands = "quil snapshot ls", Parameters = [OnlyId], Right = AdminRight.Read };
 
     public static readonly AdminRoute<SnapshotView> CreateSnapshot = new(
         "POST snapshots", "Create a snapshot", AdminJson.Default)

@@ -27,7 +27,7 @@ static class LogRoutes
 
     public static readonly FeedRoute<ItemList<LogLine>, LogLine> ReadLog = new(
         "GET logs", "List or follow recent log entries", AdminJson.Default)
-    { Commands = "quil log peek, quil log tail", Parameters = [Level, Actor, Follow, Count] };
+    { Commands = "quil log peek, quil log tail", Parameters = [Level, Actor, Follow, Count], Right = AdminRight.Read };
 
     public static readonly FeedRoute<ItemList<DeadLetterView>, DeadLetterLine> ReadDeadLetters = new(
         "GET deadletters", "List or follow dead letters", AdminJson.Default)
@@ -35,5 +35,10 @@ static class LogRoutes
 
     public static readonly LinesRoute<EventEnvelope> FollowEvents = new(
         "GET events", "Follow the node's events", AdminJson.Default)
-    { Commands = "quil events", Parameters = [Types, Format, LastEventId], Produces = ["text/event-stream"] };
+    {
+        Commands = "quil events",
+        Parameters = [Types, Format, LastEventId],
+        Produces = ["text/event-stream"],
+        Right = AdminRight.Read,
+    };
 }

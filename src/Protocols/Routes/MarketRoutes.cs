@@ -7,11 +7,11 @@ static class MarketRoutes
 {
     public static readonly AdminRoute<MarketView> Get = new(
         "GET market", "Get the joined storage market, or else the network's own", MarketJson.Default)
-    { Commands = "quil market status" };
+    { Commands = "quil market status", Right = AdminRight.Read };
 
     public static readonly AdminRoute<MarketFileView> GetFile = new(
         "GET market/file", "Get the public file of the network's market", MarketJson.Default)
-    { Commands = "quil market file" };
+    { Commands = "quil market file", Right = AdminRight.Read };
 
     public static readonly AdminRoute<OpenMarketRequest, MarketView> Open = new(
         "POST market/open", "Vote to open the market; repeat until it counts", MarketJson.Default)
@@ -19,7 +19,7 @@ static class MarketRoutes
 
     public static readonly AdminRoute<MarketBalanceView> GetBalance = new(
         "GET market/token", "Get the balance on the joined market", MarketJson.Default)
-    { Commands = "quil token balance" };
+    { Commands = "quil token balance", Right = AdminRight.Read };
 
     public static readonly AdminRoute<MarketStepView> Claim = new(
         "POST market/token/claim", "Withdraw the claimable escrow balance", MarketJson.Default)

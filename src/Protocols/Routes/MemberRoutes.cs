@@ -7,7 +7,7 @@ static class MemberRoutes
 {
     public static readonly AdminRoute<MembersView> List = new(
         "GET members", "List members and applicants", AdminJson.Default)
-    { Commands = "quil shard members" };
+    { Commands = "quil shard members", Right = AdminRight.Read };
 
     public static readonly AdminRoute<MembersView> Join = new(
         "POST members/join", "Request membership for this node", AdminJson.Default)

@@ -33,11 +33,15 @@ static class ObjectRoutes
     ];
 
     public static readonly AdminRoute<ObjectListView> List = new("GET objects", "List objects", AdminJson.Default)
-    { Commands = "quil fs ls", Parameters = [Bucket, Prefix, After, Delimiter, Max] };
+    { Commands = "quil fs ls", Parameters = [Bucket, Prefix, After, Delimiter, Max], Right = AdminRight.Read };
 
     public static readonly AdminRoute<ObjectListView> ListVersions = new(
         "GET versions", "List object versions", AdminJson.Default)
-    { Commands = "quil fs versions", Parameters = [Bucket, Prefix, After, Delimiter, Max, AfterVersion] };
+    {
+        Commands = "quil fs versions",
+        Parameters = [Bucket, Prefix, After, Delimiter, Max, AfterVersion],
+        Right = AdminRight.Read,
+    };
 
     public static readonly AdminRoute<ObjectStatView> Get = new(
         "GET object", "Download or describe an object", AdminJson.Default)

@@ -6,7 +6,8 @@ namespace QuilActors.Protocols.Routes;
 static class SessionRoutes
 {
     public static readonly AdminRoute<DashboardLinkView> CreateLink = new(
-        "POST session/token", "Create a single-use dashboard link, valid for 24 hours", AdminJson.Default);
+        "POST session/token", "Create a single-use dashboard link, valid for 24 hours", AdminJson.Default)
+    { Right = AdminRight.Read };
 
     public static readonly AdminRoute<SessionRequest, SessionView> Open = new(
         "POST session", "Exchange a dashboard token for a 12-hour session cookie", AdminJson.Default)

@@ -8,14 +8,14 @@ static class ShardingRoutes
     public static readonly RouteParameter Id = new("id", "The shard's number or address.");
 
     public static readonly AdminRoute<ItemList<ShardView>> List = new("GET shards", "List shards", AdminJson.Default)
-    { Commands = "quil shard ls" };
+    { Commands = "quil shard ls", Right = AdminRight.Read };
 
     public static readonly AdminRoute<ShardView> Get = new("GET shards/{id}", "Get a shard", AdminJson.Default)
-    { Commands = "quil shard show", Parameters = [Id] };
+    { Commands = "quil shard show", Parameters = [Id], Right = AdminRight.Read };
 
     public static readonly AdminRoute<ShardPlanView> GetPlan = new(
         "GET shards/plan", "Get the progress of resharding", AdminJson.Default)
-    { Commands = "quil shard plan" };
+    { Commands = "quil shard plan", Right = AdminRight.Read };
 
     public static readonly AdminRoute<ShardPlanView> Split = new(
         "POST shards/split", "Request to double the number of shards", AdminJson.Default)

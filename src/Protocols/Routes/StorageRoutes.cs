@@ -11,7 +11,7 @@ static class StorageRoutes
 
     public static readonly AdminRoute<StorageStatusView> GetStatus = new(
         "GET storage/status", "Get the capacity, holders, stripe health and running work", StorageJson.Default)
-    { Commands = "quil storage status" };
+    { Commands = "quil storage status", Right = AdminRight.Read };
 
     public static readonly AdminRoute<AddHolderRequest, StorageStatusView> AddHolder = new(
         "POST storage/holders", "Add or change a holder", StorageRequestJson.Default, StorageJson.Default)

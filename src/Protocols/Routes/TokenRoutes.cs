@@ -11,23 +11,23 @@ static class TokenRoutes
     public static readonly NumberParameter Id = new("id", "The order id.");
 
     public static readonly AdminRoute<BalanceView> GetBalance = new("GET token", "Get a balance", AdminJson.Default)
-    { Commands = "quil token balance", Parameters = [Address] };
+    { Commands = "quil token balance", Parameters = [Address], Right = AdminRight.Read };
 
     public static readonly AdminRoute<ItemList<CoinView>> ListCoins = new(
         "GET token/coins", "List an owner's 1,000 largest coins", AdminJson.Default)
-    { Commands = "quil token coins", Parameters = [Address] };
+    { Commands = "quil token coins", Parameters = [Address], Right = AdminRight.Read };
 
     public static readonly AdminRoute<LightView> GetProof = new(
         "GET token/proof", "Get a balance proof for a light client", AdminJson.Default)
-    { Commands = "quil token verify", Parameters = [Address] };
+    { Commands = "quil token verify", Parameters = [Address], Right = AdminRight.Read };
 
     public static readonly AdminRoute<ItemList<OrderView>> ListOrders = new(
         "GET token/orders", "List the wallet's orders", AdminJson.Default)
-    { Commands = "quil token orders" };
+    { Commands = "quil token orders", Right = AdminRight.Read };
 
     public static readonly AdminRoute<OrderView> GetOrder = new(
         "GET token/orders/{id}", "Get an order's state", AdminJson.Default)
-    { Commands = "quil token wait", Parameters = [Id] };
+    { Commands = "quil token wait", Parameters = [Id], Right = AdminRight.Read };
 
     public static readonly AdminRoute<OrderView> Claim = new(
         "POST token/claim", "Turn confirmed earnings into a coin", AdminJson.Default)

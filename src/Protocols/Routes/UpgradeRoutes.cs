@@ -7,7 +7,7 @@ static class UpgradeRoutes
 {
     public static readonly AdminRoute<UpgradeView> Get = new(
         "GET upgrade", "Get the levels of the network and its members", UpgradeJson.Default)
-    { Commands = "quil upgrade" };
+    { Commands = "quil upgrade", Right = AdminRight.Read };
 
     public static readonly AdminRoute<FinishUpgradeRequest, UpgradeView> Finish = new(
         "POST upgrade/finish", "Vote to raise the level; repeat until it rises", UpgradeJson.Default)

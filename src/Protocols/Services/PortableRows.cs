@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Leases;
@@ -16,10 +17,12 @@ static class PortableRows
 
     public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(Includes);
 
-    /// <summary>All rows except the Raft voters, the level, the named leases and the graph log.</summary>
+    /// <summary>All rows except the Raft voters, the level, the named leases, admin tokens and the graph log.</summary>
     public static bool Includes(Row row) => row.Key != RaftReplica.VotersKey
         && row.Key != TableTransaction.LevelKey
         && !row.Key.StartsWith(LeaseService.Prefix, StringComparison.Ordinal)
+        // A token may have been revoked since the rows were saved.
+        && !row.Key.StartsWith(AdminTokenService.Prefix, StringComparison.Ordinal)
         && !row.Key.StartsWith(GraphLog.Prefix, StringComparison.Ordinal)
         && Alarms.KindOf(row.Key) != LeaseService.Alarm;
 

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Services.Graphs;
@@ -42,6 +43,7 @@ static class ServiceDispatcher
             ("task", _) => new TaskService(tx, input).Run(call.Action),
             ("scheduler", _) => new ScheduleService(tx, input).Run(call.Action),
             (CertificateCalls.Service, _) => new CertificateService(tx, input).Run(call.Action),
+            (AdminTokenCalls.Service, _) => new AdminTokenService(tx, input).Run(call.Action),
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
             (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
             (DatabaseToolCalls.Service, _) => new DatabaseToolService(tx, input).Run(call.Action),
@@ -122,7 +124,7 @@ sealed partial class RowJson : JsonSerializerContext
 {
     public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)
         ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
-        ?? CertificateJson.Default.GetTypeInfo(type)
+        ?? CertificateJson.Default.GetTypeInfo(type) ?? AdminTokenJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)

@@ -15,7 +15,7 @@ namespace QuilActors.Cli.Tests.Reference;
 /// <summary>Compares the declarations of the admin routes with the server, the commands and the manual.</summary>
 public sealed partial class AdminRouteTests
 {
-    [GeneratedRegex(@"quil ((?:\w+ )*)([\w|]+)")]
+    [GeneratedRegex(@"quil ((?:[\w-]+ )*)([\w|]+)")]
     static partial Regex CommandNames { get; }
 
     [GeneratedRegex(@"\{\**(\w+)\}")]
@@ -126,7 +126,8 @@ public sealed partial class AdminRouteTests
     static IEnumerable<string> CommandsIn(string text) => CommandNames.Matches(text)
         .SelectMany(match => match.Groups[2].Value.Split('|').Select(verb => $"quil {match.Groups[1]}{verb}"));
 
-    static async Task<HttpStatusCode> StatusAsync(HttpClient client, AdminRoute route)
+    /// <summary>Each parameter of the path has the value 1.</summary>
+    internal static async Task<HttpStatusCode> StatusAsync(HttpClient client, AdminRoute route)
     {
         foreach (var name in PathParameter.Matches(route.Path).Select(match => match.Groups[1].Value))
             route = route.With(Assert.Single(route.Parameters, parameter => parameter.Name == name), "1");

@@ -10,7 +10,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Mqtt;
-using QuilActors.Gateways.Services;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Protocols.Routes;
 using QuilActors.Tests.Shared;
@@ -18,7 +17,7 @@ using QuilActors.Tests.Shared;
 namespace QuilActors.Cli.Tests.Reference;
 
 /// <summary>The admin gateway with all optional parts. A request that passes its checks gets the status
-/// <see cref="Admitted"/> instead of running, except the one that lists the palettes.</summary>
+/// <see cref="Admitted"/> instead of running, except those in <see cref="Running"/>.</summary>
 sealed class ServedRoutes : IAsyncDisposable
 {
     public const HttpStatusCode Admitted = HttpStatusCode.Accepted;
@@ -34,7 +33,8 @@ sealed class ServedRoutes : IAsyncDisposable
         {
             AllowWrite = allowWrite,
             Cluster = hasCluster ? new(() => throw new NotSupportedException(), () => [], _ => { }, _ => { }) : null,
-            Services = ServicesClient.Of(ActorRefs.Nobody, new(default, new byte[32])),
+            Services = Table.Client,
+            Time = Table,
             Mqtt = new MqttGateway(ActorRefs.Nobody, new NoAccessKeys(), _meter, []),
         };
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -44,12 +44,17 @@ sealed class ServedRoutes : IAsyncDisposable
         AdminGateway.MapQuilAdmin(_app, _context, NullLogger<AdminGateway>.Instance);
         _app.Use((http, next) =>
         {
-            if (AdminHandler.Of(http) is not { } handler || handler.Route == NodeRoutes.ListPalettes)
+            if (AdminHandler.Of(http) is not { } handler || Running.Contains(handler.Route))
                 return next(http);
             http.Response.StatusCode = (int)Admitted;
             return Task.CompletedTask;
         });
     }
+
+    public MemoryTable Table { get; } = new();
+
+    /// <summary>The routes whose handlers run.</summary>
+    public List<AdminRoute> Running { get; } = [NodeRoutes.ListPalettes];
 
     public static IReadOnlyList<AdminHandler> AtHolder
         => new HolderAdmin(_ => throw new NotSupportedException(), () => throw new NotSupportedException()).Handlers;

@@ -13,10 +13,10 @@ public class OneTimeTokensTests
     public void A_token_opens_once()
     {
         var (token, _) = _tokens.Issue();
-        Assert.False(_tokens.TryUse(token + "0"));
-        Assert.True(_tokens.TryUse(token));
-        Assert.False(_tokens.TryUse(token));
-        Assert.False(_tokens.TryUse(""));
+        Assert.False(_tokens.TryUse(token + "0", out _));
+        Assert.True(_tokens.TryUse(token, out _));
+        Assert.False(_tokens.TryUse(token, out _));
+        Assert.False(_tokens.TryUse("", out _));
     }
 
     [Fact]
@@ -25,9 +25,9 @@ public class OneTimeTokensTests
         var (first, expires) = _tokens.Issue();
         var (second, _) = _tokens.Issue();
         _time.Now = expires - TimeSpan.FromTicks(1);
-        Assert.True(_tokens.TryUse(first));
+        Assert.True(_tokens.TryUse(first, out _));
         _time.Now = expires;
-        Assert.False(_tokens.TryUse(second));
+        Assert.False(_tokens.TryUse(second, out _));
     }
 
     [Fact]
@@ -35,9 +35,9 @@ public class OneTimeTokensTests
     {
         var tokens = Enumerable.Range(0, OneTimeTokens.WaitingMax).Select(_ => _tokens.Issue().Token).ToArray();
         var last = _tokens.Issue().Token;
-        Assert.False(_tokens.TryUse(tokens[0]));
-        Assert.True(_tokens.TryUse(tokens[1]));
-        Assert.True(_tokens.TryUse(last));
+        Assert.False(_tokens.TryUse(tokens[0], out _));
+        Assert.True(_tokens.TryUse(tokens[1], out _));
+        Assert.True(_tokens.TryUse(last, out _));
     }
 
     sealed class SetTime : TimeProvider

@@ -47,11 +47,17 @@ public sealed class Signer
     /// <summary>Null unless the key is an <see cref="AppKeyId"/>.</summary>
     internal int? AppVersion { get; private init; }
 
+    /// <summary>The app of an admin client's deploy token; null for every other signer.</summary>
+    internal string? OnlyApp { get; private init; }
+
     internal long Serial => Principal.Serial;
 
     internal IReadOnlyList<Policy> Policies => Principal.Policies;
 
     public static Signer Root(string secret) => new(Principal.Root, secret);
+
+    /// <summary>An admin client that changes apps.</summary>
+    internal static Signer Deployer(string? onlyApp) => new(Principal.Root, "") { OnlyApp = onlyApp };
 
     /// <summary>The call that looks a key up. Null for an id that this network never issued, so that guessed ids put no
     /// load on the service table.</summary>
@@ -103,6 +109,7 @@ public sealed class Signer
         Issued = Issued,
         RootKey = RootKey,
         AppVersion = AppVersion,
+        OnlyApp = OnlyApp,
         Requester = new Requester(Principal, account, context?.IssuedAt(Issued).OfApp(AppVersion)) { Clock = clock },
     };
 

@@ -46,6 +46,7 @@ static class AppCalls
             ["Manifest"] = RegistryJson.ToNode(manifest),
             ["Options"] = RegistryJson.ToNode(options ?? new()),
             ["Lease"] = lease,
+            ["OnlyApp"] = user?.OnlyApp,
         }, user).Idempotent(lease is not null);
 
     /// <param name="version">Null for the one that the live version replaced.</param>

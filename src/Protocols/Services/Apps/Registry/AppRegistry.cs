@@ -79,6 +79,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         Authorize(action, options.MustBeNew ? null : old, manifest.FunctionName, FunctionUrls.AuthTypeOf(manifest),
             options.Mapping);
         ManifestRules.Check(manifest);
+        DeployTokenRules.Check(input.Text("OnlyApp"), old is null ? null : AppRows.Manifest(tx, old), manifest);
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)

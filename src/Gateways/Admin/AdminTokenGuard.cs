@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using QuilActors.Gateways.Http;
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.AdminTokens;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Checks the admin tokens of the service table. Like an access key, a revoked token fails everywhere after
+/// <see cref="ServicesClient.SignerKept"/>, even on a partitioned node. Thread-safe.</summary>
+sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
+{
+    const int CachedMax = 4_096;
+
+    readonly ConcurrentDictionary<string, Lookup> _lookups = new(StringComparer.Ordinal);
+
+    /// <inheritdoc cref="AdmitAsync"/>
+    public Task AdmitSecretAsync(HttpContext http, string secret) => AdminToken.WasIssued(services.Account, secret)
+        ? AdmitAsync(http, AdminToken.HashOf(secret))
+        : throw NotValid("the token is mistyped, or belongs to another network");
+
+    /// <summary>Sets the request's <see cref="AdminCaller"/>.</summary>
+    /// <exception cref="AdminException">The token is not valid, or its scope lacks the route.</exception>
+    public async Task AdmitAsync(HttpContext http, string hash)
+    {
+        var lookup = await FindAsync(hash, http.RequestAborted);
+        var token = lookup.Token ?? throw NotValid("the token was revoked, or has expired");
+        http.Features.Set(new AdminCaller($"token/{token.Name}") { Token = token });
+        if (!IsValid(lookup))
+        {
+            throw NotValid(
+                $"the token '{token.Name}' expired on {DateTimeOffset.FromUnixTimeMilliseconds(token.Expires):u}");
+        }
+        if (!AdminHandler.RightOf(http).Allows(token, http.PathValue))
+        {
+            throw new AdminException(403, AdminErrors.Denied,
+                $"the token '{token.Name}' has the scope {token.Scope}, which does not allow "
+                + $"{http.Request.Method} {http.Request.Path}", "use a token with the scope 'all'");
+        }
+    }
+
+    /// <summary>Runs a handler, and aborts its request once the token is no longer valid. Streams and WebSockets would
+    /// otherwise outlive it.</summary>
+    public async Task WhileValidAsync(HttpContext http, string hash, RequestDelegate handle)
+    {
+        var handling = handle(http);
+        while (!handling.IsCompleted)
+        {
+            await handling.WaitAsync(ServicesClient.SignerKept, time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!handling.IsCompleted && !await IsValidAsync(hash))
+            {
+                http.Abort();
+                break;
+            }
+        }
+        await handling;
+    }
+
+    static AdminException NotValid(string why) => new(
+        401, AdminErrors.Denied, why, "get a new one from `quil admin-token create`, then run `quil login` again");
+
+    bool IsValid(Lookup lookup)
+        => lookup.TableTime + time.GetElapsedTime(lookup.Asked).TotalMilliseconds < lookup.Token?.Expires;
+
+    async Task<bool> IsValidAsync(string hash)
+    {
+        try
+        {
+            return IsValid(await FindAsync(hash, CancellationToken.None));
+        }
+        catch (AdminException)
+        {
+            return false;
+        }
+    }
+
+    async ValueTask<Lookup> FindAsync(string hash, CancellationToken cancel)
+    {
+        if (_lookups.TryGetValue(hash, out var known) && time.GetElapsedTime(known.Asked) < ServicesClient.SignerKept)
+            return known;
+        if (_lookups.Count >= CachedMax)
+            _lookups.Clear();
+        try
+        {
+            var asked = time.GetTimestamp();
+            var found = AdminTokenCalls.Read(await services.AskAsync(AdminTokenCalls.Find(hash), cancel));
+            return _lookups[hash] = new(found.Tokens.SingleOrDefault(), asked, found.Now);
+        }
+        catch (Refusal refusal)
+        {
+            throw new AdminException(503, AdminErrors.Unavailable, $"the token cannot be checked: {refusal.Message}",
+                "without a majority of the members, use the node's socket or its own admin.token");
+        }
+    }
+
+    sealed record Lookup(AdminToken? Token, long Asked, long TableTime);
+}

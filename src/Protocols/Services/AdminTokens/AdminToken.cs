@@ -1,0 +1,38 @@
+using System.Security.Cryptography;
+using System.Text;
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Services.AdminTokens;
+
+/// <summary>A credential for the admin API of every member. Times are milliseconds since 1970.</summary>
+/// <param name="Hash">Of the secret, which is stored nowhere.</param>
+/// <param name="Scope"><see cref="ReadOnly"/>, <see cref="All"/>, or <c>deploy:</c> and an app's name.</param>
+sealed record AdminToken(string Name, string Hash, string Scope, long Created, long Expires, string CreatedBy)
+{
+    public const string ReadOnly = "read-only", All = "all";
+
+    const string SecretPrefix = "quil_", MacPurpose = "admin token";
+    const int RandomBytes = 24, MacBytes = 8;
+
+    /// <summary>Null unless it is a deploy token.</summary>
+    public string? App => Scope.Split(':') is ["deploy", var app] ? app : null;
+
+    public bool HasValidScope => Scope is ReadOnly or All || (App is { } app && AppNames.IsValid(app));
+
+    public static string NewSecret(Account account, Entropy entropy)
+        => SecretPrefix + Convert.ToHexStringLower(account.WithMac(MacPurpose, entropy(RandomBytes), MacBytes));
+
+    public static bool IsWellFormed(string secret)
+        => secret.Length == SecretPrefix.Length + (2 * (RandomBytes + MacBytes))
+            && secret.StartsWith(SecretPrefix, StringComparison.Ordinal)
+            && secret[SecretPrefix.Length..].All(char.IsAsciiHexDigitLower);
+
+    /// <summary>Needs no lookup, so guessed secrets put no load on the service table.</summary>
+    public static bool WasIssued(Account account, string secret) => IsWellFormed(secret)
+        && account.HasValidMac(MacPurpose, Convert.FromHexString(secret[SecretPrefix.Length..]), MacBytes);
+
+    public static string HashOf(string secret)
+        => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));
+}

@@ -1,0 +1,56 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>What the holder of a deploy token may make live: any code for its app, but no access beyond what the live
+/// version has. Every right of the app has therefore been granted by an administrator.</summary>
+static class DeployTokenRules
+{
+    /// <param name="app">The token's app; null for a caller without such a token.</param>
+    /// <param name="live">Null if the app is new.</param>
+    /// <exception cref="Refusal">The token does not allow it.</exception>
+    public static void Check(string? app, AppManifest? live, AppManifest next)
+    {
+        if (app is null)
+            return;
+        if (next.Name != app)
+            throw new Refusal(Refusal.Denied, $"this token may deploy only the app '{app}', not '{next.Name}'");
+        // A new app has nothing to expose, so it may be public.
+        if (Gains(live ?? new() { Name = app, Http = new(true, [], []) }, next).ToList() is [_, ..] gains)
+        {
+            throw new Refusal(Refusal.Denied, "a deploy token cannot give an app more access, so deploy this version "
+                + $"with the scope 'all'; it adds or changes {string.Join(", ", gains)}");
+        }
+    }
+
+    static IEnumerable<string> Gains(AppManifest live, AppManifest next)
+    {
+        (bool IsGained, string Setting)[] settings =
+        [
+            (next.Http.IsPublic && !live.Http.IsPublic, "http.public"),
+            (next.Http.Hosts.Except(live.Http.Hosts).Any(), "http.hosts"),
+            (next.Outbound.Except(live.Outbound).Any(), "outbound"),
+            (next.Site is { Bucket: not null } site && !Covers(live.Site, site), "site.bucket"),
+            (next.Triggers.Any(one => one.Kind != TriggerKind.Schedule && !live.Triggers.Any(had => Covers(had, one))),
+                "triggers"),
+            (RunsProcesses(next) && !RunsProcesses(live), "process"),
+            (next.Process?.HasDatabase == true && live.Process?.HasDatabase != true, "database"),
+            (next.Function?.Role != live.Function?.Role, "the function's role"),
+        ];
+        return next.Bindings.Where(one => one.Kind != BindingKind.Actor && !live.Bindings.Any(had => Covers(had, one)))
+            .Select(static one => $"bindings.{one.Name}")
+            .Concat(settings.Where(static one => one.IsGained).Select(static one => one.Setting));
+    }
+
+    static bool RunsProcesses(AppManifest manifest) => manifest.Process is not null || manifest.IsProcessFunction;
+
+    static bool Covers(AppBinding had, AppBinding next) => (had.Kind, had.Target) == (next.Kind, next.Target)
+        && Covers(had.Prefix, next.Prefix) && (had.CanWrite || !next.CanWrite);
+
+    static bool Covers(AppTrigger had, AppTrigger next)
+        => (had.Kind, had.Source) == (next.Kind, next.Source) && Covers(had.Prefix, next.Prefix);
+
+    static bool Covers(AppSite? had, AppSite next) => had?.Bucket == next.Bucket && Covers(had?.Prefix, next.Prefix);
+
+    static bool Covers(string? prefix, string? next) => (next ?? "").StartsWith(prefix ?? "", StringComparison.Ordinal);
+}
