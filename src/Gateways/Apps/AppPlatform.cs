@@ -128,7 +128,7 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     /// <summary>An app's URL on this node, without a final slash; null if the node has no port for apps.</summary>
     public string? UrlOf(string name) => Port is not { } port ? null
-        : $"{(IsSecure ? "https" : "http")}://{new AppHosts(Domain).HostOf(name)}"
+        : $"{(IsSecure ? "https" : "http")}://{HostOf(name)}"
             + (port == (IsSecure ? 443 : 80) ? "" : $":{port}");
 
     /// <summary>Supplies the AWS APIs for sandboxes. They come last, because Lambda's is built on this platform.
@@ -145,6 +145,11 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         foreach (var part in parts.OfType<IDisposable>())
             part.Dispose();
     }
+
+    /// <summary>A public certificate cannot cover a name under localhost.</summary>
+    string HostOf(string name)
+        => IsSecure && Domain is null && ports.Directory.Find(name)?.Manifest.Http.Hosts is [var own, ..]
+            ? own : new AppHosts(Domain).HostOf(name);
 
     T Create<T>(ref T? part, Func<T> create)
         where T : class
