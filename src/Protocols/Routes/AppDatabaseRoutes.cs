@@ -14,11 +14,11 @@ static class AppDatabaseRoutes
 
     public static readonly AdminRoute<AppDatabasePageView> List = new(
         "GET databases", "List the databases of apps", AppDatabaseJson.Default)
-    { Commands = "quil app db ls", Parameters = [AppRoutes.Cursor] };
+    { Commands = "quil app db ls", Parameters = [AppRoutes.Cursor], Right = AdminRight.Read };
 
     public static readonly AdminRoute<AppDatabaseView> Get = new(
         "GET apps/{app}/database", "Get a database's primary, size and history", AppDatabaseJson.Default)
-    { Commands = "quil app db show", Parameters = [AppRoutes.App] };
+    { Commands = "quil app db show", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };
 
     public static readonly AdminRoute Export = new("GET apps/{app}/database/file", "Download a database")
     {

@@ -61,6 +61,20 @@ public sealed class LoginTests(RunningNetwork network) : IDisposable
         Assert.Contains("only the app", await ExpectAsync(ExitCode.Denied, $"app deploy {app.Folder}"));
     }
 
+    [ProcessFact("node")]
+    [Trait("speed", "slow")]
+    public async Task A_deploy_token_reuses_only_the_archives_of_its_live_version()
+    {
+        const string Server = "import http from 'http'; http.createServer().listen(process.env.PORT);";
+        await using var app = await TestApp.DeployServerAsync(network, "uploader", Server);
+        await LoginAsync("uploader", "deploy:uploader");
+        app.WriteServer($"{Server} // changed");
+        await ExpectAsync(ExitCode.Ok, $"app deploy {app.Folder}");
+        app.WriteServer(Server);
+        Assert.Contains("uploading", await ExpectAsync(ExitCode.Ok, $"app deploy {app.Folder}"));
+        Assert.Contains("reusing", await ExpectAsync(ExitCode.Ok, $"app deploy {app.Folder}"));
+    }
+
     async Task<string> LoginAsync(string name, string scope)
     {
         var token = await network.MustAsync("admin-token", "create", name, "--scope", scope);

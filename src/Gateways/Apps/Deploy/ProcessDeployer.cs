@@ -21,16 +21,15 @@ sealed class ProcessDeployer(
     public async Task<AppManifest> ResolveAsync(ProcessBuild build, CancellationToken cancel)
     {
         CheckArchives(build.Process.Archives);
-        var found = await services.AskAsync(AppCalls.Get(build.Name), cancel);
-        var live = found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found).Manifest;
-        return build.Resolve(live, parseConf);
+        return build.Resolve(await FindLiveAsync(build.Name, cancel), parseConf);
     }
 
     /// <summary>Tries a deploy without changing anything, and returns the archives that it would need.</summary>
     public async Task<List<AppFile>> CheckAsync(Signer user, AppManifest manifest, CancellationToken cancel)
     {
         await deployer.CheckAsync(user, manifest, new(), cancel);
-        return await files.MissingAsync(manifest.Process!.Archives, cancel);
+        var missing = await files.MissingAsync(manifest.Process!.Archives, cancel);
+        return [.. missing.Union(await UnprovenAsync(user, manifest, cancel))];
     }
 
     /// <param name="next">Yields the site if the manifest has one, then archives by hash, and then null.</param>
@@ -45,14 +44,33 @@ sealed class ProcessDeployer(
 
         async Task StoreArchivesAsync()
         {
+            var unproven = await UnprovenAsync(user, manifest, cancel);
             while (await next() is { } part)
             {
                 var archive = manifest.Process!.Archives.FirstOrDefault(one => one.Sha256 == part.Name)
                     ?? throw Input.Wrong($"the part {AppPaths.Quote(part.Name)}", "named by an archive's SHA-256");
                 await files.ReceiveAsync(archive, part.Content, cancel);
+                unproven.RemoveAll(one => one.Sha256 == archive.Sha256);
+            }
+            if (unproven is [var first, ..])
+            {
+                throw new Refusal(Refusal.Denied,
+                    $"a deploy token must upload {AppPaths.Quote(first.Path)}, because the live version lacks it");
             }
         }
     }
+
+    async Task<AppManifest?> FindLiveAsync(string name, CancellationToken cancel)
+    {
+        var found = await services.AskAsync(AppCalls.Get(name), cancel);
+        return found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found).Manifest;
+    }
+
+    /// <summary>The archives that the holder of a deploy token must upload even if they are stored. Otherwise a hash
+    /// would be enough to read another app's code.</summary>
+    async Task<List<AppFile>> UnprovenAsync(Signer user, AppManifest manifest, CancellationToken cancel)
+        => user.OnlyApp is null ? []
+            : [.. manifest.Process!.Archives.Except((await FindLiveAsync(manifest.Name, cancel))?.Files() ?? [])];
 
     static void CheckArchives(IReadOnlyList<AppFile> archives)
     {

@@ -68,6 +68,10 @@ sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time
         var left = file.Size;
         if (!await ExistsAsync(file, cancel))
             await PutAsync(file, ReadAsync, cancel);
+        // A stored file is verified too, so that success proves that the sender has its content.
+        var rest = new byte[64 << 10];
+        while (await ReadAsync(rest, cancel) > 0)
+            continue;
 
         async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken token)
         {
