@@ -103,6 +103,7 @@ say "restarting n1"
 start 1
 for node in 1 3; do wait_for "the new certificate at n$node" serves $node "$second"; done
 QUIL_TOKEN=$ci is_denied quil app show shop --endpoint https://n1.example:8608 || fail "n1 accepts a revoked token"
+grep token/ci <(quil audit) || fail "the audit log does not name the deploy token"
 issued=$(grep -c 'Issued certificate' pebble.log)
 [ "$issued" = 5 ] || fail "the CA issued $issued certificates for four names and one renewal"
 say "passed"

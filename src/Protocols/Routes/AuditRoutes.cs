@@ -18,6 +18,7 @@ static class AuditRoutes
     public static readonly AdminRoute<AuditPageView> Search = new(
         "GET audit", "Search the audit logs of all members", AuditJson.Default)
     {
+        Right = AdminRight.Read,
         Commands = "quil audit",
         Parameters = [Kind, Principal, Action, Resource, Source, Since, Until, Limit],
         IsLongRunning = true,
@@ -25,5 +26,5 @@ static class AuditRoutes
 
     public static readonly AdminRoute<ItemList<AuditCheckView>> Verify = new(
         "GET audit/verify", "Compare the audit logs of all members with their committed hashes", AuditJson.Default)
-    { Commands = "quil audit verify", Parameters = [Since], IsLongRunning = true };
+    { Commands = "quil audit verify", Parameters = [Since], IsLongRunning = true, Right = AdminRight.Read };
 }

@@ -13,7 +13,7 @@ static class QuotaRoutes
 
     public static readonly AdminRoute<ItemList<QuotaView>> List = new(
         "GET quotas", "List the storage quotas and their use", QuotaJson.Default)
-    { Commands = "quil quota ls" };
+    { Commands = "quil quota ls", Right = AdminRight.Read };
 
     public static readonly AdminRoute<QuotaView> Set = new(
         "PUT quotas/{kind}/{name}", "Set a storage quota", QuotaJson.Default)
