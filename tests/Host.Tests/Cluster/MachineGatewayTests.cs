@@ -110,8 +110,8 @@ public sealed class MachineGatewayTests : IAsyncLifetime
         });
         Tell(_machines[0].Machine with { Epoch = 1 });
         var machine = _machines[1];
-        await machine.Gateway.OpenAppsAsync(new IPEndPoint(IPAddress.Loopback, 0), Assert.Fail);
-        using var client = new HttpWire(await HttpWire.ConnectAsync(machine.Gateway.Apps!.Number));
+        await machine.Gateway.OpenAppsAsync(new(new(IPAddress.Loopback, 0), null, [], new()), null, Assert.Fail);
+        using var client = new HttpWire(await HttpWire.ConnectAsync(machine.Gateway.Apps!.Plain!.Number));
         await client.SendAsync($"{method} / HTTP/1.1|Host: a|{headers}||");
         Assert.Matches("^HTTP/1.1 (200|101)", await client.ReadAsync());
         await client.SendAsync("1|x|");
