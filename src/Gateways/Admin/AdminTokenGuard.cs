@@ -12,6 +12,9 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
 {
     const int CachedMax = 4_096;
 
+    /// <summary>How long a running request outlasts a loss of the majority.</summary>
+    static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
+
     readonly ConcurrentDictionary<string, Lookup> _lookups = new(StringComparer.Ordinal);
 
     /// <inheritdoc cref="AdmitAsync"/>
@@ -71,7 +74,7 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
         }
         catch (AdminException)
         {
-            return false;
+            return _lookups.TryGetValue(hash, out var last) && IsValid(last) && time.GetElapsedTime(last.Asked) < Grace;
         }
     }
 

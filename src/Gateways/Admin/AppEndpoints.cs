@@ -4,6 +4,7 @@ using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
@@ -43,6 +44,12 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         var name = AppRequests.Name(http);
         var app = AppCalls.ReadDescription(await AskAsync(http, AppCalls.Describe(name)));
         var detail = AppViews.DetailOf(app, apps, await apps.Client.StatusAsync(name, http.RequestAborted));
+        if (AdminCaller.Of(http).Token?.Scope == AdminToken.ReadOnly)
+        {
+            // Lambda functions keep their secrets in variables.
+            var names = app.Manifest.Vars.ToDictionary(static one => one.Key, static _ => "<redacted>");
+            detail = detail with { Settings = detail.Settings with { Vars = names } };
+        }
         return app.Manifest.Process is null ? detail : detail with
         {
             Instances = await AppProcessViews.ListAsync(apps, await AppRequests.FindAsync(context, http, apps)),

@@ -14,17 +14,19 @@ sealed class SharedCertificates : IAsyncDisposable
     const string ChallengePath = "/.well-known/acme-challenge";
 
     static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1), LagMax = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan StartupMax = TimeSpan.FromSeconds(30);
 
     readonly ConcurrentDictionary<string, Entry> _hosts = new(StringComparer.OrdinalIgnoreCase);
     readonly BackgroundWork _work = new();
     readonly TimeProvider _time;
+    readonly long _started;
     TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     volatile bool _isLoaded;
 
     /// <param name="watch">Sends <see cref="CertificateCalls.Watch"/>.</param>
     public SharedCertificates(Func<long?, CancellationToken, Task<Answer>> watch, TimeProvider time)
     {
-        _time = time;
+        (_time, _started) = (time, time.GetTimestamp());
         _work.Run(() => FollowAsync(watch, _work.Stopping));
     }
 
@@ -38,7 +40,8 @@ sealed class SharedCertificates : IAsyncDisposable
     /// <summary>Waits briefly after a start, when a client would otherwise get a certificate that it rejects.</summary>
     public async ValueTask<SslStreamCertificateContext?> ContextOfAsync(string host, CancellationToken cancel)
     {
-        await WaitAsync(() => _isLoaded, LagMax, cancel);
+        if (_time.GetElapsedTime(_started) < StartupMax)
+            await WaitAsync(() => _isLoaded, LagMax, cancel);
         return _hosts.GetValueOrDefault(host)?.Context;
     }
 

@@ -6,8 +6,7 @@ namespace QuilActors.Protocols.Routes;
 static class SessionRoutes
 {
     public static readonly AdminRoute<DashboardLinkView> CreateLink = new(
-        "POST session/token", "Create a single-use dashboard link, valid for 24 hours", AdminJson.Default)
-    { Right = AdminRight.Read };
+        "POST session/token", "Create a single-use dashboard link, valid for 24 hours", AdminJson.Default);
 
     public static readonly AdminRoute<SessionRequest, SessionView> Open = new(
         "POST session", "Exchange a dashboard token for a 12-hour session cookie", AdminJson.Default)

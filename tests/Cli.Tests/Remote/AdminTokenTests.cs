@@ -33,7 +33,7 @@ public sealed class AdminTokenTests : IAsyncLifetime
     {
         var open = await OpenToAsync("read-only");
         Assert.Contains(NodeRoutes.ListPalettes, open);
-        Assert.Equal([SessionRoutes.CreateLink], open.Where(route => route.Method != "GET"));
+        Assert.All(open, route => Assert.Equal("GET", route.Method));
         Assert.All(open, route => Assert.DoesNotMatch(
             "/(object$|objects/|sparql|graphs|hypergraph|chat|keys|ipc|journal/|inspect|trace|state)", route.Path));
     }
@@ -86,14 +86,14 @@ public sealed class AdminTokenTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_session_has_the_scope_of_its_token_and_ends_with_it_as_do_open_streams()
+    public async Task A_session_ends_with_its_token_as_do_open_streams()
     {
         Served.Running.AddRange(SessionRoutes.CreateLink, SessionRoutes.Open, LogRoutes.FollowEvents);
-        using HttpClient client = ClientWith(await CreateAsync("read-only")), browser = ClientWith(null);
+        using HttpClient client = ClientWith(await CreateAsync("all")), browser = ClientWith(null);
         using var created = await client.PostAsync(SessionRoutes.CreateLink.Path, null);
         var link = await created.Content.ReadFromJsonAsync(SessionRoutes.CreateLink.Response);
         await browser.PostAsJsonAsync(SessionRoutes.Open.Path, new(link!.Token), SessionRoutes.Open.Request);
-        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(browser, GraphRoutes.Export));
+        Assert.Equal(ServedRoutes.Admitted, await StatusAsync(browser, GraphRoutes.Export));
         await using var events = await browser.GetStreamAsync(LogRoutes.FollowEvents.Path);
 
         await RevokeAsync();

@@ -35,6 +35,17 @@ public sealed class LoginTests(RunningNetwork network) : IDisposable
     }
 
     [Fact]
+    public async Task A_read_only_token_sees_only_the_names_of_variables()
+    {
+        await using var app = new TestApp(network, "masked").Write("public/index.html", "hi");
+        await app.Configure("site.folder = public\nvars.PASSWORD = hunter2").DeployAsync();
+        await LoginAsync("masked", "read-only");
+        var shown = await ExpectAsync(ExitCode.Ok, "app show masked -o json");
+        Assert.Contains("PASSWORD", shown);
+        Assert.DoesNotContain("hunter2", shown);
+    }
+
+    [Fact]
     public async Task A_failed_login_stores_nothing()
     {
         Assert.Contains("--ca-file", await ExpectAsync(ExitCode.Unavailable, $"login {Url}", "token"));
