@@ -11,6 +11,7 @@ public sealed partial class DrawingTests
         "CallerAccount", "EpochTime", "GetObjectVersion", "MultiFactorAuthAge", "MultiFactorAuthPresent", "OfficeOnly",
         "PrincipalAccount", "PrincipalArn", "PrincipalServiceName", "PrincipalType", "QueueConfigurations",
         "ResourceAccount", "ResourceAliases", "SourceOwner",
+        "DelegateSubgroup", "ExecStart", "ProtectKernelTunables", "RestrictNamespaces", "UseSqlite", "WantedBy",
     ];
 
     /// <summary>A name must occur in a file name or in the source, outside comment lines.</summary>

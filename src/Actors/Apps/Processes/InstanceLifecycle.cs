@@ -86,12 +86,12 @@ sealed class InstanceLifecycle(
         if (failure.Fault == DatabaseFault.Closed)
             return ProcessCalls.PlanChanged();
         if (failure.Fault == DatabaseFault.NoSpace && !instance.IsCandidate && instance.Console is null)
-            return new(Declined, $"Database{failure.Fault}: {failure.Message}");
+            return new(Declined, $"{failure.Code}: {failure.Message}");
         // After these, the app can serve again from the log, and a longer pause would not help.
         if (failure.Fault is DatabaseFault.Fenced or DatabaseFault.Unavailable
             || (failure.Fault == DatabaseFault.TooLarge && WasReady))
             _backoff.Reset();
-        return new($"Database{failure.Fault}", failure.Message);
+        return new(failure.Code, failure.Message);
     }
 
     async Task DeclineAsync(string reason)

@@ -31,6 +31,18 @@ sealed class DatabaseException(DatabaseFault fault, string message) : IOExceptio
 
     public DatabaseFault Fault => fault;
 
+    /// <summary>The error code that users see.</summary>
+    public string Code => fault switch
+    {
+        DatabaseFault.Fenced => "DatabaseFenced",
+        DatabaseFault.Unreplicable => "DatabaseUnreplicable",
+        DatabaseFault.TooLarge => "DatabaseTooLarge",
+        DatabaseFault.NoSpace => "DatabaseNoSpace",
+        DatabaseFault.Damaged => "DatabaseDamaged",
+        DatabaseFault.Closed => "DatabaseClosed",
+        _ => "DatabaseUnavailable",
+    };
+
     public static DatabaseException From(Exception cause) => cause switch
     {
         DatabaseException named => named,
