@@ -5,7 +5,8 @@ namespace QuilActors.Architecture.Tests;
 /// <summary>Finds names in the documentation that were renamed in the code or removed from it.</summary>
 public sealed partial class DrawingTests
 {
-    /// <summary>Names from AWS that the source builds from parts, spells in lower case or leaves to clients.</summary>
+    /// <summary>Names from AWS that the source builds from parts, spells in lower case or leaves to clients, and names
+    /// from systemd and EF Core.</summary>
     static readonly string[] ExternalNames =
     [
         "CallerAccount", "EpochTime", "GetObjectVersion", "MultiFactorAuthAge", "MultiFactorAuthPresent", "OfficeOnly",
