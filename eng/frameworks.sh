@@ -17,7 +17,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=t
 export GOPROXY=off GOTOOLCHAIN=local npm_config_build_from_source=true
 ! command -v node >/dev/null || export npm_config_nodedir=$(node -p 'path.join(process.execPath, "../..")')
 
-q() { "${quil[@]}" "$@" --home "$home" --timeout 120; }
+q() { QUIL_HOME=$home "${quil[@]}" --timeout 120 "$@"; }
 while_waiting() { kill -0 "$network" 2>/dev/null || fail "quil up ended: $(tail -3 "$home.log")"; }
 fingerprint() { find "$work/$app" -printf '%p %s %T@\n' | sort | sha256sum; }
 get() { http -m 90 -H "Host: $app.localhost" "http://127.0.0.1:$(($(port_of "$node") + 6))$1" "${@:2}"; }
@@ -168,11 +168,17 @@ deploy() {
 }
 
 check() { for node in 1 2 3; do "check_$app"; done; }
+answers() { [[ $(get / -o /dev/null -w '%{http_code}') == [234]* ]]; }
+
+check_after_restart() {
+  for node in 1 2 3; do wait_for "$app on n$node" answers; done
+  check
+}
 
 # Builds are slow, so one project's failure does not end the run.
 for_each_app() { # function, apps...
   for app in "${@:2}"; do
-    "$1" >>"$work/$app.log" 2>&1 &
+    "$1" >"$work/$app.log" 2>&1 &
     if wait $!; then say "$app serves through n1, n2 and n3"; else failed+=("$app"); tail -30 "$work/$app.log"; fi
   done
 }
@@ -190,6 +196,6 @@ if [ -n "${AGAIN_AS:-}" ]; then
   chmod a+x "$work"
   chown -R "$AGAIN_AS:" "$home"
   start_network setpriv --reuid "$AGAIN_AS" --regid "$(id -g "$AGAIN_AS")" --clear-groups env "HOME=$home"
-  for_each_app check "$@"
+  for_each_app check_after_restart "$@"
 fi
 [ ${#failed[@]} = 0 ] || fail "${failed[*]}"
