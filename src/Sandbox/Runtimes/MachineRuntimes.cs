@@ -30,7 +30,7 @@ sealed class MachineRuntimes
         Locations = locations;
         Installed = [.. locations.Select(location => location.Runtime)];
         _folders = [.. Programs.Folders(searchPath).Concat(locations.SelectMany(location => location.PackageFolders))
-            .Select(folder => (folder, Directory.GetLastWriteTimeUtc(folder)))];
+            .Select(folder => (folder, ChangeTimeOf(folder)))];
     }
 
     /// <summary>Such as <c>linux-x64</c>.</summary>
@@ -42,7 +42,7 @@ sealed class MachineRuntimes
     public IReadOnlyList<InstalledRuntime> Installed { get; }
 
     /// <summary>False once a program or package has been installed or removed.</summary>
-    public bool IsCurrent => _folders.All(one => Directory.GetLastWriteTimeUtc(one.Folder) == one.Changed);
+    public bool IsCurrent => _folders.All(one => ChangeTimeOf(one.Folder) == one.Changed);
 
     public static Task<MachineRuntimes> FindAsync(CancellationToken cancel) => FindAsync(Programs.SearchPath, cancel);
 
@@ -66,6 +66,10 @@ sealed class MachineRuntimes
     }
 
     public RuntimeLocation? Find(string name) => Locations.FirstOrDefault(location => location.Runtime.Name == name);
+
+    /// <summary>After <c>su</c>, the search path can name folders that this user cannot reach.</summary>
+    static DateTime ChangeTimeOf(string folder)
+        => new DirectoryInfo(folder) is { Exists: true } found ? found.LastWriteTimeUtc : default;
 
     static RuntimeLocation? ParseNode(string[] lines)
         => lines is [.., var program, var version] ? new(new(InstalledRuntime.Node, version, []), program, []) : null;
