@@ -7,9 +7,8 @@ using QuilActors.Protocols.Transport;
 namespace QuilActors.Host.Net;
 
 /// <summary>A libp2p stream that relays bytes: those of a circuit, after one message each way, or an app's. It has
-/// one reader and one writer.
-/// Credit is returned only for bytes that were read, so the yamux window bounds its buffer. The sink's
-/// callbacks hold the lock of the underlying connection, and therefore never run a waiter inline.</summary>
+/// one reader and one writer. Credit is returned only for bytes that were read, so the yamux window bounds its
+/// buffer. The sink's callbacks hold the lock of the connection, and therefore never run a waiter inline.</summary>
 sealed class RelayStream(IPeerStream stream) : Stream, IStreamSink, IWire
 {
     /// <summary>Keeps the copies of written bytes off the large object heap.</summary>
