@@ -1,4 +1,3 @@
-using System.IO.Pipes;
 using System.Net.Http.Json;
 using System.Text;
 using QuilActors.Protocols.Services.Apps;
@@ -57,7 +56,7 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
             }
             throw new CliException(ExitCode.Unavailable, "Broken", "the node stopped before the command ended");
         }
-        catch (IOException) when (stdout is PipeStream)
+        catch (IOException fault) when (StandardOutput.IsBrokenPipe(fault))
         {
             return BrokenPipe;
         }
