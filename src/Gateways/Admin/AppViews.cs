@@ -24,8 +24,7 @@ static class AppViews
 
     public static AppLogPageView LogOf(AppLogPage page) => new(
         [.. page.Lines.Select(static line => new AppLogLineView(
-            Instant.FromUnixMilliseconds(line.Time), line.Node, line.CallId, line.Version,
-            ColorCodes.Remove(line.Text), line.Outcome))],
+            Instant.FromUnixMilliseconds(line.Time), line.Node, line.CallId, line.Version, line.Text, line.Outcome))],
         page.Cursor, page.HasMore, page.Unreachable);
 
     static AppNodeView NodeOf(AppRow app, MemberApps member)

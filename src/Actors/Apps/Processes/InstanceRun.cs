@@ -100,7 +100,7 @@ sealed class InstanceRun(
             OnOutput = line =>
             {
                 instance.KeepOutput(line);
-                Log(name, line);
+                Log(name, ColorCodes.Remove(line));
             },
         };
         var ports = scope.Ports.Processes!.Value;
