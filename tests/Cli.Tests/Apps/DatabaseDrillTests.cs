@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using QuilActors.Cli.Tests.Os;
 using QuilActors.Cli.Tests.Reference;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Tests.Shared;

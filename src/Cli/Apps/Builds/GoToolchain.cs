@@ -11,10 +11,10 @@ sealed partial class GoToolchain(SourceFolder source) : Toolchain
 
     /// <summary>The last element of the module's path, without a major version.</summary>
     [GeneratedRegex("""^\s*module\s+"?(\S*?/)??(?<name>[^\s/"]+)(/v\d+)?"?(\s|$)""", RegexOptions.Multiline)]
-    private static partial Regex Module { get; }
+    private static partial Regex Module();
 
     [GeneratedRegex(@"^package main\b", RegexOptions.Multiline)]
-    private static partial Regex MainPackage { get; }
+    private static partial Regex MainPackage();
 
     public override StartCommand? FindCommand()
     {
@@ -46,10 +46,10 @@ sealed partial class GoToolchain(SourceFolder source) : Toolchain
             .Select(static file => file.LastIndexOf('/') is > 0 and var end ? $"./{file[..end]}" : Root).Distinct(),
     ];
 
-    static bool IsProgram(string code) => MainPackage.IsMatch(code)
+    static bool IsProgram(string code) => MainPackage().IsMatch(code)
         && code.Contains("func main(", StringComparison.Ordinal)
         && !code.Contains("//go:build ignore", StringComparison.Ordinal);
 
     string NameOf(string package)
-        => package == Root ? Module.Match(source.Read("go.mod")).Groups["name"].Value : Path.GetFileName(package);
+        => package == Root ? Module().Match(source.Read("go.mod")).Groups["name"].Value : Path.GetFileName(package);
 }

@@ -11,7 +11,7 @@ sealed partial class IgnoreRules(IEnumerable<string> lines)
         [.. lines.Select(static line => line.Trim()).Where(static line => line is not ("" or ['#', ..])).Select(Parse)];
 
     [GeneratedRegex(@"(?<=^|/)\*\*(/|$)|\*+|\\.|\[[^\]/]+\]|.")]
-    private static partial Regex Token { get; }
+    private static partial Regex Token();
 
     /// <summary>Does not look at the folders above the path.</summary>
     public bool Omits(string path, bool isFolder)
@@ -24,7 +24,7 @@ sealed partial class IgnoreRules(IEnumerable<string> lines)
         glob = glob is ['.', '/', .. var rest] ? rest : glob.TrimStart('/');
         try
         {
-            return new(new($"{start}{Token.Replace(glob, Translate)}$"), line[0] == '!', line[^1] == '/');
+            return new(new($"{start}{Token().Replace(glob, Translate)}$"), line[0] == '!', line[^1] == '/');
         }
         catch (RegexParseException)
         {

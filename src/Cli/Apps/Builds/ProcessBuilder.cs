@@ -17,7 +17,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     ]);
 
     [GeneratedRegex(@"[\w.-]+")]
-    private static partial Regex Word { get; }
+    private static partial Regex Word();
 
     /// <param name="hasDatabase">Also true if an earlier deploy asked for one.</param>
     /// <returns>The paths of its archives are names within the build folder.</returns>
@@ -124,7 +124,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// only to build assets.</summary>
     static List<Toolchain> Needed(Toolchain[] toolchains, AppProcess process)
     {
-        var words = Word.Matches(string.Join(' ', CommandsOf(process)))
+        var words = Word().Matches(string.Join(' ', CommandsOf(process)))
             .Select(static word => word.Value).ToHashSet();
         var isMixed = toolchains.Count(static one => one.Matches) > 1;
         return [.. toolchains.Where(one => one.Runtime is not null

@@ -25,7 +25,7 @@ sealed partial record ProcessProject(
     const string Undecided = "true # undecided";
 
     [GeneratedRegex("[a-z0-9]+")]
-    private static partial Regex Word { get; }
+    private static partial Regex Word();
 
     /// <summary>The absolute path of an app's folder, given that folder or its app.conf.</summary>
     public static string FolderOf(string path)
@@ -45,7 +45,7 @@ sealed partial record ProcessProject(
         // Unicode normalization needs ICU. A code page without accented letters drops accents by its best-fit table.
         var plain = Encoding.ASCII.GetString(CodePagesEncodingProvider.Instance.GetEncoding(1251)!.GetBytes(
             [.. folderName.Where(static c => char.GetUnicodeCategory(c) != UnicodeCategory.NonSpacingMark)]));
-        var name = string.Join('-', Word.Matches(plain.ToLowerInvariant()).Select(static word => word.Value));
+        var name = string.Join('-', Word().Matches(plain.ToLowerInvariant()).Select(static word => word.Value));
         return name.Length == 0 || plain.Contains('?', StringComparison.Ordinal) ? null
             : name[..Math.Min(name.Length, AppNames.CharsMax)].TrimEnd('-');
     }

@@ -9,7 +9,7 @@ static partial class Procfile
     public const string FileName = "Procfile", Example = "web: node server.js";
 
     [GeneratedRegex(@"^(?<type>[A-Za-z0-9_-]+)\s*:\s*(?<command>\S.*)$")]
-    private static partial Regex Line { get; }
+    private static partial Regex Line();
 
     /// <returns>No commands if there is no Procfile.</returns>
     /// <exception cref="CliException">A line is invalid.</exception>
@@ -21,7 +21,7 @@ static partial class Procfile
         var lines = source.Read(file).ReplaceLineEndings("\n").Split('\n', StringSplitOptions.TrimEntries);
         foreach (var (index, line) in lines.Index().Where(static line => line.Item is not ("" or ['#', ..])))
         {
-            var match = Line.Match(line);
+            var match = Line().Match(line);
             var type = match.Groups["type"].Value.ToLowerInvariant();
             if (!match.Success)
                 throw Invalid(index, $"{AppPaths.Quote(line)} is not a process type and a command");

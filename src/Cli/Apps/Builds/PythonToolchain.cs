@@ -46,16 +46,16 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
     bool IsDjango => source.Read(Manage).Contains("django", StringComparison.Ordinal);
 
     [GeneratedRegex(@"^Requirement already satisfied: (?<name>[\w.-]+)\S* in (?!.*\.venv/)")]
-    private static partial Regex SystemPackage { get; }
+    private static partial Regex SystemPackage();
 
     [GeneratedRegex(@"\bPORT\b|8080|\bport\s*=\s*[A-Za-z_]")]
-    private static partial Regex PortSetting { get; }
+    private static partial Regex PortSetting();
 
     [GeneratedRegex(@"\b(?<name>\w+)\s*(:[ \w.]+)?=\s*(\w+\.)?(?<framework>Flask|FastAPI)\(")]
-    private static partial Regex AppObject { get; }
+    private static partial Regex AppObject();
 
     [GeneratedRegex(@"^\s*STATIC_ROOT\s*=", RegexOptions.Multiline)]
-    private static partial Regex StaticRoot { get; }
+    private static partial Regex StaticRoot();
 
     public override StartCommand? FindCommand()
     {
@@ -71,7 +71,7 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             return null;
         // Unless the script chooses its port, these frameworks would listen on another one, or not at all.
         var (code, module) = (source.Read(file), Path.GetFileNameWithoutExtension(file));
-        var app = PortSetting.IsMatch(code) ? Match.Empty : AppObject.Match(code);
+        var app = PortSetting().IsMatch(code) ? Match.Empty : AppObject().Match(code);
         return app.Groups["framework"].Value switch
         {
             "Flask" => new($"python3 -m flask --app {module} run --port $PORT", file)
@@ -92,7 +92,7 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         var wanted = source.Has(Requirements) ? $"-r {Requirements}" : "django";
         await shell.RunAsync($"{Venv}/bin/python -m pip install {wanted}", cancel, line =>
         {
-            if (SystemPackage.Match(line) is { Success: true } match)
+            if (SystemPackage().Match(line) is { Success: true } match)
                 _systemPackages.Add(match.Groups["name"].Value);
         });
         if (_systemPackages.Count > 0)
@@ -100,7 +100,7 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             await File.WriteAllTextAsync(source.PathOf("../add_scripts.py"), ScriptWriter, cancel);
             await shell.RunAsync($"{Venv}/bin/python ../add_scripts.py {string.Join(' ', _systemPackages)}", cancel);
         }
-        if (IsDjango && !shell.Variables.ContainsKey(SkipStatic) && StaticRoot.IsMatch(DjangoSettings()))
+        if (IsDjango && !shell.Variables.ContainsKey(SkipStatic) && StaticRoot().IsMatch(DjangoSettings()))
             await CollectStaticAsync(shell, cancel);
     }
 

@@ -8,7 +8,7 @@ static partial class ColorCodes
 {
     /// <summary>Sets a style, or erases the line.</summary>
     [GeneratedRegex(@"\e\[[0-9;]*[mK]")]
-    private static partial Regex Code { get; }
+    private static partial Regex Code();
 
-    public static string Remove(string line) => Code.Replace(line, "");
+    public static string Remove(string line) => Code().Replace(line, "");
 }
