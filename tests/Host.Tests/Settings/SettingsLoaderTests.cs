@@ -254,7 +254,7 @@ public sealed class SettingsLoaderTests : IDisposable
         string[] internalKeys =
         [
             "queues", "files.scrub", "gateway.domain", "gateway.region", "gateway.signature-v2",
-            "gateway.trusted-proxies", "mqtt.subscriptions-max", "p2p.relay", "acme", "admin.tls-listen",
+            "gateway.trusted-proxies", "mqtt.subscriptions-max", "p2p.relay", "acme", "admin.tls-listen", "audit",
         ];
         Assert.Equal(
             Properties(typeof(NodeSettings), "")
@@ -276,6 +276,14 @@ public sealed class SettingsLoaderTests : IDisposable
             ], _ => null));
         Assert.Equal(("s3.example", "10.0.0.0/24", 7),
             (set.Gateway.Domain, Assert.Single(set.Gateway.TrustedProxies).ToString(), set.Mqtt.SubscriptionsMax));
+    }
+
+    [Fact]
+    public void The_audit_keys_reach_their_properties_and_have_the_same_defaults()
+    {
+        Assert.Equal(new(), SettingsLoader.Read(SettingsLoader.LoadTree([], [], _ => null)).Audit);
+        var tree = SettingsLoader.LoadTree([], ["quil.audit.data-access=on", "quil.audit.max-size=2MiB"], _ => null);
+        Assert.Equal(new(true, 2 << 20), SettingsLoader.Read(tree).Audit);
     }
 
     [Fact]
