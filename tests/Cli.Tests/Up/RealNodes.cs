@@ -14,7 +14,11 @@ static class RealNodes
     /// started yet or was killed.</summary>
     const int PortsApart = 400;
 
-    static int _port = 12_000;
+    /// <summary>The ranges are used in turn. They end below those of the cluster tests and the ephemeral ports.
+    /// </summary>
+    const int FirstPort = 12_000, Ranges = 34;
+
+    static int _layouts;
 
     /// <summary>Runs a command that must succeed.</summary>
     public static async Task Quil(string home, params string[] arguments)
@@ -56,7 +60,8 @@ static class RealNodes
     {
         while (true)
         {
-            var layout = new DevnetLayout(home, nodes, Interlocked.Add(ref _port, PortsApart));
+            var range = Interlocked.Increment(ref _layouts) % Ranges;
+            var layout = new DevnetLayout(home, nodes, FirstPort + (range * PortsApart));
             if (Math.Abs(layout.BasePort - ReleasedAccountTests.BasePort) < PortsApart)
                 continue;
             try
