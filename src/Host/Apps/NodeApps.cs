@@ -16,6 +16,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly Meter _meter = new("quil.apps");
     readonly NodeSettings _settings;
     readonly Lazy<IGuestRunner> _runner;
+    readonly Lazy<IProcessSandbox> _sandbox;
     readonly Func<long> _spareBytes;
     volatile MemberStreams? _streams;
 
@@ -24,7 +25,7 @@ sealed class NodeApps : IAsyncDisposable
         (_settings, _spareBytes) = (settings, spareBytes);
         _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
             async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn));
-        Sandbox = NodeSandbox.Create(settings, FolderOf("processes"));
+        _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes")));
         if (settings.Apps.Processes is { IsIsolated: false })
             warn("quil.apps.sandbox is off, so process apps can read this node's keys and reach any address");
         var deferred = new DeferredPorts(_runner, _platform.Task);
@@ -32,8 +33,8 @@ sealed class NodeApps : IAsyncDisposable
         {
             Slots = settings.Apps.Slots,
             JobSlots = Math.Max(1, Environment.ProcessorCount / 2),
-            Processes = new(() => new(Sandbox, deferred, deferred, MachineMemory.Available)),
-            Functions = new(() => new FunctionHost(Sandbox, deferred, deferred, TimeProvider.System)),
+            Processes = new(() => new(_sandbox.Value, deferred, deferred, MachineMemory.Available)),
+            Functions = new(() => new FunctionHost(_sandbox.Value, deferred, deferred, TimeProvider.System)),
             ProcessEvents = deferred,
             DialMemberAsync = member => _streams?.DialAsync(member) ?? throw new IOException("the node is starting"),
             Meter = _meter,
@@ -45,8 +46,6 @@ sealed class NodeApps : IAsyncDisposable
     }
 
     public AppPorts Ports { get; }
-
-    public IProcessSandbox Sandbox { get; }
 
     /// <summary>Creates the platform, which the caller disposes of.</summary>
     public AppPlatform Connect(NodeServices node, TcpTransport transport)
@@ -76,7 +75,7 @@ sealed class NodeApps : IAsyncDisposable
             await _streams.DisposeAsync();
         if (_runner is { IsValueCreated: true, Value: IAsyncDisposable runner })
             await runner.DisposeAsync();
-        if (Sandbox is IAsyncDisposable sandbox)
+        if (_sandbox is { IsValueCreated: true, Value: IAsyncDisposable sandbox })
             await sandbox.DisposeAsync();
         _meter.Dispose();
     }

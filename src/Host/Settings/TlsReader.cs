@@ -43,7 +43,7 @@ static class TlsReader
             c.Reject($"'{directory}' must be the HTTPS URL of the CA's ACME directory", "directory");
         if (!isAccepted)
             c.Reject("must be on, to agree to the CA's terms of service", "accept-terms");
-        if (email is not null && !(MailAddress.TryCreate(email, out var address) && address.Address == email))
+        if (email is not null && !IsMailAddress(email))
             c.Reject($"'{email}' must be an address such as ops@example.com", "email");
         if (node.Apps.Listen is null)
             c.Reject("needs quil.apps.listen for the CA's challenges; see quil.apps.redirect-to-https", "directory");
@@ -52,6 +52,9 @@ static class TlsReader
         return url is null ? null
             : new(url, email, names) { TrustFile = roots, Trust = roots is null ? null : Trust(c, roots) };
     }
+
+    /// <summary>A method of its own, so that a node without ACME does not load System.Net.Mail.</summary>
+    static bool IsMailAddress(string text) => MailAddress.TryCreate(text, out var address) && address.Address == text;
 
     static List<string> Names(HoconReader c)
     {
