@@ -5,7 +5,9 @@ import os
 import boto3
 from botocore.exceptions import ClientError
 
-s3, sqs, kms, iam, sts = map(boto3.client, ["s3", "sqs", "kms", "iam", "sts"])
+# Debian 12's boto3 does not read the variable by itself.
+s3, sqs, kms, iam, sts = (boto3.client(service, endpoint_url=os.environ["AWS_ENDPOINT_URL"])
+                          for service in ["s3", "sqs", "kms", "iam", "sts"])
 bucket, queue, key = os.environ["FILES"], os.environ["JOBS"], os.environ["VAULT"]
 
 

@@ -15,7 +15,7 @@ def run(event, context):
 """
 REPORTER = """
 import boto3, json, os
-sqs = boto3.client("sqs")
+sqs = boto3.client("sqs", endpoint_url=os.environ["AWS_ENDPOINT_URL"])
 def run(event, context):
     record = event.get("Records", [{}])[0]
     if record.get("attributes", {}).get("ApproximateReceiveCount") == "1":
