@@ -33,8 +33,9 @@ sealed class DeferredPorts(Lazy<IGuestRunner> runner, Task<AppPlatform> platform
         => await (await platform).Events.SendAsync(app, message, timeout, cancel);
 
     public async Task<AppObject?> GetAsync(
-        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel)
-        => await (await platform).Objects.GetAsync(user, bucket, key, bytesMax, cancel);
+        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        Func<int, byte[]>? allocate = null)
+        => await (await platform).Objects.GetAsync(user, bucket, key, bytesMax, cancel, allocate);
 
     public async Task<bool> PutAsync(
         Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,

@@ -65,15 +65,18 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
     }
 
     /// <summary>Passes on the contents of objects in order, while the next ones are being fetched.</summary>
+    /// <param name="consume">Must not keep the content. Its buffer is reused, since large arrays cause full garbage
+    /// collections.</param>
     public async Task DownloadAsync<T>(
         IEnumerable<T> items, Func<T, string> keyOf, Func<T, ReadOnlyMemory<byte>, Task> consume)
     {
         var running = new Queue<(T Item, Task<ReadOnlyMemory<byte>> Content)>();
+        var buffers = new byte[]?[TransfersMax];
         try
         {
-            foreach (var item in items)
+            foreach (var (index, item) in items.Index())
             {
-                running.Enqueue((item, GetAsync(keyOf(item))));
+                running.Enqueue((item, GetAsync(keyOf(item), size => Reuse(ref buffers[index % TransfersMax], size))));
                 if (running.Count == TransfersMax)
                     await ConsumeNextAsync();
             }
@@ -92,10 +95,13 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         }
     }
 
-    async Task<ReadOnlyMemory<byte>> GetAsync(string key)
+    static byte[] Reuse(ref byte[]? buffer, int size)
+        => buffer?.Length >= size ? buffer : buffer = new byte[size + (size / 8)];
+
+    async Task<ReadOnlyMemory<byte>> GetAsync(string key, Func<int, byte[]> allocate)
     {
-        var found = await RetryAsync(
-            () => objects.GetAsync(IAppObjects.Root, AppNames.Bucket, key, DatabaseLimits.ObjectBytesMax, cancel));
+        var found = await RetryAsync(() => objects.GetAsync(
+            IAppObjects.Root, AppNames.Bucket, key, DatabaseLimits.ObjectBytesMax, cancel, allocate));
         return found?.Content ?? throw DatabaseException.Damaged($"the object {AppNames.Bucket}/{key} is missing");
     }
 

@@ -8,14 +8,18 @@ namespace QuilActors.Gateways.Apps;
 /// <inheritdoc cref="IAppObjects"/>
 sealed class AppObjects(ObjectAccess objects) : IAppObjects
 {
-    public Task<AppObject?> GetAsync(Signer user, string bucket, string key, int bytesMax, CancellationToken cancel)
+    public Task<AppObject?> GetAsync(
+        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        Func<int, byte[]>? allocate = null)
         => ObjectAccess.RefusingAsync(async () =>
         {
             if (await objects.FindAsync(user, bucket, key, cancel) is not { } info)
                 return null;
             if (info.Size > (ulong)bytesMax)
                 throw new Refusal(IAppObjects.TooLarge, $"{bucket}/{key} has {info.Size} bytes, over {bytesMax}");
-            return new AppObject(InfoOf(info), await objects.ReadAsync(user, info, new(0, info.Size), cancel));
+            var buffer = allocate?.Invoke((int)info.Size) ?? new byte[info.Size];
+            await objects.CopyAsync(user, info, new(0, info.Size), new MemoryStream(buffer), cancel);
+            return new AppObject(InfoOf(info), buffer.AsMemory(0, (int)info.Size));
         });
 
     public async Task<bool> PutAsync(

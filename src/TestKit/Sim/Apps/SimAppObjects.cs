@@ -14,7 +14,8 @@ namespace QuilActors.TestKit.Sim.Apps;
 sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
 {
     public async Task<AppObject?> GetAsync(
-        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel)
+        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        Func<int, byte[]>? allocate = null)
     {
         try
         {
@@ -23,7 +24,9 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
                 throw new Refusal(IAppObjects.TooLarge, $"{key} has more than {bytesMax} bytes");
             for (var number = 0u; number < info.BlockCount; number++)
                 content.AddRange((await AskAsync<BlockRead>(new ReadBlock(info, number))).Plaintext.Span);
-            return new(InfoOf(info), content.ToArray());
+            var buffer = allocate?.Invoke(content.Count) ?? new byte[content.Count];
+            content.CopyTo(buffer);
+            return new(InfoOf(info), buffer.AsMemory(0, content.Count));
         }
         catch (Refusal refusal) when (refusal.Code == nameof(FilesError.NoSuchKey))
         {

@@ -13,8 +13,11 @@ interface IAppObjects
 
     static Signer Root { get; } = Signer.Root("");
 
+    /// <param name="allocate">Supplies a buffer of at least the given size for the content.</param>
     /// <returns>Null if the bucket has no such key.</returns>
-    Task<AppObject?> GetAsync(Signer user, string bucket, string key, int bytesMax, CancellationToken cancel);
+    Task<AppObject?> GetAsync(
+        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        Func<int, byte[]>? allocate = null);
 
     /// <returns>False if the key exists and <paramref name="onlyIfAbsent"/> is set.</returns>
     Task<bool> PutAsync(
