@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Apps;
 /// <param name="os">/user/os.</param>
 sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken cancel)
 {
-    const int TransfersMax = 3;
+    const int UploadsMax = 3, DownloadsMax = 6;
 
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -53,7 +53,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
             {
                 running.Enqueue(PutAsync(stored.KeyOf(stored.Count), chunk));
                 stored = new(prefix, stored.Count + 1, stored.Bytes + chunk.Length);
-                if (running.Count == TransfersMax)
+                if (running.Count == UploadsMax)
                     await running.Dequeue();
             }
         }
@@ -71,13 +71,13 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         IEnumerable<T> items, Func<T, string> keyOf, Func<T, ReadOnlyMemory<byte>, Task> consume)
     {
         var running = new Queue<(T Item, Task<ReadOnlyMemory<byte>> Content)>();
-        var buffers = new byte[]?[TransfersMax];
+        var buffers = new byte[]?[DownloadsMax];
         try
         {
             foreach (var (index, item) in items.Index())
             {
-                running.Enqueue((item, GetAsync(keyOf(item), size => Reuse(ref buffers[index % TransfersMax], size))));
-                if (running.Count == TransfersMax)
+                running.Enqueue((item, GetAsync(keyOf(item), size => Reuse(ref buffers[index % DownloadsMax], size))));
+                if (running.Count == DownloadsMax)
                     await ConsumeNextAsync();
             }
             while (running.Count > 0)
