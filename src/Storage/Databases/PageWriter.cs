@@ -12,11 +12,16 @@ sealed class PageWriter(SafeFileHandle file) : IPageWriter
 
     public DatabaseImage Image => Hashes.Image;
 
-    public Task WriteAsync(DatabaseImage image, ReadOnlyMemory<byte> chunk) => Task.Run(() =>
+    public Task WriteAsync(DatabaseImage image, ReadOnlyMemory<byte> chunk) => Task.Run(async () =>
     {
         Resize(image);
-        if (!chunk.IsEmpty)
-            Write(PageChunk.Decode(chunk.Span, image, _pages), image.PageSize);
+        if (chunk.IsEmpty)
+            return;
+        var (numbers, size) = (PageChunk.Decode(chunk.Span, image, _pages), image.PageSize);
+        var writing = Task.Run(() => Write(numbers, size));
+        for (var index = 0; index < numbers.Length; index++)
+            Hashes.Update(numbers[index], _pages.AsSpan(index * size, size));
+        await writing;
     });
 
     public void Dispose() => file.Dispose();
@@ -36,7 +41,6 @@ sealed class PageWriter(SafeFileHandle file) : IPageWriter
     {
         for (int start = 0, end = 1; end <= numbers.Length; end++)
         {
-            Hashes.Update(numbers[end - 1], _pages.AsSpan((end - 1) * size, size));
             if (end < numbers.Length && numbers[end] == numbers[end - 1] + 1)
                 continue;
             RandomAccess.Write(file, _pages.AsSpan(start * size, (end - start) * size), (numbers[start] - 1L) * size);
