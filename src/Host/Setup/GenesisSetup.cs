@@ -18,6 +18,10 @@ public static class GenesisSetup
     /// ones.</summary>
     const int IndexSteps = 4;
 
+    /// <summary>Timers pace a development network, and its VDF is too small to protect it. With this many squarings, a
+    /// proof costs about as much as its verification.</summary>
+    const uint DevnetSquarings = 512;
+
     /// <summary>The file beside the genesis that evicts permanently lost members.</summary>
     public const string RecoveryFile = "recovery.json";
 
@@ -61,6 +65,8 @@ public static class GenesisSetup
             return known.MemberKeys.All(keys.Contains) ? known : throw OtherNodes(path, known.MemberKeys.Count);
         }
         profile ??= ConsensusProfile.Devnet;
+        if (!profile.Secure)
+            profile = profile with { MasterDifficulty = DevnetSquarings, DataDifficulty = DevnetSquarings };
         var seed = RandomNumberGenerator.GetBytes(32);
         var genesis = new Genesis(profile with { IndexSteps = IndexSteps }, FilterTag.Of(seed),
             DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), seed, Vocabulary.App,

@@ -14,8 +14,8 @@ public sealed class GenesisException(string message) : Exception(message)
 }
 
 /// <summary>The genesis file: JSON with format, profile, filter, time, seed, app, shardBits, members, and optionally
-/// indexSteps, level, accountEpoch and firstFilter. Unknown fields are errors, since a node that ignores one may leave
-/// the network.</summary>
+/// indexSteps, pulseSquarings, frameSquarings, level, accountEpoch and firstFilter. Unknown fields are errors, since a
+/// node that ignores one may leave the network.</summary>
 public static class GenesisFile
 {
     public const string Format = "quilactors-genesis/1";
@@ -25,7 +25,7 @@ public static class GenesisFile
     static readonly string[] Fields =
     [
         "format", "profile", "filter", "time", "seed", "app", "shardBits", "indexSteps", "level", "accountEpoch",
-        "firstFilter", "members",
+        "firstFilter", "pulseSquarings", "frameSquarings", "members",
     ];
 
     public static string ToJson(Genesis genesis)
@@ -44,6 +44,7 @@ public static class GenesisFile
             json.WriteNumber("shardBits", genesis.ShardBits);
             if (genesis.Profile.IndexSteps > 0)
                 json.WriteNumber("indexSteps", genesis.Profile.IndexSteps);
+            WriteSquarings(json, genesis.Profile);
             if (genesis.Level > ChainLevel.Initial)
                 json.WriteNumber("level", genesis.Level);
             if (genesis.AccountEpoch > 0)
@@ -87,11 +88,16 @@ public static class GenesisFile
         if (Text(root, "format") is var format && format != Format)
             throw new GenesisException($"format is '{format}', this version reads '{Format}'");
         var name = Text(root, "profile");
-        var profile = ConsensusProfile.All.FirstOrDefault(known => known.Name == name)
+        var profile = Named(name)
             ?? throw new GenesisException(
                 $"profile '{name}' is not known; known: {string.Join(", ", ConsensusProfile.All.Select(p => p.Name))}");
         if (root.TryGetProperty("indexSteps", out _))
             profile = profile with { IndexSteps = Number(root, "indexSteps", FrameLimits.IndexStepsMax) };
+        profile = profile with
+        {
+            MasterDifficulty = Squarings(root, "pulseSquarings", profile, profile.MasterDifficulty),
+            DataDifficulty = Squarings(root, "frameSquarings", profile, profile.DataDifficulty),
+        };
         var filter = Hash(root, "filter");
         if (filter.IsZero)
             throw new GenesisException("filter must not be zero, which is reserved for the master clock");
@@ -105,6 +111,24 @@ public static class GenesisFile
         return root.TryGetProperty("firstFilter", out _)
             ? genesis with { FirstFilter = Hash(root, "firstFilter") } : genesis;
     }
+
+    static ConsensusProfile? Named(string name) => ConsensusProfile.All.FirstOrDefault(known => known.Name == name);
+
+    static void WriteSquarings(Utf8JsonWriter json, ConsensusProfile profile)
+    {
+        if (Named(profile.Name) is not { Secure: false } named)
+            return;
+        if (profile.MasterDifficulty != named.MasterDifficulty)
+            json.WriteNumber("pulseSquarings", profile.MasterDifficulty);
+        if (profile.DataDifficulty != named.DataDifficulty)
+            json.WriteNumber("frameSquarings", profile.DataDifficulty);
+    }
+
+    /// <summary>A development network may lower its profile's difficulty. A secure one relies on the delay.</summary>
+    static uint Squarings(JsonElement root, string name, ConsensusProfile profile, uint ofProfile)
+        => !root.TryGetProperty(name, out _) ? ofProfile
+            : profile.Secure ? throw new GenesisException($"{name} cannot be set with the {profile.Name} profile")
+            : (uint)Number(root, name, (int)ofProfile, min: 1);
 
     static int Level(JsonElement root)
     {
