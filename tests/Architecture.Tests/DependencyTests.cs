@@ -32,6 +32,7 @@ public sealed partial class DependencyTests
         ["Peers"] = 0,
         ["Commitments"] = 0,
         ["Rollback"] = 0,
+        ["Ownership"] = 0,
         ["Transport"] = 1,
         ["Discovery"] = 1,
         ["Vdf"] = 1,

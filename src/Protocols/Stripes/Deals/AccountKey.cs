@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -29,6 +30,10 @@ sealed class AccountKey
 
     /// <summary>Requests to a chain always use Ed25519.</summary>
     public Request Sign(Request request) => request.Signed(_seed);
+
+    /// <summary>Names the account's first owner. Only its first key can.</summary>
+    public Appointment Appoint(Bytes32 owner)
+        => new(owner, Ed25519.Sign(_seed, Appointment.Digest(PublicKey, owner).ToArray()));
 
     public override string ToString() => PublicKey.ToString();
 }
