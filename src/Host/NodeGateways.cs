@@ -43,6 +43,7 @@ sealed class NodeGateways(
         var meter = Own(new Meter("quil"));
         var metrics = Own(new MetricsText(m => m.Name.StartsWith("quil", StringComparison.Ordinal)));
         NodeMetrics.Register(meter, metrics, ports.Feed);
+        CostMetrics.Register(meter, system);
         Own(ActorMeters.Attach(system));
         var node = OpenServices(meter);
         node.Services.Audit = actors.Audit;

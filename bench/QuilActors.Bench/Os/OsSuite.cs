@@ -27,12 +27,13 @@ sealed class OsSuite : IBenchSuite
         Blocking.Wait(client.CallAsync("sqs", "CreateQueue", new { QueueName = QueueUrl }));
         var body = new string('x', BodyBytes);
         var batch = new { QueueUrl, Entries = Enumerable.Range(0, 10).Select(Id => new { Id, MessageBody = body }) };
+        var sends = new OperationCosts(network);
 
         note("the chain, idle and under load");
         var idle = new BenchResult("slot-idle", Slot(layout.Nodes[0], () => Thread.Sleep(Watch)), "ms");
         var loaded = new BenchResult("slot-loaded", Slot(layout.Nodes[0], () => Rate(Clients, Watch, Send)), "ms");
         note("queues");
-        var rates = Interleaved.Rates(Rounds, () => Rate(Clients, Slice, Send),
+        var rates = Interleaved.Rates(Rounds, () => sends.Round(() => Rate(Clients, Slice, Send)),
             () => 10 * Rate(Clients, Slice, _ => client.CallAsync("sqs", "SendMessageBatch", batch)),
             () => Journal(Clients), () => Journal(1));
         BenchResult grouped = new("journal-64", rates[2], "events/s"), single = new("journal-1", rates[3], "events/s");
@@ -48,10 +49,14 @@ sealed class OsSuite : IBenchSuite
                 (key, message) => key.SignData(message, HashAlgorithmName.SHA256)),
             .. Signing(client, "kms-sign-rsa", "RSA_3072", "RSASSA_PSS_SHA_256", () => RSA.Create(3_072),
                 (key, message) => key.SignData(message, HashAlgorithmName.SHA256, RSASignaturePadding.Pss)),
-            loaded.To(idle).AtMost(1.2), idle,
+            loaded.To(idle).AtMost(1.2), idle, .. sends.Rows("sqs-send-64"),
         ];
 
-        Task Send(int _) => client.CallAsync("sqs", "SendMessage", new { QueueUrl, MessageBody = body });
+        Task Send(int _)
+        {
+            sends.Count();
+            return client.CallAsync("sqs", "SendMessage", new { QueueUrl, MessageBody = body });
+        }
 
         double Journal(int together) => RawSqlite.Write(
             Path.Combine(network.Folder, $"{Guid.NewGuid()}.db"), together, 100 * together, 1, new byte[BodyBytes]);

@@ -36,15 +36,20 @@ sealed class S3Suite : IBenchSuite
         using var server = new BareServer(content.Bytes);
         using var bare = network.Connect(server.Address);
         s3.CreateBucket(load.Name);
+        OperationCosts puts = new(network), gets = new(network);
         var rates = Interleaved.Rates(load.Rounds,
-            () => Rate(load.Each, () => s3.Put(Next(ref written), content)),
+            () => puts.Round(() => Rate(load.Each, () => s3.Put(Next(ref written), content)), load.Each),
             () => WriteSynced(network.Folder, load.Each, content.Bytes));
         BenchResult put = Row("put", rates[0]), fsync = Row("fsync", rates[1]);
         rates = Interleaved.Rates(load.Rounds,
-            () => Rate(load.Each, () => s3.Get(Next(ref read), content)),
+            () => gets.Round(() => Rate(load.Each, () => s3.Get(Next(ref read), content)), load.Each),
             () => Rate(load.Each, () => bare.Get("/", content)));
         BenchResult get = Row("get", rates[0]), kestrel = Row("kestrel", rates[1]);
-        return [put.AtLeast(load.PutBar).To(fsync), fsync, get.AtLeast(load.GetBar).To(kestrel), kestrel];
+        return
+        [
+            put.AtLeast(load.PutBar).To(fsync), fsync, get.AtLeast(load.GetBar).To(kestrel), kestrel,
+            .. puts.Rows(put.Name), .. gets.Rows(get.Name),
+        ];
 
         string Next(ref int last) => $"/{load.Name}/{Interlocked.Increment(ref last)}";
 

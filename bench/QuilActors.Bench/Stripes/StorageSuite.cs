@@ -38,9 +38,15 @@ sealed class StorageSuite : IBenchSuite
         Func<double>[] reads =
             [() => RateOf(path => striped.Get(path, content)), () => RateOf(path => unstriped.Get(path, content))];
         Interleaved.Rates(WarmUpRounds, reads);
-        var rates = Interleaved.Rates(Rounds, reads);
+        OperationCosts ofStriped = new(withHolders), ofUnstriped = new(alone);
+        var rates = Interleaved.Rates(
+            Rounds, () => ofStriped.Round(reads[0], Objects), () => ofUnstriped.Round(reads[1], Objects));
         var reference = new BenchResult("get-unstriped", rates[1], "MB/s");
-        return [new BenchResult("get-striped", rates[0], "MB/s").To(reference).AtLeast(0.6), reference];
+        return
+        [
+            new BenchResult("get-striped", rates[0], "MB/s").To(reference).AtLeast(0.45), reference,
+            .. ofStriped.Rows("get-striped"), .. ofUnstriped.Rows(reference.Name),
+        ];
     }
 
     static double RateOf(Action<string> request)

@@ -13,7 +13,7 @@ sealed class InspectedActors
 
     readonly ConcurrentDictionary<string, InspectedQueue> _byPath = new(StringComparer.Ordinal);
     readonly ActorSystem _system;
-    long _count;
+    long _count, _messages, _peerRequests;
 
     InspectedActors(ActorSystem system)
     {
@@ -37,11 +37,21 @@ sealed class InspectedActors
 
     public ActorMeters? Meters { get; set; }
 
+    /// <summary>Messages that all actors have handled, including those that have stopped.</summary>
+    public long Messages => Interlocked.Read(ref _messages);
+
+    /// <summary>Requests that they have sent to other nodes.</summary>
+    public long PeerRequests => Interlocked.Read(ref _peerRequests);
+
     /// <summary>Oldest first.</summary>
     public IReadOnlyList<InspectedQueue> Queues => [.. _byPath.Values.OrderBy(static queue => queue.Number)];
 
     public static InspectedActors Of(ActorSystem system)
         => All.GetValue(system, static system => new InspectedActors(system));
+
+    public void CountMessage() => Interlocked.Increment(ref _messages);
+
+    public void CountPeerRequest() => Interlocked.Increment(ref _peerRequests);
 
     public long Add(InspectedQueue queue)
     {

@@ -113,6 +113,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
                 envelope = new Envelope(result.Message, envelope.Sender);
             }
             Processed++;
+            _all.CountMessage();
             _all.Observer?.OnMessage(Owner!, Number, Unwrap(envelope.Message), envelope.Sender);
             _all.Traces.See(Owner!, envelope.Message, envelope.Sender);
             if (_all.MeasuresTimes && --_untilSample == 0)

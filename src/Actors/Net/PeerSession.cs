@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
@@ -256,6 +257,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             }) == true;
             if (opened)
             {
+                InspectedActors.Of(Context.System).CountPeerRequest();
                 _requests.Add(number, pending);
                 _requestBytes += pending.Bytes;
                 Timers.StartSingleTimer(number, new RequestLate(number), request.Deadline);

@@ -164,9 +164,9 @@ sealed class BlobFiles : IDisposable
         {
             using var file = File.OpenHandle(temporary, FileMode.CreateNew, FileAccess.Write, Shared);
             RandomAccess.Write(file, data.Span, 0);
-            RandomAccess.FlushToDisk(file);
+            DiskSyncs.Sync(file);
             Name(temporary, place);
-            RandomAccess.FlushToDisk(file);
+            DiskSyncs.Sync(file);
             if (!isReadSoon)
                 _forget(file);
         }

@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;
 
@@ -115,7 +116,7 @@ sealed class BlobPack : IDisposable
         try
         {
             RandomAccess.Write(_file, records, End);
-            RandomAccess.FlushToDisk(_file);
+            DiskSyncs.Sync(_file);
         }
         catch
         {

@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.Data.Sqlite;
+using QuilActors.Storage.Ports;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Journal;
@@ -37,9 +38,18 @@ sealed class WriteLockConnection(string address, SemaphoreSlim turn, int pagesMa
         // On macOS a plain fsync leaves commits and checkpoints in the drive's cache. The setting is per connection,
         // and setting it expires prepared statements, so pooled connections get it once.
         if (Configured.TryAdd(Handle!, Configured))
+        {
             SqliteSchema.Execute(this, "PRAGMA fullfsync=ON");
+            raw.sqlite3_commit_hook(Handle, CountCommit, null);
+        }
         if (pagesMax > 0)
             SqliteSchema.Execute(this, FormattableString.Invariant($"PRAGMA max_page_count={pagesMax}"));
+    }
+
+    static int CountCommit(object state)
+    {
+        DiskSyncs.Count();
+        return raw.SQLITE_OK;
     }
 
     // SQLite calls are synchronous, so yield first; otherwise a write blocks the stream that batches the next ones.

@@ -64,7 +64,7 @@ sealed class LsmDirectory : IShelfFiles
             return File.OpenHandle(NextPath, FileMode.CreateNew, FileAccess.Write);
         });
         RandomAccess.Write(next, bytes, 0);
-        RandomAccess.FlushToDisk(next);
+        DiskSyncs.Sync(next);
         lock (_gate)
             _proposed = files;
     }

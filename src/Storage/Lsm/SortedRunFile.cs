@@ -1,5 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Lsm;
 
@@ -67,7 +68,7 @@ sealed class SortedRunFile : IAtomFile
         }
     }
 
-    public void Sync() => RandomAccess.FlushToDisk(_handle);
+    public void Sync() => DiskSyncs.Sync(_handle);
 }
 
 /// <summary>The buffered writer of an LSM file.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Pieces;
 
@@ -36,7 +37,7 @@ sealed class RecordLogFile(string path, Action<string> syncName)
         using var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write);
         RandomAccess.SetLength(file, _end);
         RandomAccess.Write(file, Frame(record), _end);
-        RandomAccess.FlushToDisk(file);
+        DiskSyncs.Sync(file);
         if (_end == 0)
             syncName(path);
         _end += HeaderBytes + record.Length;

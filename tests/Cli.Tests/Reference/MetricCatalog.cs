@@ -20,6 +20,14 @@ static class MetricCatalog
             new("quil_memory_bytes"),
             new("quil_metrics_overflow_total"),
         ]),
+        new("Work", "These counters exist from the start. `./quil bench` reports them per operation.",
+        [
+            new("quil_cpu_seconds_total"),
+            new("quil_allocated_bytes_total"),
+            new("quil_actor_messages_total"),
+            new("quil_peer_requests_total"),
+            new("quil_disk_syncs_total", Remark: "SQLite's checkpoints are not counted."),
+        ]),
         new("Storage and replication", "These series exist from the start.",
         [
             new("quil_objects"),
