@@ -70,15 +70,24 @@ public sealed class ChainState
     /// <summary>Deals, escrows and offers; empty below <see cref="ChainLevel.Market"/>.</summary>
     internal MarketState Market { get; private set; } = MarketState.None;
 
+    /// <summary>Validators and their seats; empty until a member votes to open consensus.</summary>
+    internal ValidatorState Validators { get; private set; } = ValidatorState.None;
+
+    /// <summary>The voters for votes that have this state's frame as their source.</summary>
+    internal ImmutableArray<Voter> Voters => Validators.IsOpen ? Validators.Committee.Voters : Voter.Of(Ring);
+
     /// <summary>H_qa/state(ledgerRoot || <see cref="RestRoot"/>).</summary>
     public Bytes32 StateRoot => (_stateRoot ??= new(RootOf(Coins.Root, RestRoot))).Value;
 
     /// <summary>The root of everything but the coins.</summary>
     internal Bytes32 RestRoot => Level < ChainLevel.Market ? LevelRoot : RootOf(LevelRoot, Market.Summary.Root);
 
-    /// <summary>The root of everything but the coins and the market. The level is hashed in only above the initial one,
-    /// so older chains keep their roots.</summary>
-    internal Bytes32 LevelRoot
+    /// <summary>The root of everything but the coins and the market.</summary>
+    internal Bytes32 LevelRoot => Validators.IsEmpty ? BaseRoot : RootOf(BaseRoot, Validators.Summary.Root);
+
+    /// <summary>The same without the validators. The level is hashed in only above the initial one, so older chains
+    /// keep their roots.</summary>
+    internal Bytes32 BaseRoot
         => Level == ChainLevel.Initial ? SuccessionsRoot : RootOf(SuccessionsRoot, ChainLevel.Encode(Level));
 
     /// <summary>Likewise, successions are hashed in only if there are any.</summary>
@@ -110,6 +119,7 @@ public sealed class ChainState
             Final = Final,
             Level = Level,
             Market = Market,
+            Validators = Validators,
             PendingChanges = PendingChanges,
             Successions = Successions,
             Resharding = Resharding,
@@ -142,6 +152,15 @@ public sealed class ChainState
         return next;
     }
 
+    internal ChainState With(ValidatorState validators)
+    {
+        if (ReferenceEquals(validators, Validators))
+            return this;
+        var next = Copy();
+        (next.Validators, next._stateRoot) = (validators, null);
+        return next;
+    }
+
     internal ChainState WithLevel(int level)
     {
         var next = Copy();
@@ -153,7 +172,7 @@ public sealed class ChainState
     internal ChainState WithCheckpoints(Checkpoint at)
     {
         // The voters rarely change, so share the previous checkpoint's array.
-        var voters = Voter.Of(Ring);
+        var voters = Voters;
         if (!Checkpoints.IsEmpty && Checkpoints.Last().Voters is var last && last.SequenceEqual(voters))
             voters = last;
         return WithCheckpoints([.. Checkpoints.Append(new RecordedCheckpoint(at, Scores.ToImmutableSortedDictionary(

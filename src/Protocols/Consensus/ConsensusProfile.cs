@@ -87,6 +87,8 @@ public sealed record ConsensusProfile
 
     internal MarketTerms Market { get; init; } = MarketTerms.Devnet;
 
+    internal ValidatorTerms Validators { get; init; } = ValidatorTerms.Devnet;
+
     /// <summary>3 to 7 nodes on one machine, slots of one second.</summary>
     public static ConsensusProfile Devnet { get; } = new()
     {
@@ -133,6 +135,7 @@ public sealed record ConsensusProfile
         ConfirmFramesMax = 720,
         TimelockFrames = 60_480,
         Market = MarketTerms.Mainnet,
+        Validators = ValidatorTerms.Mainnet,
         ChargesFees = true,
         Secure = true,
     };

@@ -82,6 +82,21 @@ public enum RequestResult
     /// <summary>The deal has no open challenge with this seed.</summary>
     NotChallenged,
     BadProof,
+
+    /// <summary>The members have not voted to open consensus.</summary>
+    ConsensusClosed,
+
+    /// <summary>The holder's bond is below the least bond of a validator.</summary>
+    BondBelowMinimum,
+
+    /// <summary>The signing key was registered before, or is a member's key or the bond key.</summary>
+    KeyUsed,
+
+    /// <summary>The signer is not a validator, or not the newest signing key of a candidate.</summary>
+    UnknownValidator,
+
+    /// <summary>The validator has equivocated.</summary>
+    Slashed,
 }
 
 /// <summary>A request's hash with its result.</summary>
@@ -93,7 +108,11 @@ public sealed record ExecutedRequest(Bytes32 Hash, ulong Frame, RequestResult Re
 /// <param name="Salt">For the <see cref="FrameBeacon"/> that orders its requests.</param>
 sealed record PendingFrame(
     ulong Number, ulong MasterNumber, IReadOnlyList<Request> Requests, IReadOnlyList<AcceptedProof> Accepted,
-    IReadOnlyList<MissedProof> Missed, FrameReward Reward, Bytes32 Salt);
+    IReadOnlyList<MissedProof> Missed, FrameReward Reward, Bytes32 Salt)
+{
+    /// <summary>Its prover. This is needed and stored only if the reward pays validators.</summary>
+    public Bytes32 Leader { get; init; }
+}
 
 /// <summary>A node of the frame tree: a valid frame with its derived state. It is immutable, so actors share it by
 /// reference. Its encoding holds only what descendants need: a decoded node has no <see cref="Committed"/>,

@@ -31,7 +31,7 @@ static class FrameNodeCodec
     /// <summary>Flags of an encoded node. Older formats lack the sections for coins or votes, and their
     /// flags.</summary>
     const int IsChallenge = 1, HasCoins = 2, HasVotes = 4, HasSuccessions = 8, HasResharding = 16, HasLevel = 32,
-        HasMarket = 64;
+        HasMarket = 64, HasValidators = 128;
 
     public static void Write(CanonicalWriter writer, FrameNode node)
     {
@@ -40,7 +40,8 @@ static class FrameNodeCodec
         writer.U128(node.CumulativeWork);
         writer.U8((byte)(HasCoins | HasVotes | (node.IsChallenge ? IsChallenge : 0)
             | (node.State.Successions.IsEmpty ? 0 : HasSuccessions) | (node.State.Market.IsEmpty ? 0 : HasMarket)
-            | (node.State.Resharding is null ? 0 : HasResharding) | (hasLevel ? HasLevel : 0)));
+            | (node.State.Resharding is null ? 0 : HasResharding) | (hasLevel ? HasLevel : 0)
+            | (node.State.Validators.IsEmpty ? 0 : HasValidators)));
         writer.Bytes(node.MasterOutputY.Span);
         WriteState(writer, node.State);
         WriteCoins(writer, node.State);
@@ -52,6 +53,8 @@ static class FrameNodeCodec
             WriteLevel(writer, node.State);
         if (!node.State.Market.IsEmpty)
             node.State.Market.Write(writer);
+        if (!node.State.Validators.IsEmpty)
+            node.State.Validators.Write(writer);
         WriteMesh(writer, node.Mesh);
         writer.Count(node.Pending.Count());
         foreach (var frame in node.Pending)
@@ -79,6 +82,8 @@ static class FrameNodeCodec
             state = ReadLevel(ref reader, state);
         if ((flags & HasMarket) != 0)
             state = state.With(MarketState.Read(ref reader));
+        if ((flags & HasValidators) != 0)
+            state = state.With(ValidatorState.Read(ref reader));
         var mesh = ReadMesh(ref reader);
         var isSalted = FrameBeacon.IsSalted(state);
         var pending = reader.List(PendingMax, PendingBytesMin, (ref r) => ReadPending(ref r, isSalted));
@@ -177,9 +182,9 @@ static class FrameNodeCodec
         foreach (var past in state.Checkpoints)
         {
             // An empty list means the same voters as at the previous checkpoint, which is the usual case.
-            writer.Count(past.Voters == last?.Voters ? 0 : past.Voters.Length);
-            foreach (var voter in past.Voters == last?.Voters ? [] : past.Voters)
-                writer.B32(voter.PublicKey);
+            // A key appears once for each of its seats.
+            Canonical.WriteHashes(writer, past.Voters == last?.Voters ? []
+                : [.. past.Voters.SelectMany(static voter => Enumerable.Repeat(voter.PublicKey, voter.Weight))]);
             writer.Count(past.Voted.Count);
             foreach (var place in past.Voted)
                 writer.U8((byte)place);
@@ -214,7 +219,7 @@ static class FrameNodeCodec
         {
             var keys = reader.List(FrameLimits.VotersMax, Bytes32.Length, static (ref r) => r.B32());
             if (keys.Length > 0)
-                voters = [.. keys.Select(static key => new Voter(ChainHashes.AddressOf(key), key))];
+                voters = Committee.VotersOf(keys);
             var voted = reader.List(FrameLimits.VotersMax, 1, static (ref r) => (int)r.U8());
             checkpoints.Add(past with { Voters = voters, Voted = [.. voted] });
         }
@@ -306,6 +311,8 @@ static class FrameNodeCodec
         frame.Reward.Write(writer);
         if (isSalted)
             writer.B32(frame.Salt);
+        if (ValidatorPool.In(frame.Reward) is not null)
+            writer.B32(frame.Leader);
     }
 
     static PendingFrame ReadPending(ref CanonicalReader reader, bool isSalted)
@@ -316,8 +323,11 @@ static class FrameNodeCodec
             => new AcceptedProof(r.B32(), r.B32(), r.U64(), (int)r.U32(), (int)r.U32()));
         var missed = reader.List(
             MembersMax, MissedBytes, static (ref r) => new MissedProof(r.B32(), r.B32(), (WorkMiss)r.U8()));
-        return new PendingFrame(number, masterNumber, requests, accepted, missed, FrameReward.Read(ref reader),
-            isSalted ? reader.B32() : Bytes32.Zero);
+        var (reward, salt) = (FrameReward.Read(ref reader), isSalted ? reader.B32() : Bytes32.Zero);
+        return new PendingFrame(number, masterNumber, requests, accepted, missed, reward, salt)
+        {
+            Leader = ValidatorPool.In(reward) is null ? Bytes32.Zero : reader.B32(),
+        };
     }
 
     static ListRootAccumulator ReadHeaders(ref CanonicalReader reader)

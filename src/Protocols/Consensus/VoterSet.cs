@@ -76,6 +76,9 @@ public sealed class VoterSet
 /// <summary>A member whose votes count.</summary>
 readonly record struct Voter(Bytes32 Address, Bytes32 PublicKey)
 {
+    /// <summary>Its seats; one until consensus opens.</summary>
+    public int Weight { get; init; } = 1;
+
     /// <summary>The highest-ranked active members, sorted by address.</summary>
     public static ImmutableArray<Voter> Of(ProverRing ring) => [.. ring.Active(Bytes32.Zero).Take(FrameLimits.VotersMax)
         .Select(member => new Voter(member.Address, member.Member.PublicKey)).OrderBy(voter => voter.Address)];

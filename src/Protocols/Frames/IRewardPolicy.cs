@@ -37,9 +37,16 @@ public sealed record FrameWork(
     /// <summary>The paid bytes of all deals.</summary>
     internal ulong DealBytes { get; init; }
 
+    /// <summary>Null until consensus opens. From then on, the members' storage and gossip earn nothing.</summary>
+    internal SeatWork? Seats { get; init; }
+
     /// <summary>The storage that the frame pays for, at any chain level.</summary>
     internal IEnumerable<StorageCredit> PaidStorage => Credits ?? Proofs.Select(StorageCredit.Of);
 }
+
+/// <summary>The committee that a frame pays.</summary>
+/// <param name="ValidatorSeats">Those of its seats that founders do not hold.</param>
+sealed record SeatWork(int Seats, int ValidatorSeats, bool IsLedByFounder);
 
 /// <summary>Score and units of one prover in one frame.</summary>
 /// <param name="Prover">Consensus address.</param>

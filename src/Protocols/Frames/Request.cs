@@ -25,6 +25,10 @@ public enum RequestKind : byte
     Offer = 16,
     CommitManifest = 17,
     OpenMarket = 18,
+    OpenConsensus = 19,
+    RegisterValidator = 20,
+    LeaveValidators = 21,
+    ConfirmSeats = 22,
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>

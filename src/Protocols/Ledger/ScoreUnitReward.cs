@@ -18,7 +18,8 @@ public sealed class ScoreUnitReward(int slotMilliseconds, ulong emissionDifficul
         var world = Math.Max(WorldStateBytesMin, work.WorldStateBytes);
         var basis = Emission.Basis(emissionDifficulty, world);
         var emission = Emission.OfFrame(basis, work.Rings, slotMilliseconds);
-        var scored = DealPool.AddTo(WorkScore.Of(work), work.DealBytes);
+        var consensus = work.Seats is { } seats ? ValidatorPool.Scores(work.Leader, seats) : WorkScore.Of(work);
+        var scored = DealPool.AddTo(consensus, work.DealBytes);
         var total = UInt128.Zero;
         foreach (var prover in scored)
             total = checked(total + prover.Score);

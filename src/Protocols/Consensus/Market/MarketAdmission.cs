@@ -42,7 +42,7 @@ sealed class MarketAdmission
         RequestResult.WrongPrice => "the price is below the offer's, differs from the deal's, or needs an open market",
         RequestResult.EscrowTooLow => "the escrow balance does not cover this, the fee and the reserved rent",
         RequestResult.BondTooLow => "the bond does not cover this size; raise the bond",
-        RequestResult.BondLocked => "the bond is locked until a term after the holder's notice and its last deal",
+        RequestResult.BondLocked => "the bond is locked until a term after the holder's notice, last deal and seat",
         RequestResult.UnknownDeal => "there is no such deal",
         RequestResult.DealEnded => "the deal has ended; a new one can be opened after its last challenge",
         RequestResult.LimitReached => "there are too many deals, or the deal has changed too often in this period",
@@ -51,6 +51,11 @@ sealed class MarketAdmission
         RequestResult.FeeTooLow => "the amount does not exceed the fee",
         RequestResult.UnknownCoin or RequestResult.CoinLocked => "there is no such coin, or it was spent",
         RequestResult.NotOwner => "the coin does not belong to the signer",
+        RequestResult.ConsensusClosed => "the market's members have not voted to open consensus",
+        RequestResult.BondBelowMinimum => "the bond is below this market's minimum for validators; raise the bond",
+        RequestResult.KeyUsed => "the signing key has been used before; register a new one",
+        RequestResult.UnknownValidator => "the signer is not a validator, has left, or has replaced this key",
+        RequestResult.Slashed => "this holder's validator has equivocated, and cannot register again",
         _ => $"the request is not valid ({result})",
     };
 

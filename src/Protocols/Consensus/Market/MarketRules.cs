@@ -15,14 +15,25 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
     /// <summary>The market after the requests executed so far.</summary>
     public MarketState Market { get; private set; } = before.Market;
 
+    /// <summary>The validators after those requests.</summary>
+    public ValidatorState Validators { get; private set; } = before.Validators;
+
+    /// <summary>The frame whose state is being computed, if it is later than the one with the requests.</summary>
+    public ulong? ExecutedIn { get; init; }
+
     /// <summary>Rules for a trial run of requests in a child of <paramref name="head"/>.</summary>
     public static MarketRules Trial(FrameNode head, ConsensusProfile profile)
         => new(head.State, head.Number + 1, profile, new CoinRules(head.State, head.Number + 1));
 
     /// <summary>The checks that a request must pass to be in a frame, apart from its own signature.</summary>
     public static bool IsWellFormed(Request request, int level, SignatureScheme signatures)
-        => level >= ChainLevel.Market && IMarketRequest.Of(request) is { } body && (body is not CommitManifest commit
-            || commit.Manifest.IsSignedBy(commit.Manifest.Account, commit.AccountSignature, signatures));
+        => IMarketRequest.Of(request) is { } body && level >= LevelOf(body) && body switch
+        {
+            CommitManifest commit
+                => commit.Manifest.IsSignedBy(commit.Manifest.Account, commit.AccountSignature, signatures),
+            RegisterValidator register => register.ProvesPossession(request.Filter, request.PublicKey, signatures),
+            _ => true,
+        };
 
     /// <summary>Credits the pool with its share of the frame's reward. This precedes the frame's requests.</summary>
     public void Credit(FrameReward reward)
@@ -36,7 +47,8 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
     {
         var signer = request.PublicKey;
         var deals = new DealRules(before, Market, frame, profile.Market, signer);
-        MarketOutcome outcome = IMarketRequest.Of(request) switch
+        var body = IMarketRequest.Of(request);
+        MarketOutcome outcome = body switch
         {
             SetDeal set => deals.Set(set, Market.IsOpen ? FeeOf(request) : UInt128.Zero),
             CommitManifest commit => deals.Commit(commit.Manifest),
@@ -46,11 +58,19 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
             WithdrawEscrow withdraw => Withdraw(withdraw, request),
             StorageOffer offer when offer.Holder == signer => Offer(offer, FeeOf(request)),
             MarketVote vote => CountVote(vote.BondPerTiB, ChainHashes.AddressOf(signer)),
+            IValidatorRequest asked => Registry(signer).Execute(asked, FeeOf(request)),
             _ => RequestResult.BadBody,
         };
-        Market = outcome.Market ?? Market;
+        (Market, Validators) = (outcome.Market ?? Market, outcome.Validators ?? Validators);
+        if (outcome.Result == RequestResult.Applied && Validators.IsScheduled)
+            Validators = Registry(signer).After(body!);
         return outcome.Result;
     }
+
+    static int LevelOf(IMarketRequest body) => body is IValidatorRequest ? ChainLevel.Safety : ChainLevel.Market;
+
+    RegistryRules Registry(Bytes32 signer)
+        => new(before, Market, Validators, ExecutedIn ?? frame, profile, ChainHashes.AddressOf(signer));
 
     UInt128 FeeOf(Request request) => profile.FeesAt(before).Of(request);
 
@@ -104,7 +124,8 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
             return RequestResult.NoChange;
         // Accounts draw offers by bond, so the same coins must not back one offer after another.
         if (offer.Bond < escrow.Bond
-            && (old is { IsLeaving: false } || escrow.BondedBytes > 0 || frame < escrow.BondUnlocksAt))
+            && (old is { IsLeaving: false } || escrow.BondedBytes > 0 || frame < escrow.BondUnlocksAt
+                || Validators.Registry.Find(escrow.Owner)?.IsLocked(before.Final) == true))
             return RequestResult.BondLocked;
         return (offer.IsLeaving && offer.Bond == 0)
             || offer.Bond >= profile.Market.OfferBond(offer.SizeBytes, Market.Totals.BondPerTiB)
@@ -129,10 +150,12 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
     }
 }
 
-/// <summary>The market after a request, or the reason why the request failed.</summary>
-readonly record struct MarketOutcome(RequestResult Result, MarketState? Market)
+/// <summary>What a request has changed, or the reason why the request failed.</summary>
+readonly record struct MarketOutcome(RequestResult Result, MarketState? Market, ValidatorState? Validators = null)
 {
     public static implicit operator MarketOutcome(RequestResult failure) => new(failure, null);
 
     public static implicit operator MarketOutcome(MarketState market) => new(RequestResult.Applied, market);
+
+    public static implicit operator MarketOutcome(ValidatorState state) => new(RequestResult.Applied, null, state);
 }

@@ -12,10 +12,13 @@ sealed class StateAssembler
     readonly Dictionary<Bytes32, ChainDeal> _deals = [];
     readonly Dictionary<Bytes32, Escrow> _escrows = [];
     readonly Dictionary<Bytes32, StorageOffer> _offers = [];
+    readonly Dictionary<Bytes32, Validator> _validators = [];
+    readonly Dictionary<Bytes32, SigningKey> _keys = [];
     MarketTotals? _totals;
 
     /// <summary>What is stored of a node besides its pages.</summary>
-    public static FrameNode WithoutRecords(FrameNode node) => WithRecords(node, CoinRules.None, MarketState.None);
+    public static FrameNode WithoutRecords(FrameNode node)
+        => WithRecords(node, CoinRules.None, MarketState.None, node.State.Validators.WithRecords([], []));
 
     public void Add(StatePage page)
     {
@@ -24,6 +27,8 @@ sealed class StateAssembler
         Apply<ChainDeal>(_deals, page.Deals);
         Apply<Escrow>(_escrows, page.Escrows);
         Apply<StorageOffer>(_offers, page.Offers);
+        Apply<Validator>(_validators, page.Validators);
+        Apply<SigningKey>(_keys, page.SigningKeys);
     }
 
     /// <summary>Moves the collected records into the node. Without pages, the node is complete already.</summary>
@@ -33,14 +38,15 @@ sealed class StateAssembler
             return node;
         _totals = null;
         var market = MarketState.Of(totals, Take(_deals), Take(_escrows), Take(_offers));
-        return WithRecords(node, CoinRules.None.WithAll(Take(_coins), static coin => coin.Id), market);
+        var validators = node.State.Validators.WithRecords(Take(_validators), Take(_keys));
+        return WithRecords(node, CoinRules.None.WithAll(Take(_coins), static coin => coin.Id), market, validators);
     }
 
     public ChainStart Complete(ChainStart start) => start with { Root = Complete(start.Root) };
 
-    static FrameNode WithRecords(FrameNode node, MerkleMap<Coin> coins, MarketState market)
+    static FrameNode WithRecords(FrameNode node, MerkleMap<Coin> coins, MarketState market, ValidatorState validators)
     {
-        var state = node.State.With(market);
+        var state = node.State.With(market).With(validators);
         return node.With(state.With(state.ExecutedUpTo, state.Shards, state.Ring, state.Scores, state.Seen, coins));
     }
 

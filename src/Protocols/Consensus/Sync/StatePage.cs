@@ -12,6 +12,9 @@ sealed record StatePage(MarketTotals Totals) : ICanonical<StatePage>
     /// <summary>About 400 kB of deals.</summary>
     public const int RecordsMax = 1_024;
 
+    /// <summary>Marks the second version, with validators, where the first has its number of coins.</summary>
+    const uint SecondVersion = uint.MaxValue;
+
     public IReadOnlyList<(Bytes32 Key, Coin? Value)> Coins { get; init; } = [];
 
     public IReadOnlyList<(Bytes32 Key, ChainDeal? Value)> Deals { get; init; } = [];
@@ -20,10 +23,16 @@ sealed record StatePage(MarketTotals Totals) : ICanonical<StatePage>
 
     public IReadOnlyList<(Bytes32 Key, StorageOffer? Value)> Offers { get; init; } = [];
 
-    public int Records => Coins.Count + Deals.Count + Escrows.Count + Offers.Count;
+    public IReadOnlyList<(Bytes32 Key, Validator? Value)> Validators { get; init; } = [];
+
+    public IReadOnlyList<(Bytes32 Key, SigningKey? Value)> SigningKeys { get; init; } = [];
+
+    public int Records
+        => Coins.Count + Deals.Count + Escrows.Count + Offers.Count + Validators.Count + SigningKeys.Count;
 
     public static int RecordsOf(ChainState state)
-        => state.Coins.Count + state.Market.Deals.Count + state.Market.Escrows.Count + state.Market.Offers.Count;
+        => state.Coins.Count + state.Market.Deals.Count + state.Market.Escrows.Count + state.Market.Offers.Count
+            + state.Validators.Registry.Count + state.Validators.Keys.Count;
 
     /// <summary>A state that fits into one page is stored in one piece, as every state is at lower levels.</summary>
     public static bool IsNeededFor(ChainState state, int pageRecords)
@@ -39,28 +48,49 @@ sealed record StatePage(MarketTotals Totals) : ICanonical<StatePage>
         var deals = after.Deals.ChangesSince(before.Deals).Chunk(pageRecords);
         var escrows = after.Escrows.ChangesSince(before.Escrows).Chunk(pageRecords);
         var offers = after.Offers.ChangesSince(before.Offers).Chunk(pageRecords);
+        var known = older?.Validators ?? ValidatorState.None;
+        var validators = state.Validators.Registry.ChangesSince(known.Registry).Chunk(pageRecords);
+        var keys = state.Validators.Keys.ChangesSince(known.Keys).Chunk(pageRecords);
         return coins.Select(some => empty with { Coins = some })
             .Concat(deals.Select(some => empty with { Deals = some }))
             .Concat(escrows.Select(some => empty with { Escrows = some }))
-            .Concat(offers.Select(some => empty with { Offers = some })).DefaultIfEmpty(empty);
+            .Concat(offers.Select(some => empty with { Offers = some }))
+            .Concat(validators.Select(some => empty with { Validators = some }))
+            .Concat(keys.Select(some => empty with { SigningKeys = some })).DefaultIfEmpty(empty);
     }
 
     public void Write(CanonicalWriter writer)
     {
         Totals.Write(writer);
+        if (Validators.Count + SigningKeys.Count > 0)
+        {
+            writer.U32(SecondVersion);
+            WriteChanges<Validator>(writer, Validators);
+            WriteChanges<SigningKey>(writer, SigningKeys);
+        }
         WriteChanges<Coin>(writer, Coins);
         WriteChanges<ChainDeal>(writer, Deals);
         WriteChanges<Escrow>(writer, Escrows);
         WriteChanges<StorageOffer>(writer, Offers);
     }
 
-    public static StatePage Read(ref CanonicalReader reader) => new(MarketTotals.Read(ref reader))
+    public static StatePage Read(ref CanonicalReader reader)
     {
-        Coins = ReadChanges<Coin>(ref reader),
-        Deals = ReadChanges<ChainDeal>(ref reader),
-        Escrows = ReadChanges<Escrow>(ref reader),
-        Offers = ReadChanges<StorageOffer>(ref reader),
-    };
+        var totals = MarketTotals.Read(ref reader);
+        var ahead = reader;
+        var isSecond = ahead.U32() == SecondVersion;
+        if (isSecond)
+            reader = ahead;
+        return new StatePage(totals)
+        {
+            Validators = isSecond ? ReadChanges<Validator>(ref reader) : [],
+            SigningKeys = isSecond ? ReadChanges<SigningKey>(ref reader) : [],
+            Coins = ReadChanges<Coin>(ref reader),
+            Deals = ReadChanges<ChainDeal>(ref reader),
+            Escrows = ReadChanges<Escrow>(ref reader),
+            Offers = ReadChanges<StorageOffer>(ref reader),
+        };
+    }
 
     static void WriteChanges<T>(CanonicalWriter writer, IReadOnlyList<(Bytes32 Key, T? Value)> changes)
         where T : class, ICanonical<T>

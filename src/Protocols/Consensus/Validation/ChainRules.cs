@@ -273,6 +273,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             Mesh = mesh.Medians,
             Shards = parent.State.Shards.Count,
             DealBytes = parent.State.Market.Totals.PaidBytes,
+            Seats = parent.State.Validators.Committee.WorkOf(header.Prover),
             Credits = ProofTurns.AreInForce(parent.State) ? ProofTurns.Credits(parent, accepted, missed) : null,
         };
         var reward = rewards.Reward(paid);
@@ -290,7 +291,10 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             Committed = execution.Committed,
             Executed = execution.Executed,
             Pending = execution.Pending.Enqueue(new PendingFrame(header.Number, header.MasterNumber,
-                frame.Body.Requests, accepted, missed, reward, FrameBeacon.SaltOf(state, selector))),
+                frame.Body.Requests, accepted, missed, reward, FrameBeacon.SaltOf(state, selector))
+            {
+                Leader = header.Prover,
+            }),
             Headers = After(parent.Headers, header),
         };
     }

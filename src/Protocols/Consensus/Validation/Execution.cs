@@ -65,6 +65,7 @@ sealed class Execution
             run.State.Market, genesis.Profile.Market, run.State.ExecutedUpTo, run.State.Final, parent.Selector));
         run.State = run.State.Resharding?.Settle(run.State, genesis.App, run._number) ?? run.State;
         run.State = members.ApplyDueChanges(run.State, run._number);
+        run.State = ValidatorRules.Advance(run.State, parent.Frame, parent.Selector, genesis);
         return run;
     }
 
@@ -78,10 +79,11 @@ sealed class Execution
 
     void Execute(PendingFrame frame, ReadOnlyMemory<byte> beacon)
     {
+        State = ValidatorPay.Credit(State, frame.Reward, frame.Leader);
         var shards = State.Shards;
         var seen = State.Seen;
         var coins = new CoinRules(State, frame.Number, _profile.FeesAt(State));
-        var market = new MarketRules(State, frame.Number, _profile, coins);
+        var market = new MarketRules(State, frame.Number, _profile, coins) { ExecutedIn = _number };
         market.Credit(frame.Reward);
         foreach (var (request, hash) in Ordered(frame.Requests, beacon))
         {
@@ -116,7 +118,7 @@ sealed class Execution
         var ring = State.Ring.WithProofResults(
             frame.Number, frame.Accepted, frame.Missed, ProofTurns.AreInForce(State));
         State = State.With(frame.Number, shards, ring, Scored(coins.Scores, frame.Reward), seen, coins.Coins)
-            .With(State.Successions.Aged(frame.Number)).With(market.Market);
+            .With(State.Successions.Aged(frame.Number)).With(market.Market).With(market.Validators);
     }
 
     RequestResult Reshard(Request request)

@@ -13,7 +13,7 @@ interface IMarketRequest : IRequestBody
     /// <summary>With the kind and the signer, identifies the requests of which only one is pooled.</summary>
     Bytes32 Subject { get; }
 
-    static bool IsKind(byte kind) => (RequestKind)kind is >= RequestKind.SetDeal and <= RequestKind.OpenMarket;
+    static bool IsKind(byte kind) => (RequestKind)kind is >= RequestKind.SetDeal and <= RequestKind.ConfirmSeats;
 
     /// <summary>Decodes the body; null for another kind or a malformed request.</summary>
     static IMarketRequest? Of(Request request)
@@ -30,6 +30,10 @@ interface IMarketRequest : IRequestBody
             RequestKind.Offer => request.BodyAs<StorageOffer>(),
             RequestKind.CommitManifest => request.BodyAs<CommitManifest>(),
             RequestKind.OpenMarket => request.BodyAs<MarketVote>(),
+            RequestKind.OpenConsensus => request.BodyAs<ConsensusVote>(),
+            RequestKind.RegisterValidator => request.BodyAs<RegisterValidator>(),
+            RequestKind.LeaveValidators => request.BodyAs<LeaveValidators>(),
+            RequestKind.ConfirmSeats => request.BodyAs<ConfirmSeats>(),
             _ => null,
         };
     }

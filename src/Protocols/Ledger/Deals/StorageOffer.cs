@@ -38,9 +38,7 @@ sealed record StorageOffer(Bytes32 Holder, IReadOnlyList<string> Addresses, ulon
     public void Write(CanonicalWriter writer)
     {
         writer.B32(Holder);
-        writer.Count(Addresses.Count);
-        foreach (var address in Addresses)
-            writer.Text(address);
+        WriteAddresses(writer, Addresses);
         writer.U64(SizeBytes);
         writer.U64(Price);
         writer.U128(Bond);
@@ -49,11 +47,25 @@ sealed record StorageOffer(Bytes32 Holder, IReadOnlyList<string> Addresses, ulon
     public static StorageOffer Read(ref CanonicalReader reader)
     {
         var holder = reader.B32();
-        var addresses = reader.List(AddressesMax, 4, static (ref r) => r.Text(AddressBytesMax));
+        var addresses = ReadAddresses(ref reader);
         var offer = new StorageOffer(holder, addresses, reader.U64(), reader.U64(), reader.U128());
-        if (offer.SizeBytes > SizeBytesMax || (addresses.Length == 0 && !offer.IsLeaving)
-            || addresses.Any(static text => text.Length == 0 || text.AsSpan().ContainsAnyExceptInRange('!', '~')))
+        if (offer.SizeBytes > SizeBytesMax || (addresses.Length == 0 && !offer.IsLeaving))
             reader.Fail();
         return offer;
+    }
+
+    public static void WriteAddresses(CanonicalWriter writer, IReadOnlyList<string> addresses)
+    {
+        writer.Count(addresses.Count);
+        foreach (var address in addresses)
+            writer.Text(address);
+    }
+
+    public static string[] ReadAddresses(ref CanonicalReader reader)
+    {
+        var addresses = reader.List(AddressesMax, 4, static (ref r) => r.Text(AddressBytesMax));
+        if (addresses.Any(static text => text.Length == 0 || text.AsSpan().ContainsAnyExceptInRange('!', '~')))
+            reader.Fail();
+        return addresses;
     }
 }

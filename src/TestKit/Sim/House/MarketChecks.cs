@@ -12,12 +12,14 @@ static class MarketChecks
         Sum(now, static one => one.Funded) - Sum(before, static one => one.Funded),
         Sum(now, static one => one.Withdrawn) - Sum(before, static one => one.Withdrawn));
 
-    /// <summary>Null if the pool, the escrows and the bonds account for every unit.</summary>
+    /// <summary>Null if the pools, the escrows and the bonds account for every unit.</summary>
     public static string? SupplyFault(ChainState state)
     {
         var market = state.Market;
-        var emitted = state.Scores.GetValueOrDefault(DealPool.Address)?.Accrued ?? UInt128.Zero;
-        if (emitted != market.Totals.PoolUnits + market.Totals.BurnedUnits + Sum(market, one => one.EmissionEarned))
+        var emitted = (state.Scores.GetValueOrDefault(DealPool.Address)?.Accrued ?? UInt128.Zero)
+            + (state.Scores.GetValueOrDefault(ValidatorPool.Address)?.Accrued ?? UInt128.Zero);
+        var unpaid = market.Totals.PoolUnits + state.Validators.Pot.Units;
+        if (emitted != unpaid + market.Totals.BurnedUnits + Sum(market, one => one.EmissionEarned))
             return "does not account for the pool's emission";
         if (Sum(market, static one => one.RentPaid) != Sum(market, static one => one.RentEarned))
             return "has other rent paid than received";

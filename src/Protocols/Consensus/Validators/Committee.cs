@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Consensus;
+
+/// <summary>One vote in finality, and one share of the turns to lead.</summary>
+/// <param name="Owner">The address of a validator's bond key, or that of a founder.</param>
+/// <param name="Key">The public key that signs for the seat.</param>
+sealed record Seat(Bytes32 Owner, Bytes32 Key, bool IsFounder) : ICanonical<Seat>
+{
+    public const int BytesExact = (2 * Bytes32.Length) + 1;
+
+    public Bytes32 Key { get; } = Key;
+
+    /// <summary>The address in its votes and frames.</summary>
+    public Bytes32 Address { get; } = ChainHashes.AddressOf(Key);
+
+    public static Seat Of(RingMember founder) => new(founder.Address, founder.Member.PublicKey, IsFounder: true);
+
+    public static Seat Of(Validator validator) => new(validator.Owner, validator.Key, IsFounder: false);
+
+    public void Write(CanonicalWriter writer)
+    {
+        writer.B32(Owner);
+        writer.B32(Key);
+        writer.Flag(IsFounder);
+    }
+
+    public static Seat Read(ref CanonicalReader reader) => new(reader.B32(), reader.B32(), reader.Flag());
+}
+
+/// <summary>The seats at one state. It is immutable, and replaced only when a seat changes.</summary>
+sealed class Committee : ICanonical<Committee>
+{
+    static readonly TaggedHash Tag = new("qa/validator/committee");
+
+    public Committee(ImmutableArray<Seat> seats)
+    {
+        Seats = seats;
+        Voters = VotersOf(seats.Select(static seat => seat.Key));
+        FounderSeats = seats.Count(static seat => seat.IsFounder);
+        Root = Tag.Of(Canonical.ToArray(this));
+    }
+
+    /// <summary>Before consensus opens.</summary>
+    public static Committee None { get; } = new([]);
+
+    public ImmutableArray<Seat> Seats { get; }
+
+    /// <summary>Each signing key with the number of its seats, by ascending address.</summary>
+    public ImmutableArray<Voter> Voters { get; }
+
+    public int FounderSeats { get; }
+
+    public Bytes32 Root { get; }
+
+    /// <summary>The Active members take the seats in turn, so the handover takes from all of them evenly.</summary>
+    public static Committee OfFounders(ProverRing ring, int seats)
+    {
+        var founders = ring.Active(Bytes32.Zero);
+        return new([.. Enumerable.Range(0, seats).Select(index => Seat.Of(founders[index % founders.Count]))]);
+    }
+
+    /// <param name="keys">One for each seat.</param>
+    public static ImmutableArray<Voter> VotersOf(IEnumerable<Bytes32> keys) => [.. keys.CountBy(static key => key)
+        .Select(static pair => new Voter(ChainHashes.AddressOf(pair.Key), pair.Key) { Weight = pair.Value })
+        .OrderBy(static voter => voter.Address)];
+
+    /// <summary>A seat of this signing address; null if it has none.</summary>
+    public Seat? Find(Bytes32 address) => Seats.FirstOrDefault(seat => seat.Address == address);
+
+    public Committee With(int index, Seat seat) => new(Seats.SetItem(index, seat));
+
+    /// <summary>What a frame of this leader pays for; null before consensus opens.</summary>
+    public SeatWork? WorkOf(Bytes32 leader) => Seats.IsEmpty ? null
+        : new SeatWork(Seats.Length, Seats.Length - FounderSeats, Find(leader) is not { IsFounder: false });
+
+    public void Write(CanonicalWriter writer) => Canonical.WriteList(writer, Seats);
+
+    public static Committee Read(ref CanonicalReader reader)
+        => new([.. Canonical.ReadList<Seat>(ref reader, ValidatorTerms.SeatsMax, Seat.BytesExact)]);
+}

@@ -1,0 +1,37 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Consensus;
+
+/// <summary>The validators with power at the start of an epoch, by ascending owner.</summary>
+sealed class PowerTable
+{
+    static readonly TaggedHash Tag = new("qa/validator/draw");
+
+    readonly List<Bytes32> _owners = [];
+    readonly List<UInt128> _cumulative = [];
+
+    public PowerTable(IEnumerable<Validator> validators, ulong epoch, ConsensusProfile profile, ulong bondPerTiB)
+    {
+        var frame = epoch * profile.Validators.EpochFrames;
+        foreach (var validator in validators)
+        {
+            var power = validator.StakeBefore(epoch).PowerAt(frame, profile.Market, bondPerTiB);
+            if (power == 0)
+                continue;
+            Total += power;
+            _owners.Add(validator.Owner);
+            _cumulative.Add(Total);
+        }
+    }
+
+    public UInt128 Total { get; }
+
+    /// <summary>Draws an owner in proportion to its power; the total must be positive. The result depends on no other
+    /// draw, so nobody can shift a winner to another seat by declining or resigning.</summary>
+    public Bytes32 Draw(Bytes32 seed, int seat)
+    {
+        var point = (UInt128)(Tag.Of([.. seed.ToArray(), (byte)seat]).ToBigInteger() % Total);
+        var index = _cumulative.BinarySearch(point);
+        return _owners[index < 0 ? ~index : index + 1];
+    }
+}
