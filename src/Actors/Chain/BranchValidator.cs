@@ -163,7 +163,9 @@ sealed class BranchValidator : ReceiveActor, IInspectable
                 return;
             }
             _frames.Dequeue();
-            if (IsSampled(frame.Header, now))
+            if (SeedStep.In(frame.Body) is { } step)
+                _checks.Add(VdfLink.CheckOf(step, _rules.Profile));
+            if (!SpotChecks.ApplyAfter(_branch.Head.State) || IsSampled(frame.Header, now))
                 _checks.Add(new VerifyVdf(
                     frame.Header.VdfInput().ToArray(), frame.Header.Difficulty, frame.Header.VdfOutput, _vdf));
         }

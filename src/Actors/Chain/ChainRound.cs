@@ -29,16 +29,15 @@ public sealed record ChainRound(
         {
             if (reel.OnBranch(node.Number - 1) is not { } parent)
                 break;
-            var order = parent.State.Ring.LeaderOrder(parent.Selector);
             made.Add(new FrameMade(node.Number, node.Header.Prover,
-                order.TakeWhile(member => member.Address != node.Header.Prover).Count(),
+                LeaderSchedule.PositionOf(parent, node.Header.Prover)!.Value,
                 node.Header.TimestampMs - parent.Header.TimestampMs));
             node = parent;
         }
         var head = reel.Head;
         return new ChainRound(head.Number, profile.CheckpointFrames,
-            [.. head.State.Ring.LeaderOrder(head.Selector).Take(LeadersShown).Select((member, position) => (
-                member.Address, ProverRing.OpeningMilliseconds(position, profile)))],
+            [.. LeaderSchedule.Order(head).Take(LeadersShown).Select((leader, position) => (
+                leader, LeaderSchedule.OpeningMilliseconds(head, position, profile)))],
             made, [.. reel.OtherBranches().OrderByDescending(branch => branch.End.Number).Take(BranchesShown)
                 .Select(branch => new BranchEnd(
                     branch.Fork, branch.End.Number, branch.End.Selector, branch.End.Header.Prover,

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
@@ -138,4 +139,7 @@ static class VdfLink
     public static VdfProfile Profile(ConsensusProfile profile)
         => VdfProfile.TryFind(profile.VdfProfile, out var vdf) && vdf.ProofBytes == profile.VdfOutputBytes ? vdf
             : throw new ChainStoppedException($"the VDF profile '{profile.VdfProfile}' is not known");
+
+    public static VerifyVdf CheckOf(SeedStep step, ConsensusProfile profile)
+        => new(step.Input.ToArray(), profile.Seeds.StepDifficulty, step.Output, Profile(profile));
 }

@@ -69,6 +69,11 @@ sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapsh
             _finality.On(twins.Evidence);
             PersistPending();
         });
+        Command<VotesSeen>(seen =>
+        {
+            _finality.Examine(seen.Votes);
+            PersistPending();
+        });
         Command<Candidate>(OnCandidate);
         Command<GetFinalProof>(_ => Sender.Tell(new FinalProof(_finality.FinalProof)));
         Command<Reminder>(_ => PublishVote());
@@ -163,14 +168,12 @@ sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapsh
         foreach (var held in ready.Nodes.Values.OrderBy(held => held.Number))
             _known.Add(held.Selector);
         OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
-        var checkpoints = new Stack<(Checkpoint, ProverRing)>();
+        var branch = new Stack<FrameNode>();
         for (var node = ready.Head; node is not null; node = ready.Nodes.GetValueOrDefault(node.Header.ParentSelector))
-        {
-            if (IsCheckpoint(node))
-                checkpoints.Push((new Checkpoint(node.Number, node.Selector), node.State.Ring));
-        }
+            branch.Push(node);
         _settings.Topics.Tell(new JoinTopic(_topic, Self));
-        _finality.Follow(0, checkpoints, ready.Head.Number, MayVoteOn(ready.Head));
+        _finality.Follow(0, branch, ready.Head, MayVoteOn(ready.Head));
+        _finality.Examine(branch.SelectMany(static node => node.Frame.Body.Votes));
         // Stored, but perhaps not sent before the end of the last process.
         PublishVote();
         PersistPending();
@@ -181,10 +184,7 @@ sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapsh
         _head = change.To;
         foreach (var applied in change.Applied)
             _known.Add(applied.Selector);
-        var above = change.Undone.Count == 0 ? change.From.Number : change.Undone[^1].Number - 1;
-        var joined = change.Applied.Where(IsCheckpoint)
-            .Select(node => (new Checkpoint(node.Number, node.Selector), node.State.Ring));
-        _finality.Follow(above, joined, change.To.Number, MayVoteOn(change.To));
+        _finality.Follow(change.Fork, change.Applied, change.To, MayVoteOn(change.To));
         _finality.OnIncluded(change.Applied.Where(IsRecent).SelectMany(node => node.Frame.Body.Votes));
         PersistPending();
     }
@@ -254,8 +254,6 @@ sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapsh
     }
 
     TimeSpan Slot => TimeSpan.FromMilliseconds(_settings.Genesis.Profile.SlotMilliseconds);
-
-    bool IsCheckpoint(FrameNode node) => node.Number % (ulong)_settings.Genesis.Profile.CheckpointFrames == 0;
 
     bool IsRecent(FrameNode node) => Clock.Now(Context.System) - node.Header.Timestamp <= RecentSlots * Slot;
 

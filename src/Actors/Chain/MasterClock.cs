@@ -26,6 +26,9 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     /// <summary>The size of the buffer for out-of-order pulses: the gossip lookahead plus one sync reply.</summary>
     const int ParkedMax = (int)ConsensusLimits.MasterAheadMax + FrameLimits.SyncFramesMax;
 
+    /// <summary>On an open chain, a peer's gossip may cost this many verifications at once, and per interval.</summary>
+    const int ChecksPerPeer = 8;
+
     readonly ChainSettings _settings;
     readonly ConsensusProfile _profile;
     readonly VdfProfile _vdf;
@@ -33,8 +36,11 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     readonly VerificationPipeline _early;
     readonly PulseBuffer _parked = new(ParkedMax);
     readonly List<VerifyVdf> _open = [];
+    readonly DerivationBudget _budget;
     MasterLine _line;
-    ProverRing _ring;
+
+    /// <summary>Names the provers.</summary>
+    ChainState _state;
     PulseInValidation? _validating;
     PulseStretch? _stretch;
     (IActorRef From, ulong UpTo) _import = (ActorRefs.Nobody, 0);
@@ -46,7 +52,8 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         _settings = settings;
         _profile = settings.Genesis.Profile;
         _vdf = VdfLink.Profile(_profile);
-        _ring = settings.Genesis.Ring();
+        _state = settings.Genesis.FirstState();
+        _budget = new(ChecksPerPeer, TimeSpan.FromMilliseconds(_profile.PulseMilliseconds) / ChecksPerPeer);
         _early = new VerificationPipeline(settings.Verifiers);
         _line = MasterLine.Empty(_profile.MasterDifficulty);
         _prover = Context.ActorOf(settings.Prover, "vdf");
@@ -77,7 +84,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         Command<HistoryRetained>(kept => _keptFrom = kept.Pulse);
         Command<BeginMasters>(Begin);
         Command<MastersReply>(older => PrependOlder(older.Masters));
-        Command<ProvePulses>(prove => _ring = prove.Ring);
+        Command<ProvePulses>(prove => OnProvers(prove.State));
         Command<Published>(_ => { });
         Command<PublishFailed>(_ => { });
         Command<VdfVerified>(OnVerified);
@@ -131,15 +138,25 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     void Announce()
     {
         Context.Parent.Tell(new MasterAdvanced(_line));
-        var order = _ring.LeaderOrder(_line.Newest.Selector());
-        for (var rank = 0; rank < order.Count; rank++)
-        {
-            if (order[rank].Address != _settings.Identity.Address)
-                continue;
-            var pulses = 1 + Math.Min(rank, 4);
-            Timers.StartSingleTimer(nameof(ProvePulse), ProvePulse.Instance,
-                TimeSpan.FromMilliseconds(_profile.PulseMilliseconds * pulses - _profile.PulseLeadMilliseconds));
-        }
+        AwaitTurn();
+    }
+
+    void AwaitTurn()
+    {
+        var order = LeaderSchedule.Order(_state, _line.Newest.Selector(), _line.Next);
+        if (LeaderSchedule.PositionIn(order, _settings.Identity.Address) is not { } rank)
+            return;
+        var pulses = 1 + Math.Min(rank, 4);
+        Timers.StartSingleTimer(nameof(ProvePulse), ProvePulse.Instance,
+            TimeSpan.FromMilliseconds(_profile.PulseMilliseconds * pulses - _profile.PulseLeadMilliseconds));
+    }
+
+    /// <summary>After a restart of all validators, no founder may be left to prove the first pulse.</summary>
+    void OnProvers(ChainState state)
+    {
+        _state = state;
+        if (state.Validators.IsOpen && !_line.IsEmpty && _proving is null && !Timers.IsTimerActive(nameof(ProvePulse)))
+            AwaitTurn();
     }
 
     void Prove()
@@ -265,6 +282,12 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
             Answer(candidate.Ticket, Sender, Verdict.Reject);
             return;
         }
+        if (_state.Validators.IsScheduled && frame.Number >= _line.Next
+            && !_budget.TryTake(candidate.From, Clock.Steady(Context.System)))
+        {
+            Answer(candidate.Ticket, Sender, Verdict.Ignore);
+            return;
+        }
         if (frame.Number == _line.Next && _validating is null)
         {
             Validate(new PulseInValidation(frame, candidate.Ticket, Sender));
@@ -280,7 +303,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     void OnImport(ImportMasters import)
     {
         _import = (Sender, import.Frames[^1].Number);
-        if (import.Drawn is { } drawn && !_line.IsEmpty)
+        if (import.Drawn is { } drawn && !_line.IsEmpty && SpotChecks.ApplyAfter(_state))
         {
             Take(import.Frames, drawn);
             return;
@@ -349,7 +372,9 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         {
             Request = _early.Take(CheckOf(_line.NextInput(_settings.Genesis.Seed), judged.Frame), Self),
         };
-        PreverifyBuffered(judged.Frame);
+        // A stranger's invented pulse would cost the derivation of a new discriminant.
+        if (judged.IsImported || !_state.Validators.IsScheduled)
+            PreverifyBuffered(judged.Frame);
     }
 
     VerifyVdf CheckOf(Bytes32 input, MasterFrame frame)

@@ -69,7 +69,8 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         Receive<ExpectFrame>(expected =>
         {
             if (_reel?.Find(expected.Header.Selector()) is null
-                && expected.Header.VdfOutput.Length == _rules.Profile.VdfOutputBytes)
+                && expected.Header.VdfOutput.Length == _rules.Profile.VdfOutputBytes
+                && (_reel is null || _rules.IsPlausible(expected.Header, _reel.Head)))
                 _early.Begin(CheckOf(expected.Header));
         });
         Receive<ResumeValidation>(resume => Decide((judge, now) => judge.Resume(resume.Key, now)));
@@ -162,7 +163,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             || Frame.TryRead(candidate.Data.Span, out _) is not { } frame)
             topic.Tell(new Validated(ticket, Verdict.Reject));
         else
-            Validate(new JudgeFrame(frame, candidate.From), judged
+            Validate(new JudgeFrame(frame, candidate.From) { IsUnsolicited = true }, judged
                 => topic.Tell(new Validated(ticket, judged.Verdict)));
     }
 
@@ -206,6 +207,9 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             case CheckProof check:
                 _proofs[_early.Take(CheckOf(check.Header), Self)] = check.HeaderHash;
                 break;
+            case CheckSeedStep check:
+                _proofs[_early.Take(VdfLink.CheckOf(check.Step, _rules.Profile), Self)] = check.HeaderHash;
+                break;
             case RequireWork:
                 _work.Tell(decision);
                 break;
@@ -218,6 +222,8 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             case AppendFrame append:
                 _chain.Tell(append);
                 _work.Tell(new NodeJoined(append.Node));
+                if (append.Node is { State.Validators.IsOpen: true, Frame.Body.Votes: { Count: > 0 } votes })
+                    Context.Parent.Tell(new VotesSeen(votes));
                 break;
             case MoveHead:
                 _chain.Tell(decision);

@@ -29,18 +29,8 @@ sealed class RingActor : ReceiveActor, IInspectable
 
     void OnHead(FrameNode head)
     {
-        _head = head;
-        _position = null;
-        var order = head.State.Ring.LeaderOrder(head.Selector);
-        for (var position = 0; position < order.Count; position++)
-        {
-            if (order[position].Address == _settings.Identity.Address)
-                _position = position;
-        }
-        var opens = _position is { } own
-            ? head.Header.Timestamp + TimeSpan.FromMilliseconds(
-                ProverRing.OpeningMilliseconds(own, _settings.Genesis.Profile))
-            : (Instant?)null;
-        Context.Parent.Tell(new LeaderTurn(head, _position ?? 0, opens));
+        var turn = LeaderTurn.Of(head, _settings.Identity.Address, _settings.Genesis.Profile);
+        (_head, _position) = (head, turn.Opens is null ? null : turn.Position);
+        Context.Parent.Tell(turn);
     }
 }

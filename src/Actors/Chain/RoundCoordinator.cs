@@ -31,6 +31,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     readonly Bytes32 _first;
     readonly CoinIndex _coins;
     Children? _children;
+    IActorRef? _seeds;
     HashSet<Bytes32> _members = [];
     MasterLine? _line;
     FinalityState? _finality;
@@ -110,6 +111,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             _children.Voters.Tell(final);
         });
         Receive<TwinsFound>(twins => _children!.Finality.Tell(twins));
+        Receive<VotesSeen>(seen => _children!.Finality.Tell(seen));
+        Receive<SeedStepKnown>(known => _round.OnSeedStep(known.Step));
         Receive<FinalityState>(state =>
         {
             _finality = state;
@@ -170,7 +173,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     void CountMembers()
     {
         if (_round.Head is { } head)
-            _round.OnMembers(ExpectedMembers.OtherThan(_settings.Identity.Address, _settings.Genesis, head).Count());
+            _round.OnMembers(ExpectedMembers.PeersOf(_settings.Identity.Address, _settings.Genesis, head));
     }
 
     void OnMaster(MasterAdvanced advanced)
@@ -223,7 +226,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             ready.Head.Header, ready.Head.Selector, ChainViews.Entries(ready.Head)));
         _settings.Topics.Tell(new JoinTopic(TopicNames.Requests(_settings.Genesis), Self));
         _round.OnReady(ready.Head, ready.Unsent);
-        FollowMembers(ready.Head.State.Ring);
+        FollowMembers(ready.Head);
     }
 
     void OnHead(FollowHead head)
@@ -232,15 +235,18 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         foreach (var child in _children!.Followers)
             child.Tell(head);
         _round.OnHead(head.Change);
-        FollowMembers(head.Change.To.State.Ring);
+        FollowMembers(head.Change.To);
+        if (head.Change.To.State.Validators.IsScheduled)
+            (_seeds ??= Child("seeds", () => new SeedActor(_settings, _rules))).Tell(head);
     }
 
-    void FollowMembers(ProverRing ring)
+    void FollowMembers(FrameNode head)
     {
-        if (_members.SetEquals(ring.Active(Bytes32.Zero).Select(static member => member.Address)))
+        var members = head.State.Ring.Active(Bytes32.Zero).Select(static member => member.Address);
+        if (!head.State.Validators.IsScheduled && _members.SetEquals(members))
             return;
-        _members = [.. ring.Active(Bytes32.Zero).Select(static member => member.Address)];
-        _master.Tell(new ProvePulses(ring));
+        _members = [.. members];
+        _master.Tell(new ProvePulses(head.State));
         CountMembers();
     }
 

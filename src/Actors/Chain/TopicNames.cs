@@ -17,6 +17,8 @@ static class TopicNames
 
     public static string Votes(Genesis genesis) => $"qa/{genesis.ShortFilter}/votes";
 
+    public static string Seeds(Genesis genesis) => $"qa/{genesis.ShortFilter}/seeds";
+
     public static string Members(Genesis genesis) => $"qa/{genesis.ShortFilter}/members";
 
     public static string Requests(Genesis genesis) => $"qa/{genesis.ShortFilter}/requests";

@@ -16,7 +16,7 @@ sealed record RecordedCheckpoint(
 {
     /// <summary>More than two thirds voted from here to the next checkpoint. Honest members vote only from a justified
     /// checkpoint, so this one is justified, and therefore final.</summary>
-    public bool IsFinal => Voted.Count >= Voter.QuorumSize(Voters.Length);
+    public bool IsFinal => Voter.AreQuorum(Voters, Voted);
 }
 
 /// <summary>On-chain finality: counts the votes included in a branch's frames, so that all nodes with the branch agree

@@ -89,6 +89,8 @@ public sealed record ConsensusProfile
 
     internal ValidatorTerms Validators { get; init; } = ValidatorTerms.Devnet;
 
+    internal SeedTerms Seeds { get; init; } = SeedTerms.Devnet;
+
     /// <summary>3 to 7 nodes on one machine, slots of one second.</summary>
     public static ConsensusProfile Devnet { get; } = new()
     {
@@ -136,6 +138,7 @@ public sealed record ConsensusProfile
         TimelockFrames = 60_480,
         Market = MarketTerms.Mainnet,
         Validators = ValidatorTerms.Mainnet,
+        Seeds = SeedTerms.Mainnet,
         ChargesFees = true,
         Secure = true,
     };

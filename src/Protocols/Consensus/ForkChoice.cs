@@ -18,6 +18,15 @@ static class ForkChoice
     public static UInt128 WorkOf(FrameHeader header, FrameNode parent, IEnumerable<Bytes32> active)
         => header.Difficulty * (7 * Rho(header.Prover, parent.Selector) + 3 * Pi(parent, active)) / 10;
 
+    /// <summary>Work of a frame once consensus is open. It falls with the leader's position. The seed also decides
+    /// between branches of equal positions, since a leader could try drafts for a smaller selector.</summary>
+    public static UInt128 SeededWorkOf(FrameHeader header, FrameNode parent, ConsensusProfile profile)
+    {
+        var position = LeaderSchedule.PositionOf(parent, header.Prover)!.Value;
+        var tieBreak = LeaderSchedule.Draw(parent.State.Validators.Seeds.ForLeaders, header.Number, position) >> 48;
+        return (((UInt128)profile.DataDifficulty << 32) / (UInt128)(1 + position)) + tieBreak;
+    }
+
     static UInt128 Pi(FrameNode parent, IEnumerable<Bytes32> active)
     {
         // Only one member is challenged at a time.

@@ -93,6 +93,9 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             if (!IsProved(evidence, parent.State) || evidence.Accused() is not { } accused || accused <= last)
                 return FrameReject.BadEvidence;
             last = accused;
+            // The next frame burns the bond.
+            if (parent.State.Validators.IsOpen)
+                continue;
             waiting = waiting.Enqueue(new RingChange(
                 frame, RingChangeKind.Kick, parent.State.Ring.Find(Bytes32.Zero, accused)!.Member.PublicKey, default,
                 0));
@@ -270,6 +273,8 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     /// <param name="head">The newest frame that is known.</param>
     bool IsAllowed(MemberOp op, ChainState state, ulong head)
     {
+        if (state.Validators.IsOpen)
+            return false;
         if (op.Filter != genesis.Filter || op.Frame > head || head - op.Frame > FrameLimits.ExpiryFramesMax
             || state.PendingChanges.IsWaiting(op.PublicKey) || state.PendingChanges.Waiting.Count() >= WaitingMax)
             return false;
@@ -293,23 +298,31 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
 
     bool IsProved(Evidence evidence, ChainState state)
     {
-        if (evidence.Accused() is not { } accused
-            || state.Ring.Find(Bytes32.Zero, accused) is not { Member.State: not MemberState.Kicked } member
-            || state.PendingChanges.Waiting.Any(change => change.Step == RingChangeKind.Kick
-                && change.PublicKey == member.Member.PublicKey))
+        if (evidence.Accused() is not { } accused || LiableKey(accused, state) is not { } key)
             return false;
-        return IsSignedBy(evidence.A, member.Member) && IsSignedBy(evidence.B, member.Member);
+        var joined = state.Ring.Find(Bytes32.Zero, accused)?.Member.JoinFrame ?? 0;
+        return IsSignedBy(evidence.A, key, joined) && IsSignedBy(evidence.B, key, joined);
     }
 
-    /// <summary>Whether this member signed the vote or header since it joined.</summary>
-    bool IsSignedBy(ReadOnlyMemory<byte> record, Member member)
+    /// <summary>The public key of an address, if evidence against it would have an effect.</summary>
+    static Bytes32? LiableKey(Bytes32 address, ChainState state)
+    {
+        if (state.Validators.IsOpen)
+            return state.Validators.LiableKey(address, state.Final);
+        return state.Ring.Find(Bytes32.Zero, address)?.Member is { State: not MemberState.Kicked, PublicKey: var key }
+            && !state.PendingChanges.Waiting.Any(one => one.Step == RingChangeKind.Kick && one.PublicKey == key)
+            ? key : null;
+    }
+
+    /// <summary>Whether this key signed the vote or header since its owner joined.</summary>
+    bool IsSignedBy(ReadOnlyMemory<byte> record, Bytes32 key, ulong joined)
     {
         var (filter, number, hash, signature) = Canonical.TryRead<Vote>(record.Span, out var vote)
             ? (vote.Filter, vote.Target.Number, vote.SignedHash(), vote.Signature)
             : Canonical.TryRead<FrameHeader>(record.Span, out var header)
                 ? (header.Filter, header.Number, header.HeaderHash(), header.Signature)
                 : default;
-        return filter == genesis.Filter && number >= member.JoinFrame
-            && signatures.Verify(member.PublicKey.ToArray(), hash.ToArray(), signature.Span);
+        return filter == genesis.Filter && number >= joined
+            && signatures.Verify(key.ToArray(), hash.ToArray(), signature.Span);
     }
 }

@@ -102,7 +102,7 @@ public static class OtherForkChoices
             var most = members.Max(static member => member.Member.Seniority);
             var own = ring.Find(Bytes32.Zero, node.Header.Prover)?.Member.Seniority ?? 0;
             // A distance is below 2^255.
-            var distance = Bytes32.Distance(ring.LeaderOrder(parent.Selector)[0].Address, node.Header.Prover);
+            var distance = Bytes32.Distance(LeaderSchedule.Order(parent).First(), node.Header.Prover);
             frames.Push(new BranchFrame((ulong)(distance.ToBigInteger() >> 191),
                 most == 0 ? 0 : (ulong)((UInt128)own * ulong.MaxValue / most), node.Header.Prover.ToString()));
         }

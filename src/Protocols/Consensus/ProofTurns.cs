@@ -17,7 +17,7 @@ static class ProofTurns
     /// <summary>Whom the frame challenges, and for which shard; null if nobody.</summary>
     public static (ShardCommit Shard, RingMember Prover)? DueAt(FrameNode frame)
     {
-        if (!frame.IsChallenge)
+        if (!frame.IsChallenge || frame.State.Validators.IsOpen)
             return null;
         var ring = RingAfter(frame);
         var prover = ring.Active(Bytes32.Zero).MinBy(static member => (member.Member.LastActive, member.Address));
@@ -30,6 +30,8 @@ static class ProofTurns
     public static IReadOnlyList<StorageCredit> Credits(
         FrameNode parent, IReadOnlyList<AcceptedProof> accepted, IReadOnlyList<MissedProof> missed)
     {
+        if (parent.State.Validators.IsOpen)
+            return [];
         var ring = RingAfter(parent).WithProofResults(parent.Number + 1, accepted, missed, inTurns: true);
         var ranked = parent.State.Ring.Active(Bytes32.Zero);
         var credits = new List<StorageCredit>();

@@ -11,6 +11,9 @@ namespace QuilActors.Protocols.Consensus;
 public sealed record HeadChange(
     FrameNode From, FrameNode To, IReadOnlyList<FrameNode> Undone, IReadOnlyList<FrameNode> Applied)
 {
+    /// <summary>Number of the newest frame that both branches share.</summary>
+    internal ulong Fork => Undone.Count == 0 ? From.Number : Undone[^1].Number - 1;
+
     /// <summary>The path from one frame to another through their common ancestor; null if that is not among
     /// <paramref name="nodes"/>.</summary>
     public static HeadChange? Between(FrameNode from, FrameNode to, IReadOnlyDictionary<Bytes32, FrameNode> nodes)

@@ -25,8 +25,14 @@ public sealed class VoterSet
 
     public int Count => _voters.Length;
 
-    /// <summary>The quorum size: more than two thirds.</summary>
-    public int Needed => Voter.QuorumSize(Count);
+    /// <summary>The quorum size: more than two thirds of the seats. A member has one seat.</summary>
+    public int Needed => Voter.QuorumSize(Seats);
+
+    internal int Seats => _voters.Sum(static voter => voter.Weight);
+
+    /// <param name="addresses">Distinct. Those of others than voters count for nothing.</param>
+    internal int SeatsOf(IEnumerable<Bytes32> addresses)
+        => addresses.Sum(address => Voter.IndexOf(_voters, address) is >= 0 and var place ? _voters[place].Weight : 0);
 
     public bool Has(Bytes32 address) => Voter.IndexOf(_voters, address) >= 0;
 
@@ -39,7 +45,7 @@ public sealed class VoterSet
     /// <summary>Whether the certificate is well-formed and signed by a quorum.</summary>
     public bool IsValid(FinalityCertificate certificate)
         => IsWellFormedLink(certificate.Filter, certificate.Source, certificate.Target)
-            && certificate.Ranks(Count) is { } places && places.Count >= Needed
+            && certificate.Ranks(Count) is { } places && Voter.AreQuorum(_voters, places)
             && Votes(certificate).Zip(places).All(pair => IsSigned(pair.First, pair.Second));
 
     /// <summary>The votes in a certificate; none if its bitmask does not fit this set.</summary>
@@ -51,7 +57,7 @@ public sealed class VoterSet
     /// <param name="votes">Valid votes, at most one per voter.</param>
     public FinalityCertificate? Certify(IReadOnlyCollection<Vote> votes)
     {
-        if (votes.Count < Needed)
+        if (SeatsOf(votes.Select(static vote => vote.Voter)) < Needed)
             return null;
         var bitmask = new byte[(Count + 7) / 8];
         foreach (var place in votes.Select(vote => Voter.IndexOf(_voters, vote.Voter)))
@@ -84,6 +90,10 @@ readonly record struct Voter(Bytes32 Address, Bytes32 PublicKey)
         .Select(member => new Voter(member.Address, member.Member.PublicKey)).OrderBy(voter => voter.Address)];
 
     public static int QuorumSize(int voters) => (2 * voters / 3) + 1;
+
+    /// <param name="places">Distinct indices.</param>
+    public static bool AreQuorum(ImmutableArray<Voter> voters, IEnumerable<int> places)
+        => places.Sum(place => voters[place].Weight) >= QuorumSize(voters.Sum(static voter => voter.Weight));
 
     /// <summary>The index of a voter; negative if the address is not one.</summary>
     public static int IndexOf(ImmutableArray<Voter> voters, Bytes32 address)

@@ -36,6 +36,10 @@ public sealed record Evidence(EvidenceKind Kind, ReadOnlyMemory<byte> A, ReadOnl
         _ => null,
     };
 
+    /// <summary>The number of the first record's frame or target.</summary>
+    internal ulong FrameNumber() => Canonical.TryRead<Vote>(A.Span, out var vote) ? vote.Target.Number
+        : Canonical.TryRead<FrameHeader>(A.Span, out var header) ? header.Number : 0;
+
     /// <summary>Whether one prover made two frames on one parent.</summary>
     public static bool AreTwins(FrameHeader first, FrameHeader second)
         => first.Filter == second.Filter && first.Number == second.Number && first.Prover == second.Prover

@@ -29,6 +29,7 @@ public enum RequestKind : byte
     RegisterValidator = 20,
     LeaveValidators = 21,
     ConfirmSeats = 22,
+    SeedStep = 23,
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>

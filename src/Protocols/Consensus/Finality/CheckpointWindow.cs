@@ -23,12 +23,13 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
     public Checkpoint? Newest
         => _checkpoints.Count == 0 ? null : new Checkpoint(_checkpoints.Keys[^1], _checkpoints.Values[^1].Selector);
 
-    public void Follow(ulong above, IEnumerable<(Checkpoint At, ProverRing Ring)> joined, ulong head, bool isNews)
+    public void Follow(
+        ulong above, IEnumerable<(Checkpoint At, ImmutableArray<Voter> Voters)> joined, ulong head, bool isNews)
     {
         while (_checkpoints.Count > 0 && _checkpoints.Keys[^1] > above)
             _checkpoints.RemoveAt(_checkpoints.Count - 1);
-        foreach (var (at, ring) in joined)
-            _checkpoints[at.Number] = (at.Selector, SetOf(ring));
+        foreach (var (at, voters) in joined)
+            _checkpoints[at.Number] = (at.Selector, SetOf(voters));
         while (_checkpoints.Count > ConsensusLimits.ReelFrames / (int)frames)
             _checkpoints.RemoveAt(0);
         (Head, IsHeadRecent) = (head, isNews);
@@ -59,9 +60,8 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
             : _checkpoints.Count > 0 ? _checkpoints.Values[0].Voters : first;
     }
 
-    VoterSet SetOf(ProverRing ring)
+    VoterSet SetOf(ImmutableArray<Voter> voters)
     {
-        var voters = Voter.Of(ring);
         var last = _checkpoints.Count == 0 ? first : _checkpoints.Values[^1].Voters;
         return last.Equals(voters) ? last : votersOf(voters);
     }

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>The finality gadget, in the style of Casper FFG with one vote per member. A vote links a source checkpoint
+/// <summary>The finality gadget, in the style of Casper FFG with one vote per seat. A vote links a source checkpoint
 /// to a target. More than two thirds of the votes for one link justify its target, and finalize its source if the
 /// target is the very next checkpoint. Durable state changes only through <see cref="Apply"/>: persist the result of
 /// <see cref="Next"/>, apply it, and only then publish it.</summary>
@@ -23,6 +23,13 @@ public sealed class Finality
     readonly Queue<Evidence> _pendingEvidence = new();
     readonly CheckpointWindow _checkpoints;
     FinalityCertificate? _pendingCertificate;
+
+    /// <summary>Null until consensus is open.</summary>
+    VoteHistory? _history;
+
+    /// <summary>Once consensus is open, the newest checkpoint that a head's frames made final. Votes from older sources
+    /// do not count, because their voters may have nothing left to lose.</summary>
+    ulong _oldestSource;
 
     /// <param name="self">Address of this node.</param>
     /// <param name="seed">The seed of its key.</param>
@@ -83,8 +90,29 @@ public sealed class Finality
     /// <param name="isNews">Whether the head is recent. A node that is catching up does not vote.</param>
     public void Follow(ulong above, IEnumerable<(Checkpoint At, ProverRing Ring)> joined, ulong head, bool isNews)
     {
-        _checkpoints.Follow(above, joined, head, isNews);
-        // Recount the votes that arrived before their frames.
+        _checkpoints.Follow(above, joined.Select(static one => (one.At, Voter.Of(one.Ring))), head, isNews);
+        Recount();
+    }
+
+    /// <summary>Likewise, with the voters that the frames' states name.</summary>
+    /// <param name="joined">The frames added to the branch, oldest first.</param>
+    internal void Follow(ulong above, IEnumerable<FrameNode> joined, FrameNode head, bool isNews)
+    {
+        var checkpoints = joined.Where(node => node.Number % CheckpointInterval == 0)
+            .Select(static node => (new Checkpoint(node.Number, node.Selector), node.State.Voters));
+        _checkpoints.Follow(above, checkpoints, head.Number, isNews);
+        if (head.State.Validators.IsOpen && head.State.Final > _oldestSource)
+        {
+            _oldestSource = head.State.Final;
+            foreach (var voter in (_history ??= new VoteHistory()).ForgetSilent(_oldestSource))
+                _votes.Remove(voter);
+        }
+        Recount();
+    }
+
+    /// <summary>Counts the votes that arrived before their frames.</summary>
+    void Recount()
+    {
         foreach (var way in _votes.Values.SelectMany(votes => votes).DistinctBy(vote => (vote.Source, vote.Target))
             .OrderBy(vote => vote.Target.Number).ToArray())
             Certify(way);
@@ -100,9 +128,10 @@ public sealed class Finality
         if (!voters.Has(vote.Voter))
             return refusal;
         var known = _votes.GetValueOrDefault(vote.Voter) ?? [];
-        var breach = _evidence.ContainsKey(vote.Voter) ? null : known.Find(vote.Contradicts);
-        if (breach is null
-            && (IsStale(vote, known) || known.Exists(other => other.Target.Number == vote.Target.Number)))
+        var breach = _evidence.ContainsKey(vote.Voter) ? null
+            : known.Find(vote.Contradicts) ?? _history?.ConflictWith(vote);
+        if (breach is null && (IsStale(vote, known) || IsOutOfRange(vote)
+            || known.Exists(other => other.Target.Number == vote.Target.Number)))
         {
             // The signature does not cover the proof, so the copy that came first may have lacked it.
             return proof is not null && MayCarry(vote, proof) && proof.Target.Number > HighestProved
@@ -125,6 +154,19 @@ public sealed class Finality
     {
         foreach (var vote in votes)
             On(new ProvedVote(vote, null));
+    }
+
+    /// <summary>Looks for equivocation in verified votes from any branch, without counting them.</summary>
+    internal void Examine(IEnumerable<Vote> votes)
+    {
+        if (_history is null)
+            return;
+        foreach (var vote in votes.Where(vote => !_evidence.ContainsKey(vote.Voter)))
+        {
+            if (_history.ConflictWith(vote) is { } other)
+                _pendingEvidence.Enqueue(Evidence.Of(other, vote));
+            _history.Add(vote);
+        }
     }
 
     /// <summary>Reports that a member signed two frames on one parent. Both have been validated.</summary>
@@ -175,6 +217,8 @@ public sealed class Finality
                 Justify(certificate);
                 break;
             case Evidence evidence:
+                if (_evidence.Count == FrameLimits.VotersMax)
+                    _evidence.Remove(_evidence.MinBy(static one => one.Value.FrameNumber()).Key);
                 _evidence.TryAdd(evidence.Accused()!.Value, evidence);
                 break;
             default:
@@ -205,8 +249,8 @@ public sealed class Finality
             ? [.. voters.Addresses.Where(address
                 => (_votes.GetValueOrDefault(address)?[^1].Target.Number ?? 0) + late <= newest)]
             : [];
-        return new FinalityState(Final, Justified, _checkpoints.Head, voters.Count, voters.Needed, silent,
-            [.. _evidence.Keys], IsLate: voters.Count - silent.Length < voters.Needed
+        return new FinalityState(Final, Justified, _checkpoints.Head, voters.Seats, voters.Needed, silent,
+            [.. _evidence.Keys], IsLate: voters.Seats - voters.SeatsOf(silent) < voters.Needed
                 || _checkpoints.Head >= Final.Number + (2 * late));
     }
 
@@ -218,6 +262,11 @@ public sealed class Finality
         => (known.Count == VotesHeld && vote.Target.Number < known[0].Target.Number)
             || (vote.Target.Number <= Justified.Number
                 && vote.Target.Number + (VotesHeld * CheckpointInterval) <= (_checkpoints.Newest?.Number ?? 0));
+
+    /// <summary>A validator could otherwise sign any number of votes for ever higher targets, and have them relayed.
+    /// </summary>
+    bool IsOutOfRange(Vote vote)
+        => _history is not null && vote.Target.Number > _checkpoints.Head + (VotesHeld * CheckpointInterval);
 
     /// <summary>The source of the next vote: the highest justified checkpoint or, after a recovery, the first
     /// checkpoint without the evicted members.</summary>
@@ -253,7 +302,8 @@ public sealed class Finality
 
         // More members voted this way than can be faulty.
         bool IsHonest(Predicate<Vote> like)
-            => _votes.Count(one => voters.Has(one.Key) && one.Value.Exists(like)) > voters.Count - voters.Needed;
+            => voters.SeatsOf(_votes.Where(one => one.Value.Exists(like)).Select(one => one.Key))
+                > voters.Seats - voters.Needed;
     }
 
     /// <summary>Verifies a certificate, and adopts it if it justifies a higher checkpoint.</summary>
@@ -262,8 +312,11 @@ public sealed class Finality
         refusal = Verdict.Reject;
         if (!proof.Target.IsAbove(_pendingCertificate?.Target ?? Justified))
             return true;
-        if (_checkpoints.VotersAt(proof.Source, out var isSure).IsValid(proof) && isSure)
+        var voters = _checkpoints.VotersAt(proof.Source, out var isSure);
+        isSure &= proof.Source.Number >= _oldestSource;
+        if (isSure && voters.IsValid(proof))
         {
+            Examine(voters.Votes(proof));
             _pendingCertificate = proof;
             return true;
         }
@@ -276,6 +329,7 @@ public sealed class Finality
         if (!_votes.TryGetValue(vote.Voter, out var known))
             _votes[vote.Voter] = known = [];
         known.Add(vote);
+        _history?.Add(vote);
         known.Sort(static (left, right) => left.Target.Number.CompareTo(right.Target.Number));
         if (known.Count > VotesHeld)
             known.RemoveAt(0);
@@ -285,7 +339,7 @@ public sealed class Finality
     /// <summary>Builds a certificate if a quorum voted for the same source and target as this vote.</summary>
     void Certify(Vote way)
     {
-        if (!way.Target.IsAbove(_pendingCertificate?.Target ?? Justified)
+        if (!way.Target.IsAbove(_pendingCertificate?.Target ?? Justified) || way.Source.Number < _oldestSource
             || _checkpoints.VotersAt(way.Source, out var isSure) is var voters && !isSure)
             return;
         Vote[] alike = [.. _votes.Values.SelectMany(votes => votes).Where(
@@ -309,7 +363,7 @@ public sealed class Finality
 /// <param name="Final">The highest final checkpoint.</param>
 /// <param name="Justified">The highest justified one.</param>
 /// <param name="Head">Number of the head.</param>
-/// <param name="Voters">Members whose votes count.</param>
+/// <param name="Voters">Members whose votes count, or the seats of an open chain.</param>
 /// <param name="Needed">The quorum size.</param>
 /// <param name="Silent">Voters who did not vote on the last two checkpoints, as far as is known here.</param>
 /// <param name="Breaches">Voters who equivocated.</param>

@@ -68,6 +68,9 @@ sealed class FinalityLearner(Genesis genesis, Bytes32 self, Finality finality, R
         // A founder on an empty disk knows no other member, and learns of them only from the longer chain.
         if (isBehind || (members.Length == 0 && _longest > head.Number))
             return Wait("fetching the longer chain of its peers");
+        // Strangers need not answer, and any of them may hold a forgotten vote.
+        if (head.State.Validators.IsOpen && head.State.Validators.Committee.Seats.Any(static seat => !seat.IsFounder))
+            return Wait("consensus is open, so this key never signs again; its seats pass to other validators");
         // A recovery shows that there is a chain, and members may have joined it since.
         if (members.Length == 0 && _matched.Count == 0
             && (genesis.Recovery is null ? _polls <= ConnectPolls : head.Number == 0 || _polls <= PatiencePolls))

@@ -42,6 +42,9 @@ public sealed class RequestPool(
     /// <returns>False if it is a duplicate or exceeds a limit.</returns>
     public bool Add(Request request)
     {
+        // Its VDF proof may not have been verified: see SeedWork.
+        if (SeedStep.IsKindOf(request))
+            return false;
         var hash = request.RequestHash();
         var slot = IMarketRequest.Of(request) is { } body
             ? new MarketSlot(body.Kind, request.PublicKey, body.Subject) : null;
@@ -89,9 +92,17 @@ public sealed class RequestPool(
 
     /// <summary>Selects the requests for a child of <paramref name="parent"/> by fee and arrival, up to the limits, and
     /// sorts them by hash. Market requests that would fail are dropped.</summary>
-    public IReadOnlyList<Request> Cut(FrameNode parent, int bytesLeft)
+    public IReadOnlyList<Request> Cut(FrameNode parent, int bytesLeft) => Cut(parent, bytesLeft, null);
+
+    /// <param name="first">A request from outside the pool, which takes precedence.</param>
+    internal IReadOnlyList<Request> Cut(FrameNode parent, int bytesLeft, Request? first)
     {
         var chosen = new SortedDictionary<Bytes32, Request>();
+        if (first is not null)
+        {
+            chosen[first.RequestHash()] = first;
+            bytesLeft -= Canonical.ToArray(first).Length;
+        }
         var (number, revealsLeft) = (parent.Number + 1, FrameLimits.RevealsMax);
         var market = _bySlot.Count > 0 && parent.State.Level >= ChainLevel.Market
             ? new MarketAdmission(parent, Profile) : null;
@@ -101,6 +112,7 @@ public sealed class RequestPool(
                 break;
             if (request.Expires < number || request.Expires - number > FrameLimits.ExpiryFramesMax
                 || bytes > bytesLeft || ChainRules.WasIncluded(parent, request, hash)
+                || ChainRules.IsRetired(request, parent.State)
                 || (request.Kind == (byte)RequestKind.PcasReveal && revealsLeft-- <= 0)
                 || (slot is not null && !Passes(market?.Try(request), hash)))
                 continue;

@@ -16,7 +16,14 @@ public enum ChainPhase
 }
 
 /// <summary>When this node may lead on a parent. The time is null if it may not lead at all.</summary>
-public sealed record LeaderTurn(FrameNode Parent, int Position, Instant? Opens);
+public sealed record LeaderTurn(FrameNode Parent, int Position, Instant? Opens)
+{
+    internal static LeaderTurn Of(FrameNode parent, Bytes32 self, ConsensusProfile profile)
+        => LeaderSchedule.PositionOf(parent, self) is { } position
+            ? new(parent, position, parent.Header.Timestamp
+                + TimeSpan.FromMilliseconds(LeaderSchedule.OpeningMilliseconds(parent, position, profile)))
+            : new(parent, 0, null);
+}
 
 /// <summary>An effect that a <see cref="Round"/> asks its host to execute.</summary>
 public abstract record RoundEffect;
@@ -54,6 +61,9 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// <summary>The longest delay, in slots, for a node that has just become able to lead.</summary>
     const int StaggerSlotsMax = 4;
 
+    /// <summary>In slots: how long the head of an open chain outweighs what peers claim about theirs.</summary>
+    const int RecentSlots = 32;
+
     readonly TimeSpan _slot = TimeSpan.FromMilliseconds(rules.Profile.SlotMilliseconds);
     readonly Surroundings _around = new(peersMin);
     readonly Queue<RoundEffect> _effects = new();
@@ -63,6 +73,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     IReadOnlyList<Vote> _votes = [];
     IReadOnlyList<Evidence> _evidence = [];
     IReadOnlyList<MemberOp> _memberRequests = [];
+    Request? _seedStep;
     Instant? _readySince;
     Instant _collectedAt;
     TimeSpan _collectTime;
@@ -100,9 +111,9 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
                 return (ChainPhase.Recovering, "reading the chain's journal");
             if (_around.Fault is { } fault)
                 return (ChainPhase.Degraded, fault);
-            if (Sync.IsStuck)
+            if (Sync.IsStuck && BelievesPeers)
                 return (ChainPhase.Degraded, Sync.Reason);
-            if (!Sync.Settled || Sync.FramesBehind > BehindMax)
+            if ((!Sync.Settled || Sync.FramesBehind > BehindMax) && BelievesPeers)
                 return (ChainPhase.Syncing, Sync.Reason);
             if (!_pulses!.Holds(Head.Header.MasterNumber))
                 return (ChainPhase.Syncing, $"waiting for pulse {Head.Header.MasterNumber}");
@@ -111,6 +122,9 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
             return (_draft is null ? ChainPhase.Following : ChainPhase.Leading, "");
         }
     }
+
+    /// <summary>On an open chain, anyone could stop the leaders by announcing a head that does not exist.</summary>
+    bool BelievesPeers => !Head!.State.Validators.IsOpen || Now - Head.Header.Timestamp > _slot * RecentSlots;
 
     /// <summary>A node that has forgotten a frame of its own could sign a second one on the same parent. Until its
     /// state is confirmed it leads only where a peer has shown that no frame follows the head.</summary>
@@ -157,6 +171,9 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// <summary>Replaces the membership requests available for inclusion.</summary>
     public void OnWishes(IReadOnlyList<MemberOp> wishes) => _memberRequests = wishes;
 
+    /// <summary>Replaces the verified step of a seed that is available for inclusion.</summary>
+    internal void OnSeedStep(Request step) => _seedStep = step;
+
     public void OnSync(SyncState sync)
     {
         Sync = sync;
@@ -172,6 +189,9 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// <summary>How many other members are expected to run.</summary>
     internal void OnMembers(int others)
     {
+        // The number of founders no longer limits it.
+        if (Head is { State.Validators.IsOpen: true })
+            _around.PeersMin = rules.Profile.PeersToLeadMin;
         if (others != _around.OtherMembers)
             OnAround(around => around.OtherMembers = others);
     }
@@ -260,7 +280,8 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
             Evidence = rules.Members.Cut(cut.Challenge, _evidence),
         };
         var bytesLeft = FrameLimits.GossipBytesMax - FrameLimits.HeaderBytesMax - Canonical.ToArray(body).Length;
-        body = body with { Requests = Requests.Cut(cut.Challenge, bytesLeft) };
+        var isStepDue = _seedStep is not null && rules.CheckRequest(_seedStep, cut.Challenge) == FrameReject.None;
+        body = body with { Requests = Requests.Cut(cut.Challenge, bytesLeft, isStepDue ? _seedStep : null) };
         _draft = rules.Draft(cut.Challenge, body, self, _pulses!, Now);
         _effects.Enqueue(new ProveFrame(++_run, _draft.Header));
     }

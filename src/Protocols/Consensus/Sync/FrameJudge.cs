@@ -12,6 +12,9 @@ public abstract record FrameDecision;
 /// <summary>Verify the VDF proof of this header. Reply: <see cref="FrameJudge.OnProof"/>.</summary>
 public sealed record CheckProof(Bytes32 HeaderHash, FrameHeader Header) : FrameDecision;
 
+/// <summary>Verify the VDF proof of a frame's seed step. Reply: <see cref="FrameJudge.OnProof"/>.</summary>
+sealed record CheckSeedStep(Bytes32 HeaderHash, SeedStep Step) : FrameDecision;
+
 /// <summary>Asks the work pool for the proof bodies of these summaries, fetched from peers if necessary.</summary>
 /// <param name="Attempt">The number of earlier attempts. A retry asks other peers.</param>
 public sealed record RequireWork(
@@ -74,6 +77,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     /// <summary>Header hashes of rejected frames that are remembered.</summary>
     const int RejectedMax = 4_096;
 
+    readonly FrameGate _gate = new(rules.Profile);
     readonly OrphanPool _orphans = new();
     readonly OrderedDictionary<Bytes32, FrameInValidation> _inProgress = [];
     readonly RecentHashes _rejected = new(RejectedMax);
@@ -87,6 +91,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         /// <summary>Its timestamp or pulse is in the future.</summary>
         Held,
         Proof,
+        SeedStep,
         Work,
         /// <summary>A proof body is missing, and no peer asked so far has it.</summary>
         Bodies,
@@ -118,6 +123,8 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             End(judged, Verdict.Reject, reject: FrameReject.KnownBad);
         else if (_inProgress.Count >= FramesMax)
             End(judged, Verdict.Ignore, reason: $"{FramesMax} frames are already being validated");
+        else if (request.IsUnsolicited && GateRefusal(frame.Header, now) is { } reason)
+            End(judged, Verdict.Ignore, reason: reason);
         else if (ChainRules.CheckBody(frame) is not FrameReject.None and var reject)
             RejectCopy(judged, reject);
         else
@@ -126,6 +133,9 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             Start(judged, now);
         }
     }
+
+    string? GateRefusal(FrameHeader header, Instant now) => _gate.Refusal(
+        header, reel.Head, _inProgress.Values.Count(other => other.Header.Prover == header.Prover), now);
 
     /// <summary>The frame in validation has the right signature and body, so no copy can replace it.</summary>
     void OnCopy(FrameInValidation copy, FrameInValidation running, Instant now)
@@ -177,14 +187,22 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     /// <summary>Handles the result of the VDF verification.</summary>
     public void OnProof(Bytes32 headerHash, VdfVerdict verdict, Instant now)
     {
-        if (!_inProgress.TryGetValue(headerHash, out var judged) || judged.Stage != Stage.Proof)
+        if (!_inProgress.TryGetValue(headerHash, out var judged) || judged.Stage is not (Stage.Proof or Stage.SeedStep))
             return;
         if (verdict.IsInvalid)
+        {
+            _gate.Bar(judged.Header.Prover);
             Reject(judged, FrameReject.BadVdf);
-        else if (verdict.IsValid)
-            CheckWork(judged, now);
-        else
+        }
+        else if (!verdict.IsValid)
             End(judged, Verdict.LocalFault, reason: $"not verified: {verdict}");
+        else if (judged.Stage == Stage.Proof && SeedStep.In(judged.Frame.Body) is { } step)
+        {
+            judged.Stage = Stage.SeedStep;
+            _decisions.Enqueue(new CheckSeedStep(judged.Key, step));
+        }
+        else
+            CheckWork(judged, now);
     }
 
     /// <summary>Handles the result of fetching a frame's proof bodies: valid, invalid or missing.</summary>
@@ -245,7 +263,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             Reject(judged, reject);
         else if (verdict.HoldUntil is { } until)
             Hold(judged, until - now);
-        else if (judged.IsSpared)
+        else if (judged.IsSpared && SpotChecks.ApplyAfter(parent.State))
             CheckWork(judged, now);
         else
         {
@@ -258,7 +276,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     {
         var (number, head) = (orphan.Header.Number, reel.Head.Number);
         if (number <= head + ConsensusLimits.OrphanHorizonFrames
-            && number + ConsensusLimits.OrphanHorizonFrames >= head)
+            && number + ConsensusLimits.OrphanHorizonFrames >= head && rules.IsPlausible(orphan.Header, reel.Head))
             _orphans.Add(orphan.Frame, Canonical.ToArray(orphan.Frame).Length);
         if (!_inProgress.Values.Any(other => other.Selector == orphan.Header.ParentSelector))
             _decisions.Enqueue(new ParentMissing(number, orphan.Source));
@@ -330,11 +348,14 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             _dataTimedOut.Add(judged.Selector);
         _decisions.Enqueue(new AppendFrame(node!, reel.Insert(node!)));
         if (reel.TwinOf(node!) is { } twin)
+        {
+            _gate.Bar(twin.Header.Prover);
             _decisions.Enqueue(new TwinsFound(Evidence.Of(twin.Header, node!.Header)));
+        }
         End(judged, Verdict.Accept, joined: true);
         _orphans.Forget(reel.Head.Number);
         foreach (var orphan in _orphans.Take(node!.Selector))
-            On(orphan, null, isSpared: false, now);
+            On(new JudgeFrame(orphan, null) { IsUnsolicited = true }, now);
     }
 
     /// <summary>The header hash covers neither signature nor body, so nothing is remembered under it.</summary>

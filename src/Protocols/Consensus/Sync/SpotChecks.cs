@@ -11,6 +11,10 @@ public static class SpotChecks
     /// <summary>On average one proof in this many is verified.</summary>
     public const int OneOf = 64;
 
+    /// <summary>Sampling ends with the vote to open consensus: from then on, a forged proof could choose a seed, and
+    /// two peers that agree may be one stranger.</summary>
+    internal static bool ApplyAfter(ChainState state) => !state.Validators.IsScheduled;
+
     /// <summary>Whether a frame is old enough for sampling, both by timestamp and by depth below the peer's head. A
     /// peer that overstates its head therefore affects only frames that are old anyway.</summary>
     /// <param name="head">Number of the head that the peer reported.</param>

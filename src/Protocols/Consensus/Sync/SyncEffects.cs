@@ -46,6 +46,9 @@ public sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = fal
 {
     /// <summary>The headers that came after it, unverified; see <see cref="WorkWitnesses"/>.</summary>
     internal IReadOnlyList<FrameHeader> Successors { get; init; } = [];
+
+    /// <summary>This node did not ask for it, so it must pass the <see cref="FrameGate"/>.</summary>
+    internal bool IsUnsolicited { get; init; }
 }
 
 /// <summary>Validate this peer's branch, which diverged before the oldest frame of the reel. Replies:

@@ -25,6 +25,9 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     /// <summary>Slots that a frame waits for the pulse it names.</summary>
     const int MasterHoldSlots = 2;
 
+    /// <summary>The longest wait for a timestamp, which may be any 64-bit number.</summary>
+    static readonly TimeSpan HoldMax = TimeSpan.FromDays(1);
+
     public ConsensusProfile Profile => genesis.Profile;
 
     public MeshRules Mesh { get; } = new(genesis, signatures ?? SignatureScheme.Ed25519);
@@ -54,13 +57,16 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             return new(FrameReject.WrongFilter);
         if (header.Number != parent.Number + 1)
             return new(FrameReject.WrongNumber);
-        if (parent.State.Ring.OpeningMilliseconds(parent.Selector, header.Prover, Profile) is not { } opening)
+        if (OpeningMilliseconds(parent, header.Prover) is not { } opening)
             return new(FrameReject.NotAMember);
         if (header.TimestampMs < parent.Header.TimestampMs + opening)
             return new(FrameReject.TooEarly);
         var slot = TimeSpan.FromMilliseconds(Profile.SlotMilliseconds);
         if (header.TimestampMs > (now + Profile.StampAheadMax).UnixMilliseconds)
-            return new(FrameReject.None, header.Timestamp - Profile.StampAheadMax);
+        {
+            var stamp = Math.Min(header.TimestampMs, (now + HoldMax).UnixMilliseconds);
+            return new(FrameReject.None, Instant.FromUnixMilliseconds(stamp) - Profile.StampAheadMax);
+        }
         if (header.Difficulty != genesis.DifficultyBehind(parent.Header))
             return new(FrameReject.WrongDifficulty);
         if (header.MasterNumber < parent.Header.MasterNumber)
@@ -76,13 +82,16 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     {
         if (header.VdfOutput.Length != Profile.VdfOutputBytes)
             return FrameReject.BadVdf;
-        var member = parent.State.Ring.Find(Bytes32.Zero, header.Prover);
-        return member is not null
-            && _signatures.Verify(
-                member.Member.PublicKey.ToArray(), header.HeaderHash().ToArray(), header.Signature.Span)
+        return LeaderSchedule.KeyOf(parent.State, header.Prover) is { } key
+            && _signatures.Verify(key.ToArray(), header.HeaderHash().ToArray(), header.Signature.Span)
             ? FrameReject.None
             : FrameReject.BadSignature;
     }
+
+    /// <summary>Whether a frame with an unknown parent is worth keeping, or verifying in advance. On an open chain,
+    /// one of the head's seats must have signed it.</summary>
+    internal bool IsPlausible(FrameHeader header, FrameNode head)
+        => !head.State.Validators.IsOpen || CheckSignature(head, header) == FrameReject.None;
 
     /// <summary>Check 11: body items and roots. A valid frame becomes a node.</summary>
     /// <param name="masters">All pulses from the parent's to the frame's, or those that the frame needs.</param>
@@ -113,7 +122,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     /// <param name="masters">The frame references the newest of these pulses.</param>
     public Frame Draft(FrameNode parent, FrameBody body, Bytes32 prover, MasterLine masters, Instant now)
     {
-        var opening = parent.State.Ring.OpeningMilliseconds(parent.Selector, prover, Profile);
+        var opening = OpeningMilliseconds(parent, prover);
         Invariant.Require(opening is not null, "only an Active member drafts a frame");
         var masterNumber = Math.Max(masters.Newest.Number, parent.Header.MasterNumber);
         var roots = Contents(
@@ -132,7 +141,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     public FrameReject CheckRequest(Request request, FrameNode parent)
         => request.Filter == genesis.Filter && request.FeeCoin.IsZero == (request.Fee == 0)
             && request.Expires > parent.Number && request.Expires - parent.Number - 1 <= FrameLimits.ExpiryFramesMax
-            && HasBodyOfItsKind(request, parent)
+            && !IsRetired(request, parent.State) && HasBodyOfItsKind(request, parent)
             && WorkRules.IsSigned(request.PublicKey, request.RequestHash(), request.Signature.Span)
             ? FrameReject.None
             : FrameReject.BadRequest;
@@ -167,10 +176,19 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             || parent.Pending.Any(frame => frame.Requests.Any(
                 included => included.PublicKey == request.PublicKey && included.RequestHash() == hash));
 
+    /// <summary>Validators have no shards, so requests about them end when consensus opens.</summary>
+    internal static bool IsRetired(Request request, ChainState state)
+        => state.Validators.IsOpen && (RequestKind)request.Kind is RequestKind.ShardUpdate or RequestKind.Reshard;
+
+    int? OpeningMilliseconds(FrameNode parent, Bytes32 prover)
+        => LeaderSchedule.PositionOf(parent, prover) is { } position
+            ? LeaderSchedule.OpeningMilliseconds(parent, position, Profile) : null;
+
     bool HasBodyOfItsKind(Request request, FrameNode parent) => request.Kind == (byte)RequestKind.ShardUpdate
         ? request.Fee == 0 && request.BodyAs<ShardUpdate>() is not null
         : request.Kind == (byte)RequestKind.Reshard ? request.Fee == 0 && request.BodyAs<Reshard>() is not null
         : IMarketRequest.IsKind(request.Kind) ? MarketRules.IsWellFormed(request, parent.State.Level, _signatures)
+        : SeedStep.IsKindOf(request) ? SeedRules.IsDue(request, parent, Profile)
         : IPcasRequest.Of(request) is not null
             || (CoinRules.Read(request) is { } asked && (asked is not Claim claim || Proves(claim.Proof, parent)));
 
@@ -199,6 +217,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         if (requests.Count(static request => request.Kind == (byte)RequestKind.PcasReveal) > FrameLimits.RevealsMax)
             return FrameReject.TooLarge;
         if (requests.Count(static one => one.Kind == (byte)RequestKind.ProveDeal) > MarketTerms.ProofsPerFrameMax)
+            return FrameReject.TooLarge;
+        if (requests.Count(SeedStep.IsKindOf) > 1)
             return FrameReject.TooLarge;
         Bytes32? last = null;
         foreach (var request in requests)
@@ -277,7 +297,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             Credits = ProofTurns.AreInForce(parent.State) ? ProofTurns.Credits(parent, accepted, missed) : null,
         };
         var reward = rewards.Reward(paid);
-        var work = ForkChoice.WorkOf(header, parent, accepted.Select(proof => proof.Prover));
+        var work = parent.State.Validators.IsOpen ? ForkChoice.SeededWorkOf(header, parent, Profile)
+            : ForkChoice.WorkOf(header, parent, accepted.Select(proof => proof.Prover));
         var selector = header.Selector();
         return new FrameNode(frame, selector, state, checked(parent.CumulativeWork + work),
             header.MasterNumber != parent.Header.MasterNumber, execution.MasterOutputY)

@@ -61,12 +61,27 @@ sealed class Execution
             run.Execute(frame, FrameBeacon.Of(run.Use(ordering), frame.Salt));
             run._pending = run._pending.Dequeue();
         }
-        run.State = run.State.With(DealTurns.Take(
-            run.State.Market, genesis.Profile.Market, run.State.ExecutedUpTo, run.State.Final, parent.Selector));
-        run.State = run.State.Resharding?.Settle(run.State, genesis.App, run._number) ?? run.State;
-        run.State = members.ApplyDueChanges(run.State, run._number);
-        run.State = ValidatorRules.Advance(run.State, parent.Frame, parent.Selector, genesis);
+        run.ApplyDue(parent, members);
         return run;
+    }
+
+    /// <summary>The changes that need no request. The members and their shards are frozen once consensus is open.
+    /// </summary>
+    void ApplyDue(FrameNode parent, MemberRules members)
+    {
+        var seeds = SeedRules.After(parent, _profile);
+        if (seeds != State.Validators.Seeds)
+            State = State.With(State.Validators with { Seeds = seeds });
+        if (State.Validators.IsOpen)
+            State = State.With(SeedRules.Challenge(State, _number, _profile));
+        else
+        {
+            State = State.With(
+                DealTurns.Take(State.Market, _profile.Market, State.ExecutedUpTo, State.Final, parent.Selector));
+            State = State.Resharding?.Settle(State, _genesis.App, _number) ?? State;
+            State = members.ApplyDueChanges(State, _number);
+        }
+        State = ValidatorRules.Advance(State, parent.Frame, seeds.Of(_profile.Validators.EpochOf(_number)), _genesis);
     }
 
     ReadOnlyMemory<byte> Use(ulong pulse)
@@ -99,6 +114,9 @@ sealed class Execution
                 }
                 else if (IMarketRequest.IsKind(request.Kind))
                     result = market.Execute(request);
+                // It took effect in the child of its frame.
+                else if (SeedStep.IsKindOf(request))
+                    result = RequestResult.Applied;
                 else if (request.Kind == (byte)RequestKind.Reshard)
                     result = Reshard(request);
                 else if (request.Kind != (byte)RequestKind.ShardUpdate)

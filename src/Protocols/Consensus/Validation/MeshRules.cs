@@ -8,9 +8,10 @@ namespace QuilActors.Protocols.Consensus;
 /// accepted.</summary>
 public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
 {
-    /// <summary>The epoch that reports in a child of the parent must cover; null in the first epoch.</summary>
-    public uint? ReportedBehind(FrameNode parent)
-        => (parent.Number + 1) / genesis.Profile.MeshEpochFrames is > 0 and var epoch ? (uint)(epoch - 1) : null;
+    /// <summary>The epoch that reports in a child of the parent must cover; null in the first epoch, and once
+    /// consensus is open.</summary>
+    public uint? ReportedBehind(FrameNode parent) => !parent.State.Validators.IsOpen
+        && (parent.Number + 1) / genesis.Profile.MeshEpochFrames is > 0 and var epoch ? (uint)(epoch - 1) : null;
 
     /// <summary>Whether a report is well-formed and signed, regardless of its epoch.</summary>
     /// <param name="parent">Its state says who is a member.</param>

@@ -21,6 +21,8 @@ sealed record ValidatorState : ICanonical<ValidatorState>
 
     public Handover Handover { get; init; } = Handover.None;
 
+    public EpochSeeds Seeds { get; init; } = EpochSeeds.None;
+
     /// <summary>The founders that have equivocated. Their seats go to the others, while there are any.</summary>
     public ImmutableSortedSet<Bytes32> Expelled { get; init; } = [];
 
@@ -93,6 +95,7 @@ sealed record ValidatorState : ICanonical<ValidatorState>
         Committee = Committee.Read(ref reader),
         Rotation = Rotation.Read(ref reader),
         Handover = Handover.Read(ref reader),
+        Seeds = EpochSeeds.Read(ref reader),
         Expelled = [.. Canonical.ReadHashes(ref reader, ConsensusLimits.MembersMax)],
         Pot = ScoredUnits.Read(ref reader),
     }.WithRecords(Canonical.ReadList<Validator>(ref reader, int.MaxValue, Validator.BytesMin),
@@ -102,6 +105,7 @@ sealed record ValidatorState : ICanonical<ValidatorState>
     {
         Rotation.Write(writer);
         Handover.Write(writer);
+        Seeds.Write(writer);
         Canonical.WriteHashes(writer, Expelled);
         Pot.Write(writer);
     }

@@ -45,6 +45,9 @@ sealed record DealChallenge(ulong Frame, Bytes32 Seed, DealContent Content, Deal
 
     static readonly TaggedHash SeedTag = new("qa/deal"), SampleTag = new("qa/deal/sample");
 
+    /// <summary>On an open chain, a challenge gets its seed some time after it has fixed the list.</summary>
+    public bool AwaitsSeed => Seed.IsZero;
+
     public static Bytes32 SeedOf(Bytes32 selector, Bytes32 dealKey) => SeedTag.Of(output =>
     {
         var writer = new CanonicalWriter(output);
@@ -72,8 +75,8 @@ sealed record DealChallenge(ulong Frame, Bytes32 Seed, DealContent Content, Deal
         return new ProveDeal(account, Seed, samples);
     }
 
-    public bool IsProvedBy(IReadOnlyList<DealSample> samples)
-        => samples.Count == Samples && samples.Zip(Chunks()).All(pair => pair.First.Proves(Content, pair.Second));
+    public bool IsProvedBy(IReadOnlyList<DealSample> samples) => !AwaitsSeed && samples.Count == Samples
+        && samples.Zip(Chunks()).All(pair => pair.First.Proves(Content, pair.Second));
 
     public void Write(CanonicalWriter writer)
     {

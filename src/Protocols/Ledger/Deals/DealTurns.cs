@@ -25,6 +25,39 @@ static class DealTurns
         return market;
     }
 
+    /// <summary>The turns of an open chain have two parts. The first closes the period and fixes the piece list. The
+    /// second gives the challenge a seed from a later checkpoint. The whole queue waits for a late seed.</summary>
+    /// <param name="seedExpected">The frame by which a list that is fixed now normally has its seed.</param>
+    /// <param name="seedAfter">The first seed whose checkpoint follows a frame; null until there is one.</param>
+    public static MarketState TakeSeeded(
+        MarketState market, MarketTerms terms, ulong frame, ulong final, ulong seedExpected,
+        Func<ulong, Bytes32?> seedAfter)
+    {
+        if (frame > final + terms.PeriodFrames)
+            return market;
+        for (var left = 2 * MarketTerms.ChallengesPerFrameMax; left > 0 && !market.Schedule.IsEmpty; left--)
+        {
+            var (due, key) = market.Schedule[0];
+            if (due > frame)
+                break;
+            var deal = market.Deals.Find(key)!;
+            if (deal.OpenChallenge is not { AwaitsSeed: true } challenge)
+            {
+                market = Close(market, deal.AccruedTo(frame, market.Totals.PoolIndex, terms), terms, Bytes32.Zero);
+                if (market.Deals.Find(key) is { Challenge: not null } closed)
+                    market = market.With(closed with { Due = seedExpected }, terms);
+                continue;
+            }
+            if (seedAfter(challenge.Frame) is not { } seed)
+                break;
+            // However late the seed is, the holder has most of a period to answer.
+            due = Math.Max(challenge.Frame + terms.PeriodFrames, frame + (3 * terms.PeriodFrames / 4));
+            challenge = challenge with { Seed = DealChallenge.SeedOf(seed, key) };
+            market = market.With(deal with { Challenge = challenge, Due = due }, terms);
+        }
+        return market;
+    }
+
     static MarketState Close(MarketState market, ChainDeal deal, MarketTerms terms, Bytes32 seed)
     {
         if (deal.OpenChallenge is { } missed)

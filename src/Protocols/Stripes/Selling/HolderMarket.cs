@@ -75,7 +75,7 @@ sealed class HolderMarket(
             return HolderStep.Done;
         // A disk that takes no more writes can still prove what it has.
         var updated = HolderStep.Guard(() => Update(account, deal, record));
-        if (record?.OpenChallenge is not { } challenge || accounts.Find(account) is null)
+        if (record?.OpenChallenge is not { AwaitsSeed: false } challenge || accounts.Find(account) is null)
             return updated;
         if (deal.FailedSeed != challenge.Seed)
             accounts.Lookups.Add(account);
