@@ -13,7 +13,7 @@ static class ValidatorPool
     public const uint VoteWeight = 48;
 
     /// <summary>No key has this address, so nobody can claim its earnings.</summary>
-    public static Bytes32 Address { get; } = new TaggedHash("qa/validator/pool").Of(ReadOnlySpan<byte>.Empty);
+    public static Bytes32 Address { get; } = new TaggedHash("qa/val/pool").Of(ReadOnlySpan<byte>.Empty);
 
     public static ProverReward? In(FrameReward reward)
         => reward.Provers.FirstOrDefault(static prover => prover.Prover == Address);

@@ -33,7 +33,7 @@ sealed record Seat(Bytes32 Owner, Bytes32 Key, bool IsFounder) : ICanonical<Seat
 /// <summary>The seats at one state. It is immutable, and replaced only when a seat changes.</summary>
 sealed class Committee : ICanonical<Committee>
 {
-    static readonly TaggedHash Tag = new("qa/validator/committee");
+    static readonly TaggedHash Tag = new("qa/val/committee");
 
     public Committee(ImmutableArray<Seat> seats)
     {

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>The validators with power at the start of an epoch, by ascending owner.</summary>
 sealed class PowerTable
 {
-    static readonly TaggedHash Tag = new("qa/validator/draw");
+    static readonly TaggedHash Tag = new("qa/val/draw");
 
     readonly List<Bytes32> _owners = [];
     readonly List<UInt128> _cumulative = [];

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Consensus;
 /// A founder has no bond, and loses only its seats.</summary>
 static class Slashing
 {
-    static readonly TaggedHash RewardTag = new("qa/validator/report");
+    static readonly TaggedHash RewardTag = new("qa/val/report");
 
     /// <param name="accused">A signing address against which a frame has valid evidence.</param>
     /// <param name="reporter">The signing address of that frame's leader.</param>

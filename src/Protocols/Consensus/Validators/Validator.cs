@@ -125,7 +125,7 @@ sealed record SigningKey(Bytes32 PublicKey, Bytes32 Owner, ulong LiableUntil = 0
 {
     public const int BytesExact = (2 * Bytes32.Length) + 8;
 
-    static readonly TaggedHash Tag = new("qa/validator/key");
+    static readonly TaggedHash Tag = new("qa/val/key");
 
     public Bytes32 Address => ChainHashes.AddressOf(PublicKey);
 

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>Open consensus's part of a chain state. It is immutable, and shared between frames.</summary>
 sealed record ValidatorState : ICanonical<ValidatorState>
 {
-    static readonly TaggedHash RestTag = new("qa/validator/rest");
+    static readonly TaggedHash RestTag = new("qa/val/rest");
 
     public static ValidatorState None { get; } = new();
 
@@ -116,7 +116,7 @@ sealed record ValidatorState : ICanonical<ValidatorState>
 sealed record ValidatorSummary(Opening Opening, Bytes32 CommitteeRoot, Bytes32 RegistryRoot, Bytes32 RestRoot)
     : ICanonical<ValidatorSummary>
 {
-    static readonly TaggedHash Tag = new("qa/validator/state");
+    static readonly TaggedHash Tag = new("qa/val/state");
 
     public Bytes32 Root => Tag.Of(Canonical.ToArray(this));
 

@@ -45,7 +45,7 @@ sealed record ConsensusVote(UInt128 TargetPower, UInt128 BondMin) : IValidatorRe
 sealed record RegisterValidator(uint Sequence, Bytes32 Key, IReadOnlyList<string> Addresses, byte[] Possession)
     : IValidatorRequest, ICanonical<RegisterValidator>
 {
-    static readonly TaggedHash Tag = new("qa/validator/possession");
+    static readonly TaggedHash Tag = new("qa/val/possess");
 
     public RequestKind Kind => RequestKind.RegisterValidator;
 
