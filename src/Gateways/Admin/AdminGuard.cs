@@ -81,11 +81,12 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     /// <summary>Exchanges a one-time token for a session cookie. Null if the token is not valid.</summary>
     public SessionView? TryOpenSession(HttpContext http, string given)
     {
-        if (!Tokens.TryUse(given.Trim(), out var tokenHash))
+        if (!Tokens.TryUse(given.Trim(), out var issuer))
             return null;
+        http.Features.Set(issuer);
         var expires = time.GetUtcNow() + _session;
         var text = expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)
-            + (tokenHash is null ? "" : $".{tokenHash}");
+            + (issuer?.Token is { } scoped ? $".{scoped.Hash}" : "");
         var cookie = $"{text}.{Sign("session", text)}";
         http.Response.Cookies.Append(CookieName(http), cookie, new CookieOptions
         {

@@ -141,7 +141,7 @@ sealed class AdminPipeline(
     DashboardLinkView IssueToken(HttpContext http, string localUrl)
     {
         var dashboardUrl = http.Request.IsHttps ? $"https://{http.Request.Host}" : localUrl;
-        var (token, expires) = _guard.Tokens.Issue(AdminCaller.Of(http).Token?.Hash);
+        var (token, expires) = _guard.Tokens.Issue(AdminCaller.Of(http));
         return new DashboardLinkView(
             $"{dashboardUrl}/#token={token}", token, new Instant(expires.UtcTicks));
     }

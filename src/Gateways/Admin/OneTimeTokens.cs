@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -12,10 +13,10 @@ sealed class OneTimeTokens(TimeProvider time)
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
 
     readonly Lock _gate = new();
-    readonly LinkedList<(string Token, DateTimeOffset Expires, string? Issuer)> _waiting = [];
+    readonly LinkedList<(string Token, DateTimeOffset Expires, AdminCaller? Issuer)> _waiting = [];
 
-    /// <param name="issuer">The hash of the admin token that asks; null for the node's own credentials.</param>
-    public (string Token, DateTimeOffset Expires) Issue(string? issuer = null)
+    /// <param name="issuer">Whose rights the session gets.</param>
+    public (string Token, DateTimeOffset Expires) Issue(AdminCaller? issuer = null)
     {
         var (token, expires) = (RandomNumberGenerator.GetHexString(32, lowercase: true), time.GetUtcNow() + Lifetime);
         lock (_gate)
@@ -28,7 +29,7 @@ sealed class OneTimeTokens(TimeProvider time)
     }
 
     /// <summary>Consumes a token. True if it was issued, unused and not expired.</summary>
-    public bool TryUse(string token, out string? issuer)
+    public bool TryUse(string token, out AdminCaller? issuer)
     {
         var now = time.GetUtcNow();
         lock (_gate)
