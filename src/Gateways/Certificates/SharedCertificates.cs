@@ -13,6 +13,9 @@ sealed class SharedCertificates : IAsyncDisposable
 {
     const string ChallengePath = "/.well-known/acme-challenge";
 
+    /// <summary>Anyone can ask for an unknown challenge, so only this many requests may wait for theirs.</summary>
+    const int WaitingMax = 32;
+
     static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1), LagMax = TimeSpan.FromSeconds(5);
     static readonly TimeSpan StartupMax = TimeSpan.FromSeconds(30);
 
@@ -22,6 +25,7 @@ sealed class SharedCertificates : IAsyncDisposable
     readonly long _started;
     TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     volatile bool _isLoaded;
+    int _waiting;
 
     /// <param name="watch">Sends <see cref="CertificateCalls.Watch"/>.</param>
     public SharedCertificates(Func<long?, CancellationToken, Task<Answer>> watch, TimeProvider time)
@@ -73,7 +77,9 @@ sealed class SharedCertificates : IAsyncDisposable
         // HttpRequest.Host would decode an international name.
         var host = new HostString(http.Request.Headers.Host.ToString()).Host;
         // The CA's request can arrive before the change that announces it.
-        await WaitAsync(() => Response() is not null, LagMax, http.RequestAborted);
+        if (Interlocked.Increment(ref _waiting) <= WaitingMax)
+            await WaitAsync(() => Response() is not null, LagMax, http.RequestAborted);
+        Interlocked.Decrement(ref _waiting);
         await (Response() is { } response ? http.Response.WriteAsync(response, http.RequestAborted) : next(http));
 
         string? Response() => Find(host)?.KeyAuthorization is { } text && text.Split('.')[0] == token ? text : null;
