@@ -3,7 +3,8 @@
 import { withBrowser } from "./browser.mjs";
 import { checkPresentation } from "./presentation.mjs";
 
-const [address, pictures] = process.argv.slice(4);
+const [link, pictures] = process.argv.slice(4);
+const address = link.replace("/#", "/node#");
 const result = { errors: [], requests: [] };
 
 /** A node that is busy refuses the first request of two kinds, and its events never come. */
@@ -57,7 +58,7 @@ await withBrowser(async newPage => {
       if (++count > 20) { source.close(); resolve(performance.now() - first); }
     });
   }));
-  if (pictures) await page.screenshot({ path: `${pictures}/overview-dark.png`, fullPage: true });
+  if (pictures) await page.screenshot({ path: `${pictures}/node-dark.png`, fullPage: true });
   await page.click("nav a[href='/consensus']");
   await page.waitForSelector(".rounds td:nth-child(4)");
   result.leaders = await page.locator(".leaders li").allTextContents();
@@ -120,13 +121,13 @@ await withBrowser(async newPage => {
   result.moves = await page.locator(".moves tbody tr").evaluateAll(rows => rows.map(row =>
     [...row.cells].slice(1).map(cell => cell.textContent).join(" | ")));
   if (pictures) await page.screenshot({ path: `${pictures}/machines-light.png` });
-  await page.click("nav a[href='/']");
+  await page.click("nav a[href='/node']");
   await page.reload();
   await page.waitForFunction(() => /^\d/.test(document.querySelector(".frame .huge")?.textContent ?? ""));
   await page.waitForTimeout(600);
-  if (pictures) await page.screenshot({ path: `${pictures}/overview-light.png`, fullPage: true });
+  if (pictures) await page.screenshot({ path: `${pictures}/node-light.png`, fullPage: true });
   await page.setViewportSize({ width: 400, height: 800 });
-  if (pictures) await page.screenshot({ path: `${pictures}/overview-narrow.png` });
+  if (pictures) await page.screenshot({ path: `${pictures}/node-narrow.png` });
   await page.click("nav a[href='/machines']");
   await page.waitForSelector(".machines tbody tr:nth-child(3)");
   const tooWide = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);

@@ -10,6 +10,7 @@ export async function checkPresentation(page) {
   await checkLoadingAndFailure(page);
   await checkEmpty(page);
   await checkStorage(page);
+  await checkOverview(page);
   await checkMarket(page);
   await checkMenu(page);
   await checkFormats(page);
@@ -23,7 +24,7 @@ async function checkLoadingAndFailure(page) {
   await page.waitForSelector(".query");
   await page.route(isData, async route => route.fulfill({ status: 503, json: { error: { message: await message } } }));
   for (const name of ["", "consensus", "earnings", "shards", "files", "chat", "services", "mesh", "actors", "journal",
-    "apps", "storage", "market", "machines", "members"]) {
+    "node", "apps", "storage", "market", "machines", "members"]) {
     respond("an earlier failure");
     hold();
     await open(page, name);
@@ -59,7 +60,7 @@ async function checkEmpty(page) {
     };
   });
   for (const [name, text] of [["mesh", "has not joined any topic"], ["chat", "No other node"], ["shards", "No shards"],
-    ["earnings", "Nothing was earned"], ["apps", "No apps yet"], ["", "No recent earnings."]]) {
+    ["earnings", "Nothing was earned"], ["apps", "No apps yet"], ["node", "No recent earnings."]]) {
     await open(page, name);
     await see(page, text);
   }
@@ -80,6 +81,29 @@ async function checkStorage(page) {
     await see(page, text);
   assert.equal(await page.locator(".pieces .available").count(), 5);
   assert.equal(await page.locator(".work progress").evaluate(bar => bar.position), 0.25);
+}
+
+/** Begins without apps, and with the degraded stripes of checkStorage. */
+async function checkOverview(page) {
+  const expect = async (...texts) => {
+    await open(page, "");
+    for (const text of texts)
+      await see(page, text);
+  };
+  await patch(page, "status", { health: { ready: true, issues: [] } });
+  await expect("quil app deploy hello", "6 stripes with a missing piece", "quil account status", "Nothing.");
+
+  const app = { version: 1, nodes: [{ state: "current", calls: 3, errors: {} }] };
+  await patch(page, "apps", { items: [{ ...app, name: "blog" }, { ...app, name: "shop", formation: { state: "down" } }] });
+  await patch(page, "members", { items: [1, 2, 3].map(() => ({ state: "Active" })) });
+  await patch(page, "storage/status", { degradedStripes: 0, recoveryPoint: { time: "2026-01-31T20:05:09Z" } });
+  await expect("1 of 2 up", "the app shop is down", "Replicated", "2026-02-01");
+  assert.equal(await page.isVisible(".first-app"), false);
+
+  const issue = { check: "quorum", isFault: true, message: "<b>no</b> majority", fix: "start n2" };
+  await patch(page, "status", { health: { ready: false, issues: [issue] } });
+  await page.route("**/api/v1/apps", () => undefined);
+  await expect("Unavailable", "<b>no</b> majority", "start n2");
 }
 
 async function checkMarket(page) {
@@ -103,9 +127,9 @@ async function checkMenu(page) {
   for (const width of [1280, 390]) {
     await page.setViewportSize({ width, height: 800 });
     const menu = await page.locator("nav").evaluate(nav => ({
-      rows: new Set([...nav.children].map(link => link.offsetTop)).size, scrolls: nav.scrollWidth > nav.clientWidth,
+      rows: new Set([...nav.children].map(one => one.offsetTop)).size, scrolls: nav.scrollWidth > nav.clientWidth,
     }));
-    assert.deepEqual(menu, { rows: 1, scrolls: width === 390 });
+    assert.deepEqual(menu, { rows: width === 390 ? 1 : 5, scrolls: width === 390 });
   }
 }
 

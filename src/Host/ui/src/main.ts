@@ -10,9 +10,11 @@ import { Live } from "./live";
 import { Machines } from "./machines";
 import { Market } from "./market";
 import { Members } from "./members";
+import { Menu } from "./menu";
 import { Mesh } from "./mesh";
+import { NodePage } from "./node";
 import { Overview } from "./overview";
-import { Page, PageView } from "./page-view";
+import { PageView } from "./page-view";
 import { Files } from "./files";
 import { Query } from "./query";
 import { Services } from "./services";
@@ -20,7 +22,7 @@ import { Shards } from "./shards";
 import { Storage } from "./storage";
 
 class App {
-  private readonly overview = new Overview();
+  private readonly node = new NodePage();
   private readonly actors = new Actors();
   private readonly mesh = new Mesh();
   private readonly consensus = new Consensus();
@@ -30,8 +32,7 @@ class App {
   private readonly note = el("div", { class: "note", role: "status" });
   private readonly health = el("div", { class: "health", role: "status" });
   private readonly view = new PageView();
-  private readonly nav = el("nav");
-  private readonly links = new Map<string, { link: HTMLElement; page: Page }>();
+  private readonly menu = new Menu(() => this.show());
   private statusRetry?: number;
 
   constructor(root: HTMLElement) {
@@ -40,30 +41,31 @@ class App {
       const dark = getComputedStyle(document.documentElement).colorScheme.includes("dark");
       document.documentElement.dataset.theme = dark ? "light" : "dark";
       localStorage.setItem("quil-theme", dark ? "light" : "dark");
-      this.overview.redraw();
+      this.node.redraw();
       this.earnings.redraw();
     });
     const logo = svg("svg", { viewBox: "0 0 32 32", class: "logo" }, svg("path", {
       d: "M8 24 24 8M8 24c0-9 6-15 16-16-1 10-7 16-16 16Z", fill: "none", stroke: "currentColor",
       "stroke-width": "2.4", "stroke-linejoin": "round",
     }));
-    root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.nav,
-      this.name, this.phase, theme), this.note, this.health, this.view.root);
-    this.addLink("/", "Overview", this.overview);
-    this.addLink("/apps", "Apps", new Apps(() => this.view.reload()));
-    this.addLink("/consensus", "Consensus", this.consensus);
-    this.addLink("/earnings", "Earnings", this.earnings);
-    this.addLink("/members", "Members", new Members());
-    this.addLink("/shards", "Shards", new Shards());
-    this.addLink("/files", "Files", new Files());
-    this.addLink("/storage", "Storage", new Storage());
-    this.addLink("/market", "Market", new Market());
-    this.addLink("/chat", "Chat", new Chat());
-    this.addLink("/query", "Query", new Query());
-    this.addLink("/services", "Services", new Services());
-    this.addLink("/mesh", "Mesh", this.mesh);
-    this.addLink("/actors", "Actors", this.actors);
-    this.addLink("/journal", "Journal", new Journal());
+    root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.name, this.phase, theme),
+      this.menu.root, el("div", {}, this.note, this.health, this.view.root));
+    this.menu.add("", "/", "Overview", new Overview());
+    this.menu.add("Build", "/apps", "Apps", new Apps(() => this.view.reload()));
+    this.menu.add("Build", "/files", "Files", new Files());
+    this.menu.add("Build", "/services", "Services", new Services());
+    this.menu.add("Build", "/query", "Query", new Query());
+    this.menu.add("Build", "/chat", "Chat", new Chat());
+    this.menu.add("Operate", "/members", "Members", new Members());
+    this.menu.add("Operate", "/storage", "Storage", new Storage());
+    this.menu.add("Operate", "/shards", "Shards", new Shards());
+    this.menu.add("Earn", "/earnings", "Earnings", this.earnings);
+    this.menu.add("Earn", "/market", "Market", new Market());
+    this.menu.add("Inspect", "/node", "Node", this.node);
+    this.menu.add("Inspect", "/consensus", "Consensus", this.consensus);
+    this.menu.add("Inspect", "/mesh", "Mesh", this.mesh);
+    this.menu.add("Inspect", "/actors", "Actors", this.actors);
+    this.menu.add("Inspect", "/journal", "Journal", new Journal());
   }
 
   async start(): Promise<void> {
@@ -72,18 +74,18 @@ class App {
       await new Promise(resolve => setTimeout(resolve, 2000));
     this.showNote("");
     if (session.hasCluster)
-      this.addLink("/machines", "Machines", new Machines());
+      this.menu.add("Operate", "/machines", "Machines", new Machines());
     const live = new Live(connected => connected ? this.showNote("") : void this.hasSession(), () => {
       void this.loadStatus();
       this.view.reload();
     });
     live.on<Status>("overview", status => this.onStatus(status));
     live.on<Frame>("frame", frame => {
-      this.overview.addFrames([frame]);
+      this.node.addFrames([frame]);
       this.view.refresh(this.consensus);
     });
-    live.on<Earnings>("earning", earnings => this.overview.onEarnings(earnings));
-    live.on("peer", () => void this.overview.loadPeers().catch(() => undefined));
+    live.on<Earnings>("earning", earnings => this.node.onEarnings(earnings));
+    live.on("peer", () => void this.node.loadPeers().catch(() => undefined));
     live.on<Actor>("actor", tree => this.actors.onTree(tree));
     live.on<MeshChange>("mesh", change => {
       this.mesh.onChange(change);
@@ -129,19 +131,8 @@ class App {
       .map(issue => `${issue.isFault ? "Not ready" : "Warning"}: ${issue.message}; ${issue.fix}`).join("\n"));
     this.health.classList.toggle("fault", !ready);
     this.phase.title = status.phaseReason;
-    this.overview.onStatus(status);
+    this.node.onStatus(status);
     this.mesh.self = status.name;
-  }
-
-  private addLink(path: string, title: string, page: Page): void {
-    const link = el("a", { href: path }, title);
-    link.addEventListener("click", event => {
-      event.preventDefault();
-      history.pushState(null, "", path);
-      this.show();
-    });
-    this.links.set(path, { link, page });
-    this.nav.append(link);
   }
 
   private showNote(message: string): void {
@@ -149,12 +140,7 @@ class App {
   }
 
   private show(): void {
-    const here = this.links.has(location.pathname) ? location.pathname : "/";
-    const { link: current, page } = this.links.get(here)!;
-    this.view.show(page);
-    for (const { link } of this.links.values())
-      link.ariaCurrent = link === current ? "page" : null;
-    this.nav.scrollLeft = current.offsetLeft - (this.nav.clientWidth - current.offsetWidth) / 2;
+    this.view.show(this.menu.select());
   }
 }
 

@@ -10,7 +10,7 @@ interface Holder {
 
 interface Work { kind: string; holder?: string; done: number; total: number; waitsFor?: string }
 
-interface Status {
+export interface StorageStatus {
   code?: string; steward?: string; capacityBytes: number; freeBytes: number; stripedBytes: number;
   unstripedBytes: number; stripes: number; degradedStripes: number; unreadableStripes: number;
   weakest?: { available: number; needed: number; total: number };
@@ -35,7 +35,7 @@ export class Storage {
   readonly pollMilliseconds = 2000;
 
   async load(): Promise<void> {
-    const status = await get<Status>("storage/status");
+    const status = await get<StorageStatus>("storage/status");
     this.capacity.replaceChildren(...capacityOf(status));
     this.weakest.replaceChildren(...healthOf(status), ...status.problems.map(one => el("p", { class: "warn" }, one)));
     this.work.rows(status.work.map(work => {
@@ -53,7 +53,7 @@ export class Storage {
   }
 }
 
-function capacityOf(status: Status): HTMLElement[] {
+function capacityOf(status: StorageStatus): HTMLElement[] {
   if (status.code === undefined)
     return [note("Every member stores every block. Add holders, then set a code: quil storage code 4/6")];
   return [
@@ -67,7 +67,7 @@ function capacityOf(status: Status): HTMLElement[] {
   ];
 }
 
-function healthOf(status: Status): HTMLElement[] {
+function healthOf(status: StorageStatus): HTMLElement[] {
   if (status.weakest === undefined)
     return [note(status.stripes > 0 ? "Unknown until the steward answers." : "No stripes yet.")];
   const { available, needed, total } = status.weakest;

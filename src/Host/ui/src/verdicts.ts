@@ -1,0 +1,61 @@
+/** The overview's answers, derived from what the admin API reports. */
+import { Status } from "./api";
+import { App, Paged } from "./app-api";
+import { duration, group, time } from "./format";
+import { StorageStatus } from "./storage";
+
+export interface Verdict { tone: "good" | "warn" | "error" | "plain"; headline: string; detail: string }
+
+/** The health checks that concern the copies of stored data. */
+const dataChecks = ["startup", "membership", "quorum", "shards", "learner", "blocks", "storage", "disk", "component"];
+
+const count = (number: number, noun: string) => `${group(number)} ${noun}${number === 1 ? "" : "s"}`;
+
+export function stateOfApp(app: App): string {
+  return app.isDisabled ? "disabled"
+    : app.formation?.state ?? (app.nodes.some(node => node.state === "current") ? "running" : "down");
+}
+
+export const isTroubled = (app: App) => ["down", "failed", "degraded"].includes(stateOfApp(app));
+
+export function appsVerdict({ items, next }: Paged<App>): Verdict {
+  if (items.length === 0)
+    return { tone: "plain", headline: "None yet", detail: "The commands below deploy the first one." };
+  const states = items.map(stateOfApp);
+  const detail = [...new Set(states)].map(state => `${states.filter(one => one === state).length} ${state}`).join(", ")
+    + (next ? `, among the first ${group(items.length)}.` : ".");
+  const up = states.filter(state => ["running", "asleep"].includes(state)).length;
+  const tone = items.some(isTroubled) ? "error" : up > 0 ? "good" : "plain";
+  return { tone, headline: `${up} of ${items.length} up`, detail };
+}
+
+export function dataVerdict(status: Status, members: number, storage: StorageStatus): Verdict {
+  if (storage.unreadableStripes > 0) {
+    const detail = `${count(storage.unreadableStripes, "stripe")} cannot be read.`;
+    return { tone: "error", headline: "Unreadable", detail };
+  }
+  const issues = status.health?.issues.filter(one => dataChecks.includes(one.check)) ?? [];
+  const fault = issues.find(one => one.isFault || one.check === "blocks");
+  if (fault)
+    return { tone: "error", headline: fault.isFault ? "Unavailable" : "Damaged", detail: fault.message };
+  if (issues.length > 0 || storage.degradedStripes > 0) {
+    const detail = issues.at(0)?.message ?? `${count(storage.degradedStripes, "stripe")} with a missing piece.`;
+    return { tone: "warn", headline: "Degraded", detail };
+  }
+  if (members < 2)
+    return { tone: "warn", headline: "One member", detail: "Add members, so that one can fail." };
+  const stripes = storage.weakest
+    ? ` Each stripe can lose ${count(storage.weakest.available - storage.weakest.needed, "piece")}.` : "";
+  const detail = `${count(status.objects, "object")}, ${members} members.${stripes}`;
+  return { tone: "good", headline: "Replicated", detail };
+}
+
+export function recoveryVerdict({ recoveryPoint, holders }: StorageStatus): Verdict {
+  if (recoveryPoint === undefined) {
+    return holders.length > 0 ? { tone: "warn", headline: "None yet", detail: "`quil account status` says why." }
+      : { tone: "plain", headline: "None", detail: "Recovery points need holders. Without them, use `quil backup`." };
+  }
+  const age = Math.max(0, Date.now() - Date.parse(recoveryPoint.time)) / 1000;
+  const detail = `The 24 words restore the state of ${time(recoveryPoint.time)}.`;
+  return { tone: "plain", headline: `${duration(age)} ago`, detail };
+}
