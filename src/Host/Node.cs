@@ -320,7 +320,7 @@ public sealed class Node : IAsyncDisposable
         Discovery = new DiscoverySettings { Mode = p2p.Discovery, PeersWanted = p2p.PeersWanted },
     };
 
-    static string Version()
+    internal static string Version()
         => typeof(Node).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion
             .Split('+')[0];
 }

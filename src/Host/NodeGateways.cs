@@ -63,7 +63,8 @@ sealed class NodeGateways(
         var admin = BuildAdmin(node, metrics) with
         { Mqtt = mqtt, Apps = platform, Handover = handover, Certificates = tls.Renewer };
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
-        var serveApp = tls.BeforeApps(http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync));
+        var serveApp = tls.BeforeApps(
+            HttpSpans.Around("apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync)));
         if (cluster is not null)
             onStop(cluster.Gateway.Serve(proxies.Before(ServeRelayed), skipDrain).DisposeAsync);
         var server = await GatewayServer.StartAsync(

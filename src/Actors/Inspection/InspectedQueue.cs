@@ -5,6 +5,7 @@ using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
 using Akka.Event;
 using QuilActors.Protocols.Admin;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Inspection;
 
@@ -25,6 +26,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
     readonly ConcurrentQueue<Envelope> _queue = new();
     readonly InspectedActors _all;
     readonly bool _isFollowed;
+    readonly MailboxSpans? _spans;
     Stack<Envelope>? _first;
     ProcessingTimes? _times;
     long _begun;
@@ -41,6 +43,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
             return;
         Number = all.Add(this);
         _isFollowed = all.Observer?.Follows(Number) == true;
+        _spans = TraceSpan.IsEnabled && !_isFollowed ? new(Path!) : null;
     }
 
     /// <summary>The actor's creation index in its system, from 1.</summary>
@@ -53,6 +56,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
         {
             if (_begun != 0 && _thread == Environment.CurrentManagedThreadId)
                 Ended();
+            _spans?.EndIfOwnThread();
             return _first is { Count: > 0 } || !_queue.IsEmpty;
         }
     }
@@ -88,11 +92,12 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
         // The next message to be timed is likely to be this one when the queue is empty.
         if (_untilSample == 1 && _toldAt == 0 && _all.MeasuresTimes)
             _toldAt = _all.Now;
-        _queue.Enqueue(envelope);
+        _queue.Enqueue(_spans?.Attach(envelope) ?? envelope);
     }
 
     /// <inheritdoc />
-    public void EnqueueFirst(Envelope envelope) => (_first ??= new()).Push(envelope);
+    public void EnqueueFirst(Envelope envelope)
+        => (_first ??= new()).Push(_spans?.AttachToUnstashed(envelope) ?? envelope);
 
     /// <inheritdoc />
     public bool TryDequeue(out Envelope envelope)
@@ -101,6 +106,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
             Ended();
         while (_first is { Count: > 0 } ? _first.TryPop(out envelope) : TryDequeueNew(out envelope))
         {
+            envelope = _spans?.Begin(envelope) ?? envelope;
             if (envelope.Message is InspectionRequest question)
             {
                 question.Run(this, envelope.Sender);
@@ -120,6 +126,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
                 Begin();
             return true;
         }
+        _spans?.End();
         return false;
     }
 

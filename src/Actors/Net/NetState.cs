@@ -10,7 +10,11 @@ namespace QuilActors.Actors.Net;
 /// <param name="IsChannel">True for one-way frames, false for request and response.</param>
 sealed record ProtocolEntry(
     string Id, IActorRef Handler, bool IsChannel, int InboundBytesMax, int ResponseBytesMax,
-    bool AllowsVisitors = false);
+    bool AllowsVisitors = false)
+{
+    /// <summary>Whether this is the protocol's <see cref="TracedProtocol"/> variant.</summary>
+    public bool IsTraced { get; init; }
+}
 
 /// <summary>State that survives a restart of the peer manager. Connections read the supported protocols and our
 /// identify message from their own threads, as immutable snapshots. Only the peer manager writes it.</summary>
@@ -77,6 +81,11 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
         if (_protocols.Count >= NetLimits.ProtocolsMax && !_protocols.ContainsKey(entry.Id))
             return false;
         _protocols = _protocols.SetItem(entry.Id, entry);
+        if (TracedProtocol.IdOf(entry.Id) is { } traced)
+        {
+            _protocols = _protocols.SetItem(traced,
+                entry with { IsTraced = true, InboundBytesMax = entry.InboundBytesMax + TracedProtocol.HeaderBytes });
+        }
         return true;
     }
 

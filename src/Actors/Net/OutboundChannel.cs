@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Net;
 
@@ -11,7 +12,7 @@ sealed class OutboundChannel(IReadOnlyList<string> protocolIds, IActorRef owner)
     static readonly int[] LaneBytesMax =
         [NetLimits.ControlLaneBytesMax, NetLimits.OwnLaneBytesMax, NetLimits.ForwardLaneBytesMax];
 
-    readonly Queue<ReadOnlyMemory<byte>>[] _lanes = [new(), new(), new()];
+    readonly Queue<(ReadOnlyMemory<byte> Frame, TraceSpan? Span)>[] _lanes = [new(), new(), new()];
     readonly int[] _bytes = new int[3];
 
     internal IReadOnlyList<string> ProtocolIds { get; } = protocolIds;
@@ -22,6 +23,9 @@ sealed class OutboundChannel(IReadOnlyList<string> protocolIds, IActorRef owner)
 
     /// <summary>Null until negotiated.</summary>
     internal string? ProtocolId { get; set; }
+
+    /// <summary>Whether the <see cref="TracedProtocol"/> variant was negotiated.</summary>
+    internal bool IsTraced { get; set; }
 
     internal bool Closing { get; set; }
 
@@ -37,7 +41,7 @@ sealed class OutboundChannel(IReadOnlyList<string> protocolIds, IActorRef owner)
         var at = (int)lane;
         if (Closing || _bytes[at] + frame.Length > LaneBytesMax[at])
             return false;
-        _lanes[at].Enqueue(frame);
+        _lanes[at].Enqueue((frame, TraceSpan.Current));
         _bytes[at] += frame.Length;
         return true;
     }
@@ -50,9 +54,11 @@ sealed class OutboundChannel(IReadOnlyList<string> protocolIds, IActorRef owner)
         if (ProtocolId is null || Stream is not { } stream)
             return written;
         for (var lane = 0; lane < _lanes.Length; lane++)
-            while (_lanes[lane].TryPeek(out var frame))
+            while (_lanes[lane].TryPeek(out var next))
             {
-                if (!stream.TryWrite(Uvarint.Encode((ulong)frame.Length), frame))
+                var (frame, header) = (next.Frame, IsTraced ? TracedProtocol.AddHeader(next.Span, []) : []);
+                var length = Uvarint.Encode((ulong)(header.Length + frame.Length));
+                if (!stream.TryWrite(IsTraced ? [.. length, .. header] : length, frame))
                     return written;
                 _lanes[lane].Dequeue();
                 _bytes[lane] -= frame.Length;

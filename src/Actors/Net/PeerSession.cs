@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
@@ -5,6 +6,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Net;
 
@@ -249,7 +251,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             : request.Deadline <= TimeSpan.Zero ? "no time left" : null;
         if (fault is null)
         {
-            var pending = new Pending(Sender, request.Bytes);
+            var pending = new Pending(Sender, request.Bytes, StartSpan(ref request));
             var opened = Oldest?.OpenStream([request.ProtocolId], stream =>
             {
                 pending.Stream = stream;
@@ -268,9 +270,22 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         Sender.Tell(new RequestFailed(_peer, fault));
     }
 
+    /// <summary>Starts the span of a request, and adds its context if the peer is of this network and traces too.
+    /// </summary>
+    TraceSpan? StartSpan(ref SendRequest request)
+    {
+        if (TraceSpan.Current?.StartChild(request.ProtocolId, ActivityKind.Client) is not { } span)
+            return null;
+        span.Activity.SetTag("quil.peer", _peer.ToString());
+        if (!_state.IsForeign(_peer) && TracedProtocol.IdOf(request.ProtocolId) is { } id
+            && _identified.Protocols?.Contains(id) == true)
+            request = request with { ProtocolId = id, Payload = TracedProtocol.AddHeader(span, request.Payload.Span) };
+        return span;
+    }
+
     void OnRequestEnded(RequestEnded ended)
     {
-        if (TakeRequest(ended.Number) is not { } pending)
+        if (TakeRequest(ended.Number, hasFailed: ended.Payload is null) is not { } pending)
             return;
         Timers.Cancel(ended.Number);
         pending.Sender.Tell(ended.Payload is { } payload
@@ -280,17 +295,19 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     void OnRequestLate(RequestLate late)
     {
-        if (TakeRequest(late.Number) is not { } pending)
+        if (TakeRequest(late.Number, hasFailed: true) is not { } pending)
             return;
         pending.Stream?.Reset("deadline");
         pending.Sender.Tell(new RequestFailed(_peer, "no response before the deadline"));
     }
 
-    Pending? TakeRequest(long number)
+    Pending? TakeRequest(long number, bool hasFailed)
     {
         if (!_requests.Remove(number, out var pending))
             return null;
         _requestBytes -= pending.Bytes;
+        using var span = TraceSpan.Current = pending.Span;
+        span?.Activity.SetStatus(hasFailed ? ActivityStatusCode.Error : ActivityStatusCode.Unset);
         return pending;
     }
 
@@ -303,12 +320,12 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             request.Stream.Reset("too many requests under way");
             return;
         }
-        var protocol = request.Protocol;
+        var (protocol, payload) = (request.Protocol, request.Payload);
         _responders.Add(new Responder(Context.System, request.Stream, protocol.ResponseBytesMax,
             Clock.Steady(Context.System) + NetLimits.ResponseDeadline)
-        { Sink = request.Sink });
+        { Sink = request.Sink, Span = TracedProtocol.Enter(protocol, ref payload) });
         protocol.Handler.Tell(
-            new RequestReceived(_peer, protocol.Id, request.Payload) { Lent = request.Lent }, _responders[^1]);
+            new RequestReceived(_peer, protocol.Id, payload) { Lent = request.Lent }, _responders[^1]);
         if (!Timers.IsTimerActive(nameof(ResponseLate)))
             Timers.StartSingleTimer(nameof(ResponseLate), new ResponseLate(), NetLimits.ResponseDeadline);
     }
@@ -331,7 +348,9 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             inbound.Stream.Reset("another handler took over");
             return;
         }
-        inbound.Protocol.Handler.Tell(new FrameReceived(_peer, inbound.Protocol.Id, inbound.Frame)
+        ReadOnlyMemory<byte> frame = inbound.Frame;
+        using var span = TracedProtocol.Enter(inbound.Protocol, ref frame);
+        inbound.Protocol.Handler.Tell(new FrameReceived(_peer, inbound.Protocol.Id, frame)
         {
             Stream = inbound.Stream,
             CreditBytes = inbound.Credit,
@@ -350,7 +369,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         }
         var channel = new OutboundChannel(open.ProtocolIds, open.Owner);
         if (_channels.Count < NetLimits.OutboundChannelsPerPeerMax
-            && Oldest?.OpenStream(open.ProtocolIds, stream =>
+            && Oldest?.OpenStream(TracedProtocol.Offer(open.ProtocolIds), stream =>
             {
                 channel.Stream = stream;
                 return new OutboundChannel.Sink(channel, stream, Self);
@@ -362,8 +381,9 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     void OnChannelReady(ChannelReady ready)
     {
-        ready.Channel.ProtocolId = ready.ProtocolId;
-        ready.Channel.Owner.Tell(new ChannelOpened(_peer, ready.ProtocolId, Self));
+        var id = TracedProtocol.PlainIdOf(ready.ProtocolId);
+        (ready.Channel.ProtocolId, ready.Channel.IsTraced) = (id, id != ready.ProtocolId);
+        ready.Channel.Owner.Tell(new ChannelOpened(_peer, id, Self));
         Pump(ready.Channel);
     }
 
@@ -429,8 +449,10 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         _manager.Tell(new PeerInfoChanged(_info));
     }
 
-    sealed class Pending(IActorRef sender, int bytes)
+    sealed class Pending(IActorRef sender, int bytes, TraceSpan? span)
     {
+        public TraceSpan? Span { get; } = span;
+
         public IActorRef Sender { get; } = sender;
 
         /// <summary>The size of the request.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Net;
 
@@ -14,13 +15,15 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
 
     public RequestSink? Sink { get; init; }
 
+    public TraceSpan? Span { get; init; }
+
     public bool IsEnded => Volatile.Read(ref _open) is null;
 
     public override ActorPath Path => field ??= Provider.TempPath();
 
     public override IActorRefProvider Provider => ((ExtendedActorSystem)system).Provider;
 
-    public void Refuse(string reason) => Interlocked.Exchange(ref _open, null)?.Reset(reason);
+    public void Refuse(string reason) => End()?.Reset(reason);
 
     protected override void TellInternal(object message, IActorRef sender)
     {
@@ -32,7 +35,7 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
             case SendResponse { Payload.Length: var bytes } when Sink?.Lease?.TryHoldResponse(bytes) == false:
                 Refuse("too many large responses to visitors are under way");
                 break;
-            case SendResponse response when Interlocked.Exchange(ref _open, null) is { } open:
+            case SendResponse response when End() is { } open:
                 Sink?.Response = response.Lent;
                 open.WriteLast(Uvarint.Encode((ulong)response.Payload.Length), response.Payload);
                 break;
@@ -40,5 +43,14 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
                 Refuse(refuse.Reason);
                 break;
         }
+    }
+
+    /// <returns>The stream, for the first caller only.</returns>
+    IPeerStream? End()
+    {
+        var open = Interlocked.Exchange(ref _open, null);
+        if (open is not null)
+            Span?.Dispose();
+        return open;
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Systems;
 
@@ -13,9 +14,16 @@ public static class NodeProps
     sealed class FactoryProducer<T>(Func<T> make) : IIndirectActorProducer
         where T : ActorBase
     {
+        TraceSpan? _creator = TraceSpan.Current;
+
         public Type ActorType => typeof(T);
 
-        public ActorBase Produce() => ActorWork.Begin(make);
+        public ActorBase Produce()
+        {
+            // What an actor sends at its first start belongs to the trace that created it.
+            (TraceSpan.Current, _creator) = (_creator, null);
+            return ActorWork.Begin(make);
+        }
 
         public void Release(ActorBase actor) => ActorWork.End(actor);
     }

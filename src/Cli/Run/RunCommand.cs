@@ -32,6 +32,7 @@ static class RunCommand
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             var parent = parsed.GetValue(ExitWithParent)
                 ? WatchStandardInput(stop, settings.Links) : Task.CompletedTask;
+            using var traces = TraceExport.Start(settings, context.Output);
             if (settings.Holder.IsStandalone)
                 await HolderNode.RunAsync(settings, context.Output, stop.Token);
             else

@@ -22,6 +22,7 @@ public sealed class AdminGateway
             AdmitKey = (http, id, secret) => GraphPrincipal.AdmitAsync(context, http, id, secret),
             IssuedTokens = context.Services is { } services ? new(services, context.Time) : null,
         };
+        app.Use(static next => HttpSpans.Around("admin", next, static one => one.Path.StartsWithSegments("/api")));
         app.Use((http, next) => AdminAudit.RecordAsync(context.Actors.Audit, http, next));
         pipeline.UseMiddleware(app);
         var mqtt = new Mqtt.MqttEndpoints(context.Mqtt);

@@ -10,8 +10,12 @@ sealed class AuditedRequest(HttpContext http, AuditTrail? trail, string id)
 {
     const string Aborted = "Aborted";
 
-    string _action = "Unknown", _kind = AuditKinds.Data, _resource = "";
+    string _kind = AuditKinds.Data, _resource = "";
     string? _recordedResult;
+
+    public string Id => id;
+
+    public string Action { get; private set; } = "Unknown";
 
     /// <summary>As in <see cref="Call.User"/>. Set it only once the signature has been verified.</summary>
     public string? User { get; set; }
@@ -47,14 +51,14 @@ sealed class AuditedRequest(HttpContext http, AuditTrail? trail, string id)
     /// <param name="kind">The log if it succeeds; by default that of the operation with this name.</param>
     public void Describe(string action, string resource = "", string? kind = null)
     {
-        (_action, _resource, _kind) = (action, resource, kind ?? AuditKinds.Of(action));
+        (Action, _resource, _kind) = (action, resource, kind ?? AuditKinds.Of(action));
         if (IsChange && trail is not null)
             http.Response.OnStarting(FinishAsync);
     }
 
     /// <summary>Records one of the items of a request that have results of their own.</summary>
     public void AddItem(string resource, string result)
-        => trail?.Add(RecordOf(AuditKinds.After(_kind, result), _action, resource, result));
+        => trail?.Add(RecordOf(AuditKinds.After(_kind, result), Action, resource, result));
 
     /// <summary>Records the request. It gets a second record only if it fails after its response has started.</summary>
     public Task FinishAsync()
@@ -70,7 +74,7 @@ sealed class AuditedRequest(HttpContext http, AuditTrail? trail, string id)
         if (!trail.Keeps(kind))
             return Task.CompletedTask;
         var resource = AuditNames.In(Input.Span, kind == AuditKinds.Data ? [] : Output.Span, _resource);
-        trail.Add(RecordOf(kind, _action, resource, _recordedResult));
+        trail.Add(RecordOf(kind, Action, resource, _recordedResult));
         return kind == AuditKinds.Change ? trail.FlushAsync(kind) : Task.CompletedTask;
     }
 

@@ -40,6 +40,7 @@ public sealed class S3Gateway
     readonly S3Authentication _authentication;
     readonly S3Operations _operations;
     ServiceGateway? _others;
+    RequestDelegate? _serve;
 
     /// <param name="settings">Region, domains, limits.</param>
     /// <param name="files">The object store.</param>
@@ -87,7 +88,9 @@ public sealed class S3Gateway
     }
 
     /// <summary>Answers one request. Throws only where the connection is gone.</summary>
-    public async Task HandleAsync(HttpContext http)
+    public Task HandleAsync(HttpContext http) => (_serve ??= HttpSpans.Around("aws", ServeAsync))(http);
+
+    async Task ServeAsync(HttpContext http)
     {
         var started = _time.GetTimestamp();
         var requestId = RandomNumberGenerator.GetHexString(16);

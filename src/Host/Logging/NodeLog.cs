@@ -26,6 +26,9 @@ public sealed class NodeLog(TextWriter output) : ILogSink
     /// <summary>Logs a line without the actor system.</summary>
     public void Info(string message) => Write(DateTime.UtcNow.Ticks, "info", "quil", message, null);
 
+    internal void Warning(string message)
+        => Write(DateTime.UtcNow.Ticks, LogLevel.WarningLevel.Word(), "quil", message, null);
+
     /// <summary>Shortens an exception to its messages, its innermost stack frames and this program's frames, without
     /// duplicates. In full, a lost database connection takes 30 kB, which log collectors truncate or drop.</summary>
     static string TextOf(Exception cause)

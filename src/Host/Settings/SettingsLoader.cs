@@ -65,6 +65,7 @@ public static class SettingsLoader
             Mix = MixReader.Read(quil.Child("mix"), problems),
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
             Audit = AuditReader.Read(quil.Child("audit")),
+            Tracing = TracingSettings.Read(quil.Child("tracing")),
             Queues = QueuesReader.Read(quil.Child("queues")),
             Holder = HolderSettings.Read(quil.Child("holder")),
             Steward = StewardSettings.Read(quil.Child("storage")),

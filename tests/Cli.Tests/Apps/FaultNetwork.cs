@@ -1,5 +1,6 @@
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Cli.Up;
+using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Tests.Apps;
 
@@ -7,6 +8,8 @@ namespace QuilActors.Cli.Tests.Apps;
 public sealed class FaultNetwork : RunningNetwork
 {
     bool _needsHealing;
+
+    public static int CollectorPortOf(DevnetLayout layout) => layout.BasePort + 19;
 
     public Task KillAsync(int node)
     {
@@ -43,6 +46,13 @@ public sealed class FaultNetwork : RunningNetwork
     }
 
     internal override Task PrepareForCleanupAsync() => HealAsync();
+
+    /// <summary>Only requests with a sampled context are traced.</summary>
+    internal override Devnet CreateDevnet(DevnetLayout layout) => new(layout, allowWrite: false,
+    [
+        $"quil.apps.outbound={OutboundUrl}", $"quil.tracing.endpoint=http://127.0.0.1:{CollectorPortOf(layout)}",
+        "quil.tracing.sample-ratio=0",
+    ]);
 }
 
 [CollectionDefinition(nameof(FaultNetwork))]

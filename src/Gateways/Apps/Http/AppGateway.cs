@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Protocols.Services.Apps;
 
@@ -49,6 +50,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
             // HttpRequest.Host would decode an international name, which manifests hold in ASCII.
             var host = new HostString(http.Request.Headers.Host.ToString()).Host;
             app = hosts.Find(apps.Directory, host) ?? await FindAgainAsync(host);
+            HttpSpans.NameApp(app.Name);
             if (app.Manifest.Function is { UrlCreatedAt: null })
                 throw new AppHttpError(404, "NoSuchApp", "the function has no URL; call CreateFunctionUrlConfig");
             if (app.IsDisabled)

@@ -32,6 +32,7 @@ sealed class ClientTransformer(bool isPublic, AppHosts hosts, string host) : Str
             headers.Remove(KeySecret.TokenName);
         }
         Rewrite(headers, HeaderNames.Cookie, CookieRules.ForGuest);
+        HttpSpans.Propagate(headers);
         var client = ClientContext.PeerOf(httpContext);
         if (client.SourceIp is { } address)
             headers.TryAddWithoutValidation(ProxyHeaders.For, address);

@@ -56,19 +56,26 @@ static class HttpEvent
     static void WriteHeaders(Utf8JsonWriter json, IHeaderDictionary headers, bool isPublic)
     {
         json.WriteStartArray("headers"u8);
+        var traceParent = HttpSpans.TraceParent;
         foreach (var (key, values) in headers)
         {
             var name = key.ToLowerInvariant();
-            if (HeaderRules.IsHopByHop(name) || (!isPublic && name is "authorization" or "x-amz-security-token"))
+            if (HeaderRules.IsHopByHop(name) || (!isPublic && name is "authorization" or "x-amz-security-token")
+                || (name == "traceparent" && traceParent is not null))
                 continue;
             foreach (var value in values)
-            {
-                json.WriteStartArray();
-                json.WriteStringValue(name);
-                json.WriteStringValue(name == "cookie" ? CookieRules.ForGuest(value!) : value);
-                json.WriteEndArray();
-            }
+                WriteHeader(json, name, name == "cookie" ? CookieRules.ForGuest(value!) : value);
         }
+        if (traceParent is not null)
+            WriteHeader(json, "traceparent", traceParent);
+        json.WriteEndArray();
+    }
+
+    static void WriteHeader(Utf8JsonWriter json, string name, string? value)
+    {
+        json.WriteStartArray();
+        json.WriteStringValue(name);
+        json.WriteStringValue(value);
         json.WriteEndArray();
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Services.Apps;
@@ -58,6 +59,7 @@ sealed class ProcessProxy : IDisposable
             new ProcessFailure(CallOutcome.Unavailable, "the member does not know the app").WriteTo(http.Response);
             return;
         }
+        HttpSpans.NameApp(app.Name);
         var request = new RoutedRequest(_network, app)
         {
             IsForwarded = true,
@@ -100,6 +102,7 @@ sealed class ProcessProxy : IDisposable
             await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
             proxyRequest.RequestUri = RequestHead.UriOf(S3Request.TargetOf(httpContext));
             proxyRequest.Headers.Remove("Expect");
+            HttpSpans.Propagate(proxyRequest.Headers);
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Wire;
@@ -28,7 +29,7 @@ sealed class MemberHttp : IAsyncDisposable
     public MemberHttp(OpenMemberStream open, TimeProvider time, ILoggerFactory logs)
     {
         _newClient = member => new Http1Client(async cancel => await open(member, cancel), IdleMax, time);
-        _server = new StreamServer(HandleAsync, Configure, logs);
+        _server = new StreamServer(HttpSpans.Around("member", HandleAsync, static _ => false), Configure, logs);
     }
 
     public MemberHttp Map(string service, RequestDelegate handle)

@@ -1,0 +1,116 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Cli.Tests.Apps;
+using QuilActors.Host.Listeners;
+using QuilActors.Host.Setup;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Cli.Tests.Monitoring;
+
+public sealed class TracingTests(FaultNetwork network) : FaultTest(network)
+{
+    const string ClientSpan = "1122334455667788";
+
+    readonly ConcurrentBag<OtlpSpan> _spans = [];
+    readonly string _trace = ActivityTraceId.CreateRandom().ToString();
+
+    string TraceParent => $"00-{_trace}-{ClientSpan}-01";
+
+    [ProcessTheory("curl")]
+    [InlineData(100)]
+    [InlineData(3 << 20)]
+    public async Task An_upload_is_traced_through_the_actors_of_all_members_without_its_name(int bytes)
+    {
+        await using var collector = await CollectAsync();
+        var (bucket, file) = ($"traced-{bytes}", Path.Combine(Network.Home, "private-name"));
+        await File.WriteAllTextAsync(file, new string('x', bytes));
+        await Network.MustAsync("fs", "mb", bucket);
+
+        await SendSignedAsync("s3", $"{bucket}/", "-T", file, "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD");
+
+        await WaitForActorsAsync("s3:PutObject", "/user/shards");
+        Assert.DoesNotContain(_spans.SelectMany(span => span.Attributes.Values.Append(span.Name)),
+            text => text.Contains("private-name", StringComparison.Ordinal));
+        await Network.MustAsync("fs", "check", bucket);
+    }
+
+    [ProcessFact("curl")]
+    public async Task A_call_of_a_service_is_traced_to_the_replicas_of_the_table()
+    {
+        await using var collector = await CollectAsync();
+        await Network.MustAsync("queue", "create", "untraced");
+
+        await SendSignedAsync("sqs", "", "-d", "Action=CreateQueue&QueueName=traced");
+
+        await WaitForActorsAsync("sqs:CreateQueue", "/user/os/services/table", nodes: 2);
+    }
+
+    [JavaScriptFact]
+    public async Task A_Wasm_app_gets_the_gateways_span_as_its_parent()
+    {
+        await using var collector = await CollectAsync();
+        await using var app = await TestApp.DeployAsync(Network, "traced-wasm",
+            "export default { fetch: request => new Response(request.headers.get('traceparent') ?? '') }");
+
+        Assert.Equal(["n2"], await NodesAboveAsync(app, node: 1));
+    }
+
+    [ProcessFact("node")]
+    public async Task A_process_on_another_member_gets_that_members_span_as_its_parent()
+    {
+        await using var collector = await CollectAsync();
+        await using var app = await TestApp.DeployServerAsync(Network, "traced-process", """
+            import { createServer } from "node:http";
+            createServer((request, response) => response.end(request.headers.traceparent)).listen(process.env.PORT);
+            """);
+        var host = Assert.Single(await app.WebNodesAsync());
+        var entry = (host + 1) % 3;
+
+        Assert.Equal([$"n{host + 1}", $"n{entry + 1}"], await NodesAboveAsync(app, entry));
+    }
+
+    /// <summary>The nodes of the spans between an app that echoes its trace context and the client.</summary>
+    async Task<IEnumerable<string>> NodesAboveAsync(TestApp app, int node)
+    {
+        Assert.Equal("", await app.GetAsync("/", node));
+        using var response = await app.SendAsync(HttpMethod.Get, "/", null, node, ("traceparent", TraceParent));
+        var parent = ActivityContext.Parse(await response.Content.ReadAsStringAsync(), null);
+        Assert.Equal(_trace, $"{parent.TraceId}");
+        var path = await Eventually.ReadAsync(
+            () => Task.FromResult(PathUpFrom($"{parent.SpanId}")), spans => spans is [.., { Parent: ClientSpan }]);
+        Assert.All(path, span => Assert.Equal($"GET {app.Name}", span.Name));
+        return path.Select(span => span.Node);
+    }
+
+    async Task WaitForActorsAsync(string operation, string actor, int nodes = 3) => await Eventually.ReadAsync(
+        () => Task.FromResult(_spans.Where(span => span.Attributes.GetValueOrDefault("quil.actor", "")
+            .StartsWith(actor, StringComparison.Ordinal) && PathUpFrom(span.Id)[^1].Name == operation)),
+        spans => spans.DistinctBy(span => span.Node).Count() >= nodes,
+        _ => string.Join('\n', _spans.Select(span => $"{span.Node} {span.Id} {span.Parent} {span.Name}")));
+
+    OtlpSpan[] PathUpFrom(string id)
+        => _spans.FirstOrDefault(span => span.Id == id) is { } found ? [found, .. PathUpFrom(found.Parent)] : [];
+
+    async Task SendSignedAsync(string service, string path, params string[] arguments)
+    {
+        var key = AccessKey.Read(Network.Layout.AccessKeyFile);
+        await Tool.RunAsync("curl",
+        [
+            "-sS", "--fail-with-body", "--noproxy", "*", "--aws-sigv4", $"aws:amz:us-east-1:{service}",
+            "-u", $"{key.AccessKeyId}:{key.SecretAccessKey}", "-H", $"traceparent: {TraceParent}", .. arguments,
+            $"http://127.0.0.1:{Network.Layout.Nodes[0].GatewayPort}/{path}",
+        ]);
+    }
+
+    Task<AppsPort?> CollectAsync() => AppsPort.TryOpenAsync(
+        new IPEndPoint(IPAddress.Loopback, FaultNetwork.CollectorPortOf(Network.Layout)), async http =>
+        {
+            Assert.Equal("/v1/traces", http.Request.Path);
+            var spans = OtlpSpan.Read(await ByteString.FromStreamAsync(http.Request.Body));
+            foreach (var span in spans.Where(span => span.Trace == _trace))
+                _spans.Add(span);
+        }, NullLoggerFactory.Instance, Assert.Fail);
+}
