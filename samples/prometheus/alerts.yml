@@ -104,3 +104,64 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has less than 10 % of its holders' capacity left"
+      - alert: QuilNoRecoveryPoint
+        expr: quil_storage_recovery_point_timestamp_seconds == 0 and quil_storage_stripes > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has no recovery point; see quil account status"
+      - alert: QuilMoneyEnding
+        expr: (quil_storage_money_ends_timestamp_seconds > 0) - time() < 7 * 86400
+        for: 1h
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} can pay its rented holders for less than a week"
+      - alert: QuilServiceWarning
+        expr: quil_health{check=~"apps|services|certificate|audit"} > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has trouble with {{ $labels.check }}; quil status says why"
+  # These series appear with the first request, app, database or holder.
+  - name: quil-workloads
+    rules:
+      - alert: QuilRequestsFailing
+        expr: |
+          sum by (instance, service) (rate(quil_gateway_requests_total{code=~"5.."}[5m]))
+            / sum by (instance, service) (rate(quil_gateway_requests_total[5m])) > 0.05
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} fails over 5 % of its {{ $labels.service }} requests"
+      - alert: QuilAppFailing
+        expr: |
+          sum by (app) (rate(quil_app_responses_total{status=~"5.."}[5m]))
+            / sum by (app) (rate(quil_app_responses_total[5m])) > 0.05
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.app }} fails over 5 % of its requests; see quil app logs"
+      - alert: QuilAppCrashing
+        expr: sum by (app) (increase(quil_app_instance_failures_total[15m])) > 3
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.app }} crashes repeatedly; see quil app ps"
+      - alert: QuilDatabaseNotReplicating
+        expr: max by (app) (quil_app_database_replicating) == 0
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "The database of {{ $labels.app }} takes no writes; see quil app show"
+      - alert: QuilDatabaseFailed
+        expr: increase(quil_app_database_failures_total{cause!~"fenced|unavailable"}[15m]) > 0
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} stopped an app for its database: {{ $labels.cause }}"
+      - alert: QuilHolderDamaged
+        expr: quil_holder_pieces_damaged > 0 or quil_holder_deals_unprovable > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot read or prove some pieces; check its disk"
