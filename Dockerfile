@@ -23,13 +23,19 @@ COPY --from=javascript /js/dist src/Sandbox/js/dist
 RUN dotnet publish src/Cli -c Release -o /app --nologo -p:RunAnalyzers=false -p:GenerateDocumentationFile=false
 
 FROM ${BASE}
+# Further packages, such as the runtimes of process apps.
+ARG PACKAGES=
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ca-certificates libgmp10 curl \
- && rm -rf /var/lib/apt/lists/*
+ && apt-get install -y --no-install-recommends ca-certificates libgmp10 curl ${PACKAGES} \
+ && rm -rf /var/lib/apt/lists/* \
+ && useradd --uid 10001 --user-group --create-home quil \
+ && install -d -m 700 -o quil -g quil /var/lib/quil /data
 COPY --from=build /app /app
 COPY hocon /etc/quil
+COPY eng/container-init.sh /usr/local/bin/quil-init
 RUN printf '#!/bin/sh\nexec dotnet /app/quil.dll "$@"\n' > /usr/local/bin/quil && chmod 755 /usr/local/bin/quil
-ENV QUIL_HOME=/var/lib/quil QUIL_CODE_CACHE=/var/lib/quil/code-cache
+ENV QUIL_HOME=/var/lib/quil QUIL_CODE_CACHE=/home/quil/code-cache
+USER 10001
 VOLUME /var/lib/quil
 EXPOSE 8336 8600 8601 8602 8606
 ENTRYPOINT ["quil"]

@@ -2,12 +2,14 @@
 #   export COMPOSE_FILE=docker-compose.yml:docker-compose.holders.yml
 #   docker compose up --build -d
 #   for h in h1 h2 h3 h4; do
-#     docker compose exec n1 quil storage add "$(docker compose exec -T $h quil holder address)"
+#     docker compose exec n2 quil --node n2 storage add "$(docker compose exec -T $h quil holder address)"
 #   done
-#   docker compose exec n1 quil storage code 2/3
+#   docker compose exec n2 quil --node n2 storage code 2/3
 x-holder: &holder
-  build: .
   image: quilactors
+  pull_policy: never
+  init: true
+  cap_drop: [ALL]
   restart: unless-stopped
   environment:
     DOTNET_TieredCompilation: "0"
@@ -22,9 +24,12 @@ x-holder: &holder
     start_period: 1m
 
 services:
+  init:
+    volumes: ["h1:/volumes/h1", "h2:/volumes/h2", "h3:/volumes/h3", "h4:/volumes/h4"]
+
   init-holders:
-    build: .
     image: quilactors
+    pull_policy: never
     network_mode: none
     depends_on:
       init:

@@ -5,7 +5,7 @@ base_image=quilactors-base
 start_engine() { # makes $engine, $engine_pid and DOCKER_HOST
   local tool
   for tool in dockerd debootstrap; do
-    command -v $tool >/dev/null || { echo "containers: apt-get install docker.io docker-compose debootstrap"; exit 1; }
+    command -v $tool >/dev/null || { echo "containers: apt-get install docker.io debootstrap"; exit 1; }
   done
   engine=$(mktemp -d)
   export DOCKER_HOST=unix://$engine/sock
@@ -75,15 +75,16 @@ END
   rm -rf "$folder"
 }
 
-build_image() {
-  [ -z "${engine_pid:-}" ] || make_base
-  if docker image inspect $base_image >/dev/null 2>&1; then
-    # The old builder: the new one is a plug-in that Debian's engine comes without.
-    DOCKER_BUILDKIT=0 docker build --network host --build-arg NODE=$base_image:node --build-arg SDK=$base_image \
-      --build-arg BASE=$base_image -t quilactors .
-    export QUIL_POSTGRES=quilactors-postgres
-    make_postgres
-  else
-    docker build -t quilactors .
-  fi
+use_local_images() { # the compose file to write
+  make_base
+  # The old builder: the new one is a plug-in that Debian's engine comes without.
+  export DOCKER_BUILDKIT=0 COMPOSE_BAKE=false QUIL_POSTGRES=quilactors-postgres
+  make_postgres
+  cat >"$1" <<END
+services:
+  init:
+    build:
+      network: host
+      args: { NODE: "$base_image:node", SDK: $base_image, BASE: $base_image }
+END
 }

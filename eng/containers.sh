@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Runs the compose files with a real container engine, as an operator does: three healthy nodes, then one of them on
-# three machines; S3 through each, the dashboard, the end of any container and its return. Takes the ports of
-# the compose files; removes what it made.
+# Runs the compose files with a real container engine, as an operator does: three nodes, the same with process apps on volumes
+# in the layout of 0.1.0, then a cluster with holders. It kills each container, uses the files' ports, and removes what it made.
 #   eng/containers.sh            with the engine that `docker info` finds; without one it says so and does nothing
 #   eng/containers.sh --engine   with one of its own (root, dockerd, debootstrap), whose base image is made of Debian's
 #                                packages and this machine's .NET and Node.js: nothing is pulled
@@ -13,11 +12,12 @@ export COMPOSE_PROJECT_NAME=quil-check
 work=$(mktemp -d)
 compose() { docker-compose "${files[@]}" "$@"; }
 ! docker compose version >/dev/null 2>&1 || compose() { docker compose "${files[@]}" "$@"; }
-files=(-f docker-compose.yml)
+base=(-f docker-compose.yml)
+files=("${base[@]}")
 
 finish() {
   local status=$?
-  [ $status = 0 ] || compose logs --no-color --tail 30 2>/dev/null || true
+  [ $status = 0 ] || { tail -40 "$work/build.log"; compose logs --no-color --tail 30; } 2>/dev/null || true
   compose down --volumes --timeout 40 >/dev/null 2>&1 || true
   [ -z "${engine_pid:-}" ] || stop_engine
   rm -rf "$work"
@@ -56,12 +56,32 @@ check_dashboard() { # admin port
   curl -sS --fail -o /dev/null "http://127.0.0.1:$1/$script" || fail "the dashboard at port $1 has no script"
 }
 
-check_app() { # the ports of apps
+check_app() { # template
   local port
-  compose exec -T n1 sh -c 'cd /tmp && quil app new hello && quil app deploy hello' >/dev/null || fail 'quil app deploy'
-  for port in "$@"; do
-    curl -sS --fail --retry 10 --retry-all-errors -o /dev/null -H 'Host: hello.localhost' "http://127.0.0.1:$port/" ||
+  compose exec -T n1 sh -c "cd /tmp && quil app new hello-$1 --from $1 && quil app deploy hello-$1 --public" >/dev/null ||
+    fail 'quil app deploy'
+  for port in 8606 8616 8626; do
+    curl -sS --fail --retry 10 --retry-all-errors -o /dev/null -H "Host: hello-$1.localhost" "http://127.0.0.1:$port/" ||
       fail "port $port does not serve the app"
+  done
+}
+
+build_and_start() { # overlays
+  local overlay
+  files=("${base[@]}")
+  for overlay in "$@"; do
+    files+=(-f "docker-compose.$overlay.yml")
+  done
+  say "docker compose up --build${1:+, with the overlays: $*}"
+  compose up --build -d >"$work/build.log" 2>&1 || fail 'docker compose up --build'
+}
+
+check_isolation() { # services
+  local service
+  for service in "$@"; do
+    [ "$(compose exec -T "$service" stat -c %U /proc/1)" = quil ] || fail "$service does not run as quil"
+    [ "$(compose exec -T "$service" find /var/lib/quil -name node.key | wc -l)" = 1 ] ||
+      fail "$service does not see exactly one node's key"
   done
 }
 
@@ -85,7 +105,9 @@ kill_each() { # services, each with a port that still answers, as n1:8610
 }
 
 check_network() {
+  build_and_start
   start n1 n2 n3
+  check_isolation n1 n2 n3
   eval "$(compose exec -T n1 quil env | grep AWS)"
   head -c 3000000 /dev/urandom >"$work/object"
   s3 -X PUT http://127.0.0.1:8600/check
@@ -95,15 +117,48 @@ check_network() {
   for port in 8601 8611 8621; do
     check_dashboard $port
   done
-  check_app 8606 8616 8626
+  check_app js
   say 'S3, dashboards and a JavaScript app answer'
   kill_each n1:8610 n2:8600 n3:8600
+  s3 -T "$work/object" http://127.0.0.1:8600/check/kept
+  compose down --timeout 40 >/dev/null 2>&1
+}
+
+use_old_layout() { # root owns everything, and the shared volume has all keys
+  # shellcheck disable=SC2016
+  compose run --rm -T --entrypoint sh init -ec \
+    'for node in n1 n2 n3; do mv "$QUIL_HOME/$node"/* /volumes/home/$node; done; chown -R root: /volumes'
+  docker volume rm "$COMPOSE_PROJECT_NAME"_n{1,2,3}-keys >/dev/null
+}
+
+check_process_apps() {
+  use_old_layout
+  build_and_start apps
+  start n1 n2 n3
+  check_isolation n1 n2 n3
+  s3 http://127.0.0.1:8610/check/kept | cmp -s - "$work/object" || fail 'the old volumes lost an object'
+  check_app node
+  say 'the old volumes opened, and a Node.js server answers'
   compose down --volumes --timeout 40 >/dev/null 2>&1
 }
 
-check_cluster() {
-  files+=(-f docker-compose.cluster.yml)
-  start n1 m2 m3 n2 n3
+check_holders() {
+  local holder
+  for holder in h1 h2 h3 h4; do
+    compose exec -T n2 quil --node n2 storage add "$(compose exec -T $holder quil holder address)" >/dev/null
+  done
+  compose exec -T n2 quil --node n2 storage code 2/3 >/dev/null
+  s3 -T "$work/object" http://127.0.0.1:8600/check/striped
+  compose exec -T n2 quil --node n2 storage status --wait >/dev/null
+  docker kill "$(compose ps -q h1)" >/dev/null
+  s3 http://127.0.0.1:8620/check/striped | cmp -s - "$work/object" || fail 'a striped object is unreadable without h1'
+  start h1
+}
+
+check_cluster_with_holders() {
+  build_and_start cluster holders
+  start n1 m2 m3 n2 n3 h1 h2 h3 h4
+  check_isolation n1 m2 n2 h1
   eval "$(compose exec -T n1 quil env | grep AWS)"
   s3 -X PUT http://127.0.0.1:8600/check
   round_trip 8600 8700
@@ -113,6 +168,7 @@ check_cluster() {
     check_dashboard $port
   done
   say 'every machine answers'
+  check_holders
   # Without its database the node waits.
   kill_each n1:8700 m2:8800 m3:8600 postgres:none
   compose up -d --scale worker=4 >/dev/null 2>&1 || fail 'docker compose up --scale worker=4'
@@ -134,8 +190,12 @@ elif ! timeout 10 docker info >/dev/null 2>&1; then
 fi
 trap finish EXIT
 trap 'exit 1' INT TERM
-say 'builds the image'
-build_image >"$work/build.log" 2>&1 || { tail -40 "$work/build.log"; fail 'docker build'; }
+if [ -n "${engine_pid:-}" ]; then
+  say 'building the base images'
+  use_local_images "$work/images.yml" >"$work/build.log" 2>&1
+  base+=(-f "$work/images.yml")
+fi
 check_network
-check_cluster
+check_process_apps
+check_cluster_with_holders
 say 'ok'
