@@ -61,7 +61,7 @@ def request(port, path, body=None, headers=None, timeout=5):
             content = response.read()
     except (OSError, http.client.HTTPException) as error:
         raise Unavailable(repr(error)) from error
-    if response.status != 200:
+    if response.status not in (200, 204):
         raise Unavailable(f"{response.status} {content.decode()}")
     return content
 

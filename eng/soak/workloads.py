@@ -1,0 +1,142 @@
+"""Clients that keep a constant amount of live data, and check that nothing acknowledged is lost."""
+import base64
+import json
+import random
+import urllib.parse
+
+import boto3
+import botocore.config
+import botocore.exceptions
+
+from network import ADMIN, GATEWAY, NODES, Unavailable, port_of, request, require, sql, wait_for
+
+KEYS = 100
+TIMEOUT = 30
+
+
+class Aws:
+    def __init__(self, service, key):
+        settings = botocore.config.Config(retries={"total_max_attempts": 1}, read_timeout=TIMEOUT, proxies={})
+        self.clients = {
+            node: boto3.client(service, "us-east-1", endpoint_url=f"http://127.0.0.1:{port_of(node, GATEWAY)}",
+                               aws_access_key_id=key[0], aws_secret_access_key=key[1], config=settings)
+            for node in NODES}
+
+    def call(self, node, action):
+        """Only a server's error or a broken connection is expected."""
+        try:
+            return action(self.clients[node])
+        except botocore.exceptions.ClientError as error:
+            require(error.response["ResponseMetadata"]["HTTPStatusCode"] >= 500, f"{node}: {error}")
+            raise Unavailable(str(error)) from error
+        except botocore.exceptions.BotoCoreError as error:
+            raise Unavailable(str(error)) from error
+
+
+class Registers:
+    """Overwrites a fixed set of keys with rising numbers, and reads each before it does."""
+
+    def __init__(self):
+        self.number, self.acknowledged = 0, 0
+        self.latest = {}
+        self.unknown = set()  # These writes may take effect at any later time.
+
+    def step(self):
+        self.number += 1
+        key = self.number % KEYS
+        if key in self.latest:
+            self.check(random.choice(NODES), key)
+        self.unknown.add((key, self.number))
+        self.write(random.choice(NODES), key, self.number)
+        self.unknown.remove((key, self.number))
+        self.latest[key] = self.number
+        self.acknowledged += 1
+
+    def check(self, node, key):
+        found = self.read(node, key)
+        require(len(found) == 1 and (found[0] == self.latest[key] or (key, found[0]) in self.unknown),
+                f"{type(self).__name__}: {node} has {found} for key {key}, but {self.latest[key]} was acknowledged")
+        return True
+
+    def check_all(self):
+        for node in NODES:
+            for key in self.latest:
+                wait_for(f"key {key} through {node}", lambda: self.check(node, key))
+
+
+class Objects(Registers):
+    def __init__(self, key):
+        super().__init__()
+        self.s3 = Aws("s3", key)
+
+    @staticmethod
+    def content(key, number):
+        size = 1_200_000 if key % 25 == 0 else 70_000 if key % 5 == 0 else 700
+        return b"%10d" % number + random.Random(number).randbytes(size)
+
+    def write(self, node, key, number):
+        self.s3.call(node, lambda s3: s3.put_object(Bucket="soak", Key=str(key), Body=self.content(key, number)))
+
+    def read(self, node, key):
+        body = self.s3.call(node, lambda s3: s3.get_object(Bucket="soak", Key=str(key))["Body"].read())
+        require(body == self.content(key, int(body[:10])), f"object {key} is corrupt through {node}")
+        return [int(body[:10])]
+
+
+class Graph(Registers):
+    def __init__(self, key):
+        super().__init__()
+        self.headers = {"Authorization": f"Basic {base64.b64encode(':'.join(key).encode()).decode()}",
+                        "Content-Type": "application/x-www-form-urlencoded",
+                        "Accept": "application/sparql-results+json"}
+
+    def send(self, node, options, **form):
+        body = urllib.parse.urlencode(form)
+        return request(port_of(node, ADMIN), f"/api/v1/sparql{options}", body, self.headers, TIMEOUT)
+
+    def write(self, node, key, number):
+        start = f"<urn:key:{key}> <urn:number>"
+        self.send(node, "?atomic=true", update=f"DELETE WHERE {{ {start} ?n }}; INSERT DATA {{ {start} {number} }}")
+
+    def read(self, node, key):
+        answer = json.loads(self.send(node, "", query=f"SELECT ?n {{ <urn:key:{key}> <urn:number> ?n }}"))
+        return [int(row["n"]["value"]) for row in answer["results"]["bindings"]]
+
+
+class Database(Registers):
+    def write(self, node, key, number):
+        sql(node, "create table if not exists soak (key primary key, number)",
+            f"replace into soak values ({key}, {number})", timeout=TIMEOUT)
+
+    def read(self, node, key):
+        _, [rows] = sql(node, f"select number from soak where key = {key}", timeout=TIMEOUT)
+        return [number for number, in rows]
+
+
+class Queue:
+    def __init__(self, key):
+        self.sqs = Aws("sqs", key)
+        self.url = wait_for("the queue", lambda: self.call(lambda sqs: sqs.create_queue(QueueName="soak")))["QueueUrl"]
+        self.number, self.acknowledged, self.unreceived = 0, 0, set()
+
+    def call(self, action):
+        return self.sqs.call(random.choice(NODES), action)
+
+    def step(self):
+        self.number += 1
+        self.call(lambda sqs: sqs.send_message(QueueUrl=self.url, MessageBody=str(self.number)))
+        self.unreceived.add(self.number)
+        self.acknowledged += 1
+        # The backlog spans kills and upgrades.
+        if len(self.unreceived) > KEYS:
+            self.receive()
+
+    def receive(self):
+        batch = self.call(lambda sqs: sqs.receive_message(QueueUrl=self.url, MaxNumberOfMessages=10))
+        for message in batch.get("Messages", []):
+            self.unreceived.discard(int(message["Body"]))
+            self.call(lambda sqs: sqs.delete_message(QueueUrl=self.url, ReceiptHandle=message["ReceiptHandle"]))
+        return not self.unreceived
+
+    def check_all(self):
+        wait_for("the acknowledged messages", self.receive)
