@@ -316,6 +316,7 @@ public sealed class Node : IAsyncDisposable
             : throw new SetupException($"quil.p2p.bootstrap: '{text}' is not a valid multiaddress",
                 "use a form like /ip4/10.0.0.2/tcp/8336/p2p/12D3Koo.."))],
         Announce = [.. p2p.Announce, .. p2p.Relays.Select(static relay => relay.ToCircuit())],
+        Agent = $"quilactors/{Version()}",
         PeersMax = p2p.PeersMax,
         Discovery = new DiscoverySettings { Mode = p2p.Discovery, PeersWanted = p2p.PeersWanted },
     };

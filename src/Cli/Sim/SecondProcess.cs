@@ -19,7 +19,8 @@ sealed class SecondProcess : IDisposable
         var program = Environment.GetCommandLineArgs()[0];
         if (Path.GetFileName(program) != "quil.dll" || Environment.ProcessPath is not { } host)
             return null;
-        string[] arguments = [program, "sim", "run", .. scenario, "-o", "json", "--quiet"];
+        string[] assembly = Path.GetFileNameWithoutExtension(host) == "dotnet" ? [program] : [];
+        string[] arguments = [.. assembly, "sim", "run", .. scenario, "-o", "json", "--quiet"];
         var process = Process.Start(new ProcessStartInfo(host, arguments)
         {
             RedirectStandardOutput = true,

@@ -28,11 +28,8 @@ static class ChildProcess
 
     public static ProcessStartInfo Describe(params string[] arguments)
     {
-        var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
-        // Only the main program's list of dependencies is published, and it locates the native libraries.
-        var dependencies = $"{AppContext.GetData("APP_CONTEXT_DEPS_FILES")}".Split(';')[0];
-        var program = typeof(ChildProcess).Assembly.Location;
-        var start = new ProcessStartInfo(dotnet, ["exec", "--depsfile", dependencies, program, .. arguments])
+        var command = Command();
+        var start = new ProcessStartInfo(command[0], [.. command[1..], .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -49,5 +46,16 @@ static class ChildProcess
     {
         using var input = Console.OpenStandardInput();
         input.CopyTo(Stream.Null);
+    }
+
+    static string[] Command()
+    {
+        var (program, runtime) = (typeof(ChildProcess).Assembly.Location, RuntimeEnvironment.GetRuntimeDirectory());
+        // A self-contained release has no `dotnet`, but an executable beside the assembly.
+        if (runtime == AppContext.BaseDirectory)
+            return [Path.ChangeExtension(program, null)];
+        // Only the main program's list of dependencies is published, and it locates the native libraries.
+        var dependencies = $"{AppContext.GetData("APP_CONTEXT_DEPS_FILES")}".Split(';')[0];
+        return [Path.GetFullPath("../../../dotnet", runtime), "exec", "--depsfile", dependencies, program];
     }
 }

@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# Tests the x64 artifacts on a minimal Debian without .NET or npm: an ordinary user unpacks the archive and runs the README's first
+# minute, and then the package is installed, run and purged. It needs root and debootstrap, and uses its own network namespace.
+#   eng/release/check.sh DIR
+set -euo pipefail
+
+until_ok() { for _ in $(seq 300); do "$@" && return; sleep 1; done; return 1; }
+
+first_minute() {
+  tar -xzf /release/quil-*-linux-x64.tar.gz
+  cd quil-*/
+  ./quil --version
+  ./quil up >up.log 2>&1 &
+  until_ok grep 'all up' up.log
+  curl() { command curl -sS --fail --retry 30 --retry-delay 1 "$@"; }
+  eval "$(sed -n '/^## The first minute/,/^## /s/^    //p' README.md)"
+  ./quil app new script --from js
+  ./quil app deploy script --public
+  curl http://script.localhost:8626
+  curl http://127.0.0.1:8621/ | grep assets/
+  ./quil stop
+  wait
+}
+
+package() {
+  dpkg -i /release/quil_*_amd64.deb
+  runuser -u quil -- quil init --home /var/lib/quil --nodes 1
+  read -ra start < <(sed -n 's/%i/n1/; s/^ExecStart=//p' /lib/systemd/system/quil@.service)
+  HOME=/var/lib/quil setpriv --reuid quil --regid quil --clear-groups --no-new-privs "${start[@]}" >/tmp/node.log &
+  until_ok curl -s --fail http://127.0.0.1:8601/readyz
+  kill $!
+  wait $!
+  dpkg --purge quil
+  [ -e /var/lib/quil/n1/node.key ]
+}
+
+enter() { # root; chroot would forbid the user namespaces of sandboxes
+  ip link set lo up
+  mount --bind "$1" "$1"
+  cd "$1"
+  mount --rbind /dev dev
+  mount -t proc proc proc
+  pivot_root . mnt
+  hash -r
+  umount -l /mnt
+  useradd --create-home user
+  runuser -l user -c '/check.sh --step first_minute'
+  package
+}
+
+if [ "${1:-}" = --step ]; then
+  "${@:2}"
+  exit
+fi
+[ -f "${1:-}/SHA256SUMS" ] || { echo "usage: $0 DIR, where eng/release.sh has filled DIR" >&2; exit 2; }
+(cd "$1" && sha256sum --check --quiet SHA256SUMS)
+root=$(mktemp -d)
+trap 'rm -rf --one-file-system "$root"' EXIT
+chmod 755 "$root"
+debootstrap --variant=minbase --include=bubblewrap,ca-certificates,curl,nodejs bookworm "$root" >/dev/null
+install -D -m 644 -t "$root/release" "$1"/quil-*-linux-x64.tar.gz "$1"/quil_*_amd64.deb
+install "$0" "$root/check.sh"
+env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin unshare --mount --net --pid --kill-child "$root/check.sh" --step enter "$root"
+echo passed
