@@ -16,7 +16,7 @@ public sealed partial class DependencyTests
         ["Protocols"] = ["Crypto"],
         ["Query"] = ["Protocols"],
         ["Sandbox"] = ["Protocols", "Crypto"],
-        ["Storage"] = ["Query", "Protocols"],
+        ["Storage"] = ["Query", "Protocols", "Crypto"],
         ["Actors"] = ["Protocols", "Storage"],
         ["Gateways"] = ["Actors", "Protocols", "Storage", "Query"],
         ["Host"] = ["Gateways", "Sandbox", "Actors", "Storage", "Query", "Protocols", "Crypto", "Hocon"],

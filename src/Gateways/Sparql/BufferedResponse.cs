@@ -1,5 +1,6 @@
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Storage.Encryption;
 
 namespace QuilActors.Gateways.Sparql;
 
@@ -12,7 +13,7 @@ sealed class BufferedResponse : MemoryStream
 
     readonly string _folder;
     readonly string _mediaType;
-    FileStream? _file;
+    TemporaryFile? _file;
 
     BufferedResponse(string folder, string mediaType) => (_folder, _mediaType) = (folder, mediaType);
 
@@ -37,7 +38,7 @@ sealed class BufferedResponse : MemoryStream
         base.Write(buffer, offset, count);
         if (Length < MemoryBytesMax)
             return;
-        WriteTo(_file ??= OpenFile());
+        WriteTo(_file ??= new(_folder));
         SetLength(0);
         if (_file.Length > BytesMax)
             throw GraphException.Over("answer", $"{BytesMax} bytes", "ask in pages with LIMIT and OFFSET");
@@ -65,14 +66,5 @@ sealed class BufferedResponse : MemoryStream
     {
         _file?.Dispose();
         base.Dispose(disposing);
-    }
-
-    // Unlinked immediately, so the file disappears even if the node crashes.
-    FileStream OpenFile()
-    {
-        var path = Path.Combine(Directory.CreateDirectory(_folder).FullName, Path.GetRandomFileName());
-        var file = new FileStream(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
-        File.Delete(path);
-        return file;
     }
 }

@@ -55,8 +55,10 @@ public static class SecretFile
         return key;
     }
 
+    internal static void WriteKeyFile(string path, ReadOnlySpan<byte> content) => Write(path, content);
+
     internal static void WriteKey(string path, ReadOnlySpan<byte> key)
-        => Write(path, Encoding.ASCII.GetBytes(Convert.ToHexStringLower(key) + "\n"));
+        => WriteKeyFile(path, Encoding.ASCII.GetBytes(Convert.ToHexStringLower(key) + "\n"));
 
     /// <exception cref="SetupException">The file is missing, accessible to others, or not 64 hex digits.</exception>
     public static byte[] ReadKey(string path)

@@ -14,7 +14,10 @@ sealed class SqlConnection : IDisposable
 
     /// <summary>Changing these would disturb replication, or reach other files.</summary>
     static readonly string[] FixedPragmas =
-        ["journal_mode", "locking_mode", "wal_checkpoint", "max_page_count", "temp_store_directory"];
+    [
+        "journal_mode", "locking_mode", "wal_checkpoint", "max_page_count", "temp_store_directory",
+        "key", "hexkey", "textkey", "rekey", "hexrekey", "textrekey",
+    ];
 
     readonly sqlite3 _database;
     readonly Stream _output;
@@ -30,6 +33,8 @@ sealed class SqlConnection : IDisposable
         raw.sqlite3_busy_timeout(_database, BusyMs);
         // The log makes commits durable, and the node checkpoints.
         raw.sqlite3_exec(_database, "PRAGMA synchronous = OFF; PRAGMA wal_autocheckpoint = 0");
+        // By default, this build of SQLite sorts and vacuums in memory, and overwrites the pages that it frees.
+        raw.sqlite3_exec(_database, "PRAGMA temp_store = FILE; PRAGMA secure_delete = OFF");
         LimitSize();
         raw.sqlite3_set_authorizer(_database, (strdelegate_authorizer)Authorize, null);
     }

@@ -1,6 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Encryption;
 
 namespace QuilActors.Storage.Blobs;
 
@@ -21,11 +22,15 @@ sealed class ScratchFile(string folder) : IPageFile
     static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     readonly Lock _gate = new();
-    readonly List<(int Next, uint Sum)> _slots = [];
+    readonly List<(int Next, uint Sum, ulong Nonce)> _slots = [];
     readonly Stack<int> _free = new();
     SafeFileHandle? _file;
     long? _failedAt;
     long _writtenSinceReclaim;
+    ulong _nonces;
+
+    /// <summary>Null if the pages hold no users' data.</summary>
+    public FileCipher? Cipher { get; init; }
 
     /// <summary>Finalizers free the pages of old snapshots, but disk usage does not trigger the garbage collector.
     /// This does, before the file grows.</summary>
@@ -48,10 +53,11 @@ sealed class ScratchFile(string folder) : IPageFile
             while (!page.IsEmpty)
             {
                 var part = page[((page.Length - 1) / SlotBytes * SlotBytes)..];
-                if (Allocate(first, Checksum.Of(part)) is not { } slot)
+                var nonce = Interlocked.Increment(ref _nonces);
+                if (Allocate(first, Checksum.Of(part), nonce) is not { } slot)
                     break;
                 first = slot;
-                WriteSlot(slot, part);
+                WriteSlot(slot, part, nonce);
                 page = page[..^part.Length];
             }
         }
@@ -103,7 +109,7 @@ sealed class ScratchFile(string folder) : IPageFile
         return file;
     }
 
-    int? Allocate(int next, uint sum)
+    int? Allocate(int next, uint sum, ulong nonce)
     {
         lock (_gate)
         {
@@ -112,7 +118,7 @@ sealed class ScratchFile(string folder) : IPageFile
             _writtenSinceReclaim++;
             if (_free.TryPop(out var slot))
             {
-                _slots[slot] = (next, sum);
+                _slots[slot] = (next, sum, nonce);
                 return slot;
             }
             if (_writtenSinceReclaim >= Math.Max(ReclaimSlotsMin, _slots.Count / 4))
@@ -123,16 +129,17 @@ sealed class ScratchFile(string folder) : IPageFile
             if (_slots.Count % CheckedSlots == 0 && !HasRoom(new DriveInfo(Path.GetFullPath(folder))))
                 return null;
             _file ??= Create(folder);
-            _slots.Add((next, sum));
+            _slots.Add((next, sum, nonce));
             return _slots.Count - 1;
         }
     }
 
     // Writing only part of a slot would make the kernel read the rest first.
-    void WriteSlot(int slot, ReadOnlySpan<byte> part)
+    void WriteSlot(int slot, ReadOnlySpan<byte> part, ulong nonce)
     {
         Span<byte> padded = stackalloc byte[SlotBytes];
         part.CopyTo(padded);
+        Cipher?.Apply(padded[..part.Length], 0, nonce);
         RandomAccess.Write(_file!, padded, (long)slot * SlotBytes);
     }
 
@@ -140,11 +147,12 @@ sealed class ScratchFile(string folder) : IPageFile
     int ReadSlot(int slot, Span<byte> part)
     {
         var read = RandomAccess.Read(_file!, part, (long)slot * SlotBytes);
-        var sum = Checksum.Of(part);
+        (int Next, uint Sum, ulong Nonce) written;
         lock (_gate)
-        {
-            return read == part.Length && sum == _slots[slot].Sum ? _slots[slot].Next
-                : throw new IOException("a page does not match its checksum");
-        }
+            written = _slots[slot];
+        Cipher?.Apply(part, 0, written.Nonce);
+        return read == part.Length && Checksum.Of(part) == written.Sum
+            ? written.Next
+            : throw new IOException("a page does not match its checksum");
     }
 }

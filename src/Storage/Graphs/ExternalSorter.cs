@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using QuilActors.Storage.Encryption;
 
 namespace QuilActors.Storage.Graphs;
 
@@ -17,6 +18,7 @@ sealed class ExternalSorter<TKey>(string path, int runBytes = 2 << 20) : IDispos
     byte[]? _piece;
     int _length;
     SafeFileHandle? _file;
+    FileCipher? _cipher;
 
     public delegate void Taker(TKey key, ReadOnlySpan<byte> record);
 
@@ -49,7 +51,7 @@ sealed class ExternalSorter<TKey>(string path, int runBytes = 2 << 20) : IDispos
             return;
         }
         Spill();
-        var heads = new PriorityQueue<Run, TKey>(_runs.Select(run => new Run(_file!, run.Start, run.End))
+        var heads = new PriorityQueue<Run, TKey>(_runs.Select(run => new Run(_file!, _cipher!, run.Start, run.End))
             .Where(static run => run.Next()).Select(static run => (run, run.Key)));
         _runs.Clear();
         while (heads.TryPeek(out var run, out var key))
@@ -78,6 +80,8 @@ sealed class ExternalSorter<TKey>(string path, int runBytes = 2 << 20) : IDispos
             path, FileMode.Create, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose);
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(_file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        // After a drain, the file is overwritten from its start.
+        var cipher = _runs.Count == 0 ? _cipher = FileCipher.Ephemeral() : _cipher!;
         var start = _runs.Count == 0 ? 0 : _runs[^1].End;
         var (end, piece, filled) = (start, _piece ??= new byte[runBytes / 16], 0);
         DrainMemory((_, whole) =>
@@ -92,12 +96,13 @@ sealed class ExternalSorter<TKey>(string path, int runBytes = 2 << 20) : IDispos
 
         void Write()
         {
+            cipher.Apply(piece.AsSpan(0, filled), end);
             RandomAccess.Write(_file, piece.AsSpan(0, filled), end);
             (end, filled) = (end + filled, 0);
         }
     }
 
-    sealed class Run(SafeFileHandle file, long next, long end)
+    sealed class Run(SafeFileHandle file, FileCipher cipher, long next, long end)
     {
         byte[] _bytes = new byte[32 << 10];
         int _at, _length, _filled;
@@ -128,6 +133,7 @@ sealed class ExternalSorter<TKey>(string path, int runBytes = 2 << 20) : IDispos
                     file, _bytes.AsSpan(_filled, (int)Math.Min(_bytes.Length - _filled, end - next)), next);
                 if (read == 0)
                     throw new IOException("the temporary sort file is truncated");
+                cipher.Apply(_bytes.AsSpan(_filled, read), next);
                 (_filled, next) = (_filled + read, next + read);
             }
         }

@@ -2,6 +2,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Sparql;
 
@@ -15,6 +16,9 @@ public sealed record GraphSettings(QueryLimits Limits, int AtOnce = 4)
     /// <summary>The salt for hashing terms, which must be secret from users. Nodes with the same salt return unordered
     /// results in the same order.</summary>
     public byte[]? Salt { get; init; }
+
+    /// <summary>Null if the index is not encrypted.</summary>
+    internal StorageKey? Key { get; init; }
 }
 
 /// <summary>How many statements an update wrote, including writes that changed nothing.</summary>
@@ -48,7 +52,7 @@ public sealed class GraphDatabase : IAsyncDisposable
         (_writer, _turns) = (new GraphWriter(shards), new FifoSemaphore(settings.AtOnce));
         Shares = new UserShares(Math.Max(1, settings.AtOnce / 2));
         Lookups = new GraphLookups(time);
-        _index = new IndexManager(Folder, time, warn, settings.Salt);
+        _index = new IndexManager(Folder, time, warn, settings.Salt) { Key = settings.Key };
     }
 
     public string Folder { get; }

@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
+using QuilActors.Storage.Encryption;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
@@ -26,6 +27,9 @@ public sealed class GraphIndex(string folder) : IDisposable
 
     /// <summary>Gets a line for each file that is found damaged when it is opened.</summary>
     public Action<string>? Warn { get; init; }
+
+    /// <summary>Null if the files are not encrypted. Those with another key are rebuilt.</summary>
+    internal StorageKey? Key { get; init; }
 
     TermNumbers Numbers => _numbers ??= new TermNumbers(Salt ?? new byte[TermNumbers.SaltBytes]);
 
@@ -108,7 +112,8 @@ public sealed class GraphIndex(string folder) : IDisposable
     {
         try
         {
-            if (!File.Exists(path) || IsFit((_files[shard] = new IndexFile(path, _files.Length)).Writer, cancel))
+            if (!File.Exists(path)
+                || IsFit((_files[shard] = new IndexFile(path, _files.Length, Key)).Writer, cancel))
                 return;
         }
         catch (Exception fault) when (IsDamage(fault))
@@ -151,7 +156,7 @@ public sealed class GraphIndex(string folder) : IDisposable
     {
         if (Enumerable.Range(0, _files.Length).Where(shard => _files[shard] is null).ToList() is not [_, ..] shards)
             return 0;
-        using var builder = new IndexBuilder(folder, _files.Length, Numbers, cancel);
+        using var builder = new IndexBuilder(folder, _files.Length, Numbers, cancel) { Key = Key };
         shards.ForEach(shard => builder.Add(PathOf(view, shard), view.All(shard)));
         foreach (var (shard, file) in shards.Zip(builder.Complete()))
             IndexSchema.Complete((_files[shard] = file).Writer);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Graphs.Pages;
 using QuilActors.Storage.Sparql;
 using SQLitePCL;
@@ -12,9 +13,6 @@ namespace QuilActors.Storage.Graphs;
 /// <param name="shards">The number of shards in the index.</param>
 sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, CancellationToken cancel) : IDisposable
 {
-    /// <summary>The write buffer in pages: the total for all files, and the minimum for one.</summary>
-    const int WaitingPages = 256, WaitingPagesMin = 8;
-
     readonly ExternalSorter<TermKey> _terms = new(Path.Combine(folder, "shard-terms"), runBytes: 8 << 20);
     readonly ExternalSorter<IndexRow> _bySubject = new(Path.Combine(folder, "shard-s"));
     readonly ExternalSorter<IndexRow> _byPredicate = new(Path.Combine(folder, "shard-p"));
@@ -22,32 +20,33 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
     readonly ExternalSorter<IndexRow> _byGraph = new(Path.Combine(folder, "shard-g"));
     readonly ExternalSorter<(IndexRow Leading, long Subject)> _byValue = new(Path.Combine(folder, "shard-v"));
     readonly List<PendingIndexFile> _files = [];
+    readonly List<IndexConnection> _connections = [];
 
     /// <summary>A direct-mapped cache of recent term numbers, since most statements repeat some terms.</summary>
     readonly long[] _met = new long[4096];
     bool _isWritten;
+
+    public StorageKey? Key { get; init; }
 
     /// <summary>Deletes incomplete files, which may have filled the disk.</summary>
     public void Dispose()
     {
         foreach (var one in (IDisposable[])[_terms, _bySubject, _byPredicate, _byObject, _byGraph, _byValue])
             one.Dispose();
+        _connections.ForEach(static connection => connection.Dispose());
         foreach (var file in _isWritten ? [] : _files)
-        {
-            file.Pages.Dispose();
             File.Delete(file.Path);
-        }
     }
 
     /// <summary>Starts a file, replacing any existing one.</summary>
     public void Add(string path, IEnumerable<ReadOnlyMemory<byte>> statements)
     {
         IndexFile.Create(path);
-        Dictionary<string, uint> roots;
-        using (var empty = new IndexConnection(path, raw.SQLITE_OPEN_READWRITE, cacheBytes: 1 << 16))
-            roots = IndexSchema.Begin(empty);
+        var connection = new IndexConnection(path, raw.SQLITE_OPEN_READWRITE, cacheBytes: 1 << 16, Key);
+        _connections.Add(connection);
+        var roots = IndexSchema.Begin(connection);
         var rows = Gather(statements);
-        var pages = new PageFile(path, Math.Max(WaitingPagesMin, WaitingPages / shards));
+        var pages = new PageFile(path, connection.Handle);
         var file = new PendingIndexFile(path, pages, new PageTree(pages, roots["terms"], hasRowids: true),
             IndexFile.NewFilter(rows, shards), rows);
         _files.Add(file);
@@ -68,10 +67,9 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
         {
             file.Terms.Complete();
             file.Pages.Complete();
-            file.Pages.Dispose();
         }
         _isWritten = true;
-        return _files.Select(file => new IndexFile(file.Path, shards) { Filter = file.Filter, Rows = file.Rows });
+        return _files.Select(file => new IndexFile(file.Path, shards, Key) { Filter = file.Filter, Rows = file.Rows });
     }
 
     long Gather(IEnumerable<ReadOnlyMemory<byte>> statements)

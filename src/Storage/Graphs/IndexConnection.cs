@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using QuilActors.Storage.Encryption;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
@@ -19,14 +20,19 @@ sealed class IndexConnection : IDisposable
 
     /// <param name="mode">SQLite's read-only or read-write flag.</param>
     /// <param name="cacheBytes">The size of the page cache.</param>
-    public IndexConnection(string path, int mode, int cacheBytes)
+    /// <param name="key">Null for a file that is not encrypted.</param>
+    public IndexConnection(string path, int mode, int cacheBytes, StorageKey? key = null)
     {
         var opened = raw.sqlite3_open_v2(path, out _connection, mode | raw.SQLITE_OPEN_NOMUTEX, null);
         try
         {
             Check(opened);
             Check(raw.sqlite3_busy_timeout(_connection, BusyMillisecondsMax));
-            Execute($"PRAGMA cache_size = -{cacheBytes >> 10}");
+            // With AES instructions, AEGIS-256 decrypts a page 20 times faster than the library's default cipher.
+            if (key is not null)
+                Execute($"PRAGMA cipher = aegis; PRAGMA key = 'raw:{Convert.ToHexString(key.IndexKey)}'");
+            // SQLite's temporary files would not be encrypted.
+            Execute($"PRAGMA cache_size = -{cacheBytes >> 10}; PRAGMA temp_store = MEMORY; PRAGMA secure_delete = OFF");
         }
         catch (SqliteException)
         {
@@ -34,6 +40,8 @@ sealed class IndexConnection : IDisposable
             throw;
         }
     }
+
+    public sqlite3 Handle => _connection;
 
     /// <summary>Runs a SQL script without caching it.</summary>
     public void Execute(string sql) => Check(raw.sqlite3_exec(_connection, sql));

@@ -1,3 +1,4 @@
+using QuilActors.Storage.Encryption;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
@@ -5,7 +6,7 @@ namespace QuilActors.Storage.Graphs;
 /// <summary>One shard's open index file, with its connections and Bloom filter. One thread writes; any thread may
 /// borrow a reader.</summary>
 /// <param name="shards">The number of files that share the memory budget.</param>
-sealed class IndexFile(string path, int shards) : IDisposable
+sealed class IndexFile(string path, int shards, StorageKey? key) : IDisposable
 {
     const int WriterCacheBytes = 32 << 20;
 
@@ -27,7 +28,7 @@ sealed class IndexFile(string path, int shards) : IDisposable
 
     public string Path => path;
 
-    public IndexConnection Writer { get; } = new(path, raw.SQLITE_OPEN_READWRITE, WriterCacheBytes / shards);
+    public IndexConnection Writer { get; } = new(path, raw.SQLITE_OPEN_READWRITE, WriterCacheBytes / shards, key);
 
     /// <summary>Covers all rows once it has been set or <see cref="Scan"/> has run.</summary>
     public TermFilter Filter { get; set; } = NewFilter(0, shards);
@@ -80,7 +81,7 @@ sealed class IndexFile(string path, int shards) : IDisposable
             if (_readers.TryPop(out var reader))
                 return reader;
         }
-        return new IndexConnection(path, raw.SQLITE_OPEN_READONLY, ReaderCacheBytes / shards);
+        return new IndexConnection(path, raw.SQLITE_OPEN_READONLY, ReaderCacheBytes / shards, key);
     }
 
     public void TakeBack(IndexConnection reader)

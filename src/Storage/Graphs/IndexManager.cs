@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Ports;
 using SQLitePCL;
 
@@ -24,6 +25,8 @@ sealed class IndexManager(string folder, TimeProvider time, Action<string> warn,
 
     /// <summary>Counts full rebuilds, so that requests that hit the same damage cause only one.</summary>
     int _edition;
+
+    public StorageKey? Key { get; init; }
 
     /// <summary>Runs a function on a snapshot. Retries once after rebuilding a damaged index, and once if a file was
     /// deleted concurrently.</summary>
@@ -96,7 +99,7 @@ sealed class IndexManager(string folder, TimeProvider time, Action<string> warn,
                 Close();
                 GraphIndex.Delete(folder);
             }
-            _index ??= new GraphIndex(folder) { IsTrusted = _isTrusted, Salt = salt, Warn = warn };
+            _index ??= new GraphIndex(folder) { IsTrusted = _isTrusted, Salt = salt, Warn = warn, Key = Key };
             _index.Follow(shown, _work.Stopping);
             _isTrusted = true;
             _idle?.Dispose();

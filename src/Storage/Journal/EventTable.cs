@@ -156,9 +156,10 @@ sealed class EventTable(JournalDatabase database) : IJournal, IJournalCatalog
         }
         foreach (var row in write.AtomicRows)
         {
+            var (manifest, message) = database.Cipher.Encrypt(row.Manifest, row.Message);
             var ordering = await connection.Scalar(Insert, ("id", write.Id), ("number", row.SequenceNumber),
-                ("created", row.Created), ("message", row.Message), ("identifier", row.Identifier),
-                ("manifest", row.Manifest), ("writer", row.WriterUuid));
+                ("created", row.Created), ("message", message), ("identifier", row.Identifier),
+                ("manifest", manifest), ("writer", row.WriterUuid));
             foreach (var tag in row.Tags?.Distinct() ?? [])
                 await connection.Execute(InsertTag, ("ordering", ordering!), ("tag", tag), ("id", write.Id),
                     ("number", row.SequenceNumber));
@@ -166,7 +167,7 @@ sealed class EventTable(JournalDatabase database) : IJournal, IJournalCatalog
         return WriteResult.Stored;
     }
 
-    static async Task<(List<JournalRow> Rows, bool IsLast)> ReadPage(
+    async Task<(List<JournalRow> Rows, bool IsLast)> ReadPage(
         DbConnection connection, string id, long from, long to, long rowsMax)
     {
         var rows = new List<JournalRow>();
@@ -187,9 +188,12 @@ sealed class EventTable(JournalDatabase database) : IJournal, IJournalCatalog
         return (rows.Count == 0 ? rows : await WithTags(connection, id, rows), isLast);
     }
 
-    static JournalRow RowOf(DbDataReader reader)
-        => new(reader.GetInt64(0), reader.GetInt64(1), reader.GetFieldValue<byte[]>(2),
-            reader.IsDBNull(3) ? 0 : reader.GetInt32(3), reader.Text(4), reader.Text(5));
+    JournalRow RowOf(DbDataReader reader)
+    {
+        var (manifest, message) = database.Cipher.Decrypt(reader.Text(4), reader.GetFieldValue<byte[]>(2));
+        return new(reader.GetInt64(0), reader.GetInt64(1), message, reader.IsDBNull(3) ? 0 : reader.GetInt32(3),
+            manifest, reader.Text(5));
+    }
 
     static async Task<List<JournalRow>> WithTags(DbConnection connection, string id, List<JournalRow> rows)
     {

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using LinqToDB;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Storage.Journal;
@@ -40,6 +41,9 @@ public abstract class JournalDatabase
     /// <summary>Why a commit may not survive a power failure; null if it does.</summary>
     internal string? DurabilityWarning { get; set; }
 
+    /// <summary>Set before any actor uses the database.</summary>
+    internal RowCipher Cipher { get; set; } = RowCipher.None;
+
     /// <summary>How the plugins connect.</summary>
     internal abstract DataOptions Options { get; }
 
@@ -55,6 +59,12 @@ public abstract class JournalDatabase
     /// <summary>Durably makes programs that do not support this chain level refuse the database.</summary>
     /// <exception cref="JournalFaultException">It could not be stored.</exception>
     internal virtual Task RequireLevel(int level) => Task.CompletedTask;
+
+    /// <summary>The highest level that was passed to <see cref="RequireLevel"/>.</summary>
+    internal virtual Task<int> RequiredLevel() => Task.FromResult(0);
+
+    /// <summary>Rewrites the tables, so that their files keep nothing of deleted or updated rows.</summary>
+    internal virtual Task Vacuum(CancellationToken cancel) => Task.CompletedTask;
 
     /// <summary>Translates a database error, adding a remedy if one is known.</summary>
     internal abstract JournalFaultException Typed(DbException e);

@@ -92,6 +92,18 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         return true;
     });
 
+    internal override Task<int> RequiredLevel()
+        => Use(static connection => Task.FromResult(SqliteSchema.RequiredLevel((SqliteConnection)connection)));
+
+    internal override Task Vacuum(CancellationToken cancel) => Use(async connection =>
+    {
+        await ((WriteLockConnection)connection).AcquireWriteLockAsync(cancel);
+        await connection.Execute("PRAGMA auto_vacuum=INCREMENTAL; VACUUM");
+        // A reader would keep the old pages from being overwritten.
+        return await connection.Scalar("PRAGMA wal_checkpoint(TRUNCATE)") is 0L
+            ? true : throw new JournalFaultException(Name, "another program is reading it", "close that program");
+    });
+
     internal override Task<IReadOnlyList<string>> Check(DbConnection connection)
         => Task.FromResult<IReadOnlyList<string>>(SqliteSchema.Faults(connection));
 

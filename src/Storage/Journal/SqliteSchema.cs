@@ -114,6 +114,9 @@ static class SqliteSchema
             Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA user_version={VersionAt(level)}"));
     }
 
+    public static int RequiredLevel(SqliteConnection connection)
+        => (int)(long)Scalar(connection, "PRAGMA user_version")! - VersionAt(0);
+
     static int VersionAt(int level) => Version + level - ChainLevel.Initial;
 
     /// <summary>Checks pages, indexes and column constraints, and returns one line per problem.</summary>

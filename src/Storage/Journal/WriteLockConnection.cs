@@ -37,9 +37,10 @@ sealed class WriteLockConnection(string address, SemaphoreSlim turn, int pagesMa
         DefaultTimeout = JournalLimits.BusySecondsMax;
         // On macOS a plain fsync leaves commits and checkpoints in the drive's cache. The setting is per connection,
         // and setting it expires prepared statements, so pooled connections get it once.
+        // By default, this build of SQLite vacuums in memory, and overwrites the pages that it frees.
         if (Configured.TryAdd(Handle!, Configured))
         {
-            SqliteSchema.Execute(this, "PRAGMA fullfsync=ON");
+            SqliteSchema.Execute(this, "PRAGMA fullfsync=ON; PRAGMA temp_store=FILE; PRAGMA secure_delete=OFF");
             raw.sqlite3_commit_hook(Handle, CountCommit, null);
         }
         if (pagesMax > 0)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Ports;
 
@@ -22,12 +23,12 @@ sealed class LsmDirectory : IShelfFiles
     long _numbers;
     volatile bool _isClosed;
 
-    public LsmDirectory(string folder, Action onDamage)
+    public LsmDirectory(string folder, Action onDamage, StorageKey? key = null)
     {
-        (_folder, _onDamage) = (folder, onDamage);
+        (_folder, _onDamage, Key) = (folder, onDamage, key);
         if (!Directory.Exists(folder))
             return;
-        Try(() => _found = ShelfList.Read(File.ReadAllBytes(ManifestPath), Find));
+        Try(() => _found = ReadManifest() is { } bytes ? ShelfList.Read(bytes, Find) : null);
         _confirmed = _found?.Files ?? [];
         foreach (var file in _confirmed)
             ((SortedRunFile)file).Own();
@@ -35,9 +36,13 @@ sealed class LsmDirectory : IShelfFiles
         Try(() => Directory.GetFiles(folder).Except(kept).ToList().ForEach(File.Delete));
     }
 
+    public StorageKey? Key { get; }
+
     public bool IsDiscarded { get; private set; }
 
     public bool IsClosed => _isClosed;
+
+    static ReadOnlySpan<byte> ManifestLabel => "shelves/2"u8;
 
     string ManifestPath => Path.Combine(_folder, "list");
 
@@ -63,7 +68,7 @@ sealed class LsmDirectory : IShelfFiles
             File.Delete(NextPath);
             return File.OpenHandle(NextPath, FileMode.CreateNew, FileAccess.Write);
         });
-        RandomAccess.Write(next, bytes, 0);
+        RandomAccess.Write(next, Key?.Encrypt(bytes, ManifestLabel) ?? bytes, 0);
         DiskSyncs.Sync(next);
         lock (_gate)
             _proposed = files;
@@ -136,6 +141,12 @@ sealed class LsmDirectory : IShelfFiles
                 throw new IOException(fault.Message, fault);
             }
         }
+    }
+
+    byte[]? ReadManifest()
+    {
+        var stored = File.ReadAllBytes(ManifestPath);
+        return Key is null ? stored : Key.Decrypt(stored, ManifestLabel);
     }
 
     SortedRunFile? Find(long number, long length)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Lsm;
 using QuilActors.Storage.Ports;
 
@@ -8,10 +9,16 @@ namespace QuilActors.Storage.Shelves;
 /// derived from the journal and may be deleted at any time.</summary>
 public sealed class ShelfFolder(string root) : IShelfStore
 {
-    /// <summary>The store in the data folder of a node or machine.</summary>
-    public static ShelfFolder In(string data) => new(Path.Combine(data, "index", "shelves"));
+    StorageKey? Key { get; init; }
 
-    public IShelfFiles Open(uint shard, Action onDamage) => new LsmDirectory(PathOf(shard), onDamage);
+    /// <summary>The store in the data folder of a node or machine.</summary>
+    public static ShelfFolder In(string data) => In(data, null);
+
+    /// <param name="key">Null if the files are not encrypted. Those with another key are rebuilt.</param>
+    internal static ShelfFolder In(string data, StorageKey? key)
+        => new(Path.Combine(data, "index", "shelves")) { Key = key };
+
+    public IShelfFiles Open(uint shard, Action onDamage) => new LsmDirectory(PathOf(shard), onDamage, Key);
 
     public void Remove(uint shard) => LsmDirectory.Try(() => Directory.Delete(PathOf(shard), recursive: true));
 

@@ -1,5 +1,7 @@
+using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Lsm;
@@ -8,7 +10,11 @@ namespace QuilActors.Storage.Lsm;
 /// only the garbage collector knows when the last reader is gone. The finalizer deletes the file.</summary>
 sealed class SortedRunFile : IAtomFile
 {
+    /// <summary>An encrypted file begins with the salt of its key.</summary>
+    const int SaltBytes = 32;
+
     readonly LsmDirectory _folder;
+    readonly FileCipher? _cipher;
     readonly SafeFileHandle _handle;
     readonly string _path;
 
@@ -20,7 +26,17 @@ sealed class SortedRunFile : IAtomFile
     {
         (_folder, Number, _path) = (folder, number, path);
         _handle = File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        (Length, _isOwned) = (RandomAccess.GetLength(_handle), mode == FileMode.CreateNew);
+        _isOwned = mode == FileMode.CreateNew;
+        if (folder.Key is { } key)
+        {
+            var salt = RandomNumberGenerator.GetBytes(SaltBytes);
+            if (_isOwned)
+                RandomAccess.Write(_handle, salt, 0);
+            else
+                RandomAccess.Read(_handle, salt, 0);
+            _cipher = key.ForFile(salt);
+        }
+        Length = RandomAccess.GetLength(_handle) - Start;
     }
 
     ~SortedRunFile()
@@ -33,6 +49,8 @@ sealed class SortedRunFile : IAtomFile
 
     public long Length { get; private set; }
 
+    int Start => _cipher is null ? 0 : SaltBytes;
+
     public void Own() => _isOwned = true;
 
     public void Read(long offset, Span<byte> bytes)
@@ -41,8 +59,9 @@ sealed class SortedRunFile : IAtomFile
         {
             for (int read; !bytes.IsEmpty; offset += read, bytes = bytes[read..])
             {
-                if ((read = RandomAccess.Read(_handle, bytes, offset)) == 0)
+                if ((read = RandomAccess.Read(_handle, bytes, Start + offset)) == 0)
                     throw Damaged();
+                _cipher?.Apply(bytes[..read], offset);
             }
         }
         catch (IOException fault)
@@ -53,11 +72,13 @@ sealed class SortedRunFile : IAtomFile
 
     public InvalidDataException Damaged() => _folder.Damaged(_path, null);
 
-    public void Append(ReadOnlySpan<byte> bytes)
+    /// <param name="bytes">Encrypted in place.</param>
+    public void Append(Span<byte> bytes)
     {
         try
         {
-            RandomAccess.Write(_handle, bytes, Length);
+            _cipher?.Apply(bytes, Length);
+            RandomAccess.Write(_handle, bytes, Start + Length);
             Length += bytes.Length;
         }
         catch (IOException)
@@ -82,10 +103,13 @@ sealed class SortedRunOutput(SortedRunFile file) : IAtomOutput
     public long Append(ReadOnlySpan<byte> bytes)
     {
         var offset = file.Length + _gathered;
-        if (_gathered + bytes.Length > _buffer.Length)
-            Complete();
-        if (bytes.TryCopyTo(_buffer.AsSpan(_gathered))) _gathered += bytes.Length;
-        else file.Append(bytes);
+        for (int count; !bytes.IsEmpty; bytes = bytes[count..])
+        {
+            count = Math.Min(bytes.Length, _buffer.Length - _gathered);
+            bytes[..count].CopyTo(_buffer.AsSpan(_gathered));
+            if ((_gathered += count) == _buffer.Length)
+                Complete();
+        }
         return offset;
     }
 

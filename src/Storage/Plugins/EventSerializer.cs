@@ -24,12 +24,13 @@ public abstract class EventSerializer(ExtendedActorSystem system, int identifier
     EventStores Codecs => _codecs ??= system.Events();
 
     /// <inheritdoc />
-    public override string Manifest(object o) => Codecs.CodecFor(o).Manifest;
+    public override string Manifest(object o) => Codecs.Cipher.StoredManifest(Codecs.CodecFor(o).Manifest);
 
     /// <inheritdoc />
     public override byte[] ToBinary(object obj)
     {
-        var bytes = Codecs.CodecFor(obj).Encode(obj);
+        var codec = Codecs.CodecFor(obj);
+        var (_, bytes) = Codecs.Cipher.Encrypt(codec.Manifest, codec.Encode(obj));
         _written += bytes.Length;
         return bytes;
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Actor.Setup;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Journal;
 
 namespace QuilActors.Storage.Events;
@@ -85,6 +86,13 @@ public sealed class EventStores : IExtension
     /// <exception cref="NotSupportedException">Nobody registered its manifest.</exception>
     public object Decode(int identifier, string manifest, byte[] payload)
     {
+        (manifest, payload) = Cipher.Decrypt(manifest, payload);
+        if (RowCipher.IsEncrypted(manifest))
+        {
+            throw new InvalidDataException(Cipher.Key is null
+                ? "it is encrypted; name the node with --node instead of --file"
+                : "it is damaged, or was encrypted with another node key");
+        }
         // The first release let event adapters append a hint to the manifest.
         if (manifest.IndexOf('|', StringComparison.Ordinal) is >= 0 and var mark)
             manifest = manifest[..mark];
@@ -96,6 +104,8 @@ public sealed class EventStores : IExtension
     }
 
     internal JournalDatabase? Database { get; }
+
+    internal RowCipher Cipher => Database?.Cipher ?? RowCipher.None;
 
     internal Action<EventSourcedActor>? Recovered { get; }
 

@@ -83,6 +83,18 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
         return await add.ExecuteNonQueryAsync();
     });
 
+    internal override async Task<int> RequiredLevel()
+        => await Run(static connection => connection.Scalar("SELECT max(level) FROM chain_level")) as int? ?? 0;
+
+    // ANALYZE replaces the sample values in the planner's statistics.
+    internal override Task Vacuum(CancellationToken cancel) => Run(async connection =>
+    {
+        await connection.Execute("SET statement_timeout = 0");
+        await using var vacuum = Command(connection, "VACUUM (FULL, ANALYZE) journal, snapshot");
+        vacuum.CommandTimeout = 0;
+        return await vacuum.ExecuteNonQueryAsync(cancel);
+    });
+
     void Guard(string setting, string value)
     {
         var builder = new NpgsqlConnectionStringBuilder(_guarded);

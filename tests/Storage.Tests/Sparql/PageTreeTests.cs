@@ -9,12 +9,16 @@ public sealed class PageTreeTests : IDisposable
 {
     const uint Blobs = 2, Keys = 3;
 
-    readonly TemporaryFolder _folder = new();
-
-    public PageTreeTests() => Ask("""
+    const string Tables = """
         CREATE TABLE blobs(id INTEGER PRIMARY KEY, bytes BLOB);
         CREATE TABLE keys(a INTEGER, b INTEGER, bytes BLOB, PRIMARY KEY(a, b)) WITHOUT ROWID;
-        """);
+        """;
+
+    readonly TemporaryFolder _folder = new();
+
+    string _pragmas = "";
+
+    public PageTreeTests() => Ask(Tables);
 
     string File => Path.Combine(_folder.Path, "pages.db");
 
@@ -54,6 +58,18 @@ public sealed class PageTreeTests : IDisposable
         Assert.Equal(["ok"], Ask("PRAGMA integrity_check"));
     }
 
+    [Fact]
+    public void Encrypted_pages_leave_room_for_their_nonce_and_tag()
+    {
+        System.IO.File.Delete(File);
+        _pragmas = $"PRAGMA cipher = aegis; PRAGMA key = 'raw:{new string('7', 64)}';";
+        Ask(Tables);
+        FillAndRead([.. Enumerable.Range(3_950, 650).Append(70_000).Select(static (bytes, i) => ((long)i, bytes))]);
+        Assert.Equal(["ok"], Ask("PRAGMA integrity_check"));
+        _pragmas = "";
+        Assert.Throws<SqliteException>(() => Ask("SELECT * FROM blobs"));
+    }
+
     [Theory]
     [InlineData(50), InlineData(60_000)]
     public void The_page_at_one_gibibyte_is_left_out(int bytes)
@@ -68,8 +84,9 @@ public sealed class PageTreeTests : IDisposable
         var random = new Random(rows.Length);
         var blobs = rows.Select(row => random.GetItems<byte>([0, 7, 255], row.Bytes)).ToArray();
         var keyBlobs = blobs.Select(static blob => blob[..Math.Min(blob.Length, PageTree.KeyBlobBytesMax)]).ToArray();
-        using (var file = new PageFile(File, pagesAtOnce: 5))
+        using (var connection = Connect())
         {
+            var file = new PageFile(File, connection.Handle!);
             PageTree table = new(file, Blobs, hasRowids: true), index = new(file, Keys, hasRowids: false);
             for (var i = 0; i < rows.Length; i++)
             {
@@ -87,10 +104,18 @@ public sealed class PageTreeTests : IDisposable
             Ask("SELECT a || ' ' || b || ' ' || hex(keys.bytes) FROM blobs CROSS JOIN keys ON a = id"));
     }
 
+    SqliteConnection Connect()
+    {
+        var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+        connection.Open();
+        using var command = new SqliteCommand(_pragmas + "SELECT * FROM sqlite_schema", connection);
+        command.ExecuteNonQuery();
+        return connection;
+    }
+
     List<string> Ask(string sql)
     {
-        using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
-        connection.Open();
+        using var connection = Connect();
         using var command = new SqliteCommand("PRAGMA synchronous = OFF; " + sql, connection);
         using var reader = command.ExecuteReader();
         var lines = new List<string>();

@@ -4,6 +4,7 @@ using System.IO.Hashing;
 using System.Security.Cryptography;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Storage.Encryption;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -67,12 +68,9 @@ sealed class AppArchive : IDisposable
     /// <summary>Buffers the zip file on disk until the archive is disposed.</summary>
     public static async Task<AppArchive> ReadAsync(Stream zip, string tempFolder, CancellationToken cancel)
     {
-        var path = Path.Combine(Directory.CreateDirectory(tempFolder).FullName, Path.GetRandomFileName());
-        var file = new FileStream(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete);
+        var file = new TemporaryFile(tempFolder);
         try
         {
-            // The open file outlives its name, so not even a crash leaves it behind.
-            File.Delete(path);
             var buffer = new byte[BufferBytes];
             while (await zip.ReadAsync(buffer, cancel) is > 0 and var count)
             {
@@ -80,7 +78,6 @@ sealed class AppArchive : IDisposable
                     throw TooLarge($"the archive has more than {BytesMax >> 20} MiB");
                 await file.WriteAsync(buffer.AsMemory(0, count), cancel);
             }
-            await file.FlushAsync(cancel);
             return new AppArchive(file);
         }
         catch

@@ -1,69 +1,58 @@
 using System.Buffers.Binary;
-using Microsoft.Win32.SafeHandles;
+using Microsoft.Data.Sqlite;
+using QuilActors.Crypto.Files;
+using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs.Pages;
 
-/// <summary>Appends raw pages to a closed SQLite file without a log or auto-vacuum (see
-/// https://sqlite.org/fileformat2.html). Pages are numbered from 1.</summary>
-sealed class PageFile : IDisposable
+/// <summary>Appends raw pages to a SQLite file without a log or auto-vacuum (see https://sqlite.org/fileformat2.html).
+/// Pages are numbered from 1.</summary>
+sealed class PageFile
 {
     public const int PageBytes = 4096;
 
     /// <summary>SQLite locks bytes at 1 GiB, and stores nothing in their page.</summary>
     const uint LockPage = (1 << 30) / PageBytes + 1;
 
-    const int PageCountAt = 28;
+    const int ReservedBytesAt = 20, PageCountAt = 28;
 
-    readonly SafeFileHandle _file;
-    readonly byte[] _waiting;
-    int _waitingBytes;
-    uint _written;
+    readonly SqliteVfsFile _file;
+    readonly byte[] _first = new byte[PageBytes];
+    uint _count;
 
-    /// <param name="pagesAtOnce">The write buffer size in pages.</param>
-    public PageFile(string path, int pagesAtOnce)
+    /// <param name="connection">Encrypts the pages if it has a key. It must stay open and run no more SQL.</param>
+    public PageFile(string path, sqlite3 connection)
     {
-        _file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
-        (_waiting, _written) = (new byte[pagesAtOnce * PageBytes], (uint)(RandomAccess.GetLength(_file) / PageBytes));
+        (_file, _count) = (new(connection), (uint)(new FileInfo(path).Length / PageBytes));
+        Check(_file.Read(_first, 0));
     }
 
-    /// <summary>The number that <see cref="Add"/> gives next.</summary>
-    public uint Next => After(Count);
+    /// <summary>A cipher keeps its nonce and tag in the rest of each page.</summary>
+    public int UsableBytes => PageBytes - _first[ReservedBytesAt];
 
-    uint Count => _written + (uint)(_waitingBytes / PageBytes);
+    /// <summary>The number that <see cref="Add"/> gives next.</summary>
+    public uint Next => After(_count);
 
     public static uint After(uint page) => page + (page + 1 == LockPage ? 2u : 1u);
 
     public uint Add(ReadOnlySpan<byte> page)
     {
-        if (Count + 1 == LockPage)
-        {
-            Flush();
-            _written++;
-        }
-        page.CopyTo(_waiting.AsSpan(_waitingBytes));
-        if ((_waitingBytes += PageBytes) == _waiting.Length)
-            Flush();
-        return Count;
+        Write(_count = Next, page);
+        return _count;
     }
 
-    /// <summary>Overwrites a page that the file had when it was opened.</summary>
-    public void Replace(uint number, ReadOnlySpan<byte> page)
-        => RandomAccess.Write(_file, page, (number - 1L) * PageBytes);
+    public void Write(uint number, ReadOnlySpan<byte> page) => Check(_file.Write(page, (number - 1L) * PageBytes));
 
-    /// <summary>Flushes and updates the header's page count, which makes the new pages visible to SQLite.</summary>
+    /// <summary>Updates the header's page count, which makes the new pages visible to SQLite.</summary>
     public void Complete()
     {
-        Flush();
-        Span<byte> count = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32BigEndian(count, _written);
-        RandomAccess.Write(_file, count, PageCountAt);
+        BinaryPrimitives.WriteUInt32BigEndian(_first.AsSpan(PageCountAt), _count);
+        Write(1, _first);
     }
 
-    public void Dispose() => _file.Dispose();
-
-    void Flush()
+    static void Check(int code)
     {
-        RandomAccess.Write(_file, _waiting.AsSpan(0, _waitingBytes), (long)_written * PageBytes);
-        (_written, _waitingBytes) = (Count, 0);
+        if (code != raw.SQLITE_OK)
+            throw new SqliteException(raw.sqlite3_errstr(code).utf8_to_string(), code & 0xff, code);
     }
 }

@@ -13,14 +13,14 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
 
     const int PageBytes = PageFile.PageBytes, LinkBytes = sizeof(uint), VarintBytesMax = 9;
 
-    /// <summary>How much of a record is stored in its leaf; the rest goes to overflow pages.</summary>
-    const int LocalBytesMax = PageBytes - 35, LocalBytesMin = (PageBytes - 12) * 32 / 255 - 23;
-
     /// <summary>Serial types in a record header.</summary>
     const byte Null = 0, EightBytes = 6, Zero = 8, EmptyBlob = 12;
 
+    /// <summary>How much of a record is stored in its leaf; the rest goes to overflow pages.</summary>
+    readonly int _localMax = file.UsableBytes - 35, _localMin = (file.UsableBytes - 12) * 32 / 255 - 23;
+
     /// <summary>The page that is being filled on each level, the leaf first.</summary>
-    readonly List<Page> _levels = [new(hasRowids, isLeaf: true)];
+    readonly List<Page> _levels = [new(file.UsableBytes, hasRowids, isLeaf: true)];
     byte[] _cell = new byte[256];
     long _lastRowid;
 
@@ -65,7 +65,7 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
         (record[0], record[1]) = ((byte)(2 + type.Length), Null);
         type.CopyTo(record[2..]);
         blob.CopyTo(record[(2 + type.Length)..]);
-        var end = at + (recordBytes <= LocalBytesMax ? recordBytes : Overflow(record));
+        var end = at + (recordBytes <= _localMax ? recordBytes : Overflow(record));
         var leaf = _levels[0];
         if (!leaf.HasRoom(end))
         {
@@ -81,7 +81,7 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
         var below = 0u;
         foreach (var page in _levels.SkipLast(1))
             below = file.Add(page.Finish(below));
-        file.Replace(root, _levels[^1].Finish(below));
+        file.Write(root, _levels[^1].Finish(below));
     }
 
     /// <summary>Seven bits a byte, the highest first; a ninth byte has eight.</summary>
@@ -100,15 +100,15 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
     /// <returns>How many bytes stay in the leaf.</returns>
     int Overflow(Span<byte> record)
     {
-        const int Each = PageBytes - LinkBytes;
-        var local = LocalBytesMin + (record.Length - LocalBytesMin) % Each is <= LocalBytesMax and var filling
-            ? filling : LocalBytesMin;
+        var each = file.UsableBytes - LinkBytes;
+        var filling = _localMin + (record.Length - _localMin) % each;
+        var local = filling <= _localMax ? filling : _localMin;
         var (first, page) = (file.Next, new byte[PageBytes]);
-        for (var at = local; at < record.Length; at += Each)
+        for (var at = local; at < record.Length; at += each)
         {
-            var isLast = at + Each >= record.Length;
+            var isLast = at + each >= record.Length;
             BinaryPrimitives.WriteUInt32BigEndian(page, isLast ? 0 : PageFile.After(file.Next));
-            (isLast ? record[at..] : record.Slice(at, Each)).CopyTo(page.AsSpan(LinkBytes));
+            (isLast ? record[at..] : record.Slice(at, each)).CopyTo(page.AsSpan(LinkBytes));
             file.Add(page);
         }
         BinaryPrimitives.WriteUInt32BigEndian(record[local..], first);
@@ -119,7 +119,7 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
     void AddAbove(int level, uint child, ReadOnlySpan<byte> key)
     {
         if (level == _levels.Count)
-            _levels.Add(new Page(hasRowids, isLeaf: false));
+            _levels.Add(new Page(file.UsableBytes, hasRowids, isLeaf: false));
         Span<byte> cell = stackalloc byte[LinkBytes + key.Length];
         BinaryPrimitives.WriteUInt32BigEndian(cell, child);
         key.CopyTo(cell[LinkBytes..]);
@@ -133,13 +133,14 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
     }
 
     /// <summary>A B-tree page: header, cell pointer array, and cells growing down from the end.</summary>
-    sealed class Page(bool hasRowids, bool isLeaf)
+    sealed class Page(int usableBytes, bool hasRowids, bool isLeaf)
     {
         const int CountAt = 3, ContentAt = 5, LastChildAt = 8;
 
         readonly byte[] _bytes = new byte[PageBytes];
+        readonly int _usableBytes = usableBytes;
         readonly int _headBytes = LastChildAt + (isLeaf ? 0 : LinkBytes);
-        int _count, _content = PageBytes, _lastBytes;
+        int _count, _content = usableBytes, _lastBytes;
 
         public bool HasRoom(int bytes) => _headBytes + (_count + 1) * sizeof(ushort) + bytes <= _content;
 
@@ -165,7 +166,7 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
             Write(ContentAt, _content);
             if (!isLeaf)
                 BinaryPrimitives.WriteUInt32BigEndian(_bytes.AsSpan(LastChildAt), lastChild);
-            (_count, _content) = (0, PageBytes);
+            (_count, _content) = (0, _usableBytes);
             return _bytes;
         }
 
