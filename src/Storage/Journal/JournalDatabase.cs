@@ -44,6 +44,9 @@ public abstract class JournalDatabase
     /// <summary>Set before any actor uses the database.</summary>
     internal RowCipher Cipher { get; set; } = RowCipher.None;
 
+    /// <summary>Writes the actors' events; null if the plugin does.</summary>
+    internal virtual SqliteAppender? Appender => null;
+
     /// <summary>How the plugins connect.</summary>
     internal abstract DataOptions Options { get; }
 

@@ -59,6 +59,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
             _keeper.Open();
             SqliteSchema.Migrate(_keeper, path, isClosedProperly);
             Rewrite();
+            Appender = new SqliteAppender(_keeper, _writeLock);
         }
         catch (SqliteException e)
         {
@@ -77,10 +78,10 @@ sealed class SqliteFile : JournalDatabase, IDisposable
 
     internal override DataOptions Options { get; }
 
-    // Use one writer, since others would only wait for its lock, and reads that do not take that lock. Keep batches
-    // small: both the provider and SQLite search all parameter names for each parameter.
-    internal override string PluginSettings
-        => "parallelism = 1, read-isolation-level = read-uncommitted, db-round-trip-max-batch-size = 8";
+    internal override SqliteAppender Appender { get; }
+
+    // Reads do not take the write lock.
+    internal override string PluginSettings => "parallelism = 1, read-isolation-level = read-uncommitted";
 
     internal override JournalFaultException Typed(DbException e) => SqliteFaults.Typed(Name, (SqliteException)e);
 
@@ -206,6 +207,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         _isClosed = true;
         _work.Stop();
         _shrinkLater.Dispose();
+        Appender.Dispose();
         using (var one = new SqliteConnection(_address))
             SqliteConnection.ClearPool(one);
         _keeper.Dispose();

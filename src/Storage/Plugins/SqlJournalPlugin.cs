@@ -2,14 +2,16 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Akka.Persistence.Sql.Journal;
+using Akka.Serialization;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 
 namespace QuilActors.Storage.Plugins;
 
 /// <summary>Akka.Persistence.Sql's journal, extended so that a recovery with missing events fails and errors name a
-/// remedy.</summary>
+/// remedy. A SQLite file is written by its <see cref="SqliteAppender"/>.</summary>
 sealed class SqlJournalPlugin : SqlWriteJournal
 {
     const int PacedEvents = 64;
@@ -54,13 +56,24 @@ sealed class SqlJournalPlugin : SqlWriteJournal
         }
     }
 
+    public override async Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
+    {
+        // A write of the actor's previous instance may still be in flight.
+        if (_database.Appender is { } appender)
+            await appender.Newest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
+    }
+
     protected override Task<IImmutableList<Exception>> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         var writes = messages.ToArray();
         var before = EventSerializer.Written;
         // Events are serialized before it returns.
-        var writing = base.WriteMessagesAsync(writes, cancellationToken);
+        var writing = _database.Appender is { } appender
+            ? AppendAsync(appender, writes)
+            : base.WriteMessagesAsync(writes, cancellationToken);
         return _database.Await(writing,
             writes.Sum(static write => ((IImmutableList<IPersistentRepresentation>)write.Payload).Count),
             EventSerializer.Written - before);
@@ -70,6 +83,36 @@ sealed class SqlJournalPlugin : SqlWriteJournal
         string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
         => _database.Delete(persistenceId, toSequenceNr,
             () => base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken));
+
+    /// <returns>For each write, the error that kept it from being serialized, or null.</returns>
+    static async Task<IImmutableList<Exception>> AppendAsync(SqliteAppender appender, AtomicWrite[] writes)
+    {
+        var (rows, rejections) = (new List<(string, JournalRow)>(), new Exception[writes.Length]);
+        for (var i = 0; i < writes.Length; i++)
+        {
+            try
+            {
+                rows.AddRange(((IEnumerable<IPersistentRepresentation>)writes[i].Payload).Select(RowOf).ToList());
+            }
+            catch (Exception e)
+            {
+                rejections[i] = e;
+            }
+        }
+        await appender.AppendAsync(rows);
+        return [.. rejections];
+    }
+
+    static (string Id, JournalRow Row) RowOf(IPersistentRepresentation stored)
+    {
+        var tagged = stored.Payload as Tagged?;
+        var payload = tagged?.Payload ?? stored.Payload;
+        var serializer = Context.System.Serialization.FindSerializerForType(payload.GetType(), "quil-events");
+        return (stored.PersistenceId, new JournalRow(
+            stored.SequenceNr, Context.System.Scheduler.Now.UtcTicks, serializer.ToBinary(payload),
+            serializer.Identifier, Serialization.ManifestFor(serializer, payload), stored.WriterGuid,
+            tagged?.Tags.ToArray()));
+    }
 
     /// <summary>Lets a paced replay skip the deleted events, of which there can be billions.</summary>
     async Task<long> FirstStoredAsync(string id, long from, long to)

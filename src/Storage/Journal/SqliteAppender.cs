@@ -1,0 +1,115 @@
+using Microsoft.Data.Sqlite;
+using QuilActors.Storage.Events;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Storage.Journal;
+
+/// <summary>Group commit for the events of a SQLite journal, with prepared statements on one open connection. It writes
+/// the same rows as Akka.Persistence.Sql, which would open a connection and build its SQL for each commit.</summary>
+/// <param name="connection">Open, and used by nothing else.</param>
+/// <param name="writeLock">Shared by all writers of the file.</param>
+sealed class SqliteAppender(SqliteConnection connection, SemaphoreSlim writeLock) : IDisposable
+{
+    const string InsertEvent = """
+        INSERT INTO journal(
+          deleted, persistence_id, sequence_number, created, message, identifier, manifest, writer_uuid)
+        VALUES(FALSE, ?, ?, ?, ?, ?, ?, ?)
+        """;
+
+    const string InsertTag = """
+        INSERT INTO tags(ordering_id, tag, persistence_id, sequence_nr)
+        SELECT ordering, ?, persistence_id, sequence_number FROM journal
+        WHERE persistence_id = ? AND sequence_number = ?
+        """;
+
+    readonly PreparedStatements _statements = new(connection);
+    readonly BackgroundWork _work = new();
+    readonly Lock _gate = new(), _committing = new();
+    Group? _open;
+    bool _isClosed;
+
+    public SqliteBlobLog Blobs { get; } = new(connection);
+
+    /// <summary>Ends after all appends so far, and may fail.</summary>
+    public Task Newest { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Stores rows atomically, after those of earlier calls.</summary>
+    /// <exception cref="SqliteException">Nothing of the transaction was stored.</exception>
+    public Task AppendAsync(IEnumerable<(string Id, JournalRow Row)> rows)
+    {
+        lock (_gate)
+        {
+            if (_open is null)
+            {
+                _open = new Group();
+                Newest = _open.Committed.Task;
+                _work.Run(CommitOpenAsync);
+            }
+            _open.Rows.AddRange(rows);
+            return Newest;
+        }
+    }
+
+    /// <summary>Waits for a running commit. Later ones fail.</summary>
+    public void Dispose()
+    {
+        lock (_committing)
+        {
+            _isClosed = true;
+            _statements.Dispose();
+        }
+    }
+
+    async Task CommitOpenAsync()
+    {
+        // SQLite's calls block, so they must not run on the caller's thread.
+        await writeLock.WaitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        Group group;
+        lock (_gate)
+            (group, _open) = (_open!, null);
+        Exception? fault = null;
+        try
+        {
+            lock (_committing)
+                Commit(group.Rows);
+        }
+        catch (Exception e)
+        {
+            fault = e;
+        }
+        writeLock.Release();
+        if (fault is null) group.Committed.SetResult();
+        else group.Committed.SetException(fault);
+    }
+
+    void Commit(List<(string Id, JournalRow Row)> rows)
+    {
+        ObjectDisposedException.ThrowIf(_isClosed, this);
+        _statements.Execute("BEGIN IMMEDIATE");
+        try
+        {
+            var blobs = Blobs.Write(_statements);
+            foreach (var (id, row) in rows)
+            {
+                _statements.Execute(InsertEvent,
+                    id, row.SequenceNumber, row.Created, row.Message, row.Identifier, row.Manifest, row.WriterUuid);
+                foreach (var tag in row.Tags ?? [])
+                    _statements.Execute(InsertTag, tag, id, row.SequenceNumber);
+            }
+            _statements.Execute("COMMIT");
+            Blobs.OnCommitted(blobs);
+        }
+        catch when (_statements.IsInTransaction)
+        {
+            _statements.Execute("ROLLBACK");
+            throw;
+        }
+    }
+
+    sealed class Group
+    {
+        public List<(string Id, JournalRow Row)> Rows { get; } = [];
+
+        public TaskCompletionSource Committed { get; } = new();
+    }
+}
