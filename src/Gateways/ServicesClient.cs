@@ -98,8 +98,10 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
 
     /// <summary>The owner of an access key; null if the key is unknown, inactive or expired.</summary>
     /// <exception cref="Refusal">The service table is unavailable.</exception>
-    internal async ValueTask<Signer?> FindAsync(string accessKeyId, CancellationToken cancel)
+    internal async ValueTask<Signer?> FindAsync(string accessKeyId, CancellationToken cancel, bool isInSandbox = false)
     {
+        if (!isInSandbox && AppKeyId.IsSuperseded(account, accessKeyId))
+            return null;
         if (_signers.TryGetValue(accessKeyId, out var known) && time.GetElapsedTime(known.Asked) < SignerKept)
             return time.GetElapsedTime(known.Asked) >= known.Signer?.Lifetime ? null : known.Signer;
         if (Signer.Question(account, accessKeyId) is not { } question)

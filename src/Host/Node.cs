@@ -7,6 +7,7 @@ using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Keys;
 using QuilActors.Actors.Machines;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
@@ -18,6 +19,7 @@ using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Stripes;
@@ -130,6 +132,7 @@ public sealed class Node : IAsyncDisposable
         var apps = new NodeApps(
             settings, () => DiskUsage.SpareOf(settings.Node.Data), line => _system!.Log.Warning("{0}", line));
         _cleanups.Push(apps.DisposeAsync);
+        var keys = await OpenKeysAsync(settings, identity, store);
         var ports = new NodePorts
         {
             Identity = identity,
@@ -143,7 +146,8 @@ public sealed class Node : IAsyncDisposable
             Leases = leases,
             SupportedLevel = () => cluster?.View.Now.SupportedLevel ?? ChainLevel.Highest,
             RequireLevel = store.Actors.Database!.RequireLevel,
-            ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
+            ClusterKey = keys.KeyOf(0),
+            Keys = new NodeKeyRing(keys),
             RootAccessKey = SecretFile.Read(settings.Node.AccessKeyFile),
             RootKeyFingerprint
                 = TemporaryKeys.FingerprintOf(AccessKey.Read(settings.Node.AccessKeyFile).SecretAccessKey),
@@ -223,6 +227,22 @@ public sealed class Node : IAsyncDisposable
             _cleanups.Push(disks.DisposeAsync);
         }
         Ended = EndAsync(feed, moved.Task, store, cluster?.View, output);
+    }
+
+    static async Task<KeyRing> OpenKeysAsync(NodeSettings settings, NodeIdentity identity, StoreSetup store)
+    {
+        var first = KeyRing.Of(SecretFile.ReadKey(settings.Node.ClusterKeyFile));
+        try
+        {
+            var history = await KeyJournal.ReadAsync(store.Actors.Database!.Journal);
+            return first.FollowStored(history, identity.PublicKey, identity.Seed.Span);
+        }
+        catch (InvalidDataException e)
+        {
+            throw new SetupException(e.Message,
+                "put the node's own key files back, or replace its disk as in docs/operations/recovery.md",
+                SetupFault.Damaged);
+        }
     }
 
     static async Task<Vault> OpenVaultAsync(NodeSettings settings, NodeIdentity identity, StoreSetup store)

@@ -86,7 +86,8 @@ sealed class NodeGateways(
         var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, actors.Files, system);
         onStop(graphs.DisposeAsync);
         return new NodeServices(actors.Files, new FilesClient(AskFilesAsync) { System = system },
-            ServicesClient.Of(actors.Files, new(ports.Genesis.FirstFilter, ports.ClusterKey)), graphs, rootKey,
+            ServicesClient.Of(actors.Files, new(ports.Genesis.FirstFilter, ports.ClusterKey) { Keys = ports.Keys }),
+            graphs, rootKey,
             new NetworkTimeProvider(system), logs, new GatewayMetrics(meter));
     }
 

@@ -46,6 +46,7 @@ public sealed partial class DependencyTests
         ["Oblivious"] = 3,
         ["Machines"] = 3,
         ["Raft"] = 3,
+        ["Keys"] = 3,
         ["Services"] = 4,
         ["Admin"] = 4,
         ["Lookups"] = 4,

@@ -74,12 +74,14 @@ public sealed class AdminViews(AdminSettings settings)
         Copies = standing.Copies,
         IsVoter = standing.IsVoter,
         WaitsFor = standing.WaitsFor,
+        AreInvitationsSuspended = !standing.KeyHistory.IsEmpty,
         Filter = standing.Filter,
         Frame = standing.Head,
         Items = [.. standing.Members.OrderBy(one => one.Position < 0).ThenBy(one => one.Member.JoinFrame)
             .ThenByDescending(one => one.Member.Seniority).Select(one => MemberOf(one.Member.PublicKey) with
             {
                 State = $"{one.Member.State}",
+                IsRevoked = standing.KeyHistory.Excludes(one.Member.PublicKey),
                 Since = one.Since,
                 Seniority = one.Member.Seniority,
                 Silence = one.Silence,

@@ -15,6 +15,9 @@ public sealed record NodeActors(
     /// <summary>/user/lookups.</summary>
     public IActorRef Lookups { get; init; } = ActorRefs.Nobody;
 
+    /// <summary>/user/keys.</summary>
+    internal IActorRef Keys { get; init; } = ActorRefs.Nobody;
+
     /// <summary>/user/upgrade.</summary>
     internal IActorRef Upgrade { get; init; } = ActorRefs.Nobody;
 

@@ -27,7 +27,7 @@ sealed class AuditActor : ReceiveActor
         var logs = AuditKinds.All.ToDictionary(
             static kind => kind, kind => Context.ActorOf(AuditLogActor.Props(node, trail, kind), kind));
         var peers = new AuditPeers(node, logs);
-        var queries = new AuditQueries(peers, new AuditAnchors(Context.System, node), node.Ports.ClusterKey);
+        var queries = new AuditQueries(peers, new AuditAnchors(Context.System, node), node.Ports.Keys);
         node.Net.Tell(
             new RegisterProtocol(AuditRequest.ProtocolId, Self, AuditRequest.BytesMax, NetLimits.MessageBytesMax));
         Self.Tell(RollbackStatus.Of(Context.System).Subscribe(Self));

@@ -43,7 +43,7 @@ sealed class AuditLogActor : ReceiveActor, IWithTimers
     AuditLogActor(ServicesSettings node, AuditTrail trail, string kind)
     {
         (_ports, _trail, _id) = (node.Ports, trail, new AuditLogId(node.Ports.Identity.PublicKey, kind));
-        _store = new AuditStore(_system.Events().Journal!, kind, new AuditCipher(_ports.ClusterKey, _id));
+        _store = new AuditStore(_system.Events().Journal!, kind, new AuditCipher(_ports.Keys, _id));
         _anchors = new AuditAnchors(_system, node);
         Receive<AuditBuffered>(_ => Schedule(new WriteDue(), WriteAfter));
         AfterWriting<WriteDue>(static _ => { });

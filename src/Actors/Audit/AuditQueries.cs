@@ -2,13 +2,14 @@ using Akka.Actor;
 using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Audit;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Audit;
 
 /// <summary>Searches and verifies the logs of all members. Verification fetches the rows and hashes them here, so it
 /// does not rely on a member's word. Thread-safe.</summary>
-sealed class AuditQueries(AuditPeers peers, AuditAnchors anchors, ReadOnlyMemory<byte> clusterKey)
+sealed class AuditQueries(AuditPeers peers, AuditAnchors anchors, NodeKeyRing keys)
 {
     public async Task<AuditPageView> SearchAsync(SearchAudit search)
     {
@@ -92,7 +93,7 @@ sealed class AuditQueries(AuditPeers peers, AuditAnchors anchors, ReadOnlyMemory
 
     async Task<IReadOnlyList<AuditFinding>> FollowAsync(AppMember member, AuditLogId log, AuditAnchor anchor)
     {
-        var chain = new AuditChain(new AuditCipher(clusterKey, log), anchor.Start);
+        var chain = new AuditChain(new AuditCipher(keys, log), anchor.Start);
         for (var last = anchor.Start.Batch; last < anchor.End.Batch;)
         {
             var page = await peers.AskAsync(member, new AuditRequest.Read(log.Kind, last + 1, anchor.End.Batch));

@@ -11,7 +11,8 @@ namespace QuilActors.Actors.Chain;
 
 /// <summary>/user/member-dialer: connects this node to active members that its settings do not name, since quorums need
 /// direct connections. It asks a connected member for the signed peer record of a missing one. It runs while the node
-/// is a learner or changes its membership, and once the members differ from those of the genesis.</summary>
+/// is a learner, changes its membership or hears too few members to trust them, and once the members differ from those
+/// of the genesis.</summary>
 sealed class MemberDialer : ReceiveActor, IWithTimers
 {
     /// <summary>Request: a member's key. Response: its signed peer record, or nothing.</summary>
@@ -59,15 +60,16 @@ sealed class MemberDialer : ReceiveActor, IWithTimers
     void OnPeers(PeerList list)
     {
         _peers = list.Items.ToDictionary(static peer => peer.Id);
-        if (!IsMember(list.Self) || (_standing is { Changed: 0, WaitsFor: null }
-            && RollbackStatus.Of(Context.System).Verdict.Learners == StateParts.None))
+        var needsAll = _standing is not { Changed: 0, WaitsFor: null }
+            || RollbackStatus.Of(Context.System).Verdict.Learners != StateParts.None;
+        if (!IsMember(list.Self) || !(needsAll || _ports.Keys.View.LacksWitnesses))
             return;
         var random = NodeChance.Of(Context.System).Random;
         var guides = list.Items.Where(peer => peer.Silence is null && peer.Protocols.Contains(ProtocolId)).ToList();
         var missing = _standing.ActiveKeys.Where(key => key != _ports.Identity.PublicKey)
             .Select(static key => key.ToArray())
             .Where(key => guides.Count > 0 && !_peers.ContainsKey(PeerId.FromEd25519(key)));
-        foreach (var key in missing.OrderBy(_ => random.Next()).Take(LookupsPerRound))
+        foreach (var key in missing.OrderBy(_ => random.Next()).Take(needsAll ? LookupsPerRound : 1))
         {
             var guide = guides[(int)(random.Next() % (ulong)guides.Count)];
             _net.Tell(new SendRequest(guide.Id, ProtocolId, key, Deadlines.Replica));

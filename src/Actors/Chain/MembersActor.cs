@@ -7,6 +7,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -38,11 +39,12 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     readonly MemberRules _rules;
     readonly string _topic;
     readonly SortedDictionary<(Bytes32 Address, MemberWish Wish), MemberOp> _known = [];
-    readonly HashSet<Bytes32> _admitted = [];
+    readonly HashSet<Bytes32> _admitted = [], _expelled = [];
     MemberAim _aim;
     FrameNode? _head;
     MemberState? _state;
     SetMembers? _told;
+    (SetMembers Members, int Level)? _announced;
     ulong _asked;
     MembershipBarrier? _barrier;
     (MemberAim Aim, MemberState? State, ulong Changed)? _barrierFor;
@@ -72,6 +74,11 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             _asked = 0;
             Sender.Tell(Standing());
         });
+        Command<ExpelMember>(expel =>
+        {
+            _expelled.Add(expel.PublicKey);
+            Sender.Tell(Standing());
+        });
         Command<VoteForLevel>(vote =>
         {
             _wantedLevel = vote.Level;
@@ -99,6 +106,11 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     static StateVerdict Rollback => RollbackStatus.Of(Context.System).Verdict;
 
     bool IsMarketOpen => _head is { State.Market.IsOpen: true };
+
+    KeyHistory KeyHistory => _settings.Keys.Current.History;
+
+    bool NeedsOperator => _aim == MemberAim.Member && _state is null or MemberState.Left
+        && (_settings.Keys.View.IsExcluded || !(KeyHistory.IsEmpty || KeyHistory.Admits(_settings.Identity.PublicKey)));
 
     bool HasData => _barrier?.Obstacle is null;
 
@@ -188,6 +200,13 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     void Ask(FrameNode head)
     {
         var wish = HasData ? OwnPlace.Next(_aim, _state, hasData: true) : null;
+        // The chain records one choice for each member, so applicants wait until the excluded members are gone.
+        if (wish is null && _state == MemberState.Active && NextToExpel(head) is { } excluded)
+        {
+            _asked = head.Number;
+            Request(head, MemberWish.Revoke, excluded, head.Number);
+            return;
+        }
         var subject = wish is null && _state == MemberState.Active ? Applicant(head) : null;
         if (wish is null && subject is null)
             return;
@@ -211,6 +230,11 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         _settings.Topics.Tell(new Publish(_topic, Canonical.ToArray(op)));
     }
 
+    /// <summary>All members choose the same one. On an open market each operator decides.</summary>
+    Bytes32? NextToExpel(FrameNode head) => head.State.Ring.All.Select(static one => one.Member.PublicKey)
+        .Where(key => KeyHistory.Excludes(key) && (!IsMarketOpen || _expelled.Contains(key))
+            && RevocationVotes.IsRemovable(head.State.Ring, key)).Cast<Bytes32?>().FirstOrDefault();
+
     /// <summary>The key of the next applicant to sponsor. All members choose the same one, so that it reaches a
     /// quorum.</summary>
     Bytes32? Applicant(FrameNode head) => Admissions.Next(Own, _known.Values
@@ -218,12 +242,14 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         .Select(op => (op.PublicKey, IsInvited(op) && StateOf(op.Address) != MemberState.Kicked)), head);
 
     /// <summary>A kicked member can be readmitted only by an operator.</summary>
-    bool MayJoin(MemberOp op, MemberState? state) => _admitted.Contains(op.PublicKey)
-        || (state is null or MemberState.Left && IsInvited(op));
+    bool MayJoin(MemberOp op, MemberState? state) => !KeyHistory.Excludes(op.PublicKey)
+        && (_admitted.Contains(op.PublicKey) || (state is null or MemberState.Left && IsInvited(op)));
 
-    /// <summary>An open market ignores invitations, with which one member could create any number of voters.</summary>
-    bool IsInvited(MemberOp op) => !IsMarketOpen && Invitation.IsOf(
-        op.Subject, _settings.ClusterKey.Span, _settings.Genesis.Filter, op.PublicKey);
+    /// <summary>An open market ignores invitations, with which one member could create any number of voters. After a
+    /// revocation or rotation a thief may have the cluster key, so only the key history invites.</summary>
+    bool IsInvited(MemberOp op) => !IsMarketOpen && (KeyHistory.IsEmpty
+        ? Invitation.IsOf(op.Subject, _settings.ClusterKey.Span, _settings.Genesis.Filter, op.PublicKey)
+        : KeyHistory.Admits(op.PublicKey));
 
     bool IsStranger(MemberOp op) => StateOf(op.Address) is null && !_admitted.Contains(op.PublicKey) && !IsInvited(op);
 
@@ -236,6 +262,10 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             || op.Frame + (4 * RepeatFrames) < head.Number
             || (_known.TryGetValue((op.Address, op.Wish), out var known) && known.Frame >= op.Frame)
             || (known is null && _known.Count >= RequestsMax))
+            return Verdict.Ignore;
+        // Only an applicant may be heard without the newest key, so that an operator can see and admit it.
+        if (KeyHistory.Revoked.Contains(op.PublicKey)
+            || (KeyHistory.Excludes(op.PublicKey) && RevocationVotes.IsRemovable(head.State.Ring, op.PublicKey)))
             return Verdict.Ignore;
         if (!_rules.IsSigned(op))
             return Verdict.Reject;
@@ -255,6 +285,11 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         var now = new SetMembers(Keys(state => state == MemberState.Active),
             Keys(state => state is not (MemberState.Active or MemberState.Left or MemberState.Kicked)),
             Keys(state => state is MemberState.Left or MemberState.Kicked));
+        if (_announced is not var (announced, level) || !now.IsLike(announced) || level != head.State.Level)
+        {
+            _announced = (now, head.State.Level);
+            Context.System.EventStream.Publish(new MembersChanged(Standing()));
+        }
         var isNew = _told is null ? now.Guests.Count + now.Former.Count > 0
             || !now.PublicKeys.Order().SequenceEqual(_settings.Genesis.MemberKeys.Order())
             : !now.IsLike(_told);
@@ -280,7 +315,9 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             Changed = head?.State.PendingChanges.Changed ?? 0,
             Level = head?.State.Level ?? 0,
             TargetLevel = head is null ? 0 : LevelVotes.Target(head.State),
-            WaitsFor = _barrier?.Obstacle,
+            WaitsFor = NeedsOperator ? "invitations are suspended; waiting until a member runs "
+                + $"`quil shard admit {_settings.Identity.PublicKey}`" : _barrier?.Obstacle,
+            KeyHistory = KeyHistory,
         };
     }
 

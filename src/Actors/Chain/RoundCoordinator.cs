@@ -377,6 +377,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         Receive<GetMembers>(Members);
         Receive<SetAim>(Members);
         Receive<VoteForLevel>(Members);
+        Receive<ExpelMember>(Members);
         Receive<AdmitMember>(Members);
         Receive<GetLight>(query => Route(_children?.Voters, query, new LightRead(null)));
         Receive<GetShardEntries>(_ => Sender.Tell(_round.Head is not { } head ? new ShardEntryList(0, [])

@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Chain;
@@ -62,6 +63,9 @@ public sealed record ChainSettings
     /// key.</summary>
     [Secret]
     public ReadOnlyMemory<byte> ClusterKey { get; init; }
+
+    /// <summary>The cluster key, its successors, and the nodes that are excluded from them.</summary>
+    internal NodeKeyRing Keys { get => field ??= NodeKeyRing.Of(ClusterKey); init; }
 
     /// <summary>The highest level that all machines of this node support.</summary>
     internal Func<int> SupportedLevel { get; init; } = static () => ChainLevel.Highest;

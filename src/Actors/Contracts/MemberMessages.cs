@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
@@ -10,6 +11,12 @@ public sealed record SetAim(MemberAim Aim);
 /// <summary>To the chain: sponsor the admission of the node with this key. Answer:
 /// <see cref="MemberStanding"/>.</summary>
 public sealed record AdmitMember(Bytes32 PublicKey);
+
+/// <summary>To the chain: this node's operator has revoked the key. Answer: <see cref="MemberStanding"/>.</summary>
+sealed record ExpelMember(Bytes32 PublicKey);
+
+/// <summary>On the event stream, with the first head and each one that has other members or another level.</summary>
+sealed record MembersChanged(MemberStanding Standing);
 
 /// <summary>To the chain: vote once to raise the level. Answer: <see cref="MemberStanding"/>.</summary>
 sealed record VoteForLevel(int Level);
@@ -46,6 +53,9 @@ public sealed record MemberStanding(
 
     /// <summary>The data that this node's join, pause or leave waits for; null if it waits for none.</summary>
     internal string? WaitsFor { get; init; }
+
+    /// <summary>Who is excluded, which takes effect before the chain removes them.</summary>
+    internal KeyHistory KeyHistory { get; init; } = KeyHistory.Empty;
 
     /// <summary>The chain.</summary>
     public Bytes32 Filter { get; init; }

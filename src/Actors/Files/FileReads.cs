@@ -1,6 +1,8 @@
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
@@ -25,17 +27,21 @@ static class FileReads
         return hashes;
     }
 
+    public static FilesFailed UnknownKey(NodeKeyRing ring) => ring.View.MayBeBehind
+        ? new(FilesError.Busy, "this node has not received the account's newest key yet; try again")
+        : new(FilesError.Integrity, "cannot decrypt the object's key with this cluster key");
+
     public static async Task<FilesResult<BlockRead>> ReadAsync(
-        ShardClient shards, ReadOnlyMemory<byte> clusterKey, FileRow file, uint number, BlockRow block,
+        ShardClient shards, NodeKeyRing ring, FileRow file, uint number, BlockRow block,
         DataKey? dataKey, IReadOnlyList<Bytes32> following)
     {
         if (following.Count > 0 && await shards.AskAsync(new ProbeStriped(following)) is { Failure: { } unreadable })
             return unreadable;
-        if (!ObjectKey.TryUnwrap(clusterKey.Span, file.Address, file.Body.WrappedKey.Span, out var key))
-            return new FilesFailed(FilesError.Integrity, "cannot decrypt the object's key with this cluster key");
+        var keys = ObjectKeys.Of(ring.Current, file.Address, file.Body.WrappedKey.Span);
+        if (!keys.Any())
+            return UnknownKey(ring);
         if (!file.Body.TryLocate(number, out var attempt, out var inAttempt))
             return new FilesFailed(FilesError.InvalidBlock, $"the object has no block {number}");
-        using var cipher = new BlockCipher(dataKey?.JoinedWith(key) ?? key, attempt.Id);
         // After a failure the buffer is not returned to the pool: the read may still be writing to it.
         var lent = block.Body.Size is >= LentFromBytes and <= BlockCipher.BlockBytes ? LentBytes.Take() : null;
         var read = new ReadBlob(block.Body.Hash)
@@ -45,16 +51,21 @@ static class FileReads
         // Decryption authenticates the block. Its hash is needed only after a failure, to find and repair a bad copy.
         foreach (var skipsHash in (bool[])[true, false])
         {
-            var stored = await shards.AskAsync(read with { SkipsHash = skipsHash });
-            if (!stored.IsOk)
-                return stored.Failure;
-            if (Decrypt(stored.Value.Data) is { } plain)
-                return plain;
+            // A failed decryption in place erases the block, so each key reads it again.
+            foreach (var key in keys)
+            {
+                var stored = await shards.AskAsync(read with { SkipsHash = skipsHash });
+                if (!stored.IsOk)
+                    return stored.Failure;
+                if (Decrypt(stored.Value.Data, key) is { } plain)
+                    return plain;
+            }
         }
         return new FilesFailed(FilesError.Integrity, $"cannot decrypt block {number} with the object's key");
 
-        BlockRead? Decrypt(ReadOnlyMemory<byte> blob)
+        BlockRead? Decrypt(ReadOnlyMemory<byte> blob, byte[] key)
         {
+            using var cipher = new BlockCipher(dataKey?.JoinedWith(key) ?? key, attempt.Id);
             if (lent is null)
                 return cipher.TryOpen(inAttempt, blob.Span, out var text) ? new BlockRead(number, text) : null;
             return cipher.TryOpen(inAttempt, blob.Span, lent.Memory.Span)

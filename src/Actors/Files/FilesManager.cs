@@ -5,6 +5,7 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
@@ -215,7 +216,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 && Context.RefuseBelow(ChainLevel.Safety, "SSE-C") is { } tooLow)
                 Sender.Tell(tooLow);
             else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
-                && _atoms.Known.AreHeard && _catalog.TryGetBucket(message.Bucket, out _))
+                && _atoms.Known.AreHeard && !_settings.Keys.View.MayBeBehind
+                && _catalog.TryGetBucket(message.Bucket, out _))
                 Begin(message, Sender);
             else
                 InBucket(message.Bucket, sender => _intents.When(IntentSubject.Of(message.Bucket, message.Key),
@@ -287,9 +289,10 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<FindAbandonedUploads>(message => Sender.Tell(message.In(_catalog.Uploads)));
         Receive<StartPart>(message =>
         {
-            if (!ObjectKey.TryUnwrap(_settings.ClusterKey.Span, message.File, message.WrappedKey.Span, out var key))
+            var keys = ObjectKeys.Of(_settings.Keys.Current, message.File, message.WrappedKey.Span);
+            if (keys.LastOrDefault() is not { } key)
             {
-                Fail(FilesError.Integrity, "cannot decrypt the upload's key with this node's cluster key");
+                Sender.Tell(FileReads.UnknownKey(_settings.Keys));
                 return;
             }
             var goal = new UploadGoal.Part(message.UploadId, message.Part, StoreOf(message.UploadId))
@@ -433,7 +436,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             : message.Metadata.Append(new(StorageQuota.OwnerNote, message.Owner)).ToDictionary();
         var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key), isShared);
         var key = _settings.RandomBytes(ObjectKey.KeyBytes);
-        var wrapped = ObjectKey.Wrap(_settings.ClusterKey.Span, file, key,
+        var wrapped = ObjectKey.Wrap(_settings.Keys.Current.Newest.Span, file, key,
             _settings.RandomBytes(ObjectKey.NonceBytes));
         if (message.Multipart)
         {
@@ -491,7 +494,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             return false;
         var later = _settings.HasUnreadableStripes() ? FileReads.FollowingBlocks(_catalog, file, message) : [];
         Context.Reply(sender, error: FilesError.Integrity, start: () => FileReads.ReadAsync(
-            _shards, _settings.ClusterKey, file, message.Number, block, message.Info.DataKey, later));
+            _shards, _settings.Keys, file, message.Number, block, message.Info.DataKey, later));
         return true;
     }
 

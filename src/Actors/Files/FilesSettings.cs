@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
@@ -40,6 +41,9 @@ public sealed record FilesSettings
     /// <summary>32 secret bytes, the same on every node, that encrypt the object keys.</summary>
     [Secret]
     public required ReadOnlyMemory<byte> ClusterKey { get; init; }
+
+    /// <summary>The cluster key, its successors, and the nodes that are excluded from them.</summary>
+    internal NodeKeyRing Keys { get => field ??= NodeKeyRing.Of(ClusterKey); init; }
 
     /// <summary>Returns cryptographically secure random bytes.</summary>
     public required Func<int, byte[]> RandomBytes { get; init; }

@@ -34,7 +34,7 @@ sealed class InboundStreams(NetState state, IPeerConnection connection, InboundL
 
     IStreamSink? Registered(IPeerStream stream, ProtocolEntry protocol)
     {
-        if (state.IsForeign(connection.Remote))
+        if (state.IsForeign(connection.Remote) || !state.Settings.Allows(connection.Remote, protocol.Id))
             return null;
         if (protocol.AllowsVisitors)
         {

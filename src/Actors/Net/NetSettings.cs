@@ -27,5 +27,8 @@ public sealed record NetSettings
     /// <summary>Whether this node asks its peers to treat it as one of their <see cref="Visitors"/>.</summary>
     internal bool IsVisitor { get; init; }
 
+    /// <summary>Whether a protocol may be used with a peer. It is asked for every message, from any thread.</summary>
+    internal Func<PeerId, string, bool> Allows { get; init; } = static (_, _) => true;
+
     public DiscoverySettings Discovery { get; init; } = new();
 }

@@ -15,6 +15,7 @@ namespace QuilActors.Actors.Net;
 sealed class PeerSession : ReceiveActor, IWithTimers
 {
     const string Elsewhere = "the peer runs elsewhere now";
+    const string NotAllowed = "the peer is revoked, or too few members are reachable to rule that out";
 
     readonly NetState _state;
     readonly PeerId _peer;
@@ -245,7 +246,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         var number = ++_lastRequest;
         var responseMax = _state.Find(request.ProtocolId)?.ResponseBytesMax is > 0 and var max
             ? max : NetLimits.MessageBytesMax;
-        var fault = request.Bytes > NetLimits.MessageBytesMax ? "request too long"
+        var fault = !Allows(request.ProtocolId) ? NotAllowed
+            : request.Bytes > NetLimits.MessageBytesMax ? "request too long"
             : _requests.Count >= NetLimits.RequestsPerPeerMax ? "too many requests under way"
             : _requestBytes + request.Bytes > NetLimits.RequestBytesPerPeerMax ? "too many bytes under way"
             : request.Deadline <= TimeSpan.Zero ? "no time left" : null;
@@ -342,6 +344,11 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     void OnInboundFrame(InboundFrame inbound)
     {
+        if (!Allows(inbound.Protocol.Id))
+        {
+            inbound.Stream.Reset(NotAllowed);
+            return;
+        }
         // A replacement handler needs the channel from its start. The peer reopens a channel that is reset.
         if (_state.Find(inbound.Protocol.Id)?.Handler.Equals(inbound.Protocol.Handler) != true)
         {
@@ -359,6 +366,11 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     void OnOpenChannel(OpenChannel open)
     {
+        if (!open.ProtocolIds.All(Allows))
+        {
+            open.Owner.Tell(new ChannelFailed(_peer, open.ProtocolIds, NotAllowed));
+            return;
+        }
         var existing = _channels.Find(c => !c.Closing && c.Serves(open.ProtocolIds));
         if (existing is not null)
         {
@@ -403,7 +415,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     void OnSendFrame(SendFrame send)
     {
         var channel = Channel(send.ProtocolId);
-        if (channel is not null && !NodeChance.Of(Context.System).Faults.Chance(FaultPointNames.LaneFull, 0.002)
+        if (channel is not null && Allows(send.ProtocolId)
+            && !NodeChance.Of(Context.System).Faults.Chance(FaultPointNames.LaneFull, 0.002)
             && channel.TryQueue(send.Frame, send.Priority))
             Pump(channel);
         else
@@ -418,6 +431,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         channel.Closing = true;
         Pump(channel);
     }
+
+    bool Allows(string protocolId) => _state.Settings.Allows(_peer, protocolId);
 
     void Pump(OutboundChannel channel)
     {

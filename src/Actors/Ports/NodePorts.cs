@@ -8,6 +8,7 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;
@@ -55,6 +56,9 @@ public sealed record NodePorts
 
     /// <summary>The 32-byte secret that all nodes share, which encrypts object keys.</summary>
     public required ReadOnlyMemory<byte> ClusterKey { get; init; }
+
+    /// <summary>The cluster key, its successors, and the nodes that are excluded from them.</summary>
+    internal NodeKeyRing Keys { get => field ??= NodeKeyRing.Of(ClusterKey); init; }
 
     /// <summary>How long the blocks of a deleted or overwritten object are kept for reads in progress.</summary>
     public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);

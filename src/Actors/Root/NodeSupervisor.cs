@@ -5,6 +5,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Keys;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
@@ -36,10 +37,12 @@ public static class NodeSupervisor
         NetworkTime.Of(system).RequireQuorum();
         LevelStatus.Of(system).Raise(ports.Genesis.Level);
         RollbackStatus.Of(system).Publish(new StateVerdict(StateCheck.Pending));
+        var ring = ports.Keys;
         var net = system.ActorOf(PeerManager.Props(
             ports.Net with
             {
                 Signatures = ports.Signatures,
+                Allows = (peer, protocol) => MemberProtocols.Allow(ring, peer, protocol),
                 SilentAfter = PeerHearing.LimitOf(TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
             }, ports.Transport, ports.Identity), "net");
         var topics = system.ActorOf(TopicsManager.Props(
@@ -49,6 +52,7 @@ public static class NodeSupervisor
         var verifiers = system.ActorOf(ports.VdfVerifiers, "verifiers");
         var consensus = system.ActorOf(ConsensusSupervisor.Props(Chain(ports, net, topics, verifiers)), "consensus");
         system.ActorOf(ClockActor.Props(net, consensus, ports.Identity.PeerId, ports.Genesis), "clock");
+        var keys = system.ActorOf(KeysSupervisor.Props(ports, net, consensus), "keys");
         system.ActorOf(RollbackSupervisor.Props(ports, net, consensus), "rollback");
         system.ActorOf(MemberDialer.Props(ports, net, consensus), "member-dialer");
         var shards = system.ActorOf(ShardRegion.Props(Shards(ports, net, consensus)), "shards");
@@ -65,6 +69,7 @@ public static class NodeSupervisor
             HasUnreadableStripes = () => ports.Feed.Storage.UnreadableStripes > 0,
             Indexes = ports.Indexes,
             ClusterKey = ports.ClusterKey,
+            Keys = ring,
             RandomBytes = ports.RandomBytes,
         }, ports.HasServices ? new(ports, net, consensus, shards) : null);
         if (ports.Holder is { } holder)
@@ -75,6 +80,7 @@ public static class NodeSupervisor
         }
         var actors = new NodeActors(net, topics, consensus, shards, files)
         {
+            Keys = keys,
             Upgrade = system.ActorOf(UpgradeActor.Props(ports, net, consensus), "upgrade"),
             Audit = AuditActor.Start(system, new(ports, net, consensus, shards)),
             Market = system.ActorOf(MarketServer.Props(ports.Genesis, ports.Identity, net, consensus), "market"),
@@ -101,6 +107,7 @@ public static class NodeSupervisor
     {
         OsSupervisor.RegisterCodecs(system);
         system.Events().Register(new CanonicalCodec<HistorySaved>(HistorySaved.Manifest));
+        system.Events().Register(KeyJournal.Codec);
         ChainCodecs.Register(system);
         system.Events().Register(OrderStore.Codec);
         system.Events().Register(AuditStore.Codec);
@@ -121,6 +128,7 @@ public static class NodeSupervisor
         SupportedLevel = ports.SupportedLevel,
         ServicesPath = ports.HasServices ? "/user/os/services" : null,
         ClusterKey = ports.ClusterKey,
+        Keys = ports.Keys,
         RandomBytes = ports.RandomBytes,
         Rewards = new ScoreUnitReward(
             ports.Genesis.Profile.SlotMilliseconds, ports.Genesis.Profile.EmissionDifficulty),

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Comms;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Rollback;
@@ -21,7 +22,7 @@ namespace QuilActors.Actors.Os.Services;
 [Secret]
 public sealed record ServicesSettings(NodePorts Ports, IActorRef Net, IActorRef Consensus, IActorRef Shards)
 {
-    public Account Account { get; } = new(Ports.Genesis.FirstFilter, Ports.ClusterKey);
+    public Account Account { get; } = new(Ports.Genesis.FirstFilter, Ports.ClusterKey) { Keys = Ports.Keys };
 }
 
 /// <summary>To /user/os. Answer: <see cref="CallAnswered"/>.</summary>
@@ -78,6 +79,8 @@ sealed class ServicesActor : Keeper
             early?.ForEach(Read);
         });
         Receive<StateVerdict>(OnVerdict);
+        // Once the chain has removed a revoked member, an empty table could start only with all the others.
+        Receive<KeysChanged>(_ => Table());
         Receive<ReadTable>(_ => Read(Sender));
         Receive<MakeCall>(call =>
         {
@@ -112,6 +115,7 @@ sealed class ServicesActor : Keeper
         _settings.Net.Tell(new RegisterChannelHandler(TableMessage.ProtocolId, Self, TableLimits.MessageBytesMax));
         Background.Pipe(() => Context.System.Events().Journal!.Highest(TableActor.Id).AsTask(), Self,
             success: highest => new JournalFound(highest > 0), failure: _ => new JournalFound(true));
+        Context.System.EventStream.Subscribe(Self, typeof(KeysChanged));
         OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
     }
 

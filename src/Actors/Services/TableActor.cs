@@ -50,7 +50,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     {
         var (ports, chance) = (settings.Ports, NodeChance.Of(Context.System).Random);
         _settings = settings;
-        var key = settings.Account.JournalKey();
+        var key = settings.Account.JournalKeys();
         var pager = new RowPager(Messages.Prefix, ports.Indexes, key, ports.RandomBytes.Invoke)
         {
             BufferBytes = ports.FlushBytes / 2,

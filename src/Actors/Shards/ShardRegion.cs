@@ -8,6 +8,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
@@ -101,7 +102,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     {
         _settings.Net.Tell(new RegisterProtocol(ReplicationLimits.ProtocolId, Self,
             ReplicationLimits.RequestBytesMax, ReplicationLimits.RequestBytesMax));
-        foreach (var fact in new[] { typeof(PeerConnected), typeof(HeadChanged), typeof(ChainRecovered) })
+        foreach (var fact in (Type[])
+            [typeof(PeerConnected), typeof(PeerCleared), typeof(HeadChanged), typeof(ChainRecovered)])
             Context.System.EventStream.Subscribe(Self, fact);
         _rounds.ReadBaseline();
         Self.Tell(Rollback.RollbackStatus.Of(Context.System).Subscribe(Self));
@@ -304,16 +306,19 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<LeaseNotice>(notice => Of((uint)notice.Shard.Number)?.OnLease(notice));
     }
 
+    void OnPeerUp(PeerId peer)
+    {
+        if (_ring.MemberOf(peer) is not { } member)
+            return;
+        foreach (var shards in Both)
+            shards.Tell(new PeerUp(member));
+        _rounds.AskVersions(member);
+    }
+
     void Facts()
     {
-        Receive<PeerConnected>(message =>
-        {
-            if (_ring.MemberOf(message.Peer) is not { } member)
-                return;
-            foreach (var shards in Both)
-                shards.Tell(new PeerUp(member));
-            _rounds.AskVersions(member);
-        });
+        Receive<PeerConnected>(message => OnPeerUp(message.Peer));
+        Receive<PeerCleared>(message => OnPeerUp(message.Peer));
         Receive<SetMembers>(message =>
         {
             _ring = new ReplicaRing(_settings.Signer.PublicKey, _settings.CurrentMembers = message);

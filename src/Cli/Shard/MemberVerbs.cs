@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Shard;
 
-/// <summary><c>quil shard members|join|leave|pause|resume|admit|recover</c>: manages network membership.</summary>
+/// <summary><c>quil shard members|join|leave|pause|resume|admit|revoke|recover</c>: manages membership.</summary>
 static class MemberVerbs
 {
     static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -16,7 +16,7 @@ static class MemberVerbs
             var members = await admin.CallAsync(MemberRoutes.List, cancel);
             print.List(members.Items, AdminJson.Default.MemberView,
                 new("NODE", m => m.Name.Length > 0 ? m.Name : m.Address.ToShortString()),
-                new("STATE", m => m.State),
+                new("STATE", m => m.IsRevoked ? $"{m.State}, revoked" : m.State),
                 new("SINCE", m => m.Since == 0 ? "-" : $"frame {m.Since}", Short: m => $"{m.Since}"),
                 new("LEADS", m => m.Position is { } place ? place == 0 ? "next" : $"in {place}" : "-"),
                 new("SENIORITY", m => m.Seniority.ToString(CultureInfo.InvariantCulture), Right: true),
@@ -41,7 +41,7 @@ static class MemberVerbs
     {
         var who = new Argument<string>("who")
         { Description = "the applicant's public key or address; see `quil shard members -o wide`" };
-        const string what = "Vote to admit a node that does not have the network key";
+        const string what = "Admit a node that lacks the network key, or any node after a revocation or rotation";
         return Verb.Ask(context, "admit", what, async (parsed, admin, print, cancel) =>
         {
             var text = parsed.GetValue(who)!.Trim();
@@ -52,11 +52,35 @@ static class MemberVerbs
             }
             var members = await admin.CallAsync(MemberRoutes.Admit, new AdmitRequest(id), cancel);
             if (print.IsTable)
-                context.Say(parsed,
-                    "this member admits the node; it joins once more than two thirds of the members do");
+                context.Say(parsed, members.AreInvitationsSuspended
+                    ? "the members have sealed the current key to the node; run `quil shard join` on it"
+                    : "this member admits the node; it joins once more than two thirds of the members do");
             else
                 print.One(members, AdminJson.Default.MembersView);
         }, who);
+    }
+
+    public static Command Revoke(CliContext context)
+    {
+        var node = new Argument<string>("node")
+        { Description = "a name, address or key from `quil shard members -o wide`" };
+        const string what = "Permanently shut a node's key out of the network, and suspend invitations";
+        return Verb.Ask(context, "revoke", what, async (parsed, admin, print, cancel) =>
+        {
+            var name = parsed.GetValue(node)!.Trim();
+            var members = await admin.CallAsync(MemberRoutes.Revoke.With(MemberRoutes.Node, name), cancel);
+            if (!print.IsTable)
+            {
+                print.One(members, AdminJson.Default.MembersView);
+                return;
+            }
+            context.Print($"{name} is revoked, and new members now need `quil shard admit`");
+            context.Say(parsed, "its home still holds the account's keys; if it was stolen, run "
+                + "`quil account rotate --compromised` now");
+            var active = members.Items.Where(static one => one.State == nameof(MemberState.Active)).ToList();
+            if (active.Count(static one => !one.IsRevoked) < Voter.QuorumSize(active.Count))
+                context.Say(parsed, "nothing becomes final without its votes until you run `quil shard replace`");
+        }, node);
     }
 
     /// <summary>Prints the recovery file for the surviving members, without changing anything.</summary>
@@ -127,7 +151,7 @@ static class MemberVerbs
     static string Step(MembersView members) => members.State switch
     {
         "None" or nameof(MemberState.Left) or nameof(MemberState.Evicted) or nameof(MemberState.Kicked)
-            => "waiting for admission; more than two thirds of the members must agree ...",
+            => $"{members.WaitsFor ?? "waiting for admission; more than two thirds of the members must agree"} ...",
         _ when members.Copies => "copying data from the members ...",
         _ when members.WaitsFor is { } data => $"{data} ...",
         nameof(MemberState.Joining) => "data copied; waiting for the confirmation to become final ...",

@@ -59,11 +59,12 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         var answers = await AskSurvivorsAsync(cancel);
         var (witness, members) = answers.MaxBy(static one => one.Members.Frame);
         var lost = LostKey(key, members);
-        if (!isManaged)
+        Bytes32[] revoked = [.. members.Items.Where(static one => one.IsRevoked).Select(static one => one.PublicKey)];
+        if (!isManaged && !revoked.Contains(lost))
             await RequireSilentAsync(witness, lost, cancel);
         Bytes32[] active = [.. members.Items.Where(one => one.State == Active).Select(one => one.PublicKey)];
         var issues = await AskIssuesAsync(answers.Select(static one => one.Node), cancel);
-        var plan = ReplacementPlan.Of(active, [lost, .. _roster.Replaced.Select(static one => one.Key),
+        var plan = ReplacementPlan.Of(active, [lost, .. revoked, .. _roster.Replaced.Select(static one => one.Key),
             .. KeysOf(layout.Nodes.Where(one => isManaged && !File.Exists(one.KeyFile)))],
             learners: KeysOf(issues[HealthModel.Learner]), isStalled: issues.Contains(HealthModel.Finality));
         if (plan.Step == ReplacementStep.Restore)
@@ -80,6 +81,11 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
             await WaitUntilAdoptedAsync(recovery, cancel);
         var reachable = ReplacementSetup.Create(layout, node, lost, host);
         context.Say(parsed, $"{node.Name} has a new key; its former coins and chat identity do not carry over");
+        if (members.AreInvitationsSuspended)
+        {
+            using var admin = AdminOf(witness);
+            await admin.CallAsync(MemberRoutes.Admit, new(Roster.Read(layout.Home).Nodes[node.Name]), cancel);
+        }
         var steps = new List<string>();
         if (recovery is not null && !isLocal)
         {

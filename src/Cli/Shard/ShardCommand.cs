@@ -8,7 +8,7 @@ static class ShardCommand
             PlanVerbs.Plan(context), PlanVerbs.Split(context), PlanVerbs.Merge(context),
             MemberVerbs.Members(context), MemberVerbs.Join(context), MemberVerbs.Leave(context),
             MemberVerbs.Pause(context), MemberVerbs.Resume(context), MemberVerbs.Admit(context),
-            ReplaceVerb.Build(context), MemberVerbs.Recover(context));
+            MemberVerbs.Revoke(context), ReplaceVerb.Build(context), MemberVerbs.Recover(context));
 
     static Command Ls(CliContext context)
         => Verb.Ask(context, "ls", "List shards", async (_, admin, print, cancel)

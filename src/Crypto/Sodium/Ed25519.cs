@@ -63,4 +63,21 @@ public static class Ed25519
         return publicKey.Length == PublicKeyBytes && signature.Length == SignatureBytes
             && SodiumNative.SignVerifyDetached(signature, message, (ulong)message.Length, publicKey) == 0;
     }
+
+    /// <summary>The X25519 key of the same key pair; null for an invalid key.</summary>
+    internal static byte[]? ToX25519PublicKey(ReadOnlySpan<byte> publicKey)
+    {
+        SodiumNative.Require();
+        var key = new byte[X25519.KeyBytes];
+        return publicKey.Length == PublicKeyBytes && SodiumNative.SignPublicKeyToCurve(key, publicKey) == 0
+            ? key : null;
+    }
+
+    internal static byte[] ToX25519SecretKey(ReadOnlySpan<byte> seed)
+    {
+        var (expanded, key) = (Expand(seed), new byte[X25519.KeyBytes]);
+        _ = SodiumNative.SignSecretKeyToCurve(key, expanded);
+        CryptographicOperations.ZeroMemory(expanded);
+        return key;
+    }
 }

@@ -38,6 +38,12 @@ static partial class SodiumNative
     [LibraryImport(Library, EntryPoint = "crypto_sign_seed_keypair")]
     internal static partial int SignSeedKeypair(Span<byte> publicKey, Span<byte> secretKey, ReadOnlySpan<byte> seed);
 
+    [LibraryImport(Library, EntryPoint = "crypto_sign_ed25519_pk_to_curve25519")]
+    internal static partial int SignPublicKeyToCurve(Span<byte> curveKey, ReadOnlySpan<byte> publicKey);
+
+    [LibraryImport(Library, EntryPoint = "crypto_sign_ed25519_sk_to_curve25519")]
+    internal static partial int SignSecretKeyToCurve(Span<byte> curveKey, ReadOnlySpan<byte> secretKey);
+
     [LibraryImport(Library, EntryPoint = "crypto_sign_detached")]
     internal static unsafe partial int SignDetached(
         Span<byte> signature, ulong* signatureBytes, ReadOnlySpan<byte> message, ulong messageBytes,

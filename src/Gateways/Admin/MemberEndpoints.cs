@@ -1,8 +1,10 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -19,6 +21,7 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
         Aim(MemberRoutes.Pause, MemberAim.Away),
         Aim(MemberRoutes.Leave, MemberAim.Out),
         MemberRoutes.Admit.Handle(AdmitAsync),
+        MemberRoutes.Revoke.Handle(RevokeAsync),
     ];
 
     AdminHandler Aim(AdminRoute<MembersView> route, MemberAim aim) => route.Handle(_ => AnswerAsync(new SetAim(aim)));
@@ -32,7 +35,25 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
         // An address can be resolved to a key only if its owner is an applicant or a member.
         var key = known.Applicants.Concat(known.Members.Select(static one => one.Member.PublicKey))
             .Where(key => ChainHashes.AddressOf(key) == who).DefaultIfEmpty(who).First();
+        if (!known.KeyHistory.IsEmpty)
+            await context.ChangeKeysAsync(new AdmitNode(key));
         return await AnswerAsync(new AdmitMember(key));
+    }
+
+    async Task<MembersView> RevokeAsync(HttpContext http)
+    {
+        var (node, known) = (http.PathValue(MemberRoutes.Node), await AskAsync(GetMembers.Instance));
+        var isId = CoinAddress.TryParse(node, out var id, out _);
+        var keys = context.Views.MembersOf(known).Items
+            .Where(one => isId ? one.Address == id || one.PublicKey == id : one.Name == node)
+            .Select(static one => one.PublicKey).Union(isId && known.KeyHistory.KeyFor(id) is not null ? [id] : []);
+        if (keys.ToList() is not [var key])
+        {
+            throw new AdminException(404, AdminErrors.NotFound, $"'{node}' does not name one member or applicant",
+                "use a name, address or key from `quil shard members -o wide`");
+        }
+        await context.ChangeKeysAsync(new RevokeNode(key));
+        return await AnswerAsync(new ExpelMember(key));
     }
 
     async Task<MembersView> AnswerAsync(object question)

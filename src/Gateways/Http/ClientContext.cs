@@ -8,6 +8,12 @@ namespace QuilActors.Gateways.Http;
 /// <summary>Finds out where an HTTP request comes from.</summary>
 static class ClientContext
 {
+    /// <summary>As for the bindings of a Wasm app: the request has no address, and crosses no network.</summary>
+    public static readonly RequestContext Sandbox = new(SourceIp: null, IsSecure: true);
+
+    /// <summary>Compares by identity, since a proxy can report a client that looks the same.</summary>
+    public static bool IsSandbox(HttpContext http) => ReferenceEquals(http.Features.Get<RequestContext>(), Sandbox);
+
     /// <summary>The context for policy conditions.</summary>
     public static RequestContext Of(HttpContext http) => PeerOf(http) with
     {

@@ -1,3 +1,4 @@
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Os.Access;
@@ -13,16 +14,17 @@ sealed class S3Authentication(S3Settings settings, IAccessKeys rootKeys, Func<Se
     public async ValueTask<(AuthFailure? Failure, Signer? User, Authenticated? Signed)> CheckAsync(
         S3Request request, Claim? claim)
     {
+        var isInSandbox = ClientContext.IsSandbox(request.Http);
         if (settings.AcceptsSignatureV2 && SignatureV2.KeyOfLink(request.Signed, request.Query) is { } keyId)
         {
-            var owner = await FindUserAsync(keyId, request.Aborted);
+            var owner = await FindUserAsync(keyId, request.Aborted, isInSandbox);
             var body = Authenticator.Unsigned(request.Signed) ?? throw new S3Exception(
                 S3Error.InvalidArgument($"this value of x-amz-content-sha256 needs {SigningKey.Algorithm}"));
             var wrong = SignatureV2.CheckLink(
                 request.Signed, request.Query, HostBucket(request), KeyOf(owner, keyId), request.Now);
             return (wrong, owner, body with { AccessKeyId = keyId });
         }
-        var user = claim is null ? null : await FindUserAsync(claim.AccessKeyId, request.Aborted);
+        var user = claim is null ? null : await FindUserAsync(claim.AccessKeyId, request.Aborted, isInSandbox);
         var failure = Authenticator.CheckRequest(
             request.Signed, request.Query, id => KeyOf(user, id), settings.FixedRegion, request.Now, out var signed);
         return (failure, user, signed);
@@ -60,12 +62,12 @@ sealed class S3Authentication(S3Settings settings, IAccessKeys rootKeys, Func<Se
 
     KeySecret? KeyOf(Signer? user, string id) => user is null ? KeySecret.Of(rootKeys, id) : KeySecret.Of(user);
 
-    async ValueTask<Signer?> FindUserAsync(string keyId, CancellationToken cancel)
+    async ValueTask<Signer?> FindUserAsync(string keyId, CancellationToken cancel, bool isInSandbox = false)
     {
         try
         {
             return rootKeys.Secret(keyId) is null && services() is { } client
-                ? await client.FindAsync(keyId, cancel) : null;
+                ? await client.FindAsync(keyId, cancel, isInSandbox) : null;
         }
         catch (Refusal refusal)
         {

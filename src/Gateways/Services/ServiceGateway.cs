@@ -61,7 +61,7 @@ sealed class ServiceGateway(
         try
         {
             var signer = rootKeys.Secret(claim.AccessKeyId) is { } secret ? Signer.Root(secret)
-                : await services.FindAsync(claim.AccessKeyId, request.Aborted)
+                : await services.FindAsync(claim.AccessKeyId, request.Aborted, ClientContext.IsSandbox(http))
                     ?? throw RefusalOf(KeySecret.Unknown(claim.AccessKeyId));
             signer = signer.From(http, services.Account, time);
             var route = service == "lambda" ? LambdaRoute.Of(request) : null;

@@ -19,6 +19,9 @@ public sealed record MembersView
     /// <summary>The data that its join, pause or leave waits for; absent if it waits for none.</summary>
     public string? WaitsFor { get; init; }
 
+    /// <summary>After a revocation or rotation, the cluster key no longer admits a node.</summary>
+    public bool AreInvitationsSuspended { get; init; }
+
     /// <summary>Whether the node is copying the members' data before becoming active.</summary>
     public bool Copies { get; init; }
 
@@ -67,6 +70,9 @@ public sealed record MemberView
 
     /// <summary>0 for the one whose turn to lead comes next; null for one that does not lead.</summary>
     public int? Position { get; init; }
+
+    /// <summary>Its key was revoked, or left out of a rotation. It has no access, whatever its state.</summary>
+    public bool IsRevoked { get; init; }
 }
 
 /// <summary>Body of <c>POST /api/v1/members/admit</c>.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Audit;
@@ -15,22 +16,22 @@ readonly record struct AuditLogId(Bytes32 Node, string Kind)
 sealed record AuditRow(long Number, byte[] Box);
 
 /// <summary>Encrypts and hashes the batches of one log, under a key that every member can derive.</summary>
-sealed class AuditCipher(ReadOnlyMemory<byte> clusterKey, AuditLogId log)
+sealed class AuditCipher(NodeKeyRing keys, AuditLogId log)
 {
     /// <summary>About what the journal adds to each row.</summary>
     const int RowBytes = 128;
 
-    readonly byte[] _key = Kdf.Derive(clusterKey.Span, log.ToArray(), "qa/audit/key/v1\0"u8);
+    readonly RotatingKey _key = keys.Derive(key => Kdf.Derive(key.Span, log.ToArray(), "qa/audit/key/v1\0"u8));
 
     public (AuditRow Row, AuditPosition End) Encrypt(AuditBatch batch, Entropy entropy)
     {
-        var row = new AuditRow(batch.Start.Batch + 1, Seal.Wrap(_key, Canonical.ToArray(batch), [], entropy));
+        var row = new AuditRow(batch.Start.Batch + 1, _key.Wrap(Canonical.ToArray(batch), [], entropy));
         return (row, EndOf(batch, row));
     }
 
     /// <returns>Null if the row was edited or moved.</returns>
     public (AuditBatch Batch, AuditPosition End)? Decrypt(AuditRow row)
-        => Seal.Unwrap(_key, row.Box, []) is { } plain && Canonical.TryRead<AuditBatch>(plain, out var batch)
+        => _key.Unwrap(row.Box, []) is { } plain && Canonical.TryRead<AuditBatch>(plain, out var batch)
             && batch.Start.Batch == row.Number - 1 ? (batch, EndOf(batch, row)) : null;
 
     static AuditPosition EndOf(AuditBatch batch, AuditRow row) => new(

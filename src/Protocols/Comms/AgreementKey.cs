@@ -16,6 +16,8 @@ public sealed class AgreementKey : IDisposable
 
     public static AgreementKey Create(Entropy entropy) => new(entropy(X25519.KeyBytes));
 
+    internal static AgreementKey OfSigningSeed(ReadOnlySpan<byte> seed) => new(Ed25519.ToX25519SecretKey(seed));
+
     public static AgreementKey Read(ref CanonicalReader reader) => new(reader.Raw(X25519.KeyBytes).ToArray());
 
     public void Write(CanonicalWriter writer) => writer.Raw(_secret);

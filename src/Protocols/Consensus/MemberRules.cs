@@ -26,7 +26,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     static bool HasValidSubject(MemberOp op) => op.Wish switch
     {
         MemberWish.Join => true,
-        MemberWish.Admit => !op.Subject.IsZero,
+        MemberWish.Admit or MemberWish.Revoke => !op.Subject.IsZero,
         MemberWish.Level => ChainLevel.Decode(op.Subject) > ChainLevel.Initial,
         _ => op.Subject.IsZero,
     };
@@ -201,6 +201,11 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         var member = ring.Find(Bytes32.Zero, address);
         if (change.Step == RingChangeKind.Admit)
             return Admit(ring, ref moves, address, change.Subject, frame);
+        if (change.Step == RingChangeKind.Revoke)
+        {
+            moves = RevocationVotes.Count(ring, moves, change);
+            return null;
+        }
         if (change.Step == RingChangeKind.Level)
         {
             moves = moves with { LevelVotes = moves.LevelVotes.SetItem(address, ChainLevel.Decode(change.Subject)) };
@@ -290,6 +295,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             (MemberWish.Pause, MemberState.Active) => true,
             (MemberWish.Resume, MemberState.Paused) => true,
             (MemberWish.Admit, MemberState.Active) => IsWanted(op.Address, op.Subject, state),
+            (MemberWish.Revoke, MemberState.Active) => RevocationVotes.IsWanted(op.Address, op.Subject, state),
             (MemberWish.Level, MemberState.Active)
                 => LevelVotes.IsNew(state, op.Address, ChainLevel.Decode(op.Subject)),
             _ => false,

@@ -22,6 +22,7 @@ enum RingChangeKind : byte
     Kick,
 
     Level = MemberWish.Level,
+    Revoke = MemberWish.Revoke,
 }
 
 /// <summary>A membership change included in a frame. It takes effect once that frame is final, so two branches that

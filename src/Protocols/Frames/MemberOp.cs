@@ -28,6 +28,9 @@ public enum MemberWish : byte
 
     /// <summary>Vote to raise the chain's level. Stored chain states use 8 and 9 for penalties.</summary>
     Level = 10,
+
+    /// <summary>Votes to kick the member whose key is the subject.</summary>
+    Revoke = 16,
 }
 
 /// <summary>A signed membership request from a member or a candidate.</summary>

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Raft;
 
 /// <summary>Keeps the leaves under one key prefix in encrypted temporary pages, with a FIFO cache. The pages only stand
 /// in for memory: the journal makes rows durable, and its replay writes the pages again. Thread-safe.</summary>
-sealed class RowPager(string prefix, IndexStore store, ReadOnlyMemory<byte> key, Entropy entropy)
+sealed class RowPager(string prefix, IndexStore store, RotatingKey key, Entropy entropy)
 {
     readonly Lock _gate = new();
     readonly Queue<RowLeaf> _cached = [];
@@ -24,11 +24,11 @@ sealed class RowPager(string prefix, IndexStore store, ReadOnlyMemory<byte> key,
 
     /// <returns>Null if the disk is full.</returns>
     public StoredArray<byte>? TryWrite(Row[] rows) => store.TryStore<byte>(
-        Seal.Wrap(key.Span, Fields.Join(writer => Row.WriteAll(writer, rows)), AssociatedData, entropy));
+        key.Wrap(Fields.Join(writer => Row.WriteAll(writer, rows)), AssociatedData, entropy));
 
     public Row[] Read(StoredArray<byte> page)
     {
-        var reader = new CanonicalReader(Seal.Unwrap(key.Span, page.Read(), AssociatedData)
+        var reader = new CanonicalReader(key.Unwrap(page.Read(), AssociatedData)
             ?? throw new InvalidDataException("a page of the service table is damaged; restart the node"));
         return Row.ReadAll(ref reader);
     }

@@ -19,12 +19,14 @@ public sealed record TableEvent(byte[] Box) : ICanonical<TableEvent>
 /// immediately; whatever needs them durable waits for <see cref="WhenStored"/>. Log compaction is incremental, because
 /// one large snapshot would stall the replica: when the journal reaches twice the size of the rows, they are rewritten
 /// in chunks between other events, and all earlier events can then be deleted.</summary>
-public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
+public sealed class TableLog
 {
     const byte Version = 1;
     const int EventOverheadBytes = 256;
     const int SlackBytes = 2 << 20;
 
+    readonly RotatingKey _key;
+    readonly Entropy _entropy;
     readonly RowPager? _pager;
     List<TableEvent> _unwritten = [];
     List<Action> _waiting = [];
@@ -33,9 +35,13 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
     (long After, string From)? _compaction;
     long _events, _journalBytes;
 
-    internal TableLog(ReadOnlyMemory<byte> key, Entropy entropy, RowPager? pager)
-        : this(key, entropy)
-        => (_pager, Rows, Tail) = (pager, Rows.EmptyWith(pager), new RaftTail(pager));
+    public TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
+        : this(RotatingKey.Fixed(key), entropy, null)
+    {
+    }
+
+    internal TableLog(RotatingKey key, Entropy entropy, RowPager? pager)
+        => (_key, _entropy, _pager, Rows, Tail) = (key, entropy, pager, Rows.EmptyWith(pager), new RaftTail(pager));
 
     enum Kind : byte
     {
@@ -49,21 +55,21 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
 
     public Position Position { get; private set; }
 
-    public Rows Rows { get; private set; } = Rows.Empty;
+    public Rows Rows { get; private set; }
 
     /// <summary>The compaction point: events up to this sequence number can be deleted.</summary>
     public long Needless { get; private set; }
 
     internal Bytes32 VotedFor { get; private set; }
 
-    internal RaftTail Tail { get; private set; } = new(null);
+    internal RaftTail Tail { get; private set; }
 
     internal int SnapshotOffset => _snapshot?.Rows.Count ?? 0;
 
     /// <exception cref="InvalidDataException">The key, sequence number or format version is wrong.</exception>
     public void Replay(long number, TableEvent stored)
     {
-        var reader = new CanonicalReader(Seal.Unwrap(key.Span, stored.Box, AssociatedData(number))
+        var reader = new CanonicalReader(_key.Unwrap(stored.Box, AssociatedData(number))
             ?? throw new InvalidDataException($"cannot decrypt service table event {number} with this cluster key"));
         reader.Version(Version);
         var kind = (Kind)reader.U8();
@@ -152,7 +158,7 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
     void Store(Kind kind, Position position, IReadOnlyList<Row> rows, Rows? result = null)
     {
         Apply(kind, position, rows, result);
-        _unwritten.Add(new TableEvent(Seal.Wrap(key.Span, Fields.Join(writer =>
+        _unwritten.Add(new TableEvent(_key.Wrap(Fields.Join(writer =>
         {
             writer.U8(Version);
             writer.U8((byte)kind);
@@ -160,7 +166,7 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
             writer.B32(VotedFor);
             position.Write(writer);
             Row.WriteAll(writer, rows);
-        }), AssociatedData(++_events), entropy)));
+        }), AssociatedData(++_events), _entropy)));
     }
 
     void Apply(Kind kind, Position position, IReadOnlyList<Row> rows, Rows? result)

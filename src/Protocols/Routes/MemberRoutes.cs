@@ -5,6 +5,8 @@ namespace QuilActors.Protocols.Routes;
 /// <summary>The routes for the network's members.</summary>
 static class MemberRoutes
 {
+    public static readonly RouteParameter Node = new("node", "The node's name, address or public key.");
+
     public static readonly AdminRoute<MembersView> List = new(
         "GET members", "List members and applicants", AdminJson.Default)
     { Commands = "quil shard members", Right = AdminRight.Read };
@@ -28,4 +30,8 @@ static class MemberRoutes
     public static readonly AdminRoute<AdmitRequest, MembersView> Admit = new(
         "POST members/admit", "Approve an applicant", AdminJson.Default)
     { Commands = "quil shard admit", RequiredFields = ["who"], RequestBytesMax = 1 << 10 };
+
+    public static readonly AdminRoute<MembersView> Revoke = new(
+        "POST members/{node}/revoke", "Permanently exclude a node's key", AdminJson.Default)
+    { Commands = "quil shard revoke", Parameters = [Node] };
 }

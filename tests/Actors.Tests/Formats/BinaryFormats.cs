@@ -7,6 +7,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Table;
@@ -26,7 +27,7 @@ static class BinaryFormats
 {
     static readonly byte[] ClusterKey = SHA256.HashData("cluster"u8);
     static readonly RecoveryCipher Cipher = new(ClusterKey, length => new byte[length]);
-    static readonly AuditCipher Audit = new(ClusterKey, new(Bytes32.Zero, AuditKinds.Change));
+    static readonly AuditCipher Audit = new(NodeKeyRing.Of(ClusterKey), new(Bytes32.Zero, AuditKinds.Change));
     static readonly PieceMask Mask = new(ClusterKey, new Bytes32(SHA256.HashData("stripe"u8)));
     static readonly ErasureCode Code = new(2, 4);
 

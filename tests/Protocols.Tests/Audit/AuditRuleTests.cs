@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Audit;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Audit;
@@ -62,7 +63,7 @@ public sealed class AuditRuleTests
     [InlineData("user/bob", 1)]
     public void A_log_that_was_rewritten_with_the_key_does_not_reach_its_anchor(string principal, int findings)
     {
-        var cipher = new AuditCipher(new byte[32], new(Bytes32.Zero, AuditKinds.Denied));
+        var cipher = new AuditCipher(NodeKeyRing.Of(new byte[32]), new(Bytes32.Zero, AuditKinds.Denied));
         var anchored = Append(Append(default, Denial).End, Denial).End;
         var (first, middle) = Append(default, Denial with { Principal = principal });
         var chain = new AuditChain(cipher, default);

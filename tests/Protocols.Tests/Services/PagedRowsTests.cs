@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Tests.Hypergraph;
@@ -11,7 +12,8 @@ public sealed class PagedRowsTests
     readonly MemoryPageFile _file = new();
 
     Rows Empty => Rows.EmptyWith(
-        new RowPager("q/", _file.Store, new byte[32], new SeededBytes(1).Next) { BufferBytes = 256 << 10 });
+        new RowPager("q/", _file.Store, RotatingKey.Fixed(new byte[32]), new SeededBytes(1).Next)
+        { BufferBytes = 256 << 10 });
 
     [Fact]
     public void Every_version_agrees_with_a_sorted_map_while_the_tree_grows_and_shrinks()

@@ -130,7 +130,7 @@ sealed class TableWorld
 
         public void Start()
         {
-            var secret = world.Account.JournalKey();
+            var secret = world.Account.JournalKeys();
             Log = new TableLog(secret, world._bytes.Next,
                 new RowPager(Messages.Prefix, Pages.Store, secret, world._bytes.Next) { BufferBytes = 128 << 10 });
             foreach (var (index, stored) in Disk.Index())

@@ -70,12 +70,14 @@ sealed class AppMembers(ServicesSettings node)
     {
         var (standing, founders) = (_standing, node.Ports.Genesis.MemberKeys);
         var (active, current) = (standing?.ActiveKeys ?? founders, standing?.CurrentKeys ?? founders);
+        var history = node.Ports.Keys.Current.History;
         var peers = _peers.Where(static peer => peer.Silence is null).ToDictionary(static peer => peer.Id);
         return
         [
             .. from key in (standing?.KeysOf(static _ => true) ?? founders).Order()
+               let isIn = !history.Excludes(key)
                let peer = peers.GetValueOrDefault(PeerId.FromEd25519(key.ToArray()))
-               select new AppMember(key, NameOf(key), active.Contains(key), current.Contains(key),
+               select new AppMember(key, NameOf(key), isIn && active.Contains(key), isIn && current.Contains(key),
                    key == Self || peer is not null,
                    key == Self || peer?.Protocols.Contains(AppPeerMessage.ProtocolId) == true)
                { Peer = peer },

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.S3;
-using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -10,13 +10,10 @@ namespace QuilActors.Gateways.Apps;
 sealed class InstanceLinks(RequestDelegate aws, TimeProvider time, ILoggerFactory logs)
     : IInstanceLinks, IAsyncDisposable
 {
-    /// <summary>As for the bindings of a Wasm app: the request has no address, and crosses no network.</summary>
-    static readonly RequestContext Sandbox = new(SourceIp: null, IsSecure: true);
-
     readonly ReadAheadBudget _readAhead = new(64 << 20);
     readonly StreamServer _server = new(http =>
     {
-        http.Features.Set(Sandbox);
+        http.Features.Set(ClientContext.Sandbox);
         return aws(http);
     }, S3Gateway.Configure, logs);
 

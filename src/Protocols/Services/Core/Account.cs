@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -12,6 +14,7 @@ public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
 {
     public const string Region = "us-east-1";
 
+    readonly ConcurrentDictionary<uint, Account> _epochs = new();
     readonly Lazy<byte[]> _macKey = new(() => Derive(clusterKey, filter, "qa/os/mark/v1\0"u8));
     readonly Lazy<byte[]> _transportKey = new(() => Derive(clusterKey, filter, "qa/os/line/v1\0"u8));
 
@@ -23,7 +26,18 @@ public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
     /// on disk do not count.</summary>
     public long BytesMax { get; init; } = 512 << 20;
 
-    public byte[] JournalKey() => Derive(clusterKey, filter, "qa/os/journal/v1\0"u8);
+    /// <summary>The cluster key and its successors.</summary>
+    internal NodeKeyRing Keys { get; init; } = NodeKeyRing.Of(clusterKey);
+
+    /// <summary>The key of the service table's journal in the current key epoch.</summary>
+    public byte[] JournalKey() => JournalKeys().Newest;
+
+    internal RotatingKey JournalKeys() => Keys.Derive(key => Derive(key, filter, "qa/os/journal/v1\0"u8));
+
+    /// <summary>The account under the key of an epoch, for MACs that are secrets. All others outlast rotations.
+    /// </summary>
+    internal Account InEpoch(uint epoch) => epoch == 0 ? this
+        : _epochs.GetOrAdd(epoch, _ => new Account(filter, Keys.Current.KeyOf(epoch)));
 
     public string Arn(string service, string resource)
         => $"arn:aws:{service}:{(service == "iam" ? "" : Region)}:{Number}:{resource}";

@@ -3,6 +3,7 @@ using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Mqtt;
 using QuilActors.Protocols.Wire;
 
@@ -165,7 +166,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
     /// <param name="failed">Called if the lookup failed.</param>
     internal void FindSigner(string keyId, Action<Signer?> found, Action failed)
     {
-        if (Signer.Question(account, keyId) is not { } question)
+        if (AppKeyId.IsSuperseded(account, keyId) || Signer.Question(account, keyId) is not { } question)
         {
             found(null);
             return;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Keys;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
@@ -9,6 +10,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Peers;
@@ -183,6 +185,9 @@ public sealed class HouseNetwork
     {
         var (index, identity) = (context.Node.Index, IdentityOf(context.Node));
         _genesisByNode[index] = genesis;
+        var history = context.Node.Journal.RowsNow(KeyJournal.Id) is [.., var last]
+            ? KeyJournal.HistoryOf(last) : KeyHistory.Empty;
+        var keys = KeyRing.Of(foreignKey ?? _clusterKey).FollowStored(history, identity.PublicKey, identity.Seed.Span);
         var ports = new NodePorts
         {
             Identity = identity,
@@ -192,7 +197,8 @@ public sealed class HouseNetwork
             StateMarker = context.Node.StateMarker,
             Leases = context.Leases,
             SupportedLevel = () => _settings.SupportedLevel(context.Node),
-            ClusterKey = foreignKey ?? _clusterKey,
+            ClusterKey = keys.KeyOf(0),
+            Keys = new NodeKeyRing(keys),
             MarketCheck = _ => MarketChecker.Trusting(Signatures),
             GarbageGrace = TimeSpan.FromSeconds(30),
             Keep = _settings.Keep,
@@ -238,7 +244,11 @@ public sealed class HouseNetwork
             ports = ports with { Shelves = context.Node.Shelves, FlushBytes = flushBytes };
         ((Akka.Actor.ExtendedActorSystem)context.System)
             .SystemActorOf(NodeRestarter.Props(_world, context.Node), "keeper");
-        context.Node.View = new HouseView(NodeSupervisor.Start(context.System, ports)) { Feed = ports.Feed };
+        context.Node.View = new HouseView(NodeSupervisor.Start(context.System, ports))
+        {
+            Feed = ports.Feed,
+            Keys = ports.Keys,
+        };
     }
 
     /// <summary>A ring, which connects all, and random chords.</summary>
@@ -289,4 +299,6 @@ sealed class NodeRestarter : ReceiveActor
 public sealed record HouseView(NodeActors Actors)
 {
     internal AdminFeed? Feed { get; init; }
+
+    internal NodeKeyRing? Keys { get; init; }
 }

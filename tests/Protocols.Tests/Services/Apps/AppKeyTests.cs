@@ -1,7 +1,9 @@
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Tests.Keys;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
 
@@ -32,6 +34,20 @@ public sealed class AppKeyTests : RegistryTest
                 User = "app-shop",
                 Context = Find(variables)!.From("", new(null, IsSecure: true), null).Requester.Context,
             });
+    }
+
+    [Fact]
+    public void A_rotation_supersedes_a_key_without_ending_it()
+    {
+        Deploy(Shop);
+        var (account, before) = (World.Account, AppAwsVariables.Of(World.Account, Live()));
+        account.Keys.Publish(new KeyWorld(members: 1, account.Keys.Current.Newest).Rotate(), TrustView.Unknown);
+        var after = AppAwsVariables.Of(account, Live());
+
+        Assert.NotEqual(before["AWS_SECRET_ACCESS_KEY"], after["AWS_SECRET_ACCESS_KEY"]);
+        Assert.All([before, after], one => Assert.Equal(one["AWS_SECRET_ACCESS_KEY"], Find(one)!.Secret));
+        Assert.True(AppKeyId.IsSuperseded(account, before["AWS_ACCESS_KEY_ID"]));
+        Assert.False(AppKeyId.IsSuperseded(account, after["AWS_ACCESS_KEY_ID"]));
     }
 
     [Fact]

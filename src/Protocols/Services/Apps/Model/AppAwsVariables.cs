@@ -16,7 +16,7 @@ static class AppAwsVariables
 
     public static Dictionary<string, string> Of(Account account, DeployedApp app)
     {
-        var key = new AppKeyId(app.Serial, app.Version);
+        var key = new AppKeyId(app.Serial, app.Version, account.Keys.Current.Epoch);
         var variables = new Dictionary<string, string>
         {
             [KeyId] = key.Encode(account),

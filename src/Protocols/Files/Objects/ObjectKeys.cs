@@ -1,0 +1,25 @@
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Files;
+
+/// <summary>The keys of an object's blocks across key epochs. A multipart upload can outlast a rotation, and a thief
+/// may know its key, so a part of a later epoch mixes in that epoch's key.</summary>
+static class ObjectKeys
+{
+    /// <returns>The object's own key, then that of its parts in each later epoch. Empty if no epoch opens it.</returns>
+    public static IEnumerable<byte[]> Of(KeyRing ring, Bytes32 file, ReadOnlySpan<byte> wrapped)
+    {
+        for (var epoch = ring.All.Count - 1; epoch >= 0; epoch--)
+        {
+            if (ObjectKey.TryUnwrap(ring.All[epoch].Span, file, wrapped, out var key))
+                return ring.All.Skip(epoch + 1).Select(later => PartKey(later.Span, key)).Prepend(key);
+        }
+        return [];
+    }
+
+    static byte[] PartKey(ReadOnlySpan<byte> epochKey, byte[] objectKey)
+        => Kdf.Derive(epochKey, objectKey, "qa/os/part-key/v1\0"u8);
+}
