@@ -23,7 +23,8 @@ sealed class RecoveryWorld : IDisposable
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     public RecoveryWorld(
-        ulong seed = 1, int members = 1, int intervalSeconds = 5, int level = ChainLevel.Highest, int holders = 5)
+        ulong seed = 1, int members = 1, int intervalSeconds = 5, int level = ChainLevel.Highest, int holders = 5,
+        int dials = 2)
     {
         // The built-in invariants assume one chain.
         World = World.Create(seed, new WorldOptions { BuiltIn = false });
@@ -31,6 +32,7 @@ sealed class RecoveryWorld : IDisposable
         {
             Level = level,
             Holders = holders,
+            Dials = dials,
             ShardBits = 1,
             HasServices = true,
             AdminTurn = TimeSpan.FromSeconds(2),

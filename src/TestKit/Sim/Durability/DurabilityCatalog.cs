@@ -53,6 +53,8 @@ static class DurabilityCatalog
         ("damaged-blocks", Incident(incidents => incidents.DamageAsync())),
         ("wrong-clocks", Incident(incidents => incidents.WrongClockAsync())),
         ("member-changes", Incident(incidents => incidents.ChangeMembersAsync())),
+        ("key-rotations", (run, settings) => IncidentsOf(run).Add(settings, _ => Keys(run).RotateAsync())),
+        ("revocations", (run, settings) => IncidentsOf(run).Add(settings, _ => Keys(run).RevokeAsync())),
         (AccountIncidents.OldBackups, AccountIncident(run => Account(run).RestoreAllAsync())),
         (AccountIncidents.RecentBackups, AccountIncident(run => Account(run).RestoreRecentAsync())),
         (AccountIncidents.SecondCopies, AccountIncident(run => Account(run).RunSecondCopyAsync())),
@@ -73,7 +75,7 @@ static class DurabilityCatalog
     static readonly string[] HistoryCheckNames =
     [
         ObjectClient.Survive, ObjectClient.Intact, ObjectClient.WritesLinearizable, ObjectClient.ReadsLinearizable,
-        AuditWorkload.Holds,
+        AuditWorkload.Holds, KeyIncidents.OneHistory,
         ObjectWorkloads.OneWinner, ServiceWorkloads.InOrder, ServiceWorkloads.KeysSurvive, ServiceWorkloads.TokensRise,
         ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder, RecordWorkloads.Survive,
         GraphWorkloads.SumKept, GraphWorkloads.BookedOnce, GraphWorkloads.Survive,
@@ -102,7 +104,7 @@ static class DurabilityCatalog
         SimLsmStore.Flushed, SimLsmStore.Merged, SimLsmStore.Reopened,
         Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
         Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
-        Incidents.Left,
+        Incidents.Left, KeyIncidents.Rotated, KeyIncidents.Revoked, KeyIncidents.Missed, KeyIncidents.Interrupted,
         UpgradeOperator.Upgraded, StorageOperator.Split, BlockLedger.Released, BlockLedger.Retired, BlockLedger.Removed,
         HolderFaults.Crashed, HolderFaults.Wiped, HolderFaults.RolledBack, HolderFaults.Damaged, HolderFaults.Full,
         HolderFaults.Drained, MarketFaults.Halted, MarketFaults.Departed, MarketFaults.RanOut,
@@ -181,6 +183,9 @@ static class DurabilityCatalog
 
     static AccountIncidents Account(ScenarioRun run) => run.Part(_ => new AccountIncidents(
         Cluster.Of(run), run.Part<HouseNetwork>(), run.Scenario.Holders > 0 ? StorageOperator.Of(run) : null));
+
+    static KeyIncidents Keys(ScenarioRun run)
+        => run.Part(_ => new KeyIncidents(Cluster.Of(run), IncidentsOf(run), run.Part<HouseNetwork>()));
 
     static Incidents IncidentsOf(ScenarioRun run) => run.Part(_ => new Incidents(Cluster.Of(run)));
 

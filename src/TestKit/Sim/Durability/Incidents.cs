@@ -27,6 +27,9 @@ sealed class Incidents(Cluster cluster)
     readonly HashSet<SimNode> _wiped = [];
     readonly SortedDictionary<Bytes32, SimNode> _damaged = [];
 
+    /// <summary>What the operator does before a new node can join.</summary>
+    public Func<SimNode, Task> Admit { get; set; } = static _ => Task.CompletedTask;
+
     public bool WasWiped(SimNode node) => _wiped.Contains(node);
 
     public TimeSpan DiskLostAt(SimNode node) => _diskLostAt.GetValueOrDefault(node);
@@ -182,11 +185,12 @@ sealed class Incidents(Cluster cluster)
         await WaitAsync(10, 15);
     }
 
-    async Task JoinAsync()
+    public async Task JoinAsync()
     {
         var node = _world.AddNode(_world.Nodes[0].Build);
         if (_random.Chance(0.3))
             SlowDown(node);
+        await Admit(node);
         await ReachAsync(node, MemberAim.Member, MemberState.Active);
         Record(Joined, $"{node} has joined");
     }
@@ -267,13 +271,13 @@ sealed class Incidents(Cluster cluster)
         node.Start();
     }
 
-    Action TakeDown(SimNode[] nodes)
+    public Action TakeDown(SimNode[] nodes)
     {
         Kill(nodes);
         return () => Array.ForEach(nodes, Start);
     }
 
-    Action Cut(SimNode[] from, SimNode[] to, bool oneWay = false)
+    public Action Cut(SimNode[] from, SimNode[] to, bool oneWay = false)
     {
         var link = $"{Names(from)} {(oneWay ? ">" : "|")} {Names(to)}";
         Record(Partitioned, $"partition {link}");
