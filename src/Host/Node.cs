@@ -29,7 +29,6 @@ using QuilActors.Storage.Pieces;
 using QuilActors.Storage.Placement;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Shelves;
-using Handover = QuilActors.Gateways.Admin.Handover;
 
 namespace QuilActors.Host;
 

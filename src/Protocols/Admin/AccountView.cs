@@ -64,7 +64,10 @@ public sealed record ShareView
 
     public UInt128 Leader { get; init; }
 
-    /// <summary>The sum of the storage, index, network and leader scores.</summary>
+    /// <summary>The score of the validators' seats, once consensus is open.</summary>
+    public UInt128 Votes { get; init; }
+
+    /// <summary>The sum of the storage, index, network, leader and vote scores.</summary>
     public UInt128 Score { get; init; }
 
     /// <summary>floor(score x emission / all scores).</summary>

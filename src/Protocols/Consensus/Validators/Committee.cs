@@ -38,7 +38,7 @@ sealed class Committee : ICanonical<Committee>
     public Committee(ImmutableArray<Seat> seats)
     {
         Seats = seats;
-        Voters = VotersOf(seats.Select(static seat => seat.Key));
+        Voters = Weighted(seats.Select(static seat => new Voter(seat.Address, seat.Key)));
         FounderSeats = seats.Count(static seat => seat.IsFounder);
         Root = Tag.Of(Canonical.ToArray(this));
     }
@@ -63,9 +63,8 @@ sealed class Committee : ICanonical<Committee>
     }
 
     /// <param name="keys">One for each seat.</param>
-    public static ImmutableArray<Voter> VotersOf(IEnumerable<Bytes32> keys) => [.. keys.CountBy(static key => key)
-        .Select(static pair => new Voter(ChainHashes.AddressOf(pair.Key), pair.Key) { Weight = pair.Value })
-        .OrderBy(static voter => voter.Address)];
+    public static ImmutableArray<Voter> VotersOf(IEnumerable<Bytes32> keys)
+        => Weighted(keys.Select(static key => new Voter(ChainHashes.AddressOf(key), key)));
 
     /// <summary>A seat of this signing address; null if it has none.</summary>
     public Seat? Find(Bytes32 address) => Seats.FirstOrDefault(seat => seat.Address == address);
@@ -80,4 +79,7 @@ sealed class Committee : ICanonical<Committee>
 
     public static Committee Read(ref CanonicalReader reader)
         => new([.. Canonical.ReadList<Seat>(ref reader, ValidatorTerms.SeatsMax, Seat.BytesExact)]);
+
+    static ImmutableArray<Voter> Weighted(IEnumerable<Voter> seats) => [.. seats.CountBy(static voter => voter)
+        .Select(static pair => pair.Key with { Weight = pair.Value }).OrderBy(static voter => voter.Address)];
 }

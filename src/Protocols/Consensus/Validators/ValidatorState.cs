@@ -19,7 +19,7 @@ sealed record ValidatorState : ICanonical<ValidatorState>
 
     public Rotation Rotation { get; init; } = Rotation.None;
 
-    public Handover Handover { get; init; } = Handover.None;
+    public SeatHandover Handover { get; init; } = SeatHandover.None;
 
     public EpochSeeds Seeds { get; init; } = EpochSeeds.None;
 
@@ -94,7 +94,7 @@ sealed record ValidatorState : ICanonical<ValidatorState>
         Opening = Opening.Read(ref reader),
         Committee = Committee.Read(ref reader),
         Rotation = Rotation.Read(ref reader),
-        Handover = Handover.Read(ref reader),
+        Handover = SeatHandover.Read(ref reader),
         Seeds = EpochSeeds.Read(ref reader),
         Expelled = [.. Canonical.ReadHashes(ref reader, ConsensusLimits.MembersMax)],
         Pot = ScoredUnits.Read(ref reader),

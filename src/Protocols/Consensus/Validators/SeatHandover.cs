@@ -9,13 +9,13 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="ReleasedAt">The frame in which that number last rose.</param>
 /// <param name="Power">The total of the newest power table.</param>
 /// <param name="ReachedAt">Item i is the frame since which the power has always been worth more than i seats.</param>
-sealed record Handover(int Released, ulong ReleasedAt, UInt128 Power, ImmutableArray<ulong> ReachedAt)
-    : ICanonical<Handover>
+sealed record SeatHandover(int Released, ulong ReleasedAt, UInt128 Power, ImmutableArray<ulong> ReachedAt)
+    : ICanonical<SeatHandover>
 {
-    public static Handover None { get; } = new(0, 0, 0, []);
+    public static SeatHandover None { get; } = new(0, 0, 0, []);
 
     /// <summary>Takes the total power in the first frame of an epoch.</summary>
-    public Handover After(UInt128 power, UInt128 target, ulong frame, ValidatorTerms terms)
+    public SeatHandover After(UInt128 power, UInt128 target, ulong frame, ValidatorTerms terms)
     {
         var worth = (int)(UInt128.Min(power, target) * (uint)terms.Seats / target);
         ImmutableArray<ulong> reached = [.. ReachedAt.Concat(Enumerable.Repeat(frame, worth)).Take(worth)];
@@ -23,7 +23,7 @@ sealed record Handover(int Released, ulong ReleasedAt, UInt128 Power, ImmutableA
         // Time in which nothing was released is not saved up.
         var elapsed = Math.Min(frame - ReleasedAt, Math.Max(terms.EpochFrames, terms.HandoverStepFrames));
         var released = Math.Clamp(earned, Released, Released + (int)(elapsed / terms.HandoverStepFrames));
-        return new Handover(released, released > Released ? frame : ReleasedAt, power, reached);
+        return new SeatHandover(released, released > Released ? frame : ReleasedAt, power, reached);
     }
 
     public void Write(CanonicalWriter writer)
@@ -36,7 +36,7 @@ sealed record Handover(int Released, ulong ReleasedAt, UInt128 Power, ImmutableA
             writer.U64(frame);
     }
 
-    public static Handover Read(ref CanonicalReader reader) => new(
+    public static SeatHandover Read(ref CanonicalReader reader) => new(
         reader.U8(), reader.U64(), reader.U128(),
         [.. reader.List(ValidatorTerms.SeatsMax, 8, static (ref r) => r.U64())]);
 }
