@@ -177,12 +177,15 @@ public sealed class EarningsDesk
             Shares = [.. reward.Provers.Select((prover, i) =>
             {
                 var floor = (UInt128)((BigInteger)prover.Score * ruled / reward.ScoreTotal);
+                var isValidators = prover.Prover == ValidatorPool.Address;
                 return new ShareView
                 {
                     Prover = prover.Prover,
-                    Name = prover.Prover == DealPool.Address ? DealPool.Name : nameOf(prover.Prover),
+                    Name = isValidators ? ValidatorPool.Name
+                        : prover.Prover == DealPool.Address ? DealPool.Name : nameOf(prover.Prover),
                     Storage = prover.StorageScore,
-                    Network = prover.MeshScore,
+                    Network = isValidators ? 0 : prover.MeshScore,
+                    Votes = isValidators ? ValidatorPool.VoteScore(prover) : 0,
                     Leader = prover.LeaderScore,
                     Score = prover.Score,
                     FloorUnits = floor,

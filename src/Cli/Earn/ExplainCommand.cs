@@ -96,7 +96,8 @@ static class ExplainCommand
         foreach (var share in frame.Shares)
             lines.Add(Plain.Line(string.Create(CultureInfo.InvariantCulture,
                 $"  {NameOf(share.Name, share.Prover),-8} storage {Score(share.Storage)}  index {Score(share.Index)}  ")
-                + $"network {Score(share.Network)}  leader {Score(share.Leader)}  = {Score(share.Score)}  "
+                + $"network {Score(share.Network)}  leader {Score(share.Leader)}  "
+                + (share.Votes > 0 ? $"votes {Score(share.Votes)}  " : "") + $"= {Score(share.Score)}  "
                 + $"{share.FloorUnits} + {share.RemainderUnits} units  {share.State}"));
         return string.Join('\n', lines.Concat(FaultsOf(frame)));
 
@@ -117,7 +118,10 @@ static class ExplainCommand
                 new("PROVER", share => NameOf(share.Name, share.Prover)),
                 new("STORAGE", share => Units.Score(share.Storage), Right: true),
                 new("INDEX", share => Units.Score(share.Index), Right: true),
-                new("NETWORK", share => Units.Score(share.Network), Right: true),
+                // A frame pays either for gossip or, once consensus is open, for votes.
+                frame.Shares.Any(static share => share.Votes > 0)
+                    ? new Column<ShareView>("VOTES", share => Units.Score(share.Votes), Right: true)
+                    : new Column<ShareView>("NETWORK", share => Units.Score(share.Network), Right: true),
                 new("LEADER", share => Units.Score(share.Leader), Right: true),
                 new("SCORE", share => Units.Score(share.Score), Right: true),
                 new("UNITS", share => $"{share.FloorUnits} + {share.RemainderUnits}", Right: true),
