@@ -74,7 +74,7 @@ sealed class TestChain
     public Bytes32 KeyOf(Bytes32 address) => _seeds.Keys.Single(key => ChainHashes.AddressOf(key) == address);
 
     public static Bytes32 Leader(FrameNode parent, int position = 0)
-        => parent.State.Ring.LeaderOrder(parent.Selector)[position].Address;
+        => LeaderSchedule.Order(parent).ElementAt(position);
 
     /// <summary>A signed frame of the member at this position of the leader order.</summary>
     public Frame Make(FrameNode parent, FrameBody? body = null, int position = 0, byte? salt = null)
@@ -133,10 +133,14 @@ sealed class TestChain
     /// <summary>What the members of the frame's branch say when they vote on its newest checkpoints.</summary>
     public IReadOnlyList<Vote> Votes(FrameNode head, IEnumerable<Bytes32>? silent = null)
     {
-        var checkpoints = head.StateForChild(Genesis.Profile).Checkpoints.Select(past => past.At).ToArray();
+        var checkpoints = head.StateForChild(Genesis.Profile).Checkpoints.ToArray();
         return Rules.Votes.Cut(head, checkpoints.Zip(checkpoints.Skip(1)).TakeLast(2).SelectMany(pair
-            => head.State.Ring.Active(default).Select(member => member.Address).Except(silent ?? []).Select(
-                voter => new Vote(Genesis.Filter, pair.First, pair.Second, voter, default).Signed(SeedOf(voter)))));
+            => Voters(pair.First).Except(silent ?? []).Select(voter
+                => new Vote(Genesis.Filter, pair.First.At, pair.Second.At, voter, default).Signed(SeedOf(voter)))));
+
+        IEnumerable<Bytes32> Voters(RecordedCheckpoint source) => head.State.Validators.IsOpen
+            ? source.Voters.Where((_, place) => !source.Voted.Contains(place)).Select(voter => voter.Address)
+            : head.State.Ring.Active(default).Select(member => member.Address);
     }
 
     public MemberOp Wish(MemberWish wish, Bytes32 key, ulong head, Bytes32 subject = default)

@@ -33,7 +33,7 @@ sealed class TestMarket
 
     public TestMarket(bool isOpen = true, int members = 1, bool chargesFees = false, int level = ChainLevel.Market)
     {
-        var profile = ConsensusProfile.Devnet with { Market = Terms, ChargesFees = chargesFees };
+        var profile = ConsensusProfile.Devnet with { Market = Terms, Validators = Seats, ChargesFees = chargesFees };
         Chain = new TestChain(members, profile: profile, level: level);
         Head = Chain.First;
         if (isOpen)
@@ -41,6 +41,11 @@ sealed class TestMarket
     }
 
     public static MarketTerms Terms { get; } = new(Period, Term, PieceBytes, 4 * PieceBytes);
+
+    public static ValidatorTerms Seats { get; } = ValidatorTerms.Devnet with { LockFrames = Term };
+
+    /// <summary>Adds what others send to the body of each frame.</summary>
+    public Func<FrameBody, FrameBody> Complete { get; set; } = body => body;
 
     public TestChain Chain { get; }
 
@@ -148,8 +153,9 @@ sealed class TestMarket
     public RequestResult[] Send(Request[] requests)
     {
         Step(requests);
-        RunUntil(() => Head.Executed.Count > 0);
-        return [.. Head.Executed.Select(one => one.Result)];
+        var hashes = requests.Select(request => request.RequestHash()).ToHashSet();
+        RunUntil(() => Head.Executed.Any(one => hashes.Contains(one.Hash)));
+        return [.. Head.Executed.Where(one => hashes.Contains(one.Hash)).Select(one => one.Result)];
     }
 
     public void Run(int frames)
@@ -170,9 +176,12 @@ sealed class TestMarket
     public void Step(IReadOnlyList<Request> requests)
     {
         Chain.Pulse();
-        Head = Chain.Extend(Head, TestChain.Body(requests) with { Votes = HasFinality ? Chain.Votes(Head) : [] });
-        var emitted = Head.State.Scores.GetValueOrDefault(DealPool.Address)?.Accrued ?? UInt128.Zero;
+        var body = TestChain.Body(requests) with { Votes = HasFinality ? Chain.Votes(Head) : [] };
+        Head = Chain.Extend(Head, Complete(body));
+        var emitted = Sum([DealPool.Address, ValidatorPool.Address],
+            pool => Head.State.Scores.GetValueOrDefault(pool)?.Accrued ?? UInt128.Zero);
         Assert.Equal(emitted + _given, State.Totals.PoolUnits + State.Totals.BurnedUnits
+            + Head.State.Validators.Pot.Units
             + Sum(Head.State.Coins, coin => coin.Amount) + Sum(State.Offers, offer => offer.Bond)
             + Sum(State.Escrows, escrow => escrow.Balance + escrow.FeesPaid));
         Assert.Equal(Sum(State.Deals, deal => deal.Reserve(Terms)), Sum(State.Escrows, escrow => escrow.Reserved));

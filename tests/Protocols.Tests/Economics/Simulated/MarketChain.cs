@@ -17,8 +17,10 @@ sealed class MarketChain
     /// <summary>Enough for a challenge to become final, and for its answer to be executed.</summary>
     public const int SettleFrames = 40;
 
+    /// <summary>Far shorter than on mainnet, so that a run has many epochs.</summary>
+    public const int EpochFrames = 16;
+
     readonly MarketPopulation _population;
-    readonly Dictionary<Bytes32, byte[]> _members;
     readonly Queue<(ulong Frame, ChainDeal Deal)> _challenged = new();
     readonly Queue<Request> _requests = new();
     readonly Genesis _genesis;
@@ -26,18 +28,24 @@ sealed class MarketChain
     MasterLine _pulses;
     ulong _nonce;
 
-    public MarketChain(MarketPopulation population)
+    /// <param name="validators">Null for a market whose consensus is not open.</param>
+    public MarketChain(MarketPopulation population, ValidatorState? validators = null)
     {
         _population = population;
         Bytes32[] keys = [.. Enumerable.Range(0, Members).Select(_ => population.NewKey()).Order()];
-        _members = keys.ToDictionary(static key => ChainHashes.AddressOf(key), population.SeedOf);
-        var profile = ConsensusProfile.Mainnet with { Market = population.Terms };
-        _genesis = new Genesis(profile, keys[0], 0, new byte[] { 1 }, keys[1], 0, keys) { Level = ChainLevel.Market };
+        var profile = ConsensusProfile.Mainnet with
+        {
+            Market = population.Terms,
+            Validators = ValidatorTerms.Mainnet with { EpochFrames = EpochFrames, ConfirmFrames = EpochFrames },
+            Seeds = SeedTerms.Mainnet with { Steps = 1 },
+        };
+        var level = validators is null ? ChainLevel.Market : ChainLevel.Safety;
+        _genesis = new Genesis(profile, keys[0], 0, new byte[] { 1 }, keys[1], 0, keys) { Level = level };
         _rules = new ChainRules(_genesis, new ScoreUnitReward(profile.SlotMilliseconds, profile.EmissionDifficulty));
         _pulses = MasterLine.Empty(profile.MasterDifficulty);
         Pulse();
         var first = _rules.First(_pulses);
-        Head = first.With(first.State.With(population.ToState()));
+        Head = first.With(first.State.With(population.ToState()).With(validators ?? ValidatorState.None));
     }
 
     public FrameNode Head { get; private set; }
@@ -60,6 +68,16 @@ sealed class MarketChain
     /// <param name="answer">What a deal's holder sends once its challenge is final.</param>
     public byte[] Lead(Func<ChainDeal, ProveDeal[]> answer)
     {
+        var (draft, body) = Draft(answer);
+        var header = draft with { VdfOutput = OutputOf(draft.VdfInput()) };
+        var key = LeaderSchedule.KeyOf(Head.State, header.Prover)!.Value;
+        return Canonical.ToArray(new Frame(header.Signed(_population.SeedOf(key)), body));
+    }
+
+    /// <summary>The next frame without VDF output and signature.</summary>
+    /// <param name="delay">How long the head's leader has withheld it.</param>
+    public Frame Draft(Func<ChainDeal, ProveDeal[]> answer, TimeSpan delay = default)
+    {
         while (_challenged.TryPeek(out var next) && next.Frame <= Head.State.Final)
         {
             foreach (var proof in answer(_challenged.Dequeue().Deal))
@@ -68,13 +86,12 @@ sealed class MarketChain
         var included = new SortedList<Bytes32, Request>();
         while (included.Count < MarketTerms.ProofsPerFrameMax && _requests.TryDequeue(out var request))
             included.Add(request.RequestHash(), request);
+        foreach (var request in ValidatorRequests())
+            included.Add(request.RequestHash(), request);
         Pulse();
-        var leader = Head.State.Ring.LeaderOrder(Head.Selector)[0].Address;
-        var now = Head.Header.Timestamp + TimeSpan.FromMilliseconds(_genesis.Profile.SlotMilliseconds);
+        var now = Head.Header.Timestamp + delay + TimeSpan.FromMilliseconds(_genesis.Profile.SlotMilliseconds);
         var body = new FrameBody([.. included.Values], []) { Votes = CastVotes() };
-        var draft = _rules.Draft(Head, body, leader, _pulses, now).Header;
-        var header = draft with { VdfOutput = OutputOf(draft.VdfInput()) };
-        return Canonical.ToArray(new Frame(header.Signed(_members[leader]), body));
+        return _rules.Draft(Head, body, LeaderSchedule.Order(Head).First(), _pulses, now);
     }
 
     /// <summary>What a member does with a received frame, apart from checking its VDF proof.</summary>
@@ -84,6 +101,11 @@ sealed class MarketChain
         Require(reject);
         Require(_rules.CheckHeader(Head, frame!.Header, _pulses, frame.Header.Timestamp).Reject);
         Require(_rules.CheckSignature(Head, frame.Header));
+        return Join(frame);
+    }
+
+    public FrameNode Join(Frame frame)
+    {
         Require(_rules.TryJoin(Head, frame, _pulses, out var node));
         return node!;
     }
@@ -92,10 +114,17 @@ sealed class MarketChain
     {
         foreach (var (_, deal) in node.State.Market.Deals.ChangesSince(State.Deals))
         {
-            if (deal is { OpenChallenge: not null })
+            if (deal is { OpenChallenge.AwaitsSeed: false })
                 _challenged.Enqueue((node.Number, deal));
         }
         Head = node;
+    }
+
+    public static byte[] OutputOf(Bytes32 input)
+    {
+        var output = new byte[ConsensusProfile.Mainnet.VdfOutputBytes];
+        input.CopyTo(output);
+        return output;
     }
 
     static void Require(FrameReject reject)
@@ -104,27 +133,30 @@ sealed class MarketChain
             throw new InvalidOperationException($"the simulation is void: a frame was rejected with {reject}");
     }
 
-    Request Sign(Bytes32 holder, ProveDeal proof) => new PricedRequest(proof)
-        .ToRequest(_genesis.Filter, _nonce++, Head.Number + 96, holder).Signed(_population.SeedOf(holder));
+    Request Sign(Bytes32 key, IRequestBody body) => new PricedRequest(body)
+        .ToRequest(_genesis.Filter, _nonce++, Head.Number + 96, key).Signed(_population.SeedOf(key));
+
+    IEnumerable<Request> ValidatorRequests()
+    {
+        var state = Head.State.Validators;
+        if (SeedRules.After(Head, _genesis.Profile).Due is { } due)
+            yield return Sign(state.Committee.Seats[0].Key, new SeedStep(due.Value, OutputOf(due.Value)));
+        foreach (var draw in state.Rotation.Draws.Where(draw => draw.ClosesAt == Head.Number + EpochFrames))
+            yield return Sign(state.Registry.Find(draw.Winner)!.Key, new ConfirmSeats(draw.Seed));
+    }
 
     IReadOnlyList<Vote> CastVotes()
     {
         if (Head.StateForChild(_genesis.Profile).Checkpoints.ToArray() is not [.., var source, var target]
             || source.IsFinal)
             return [];
-        var votes = _rules.Votes.Cut(Head, _members.Select(member
-            => new Vote(_genesis.Filter, source.At, target.At, member.Key, default).Signed(member.Value)));
+        var votes = _rules.Votes.Cut(Head, source.Voters.Select(voter
+            => new Vote(_genesis.Filter, source.At, target.At, voter.Address, default)
+                .Signed(_population.SeedOf(voter.PublicKey))));
         Certificate = new VoterSet(_genesis, SignatureScheme.Ed25519, source.Voters).Certify(votes);
         return votes;
     }
 
     void Pulse() => _pulses = _pulses.With(
         new MasterFrame(_pulses.Next, default, _pulses.Difficulty, OutputOf(_pulses.NextInput(_genesis.Seed))));
-
-    byte[] OutputOf(Bytes32 input)
-    {
-        var output = new byte[_genesis.Profile.VdfOutputBytes];
-        input.CopyTo(output);
-        return output;
-    }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
@@ -62,6 +63,14 @@ sealed class MarketPopulation(MarketTerms terms, DealContent content)
         _escrows[account] = buyer with { Reserved = reserved, DealCount = buyer.DealCount + 1 };
         _escrows[holder] = seller with { BondedBytes = seller.BondedBytes + deal.BondedBytes(terms) };
         _deals.Add(deal);
+    }
+
+    /// <summary>Registers every holder as a validator with power, and seats the first ones.</summary>
+    public ValidatorState ToValidators(int seats)
+    {
+        var validators = _offers.ConvertAll(offer => new Validator(offer.Key, NewKey(), offer.Addresses)
+            .With(new Stake(0, offer.Bond, ProvedAt: 1, 0, 0), epoch: 0));
+        return SeatModel.HandedOver(validators, new Committee([.. validators.Take(seats).Select(Seat.Of)]));
     }
 
     public MarketState ToState() => MarketState.Of(

@@ -1,0 +1,127 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Tests.Consensus;
+
+namespace QuilActors.Protocols.Tests.Validators;
+
+public sealed class SeatRulesTests
+{
+    [Fact]
+    public void The_founder_hands_over_all_seats_within_140_frames_and_is_no_longer_needed()
+    {
+        var open = new OpenMarket();
+        open.Market.RunUntil(() => open.State.Rotation.Draws.Length > 0);
+        open.Market.Run(140);
+        Assert.Equal(0, open.State.Committee.FounderSeats);
+        open.Offline.Add(new TestParty(1).Address);
+        var head = open.Head.Number;
+        open.Market.RunUntil(() => open.Head.State.Final > head + 32);
+    }
+
+    [Fact]
+    public void Founders_keep_the_seats_that_power_has_not_earned_until_they_all_fall_silent()
+    {
+        var open = new OpenMarket(holders: 3, target: 2 * OpenMarket.Bond);
+        open.Market.Run(400);
+        Assert.Equal((6, 2), (open.State.Handover.Released, open.State.Committee.FounderSeats));
+        open.Offline.Add(new TestParty(1).Address);
+        open.Market.RunUntil(() => open.State.Committee.FounderSeats == 0);
+    }
+
+    [Fact]
+    public void A_winner_that_does_not_confirm_is_not_seated_and_the_seat_is_drawn_again()
+    {
+        var open = new OpenMarket();
+        open.Market.RunUntil(() => open.State.Rotation.Draws.Length > 0);
+        var absent = open.State.Rotation.Draws[0].Winner;
+        open.Offline.Add(absent);
+        open.Market.RunUntil(() => open.State.Committee.FounderSeats == 0);
+        Assert.Equal(0UL, open.State.Registry.Find(absent)!.LockedUntil);
+    }
+
+    [Fact]
+    public void Seats_wait_for_a_seed_and_then_catch_up()
+    {
+        var open = OpenMarket.HandedOver();
+        open.HasSeeds = false;
+        open.Market.Run(128);
+        var committee = open.State.Committee;
+        open.Market.Run(128);
+        Assert.Same(committee, open.State.Committee);
+        Assert.NotEmpty(open.State.Rotation.Due);
+        open.HasSeeds = true;
+        open.Market.RunUntil(() => open.State.Committee != committee);
+    }
+
+    [Fact]
+    public void A_new_key_takes_over_one_seat_at_a_time_and_the_old_key_stays_liable()
+    {
+        var open = OpenMarket.HandedOver(holders: 2);
+        var holder = open.Holders.MaxBy(one => open.Of(one).Seats)!;
+        var old = open.SignerOf(holder);
+        open.Market.HasFinality = false;
+        open.Market.Apply(holder, open.Registration(holder));
+        open.Market.Run(24);
+        Assert.Null(open.State.Committee.Find(open.SignerOf(holder).Address));
+
+        open.Market.HasFinality = true;
+        open.Market.RunUntil(() => open.State.Committee.Find(old.Address) is null);
+        Assert.NotNull(open.State.Committee.Find(open.SignerOf(holder).Address));
+        Assert.Null(open.State.LiableKey(old.Address, open.Head.Number + TestMarket.Seats.LockFrames));
+        open.Report(old);
+        Assert.Equal(ValidatorStatus.Slashed, open.Of(holder).Status);
+    }
+
+    [Fact]
+    public void A_bond_stays_locked_for_a_term_after_its_last_seat()
+    {
+        var open = OpenMarket.HandedOver();
+        var (market, holder) = (open.Market, open.Minor);
+        var notice = TestMarket.Offer(holder) with { SizeBytes = 0 };
+        open.HasSeeds = false;
+        market.Run(128);
+        market.Apply(holder, market.Commit(open.Account!, holder, pieces: 0));
+        market.Apply(holder, notice);
+        market.Run(TestMarket.Term);
+        Assert.Equal(RequestResult.BondLocked, market.Send(holder, notice with { Bond = 0 }));
+
+        open.HasSeeds = true;
+        market.RunUntil(() => open.Of(holder).Seats == 0);
+        market.Run(TestMarket.Term);
+        Assert.Equal(RequestResult.BondLocked, market.Send(holder, notice with { Bond = 0 }));
+        market.RunUntil(() => open.Head.State.Final >= open.Of(holder).LockedUntil);
+        market.Apply(holder, notice with { Bond = 0 });
+    }
+
+    [Fact]
+    public void A_recovery_gives_all_seats_to_the_keys_that_it_names()
+    {
+        var open = OpenMarket.HandedOver();
+        var genesis = open.Market.Chain.Genesis;
+        var keys = open.Holders.Take(2).Select(one => open.Of(one).Key).ToList();
+        genesis = genesis with { Recovery = new Recovery(genesis.Filter, open.Head.Number + 1, [.. keys, default]) };
+        var state = ValidatorRules.Advance(open.Head.State, open.Head.Frame, null, genesis);
+        Assert.Equal(keys.Order(), state.Voters.Select(voter => voter.PublicKey).Order());
+        Assert.Equal(TestMarket.Seats.Seats, state.Validators.Registry.Sum(one => one.Seats));
+    }
+
+    [Fact]
+    public void Every_frame_of_a_handover_follows_from_a_snapshot_of_its_parent()
+    {
+        var chain = OpenMarket.HandedOver().Market.Chain;
+        var made = chain.Made.SkipWhile(node => node.State.Market.Deals.Count == 0).ToList();
+        foreach (var (parent, child) in made.Zip(made.Skip(1)))
+        {
+            var records = new StateAssembler();
+            foreach (var page in StatePage.Between(null, made[0].State, 4)
+                .Concat(StatePage.Between(made[0].State, parent.State, 4)))
+                records.Add(Reread(page));
+            var restored = Reread(records.Complete(Reread(StateAssembler.WithoutRecords(parent))));
+            Assert.Equal(FrameReject.None, restored.CheckRoots());
+            Assert.Equal(Canonical.ToArray(child), Canonical.ToArray(chain.Join(restored, child.Frame)));
+        }
+    }
+
+    static T Reread<T>(T record) where T : class, ICanonical<T>
+        => Canonical.TryRead<T>(Canonical.ToArray(record), out var read) ? read : throw new InvalidDataException();
+}
