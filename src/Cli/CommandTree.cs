@@ -8,6 +8,7 @@ using QuilActors.Cli.Chat;
 using QuilActors.Cli.Cluster;
 using QuilActors.Cli.Doctor;
 using QuilActors.Cli.Earn;
+using QuilActors.Cli.Encryption;
 using QuilActors.Cli.Env;
 using QuilActors.Cli.Frame;
 using QuilActors.Cli.Fs;
@@ -45,7 +46,9 @@ static class CommandTree
     public static async Task<int> RunAsync(CliContext context, IReadOnlyList<string> arguments)
     {
         // A node would keep the compiled code of all other commands in memory for as long as it runs.
-        var root = arguments is ["run", ..] ? BuildRoot(context, RunCommand.Build(context)) : Build(context);
+        var root = arguments is ["run", ..]
+            ? WithPassphrase(context, BuildRoot(context, RunCommand.Build(context)))
+            : Build(context);
         var parsed = root.Parse(arguments);
         if (UsageErrors.Of(parsed) is { Count: > 0 } faults)
         {
@@ -57,6 +60,7 @@ static class CommandTree
         using var signals = new StopSignals(parsed.GetValue(RunCommand.ExitWithParent));
         try
         {
+            KeyLock.Current = context.Options.Passphrase.LockOf(context, parsed);
             LocalCommands.Check(context, parsed);
             return await parsed.InvokeAsync(new InvocationConfiguration
             {
@@ -90,6 +94,7 @@ static class CommandTree
                 SetupFault.DiskFull => ExitCode.Unavailable,
                 SetupFault.Damaged => ExitCode.Integrity,
                 SetupFault.Conflict => ExitCode.Conflict,
+                SetupFault.Locked => ExitCode.Denied,
                 _ => ExitCode.Usage,
             };
             Report(context, parsed, new CliException(exit, e.Fault.ToString(), e.Message, e.Hint));
@@ -134,7 +139,8 @@ static class CommandTree
                 AdminTokenCommand.Build(context), CertCommand.Build(context)]),
             ("storage",
                 [new StorageVerbs(context).Build(), AccountCommand.Build(context), HolderCommand.Build(context),
-                MarketCommand.Build(context), BackupCommand.Build(context), QuotaCommand.Build(context)]),
+                MarketCommand.Build(context), BackupCommand.Build(context),
+                EncryptionCommand.Build(context), QuotaCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),
                 SnapshotCommand.Build(context), DeadLettersCommand.Build(context), PaletteCommand.Build(context),
@@ -142,7 +148,7 @@ static class CommandTree
             ("tools", [
                 VdfCommand.Build(context), TokenomicsCommand.Build(context), ImportGenesisCommand.Build(context),
                 CompletionCommand.Build(context), VersionCommand.Build(context)])).AddTo(root);
-        return root;
+        return WithPassphrase(context, root);
     }
 
     static RootCommand BuildRoot(CliContext context, params Command[] commands)
@@ -154,6 +160,14 @@ static class CommandTree
             root.Add(option);
         foreach (var command in commands)
             root.Add(command);
+        return root;
+    }
+
+    static RootCommand WithPassphrase(CliContext context, RootCommand root)
+    {
+        foreach (var command in root.Subcommands.Where(
+            static one => one.Name is "up" or "run" or "init" or "env" or "account" or "backup" or "encryption"))
+            Array.ForEach(context.Options.Passphrase.All, command.Add);
         return root;
     }
 

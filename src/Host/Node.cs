@@ -112,6 +112,7 @@ public sealed class Node : IAsyncDisposable
         if (!DataFolder.TryRestrict(settings.Node.Data))
             output.Info($"cannot restrict the permissions of {settings.Node.Data}: other users may read its contents");
 
+        var storageKey = StorageEncryption.PrepareIndexes(store.Actors.Database, settings.Node.Data);
         var leases = store.Leases;
         if (cluster is not null && store.Shared is not null)
         {
@@ -128,8 +129,8 @@ public sealed class Node : IAsyncDisposable
         var prover = VdfProverActor.Props(vdf, VdfSetup.Prover(settings.Vdf, disk, vdfMetrics));
         // After the runner has stopped, which ends the calls of apps.
         _cleanups.Push(() => NodeTasks.StopAsync(_system, output.Info));
-        var apps = new NodeApps(
-            settings, () => DiskUsage.SpareOf(settings.Node.Data), line => _system!.Log.Warning("{0}", line));
+        var apps = new NodeApps(settings, isEncrypted: storageKey is not null,
+            () => DiskUsage.SpareOf(settings.Node.Data), line => _system!.Log.Warning("{0}", line));
         _cleanups.Push(apps.DisposeAsync);
         var keys = await OpenKeysAsync(settings, identity, store);
         var ports = new NodePorts
@@ -138,8 +139,8 @@ public sealed class Node : IAsyncDisposable
             Genesis = genesis,
             Transport = transport,
             Blobs = cluster?.Disks.Blobs ?? disk,
-            Indexes = DataFolder.OpenIndexes(settings.Node.Data),
-            Shelves = ShelfFolder.In(settings.Node.Data),
+            Indexes = DataFolder.OpenIndexes(settings.Node.Data, isEncrypted: storageKey is not null),
+            Shelves = ShelfFolder.In(settings.Node.Data, storageKey),
             StateMarker = await StateMarkerFile.OpenAsync(
                 settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots),
             Leases = leases,
@@ -199,6 +200,11 @@ public sealed class Node : IAsyncDisposable
                 "{0} starts; VDF path: {1}; {2}", identity, vdf.Note, DelaySpeed.Measure(vdf, genesis.Profile));
             actors = NodeSupervisor.Start(system, ports);
             home.Start(system, feed);
+            if (!store.Encryption.IsComplete)
+            {
+                system.Log.Warning("the journal is only partly encrypted; stop the node and run `quil encryption {0}`",
+                    store.Encryption.IsOn ? "enable" : "disable");
+            }
             if (store.Actors.Database?.DurabilityWarning is { } warning)
                 system.Log.Warning("{0}", warning);
         }, cancel => new NodeGateways(settings, ports, _system!, actors!, cluster, _cleanups.Push)

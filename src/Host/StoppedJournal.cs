@@ -62,10 +62,10 @@ public sealed class StoppedJournal : IJournalAccess
     {
         if (FileOf(settings) is { } file)
         {
-            var journal = Open(file);
-            if (File.Exists(settings.Node.KeyFile))
-                journal._owner = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile).Address;
-            return journal;
+            if (!File.Exists(settings.Node.KeyFile))
+                return Open(file);
+            var owner = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile);
+            return await OpenAsync(file, journal => journal.UseKeyAsync(owner, settings, toWrite));
         }
         var ends = new Stack<Func<ValueTask>>();
         try
@@ -73,14 +73,13 @@ public sealed class StoppedJournal : IJournalAccess
             var identity = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile);
             if (toWrite)
             {
-                var owned = await OwnAsync(settings, identity, ends);
+                var owned = await StoreSetup.OpenStoppedAsync(settings, identity, ends.Push);
                 return new StoppedJournal(owned.Actors, ends) { _owner = identity.Address };
             }
             var store = await StoreSetup.OpenToReadAsync(settings.Journal.Postgres, identity);
-            return new StoppedJournal(new EventStoresSetup(store.Database), new([store.DisposeAsync]))
-            {
-                _owner = identity.Address,
-            };
+            ends.Push(store.DisposeAsync);
+            await StorageEncryption.AttachAsync(store.Database, identity.Seed);
+            return new StoppedJournal(new EventStoresSetup(store.Database), ends) { _owner = identity.Address };
         }
         catch (Exception e)
         {
@@ -121,6 +120,11 @@ public sealed class StoppedJournal : IJournalAccess
 
     public async Task<ImportedView> ImportAsync(IAsyncEnumerable<JournalRecord> records, CancellationToken cancel)
     {
+        if (_database is { Cipher.Key: null } && await EncryptionState.ReadAsync(_database) is { IsOn: true })
+        {
+            throw new SetupException($"{_database.Name} is encrypted, so an import needs the key of its node",
+                "leave --file out and name the node with --node");
+        }
         try
         {
             var imported = await _journalAdmin.ImportAsync(records);
@@ -136,21 +140,37 @@ public sealed class StoppedJournal : IJournalAccess
 
     public ValueTask DisposeAsync() => EndAsync(_cleanups);
 
-    static async Task<StoreSetup> OwnAsync(
-        NodeSettings settings, NodeIdentity identity, Stack<Func<ValueTask>> ends)
+    /// <summary>Opens a file, with the key beside its data folder if it is encrypted with that.</summary>
+    internal static Task<StoppedJournal> OpenFileAsync(string file) => OpenAsync(file, async journal =>
     {
-        using var cancel = new CancellationTokenSource();
+        var keyFile = Path.GetFullPath(Path.Combine(file, "..", "..", "node.key"));
+        if (await EncryptionState.ReadAsync(journal._database!) is { NeedsKey: true } state && File.Exists(keyFile)
+            && SecretFile.ReadKey(keyFile) is var seed && state.Accepts(new(seed)))
+            await StorageEncryption.AttachAsync(journal._database!, seed);
+    });
+
+    static async Task<StoppedJournal> OpenAsync(string file, Func<StoppedJournal, Task> prepare)
+    {
+        var journal = Open(file);
         try
         {
-            // Cancel instead of waiting if another machine holds the lease.
-            return await StoreSetup.OpenAsync(settings, identity, ends.Push, _ => cancel.Cancel(), waits: false,
-                cancel.Token);
+            await prepare(journal);
+            return journal;
         }
-        catch (OperationCanceledException)
+        catch (Exception e)
         {
-            throw new SetupException($"{identity.Name} runs on another machine", "stop it there first",
-                SetupFault.Conflict);
+            await journal.DisposeAsync();
+            throw StartErrors.Explain(e) ?? e;
         }
+    }
+
+    async Task UseKeyAsync(NodeIdentity identity, NodeSettings settings, bool toWrite)
+    {
+        _owner = identity.Address;
+        if (toWrite)
+            await StorageEncryption.StartAsync(_database!, identity.Seed, settings);
+        else
+            await StorageEncryption.AttachAsync(_database!, identity.Seed);
     }
 
     static async ValueTask EndAsync(Stack<Func<ValueTask>> ends)

@@ -36,6 +36,7 @@ sealed class ObjectSeeder(DevnetLayout home, string bucket, byte[] content)
         var data = Path.Combine(home.Nodes[0].Folder, "data");
         using var blobs = DataFolder.OpenBlobs(data);
         await using var store = SqliteStore.Open(Path.Combine(data, DataFolder.JournalFile));
+        await StorageEncryption.AttachAsync(store.Database, SecretFile.ReadKey(home.Nodes[0].KeyFile));
         foreach (var uploads in keys.Select(Plan).Chunk(ObjectsAtOnce))
         {
             await Task.WhenAll(uploads.Select(one => blobs.PutOwnAsync(one.Block.Hash, one.Block.Blob).AsTask()));

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using QuilActors.Cli.Node;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Backup;
+using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Backup;
 
@@ -16,15 +17,20 @@ static class BackupCommand
         var folder = new Argument<string>("folder")
         { Description = "new folder for the backup, preferably on another disk" };
         var config = new ConfigOptions();
+        var locks = new Option<bool>("--lock") { Description = "lock the keys in the backup with a passphrase" };
         return Verb.Plain("create", "Back up all nodes of a home, or one (--node, --config)", async (parsed, cancel) =>
         {
             var target = FullPath(parsed.GetValue(folder)!);
             var sources = await BackupSources.FindAsync(context, parsed, config, cancel);
+            if (parsed.GetValue(locks))
+                KeyLock.Current = context.Options.Passphrase.LockOf(context, parsed, isNew: true);
             var manifest = await new BackupCreation(sources, line => context.Say(parsed, line))
-                .RunAsync(target, cancel);
+            {
+                LocksKeys = parsed.GetValue(locks) || KeyLock.Current.IsExplicit,
+            }.RunAsync(target, cancel);
             Print(context, parsed, BackupView.Of(target, manifest));
             return manifest.Losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
-        }, [folder, .. config.All]);
+        }, [folder, locks, .. config.All]);
     }
 
     static Command Verify(CliContext context)
@@ -43,6 +49,8 @@ static class BackupCommand
                     $"the backup has {Units.Count(faults.Count, "damaged file")}", BackupManifest.DamageHint);
             }
             context.Say(parsed, "all checksums match");
+            if (KeyLock.Current.UsedPassphrase is not null)
+                backup.RequirePassphrase(backup.Manifest.Files);
             return losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
         }, folder);
     }

@@ -21,7 +21,7 @@ sealed class JournalSource(CliContext context, Option<bool>? allowWrite = null)
             const string Hint = $"name the {Host.Node.JournalFile} in the data folder of a node, or leave --file out";
             file = allowWrite is null ? NamedFile.Require(file, Hint) : NamedFile.RequireFolder(file, Hint);
             RequireWrite(parsed);
-            return StoppedJournal.Open(file);
+            return await StoppedJournal.OpenFileAsync(file);
         }
         var admin = context.Admin(parsed);
         try

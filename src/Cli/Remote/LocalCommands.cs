@@ -27,6 +27,7 @@ static class LocalCommands
     {
         ["stop"] or ["lab", _] => "controls the processes of `quil up`",
         ["env"] or ["account", "phrase"] => "prints a key that the admin API never sends",
+        ["encryption", _] => "works on a node's files",
         ["doctor"] => "examines a node's machine and files",
         ["backup", "create" or "restore"] or ["account", "restore"] or ["shard", "replace" or "recover"]
             or ["node", "config", "show"] or ["holder", "accept-disk"] => "needs a node's files",

@@ -3,6 +3,7 @@ using QuilActors.Host;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Machines;
 
@@ -29,6 +30,7 @@ static class RunCommand
         {
             var settings = SettingsLoader.Read(sources.LoadTree(
                 context, parsed, [.. FlagsOf(parsed.GetValue(allowWrite), parsed.GetValue(join)!)]));
+            UnlockKeys(settings);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             var parent = parsed.GetValue(ExitWithParent)
                 ? WatchStandardInput(stop, settings.Links) : Task.CompletedTask;
@@ -39,6 +41,13 @@ static class RunCommand
                 await RunMemberAsync(context, settings, stop);
             return ExitCode.Ok;
         }, [.. sources.All, allowWrite, join, ExitWithParent]);
+    }
+
+    /// <summary>Refuses a wrong passphrase before the node writes anything.</summary>
+    static void UnlockKeys(NodeSettings settings)
+    {
+        KeyLock.OfProcess = KeyLock.Current;
+        KeyLock.Current.Verify(settings.Node.KeyFile);
     }
 
     /// <summary>A method of its own, so that a holder does not load the types of a member.</summary>

@@ -53,6 +53,9 @@ sealed class GlobalOptions
     public Option<bool> Debug { get; } = new("--debug")
     { Description = "stack traces of errors", Recursive = true, Hidden = true };
 
+    /// <summary>Only the commands that usually read key files have these options.</summary>
+    public PassphraseOptions Passphrase { get; } = new("passphrase");
+
     public GlobalOptions() => Timeout.Recursive = true;
 
     public IEnumerable<Option> All => [Output, Home, Node, Endpoint, Context, Timeout, Quiet, NoColor, Debug];

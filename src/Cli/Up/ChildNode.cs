@@ -20,6 +20,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
 
     readonly Lock _gate = new();
     readonly Queue<string> _errors = new();
+    readonly KeyLock _keyLock = KeyLock.Current;
     Process? _process;
     FileStream? _log;
     string _lastLine = "";
@@ -156,6 +157,8 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         // Several nodes share one computer. Variables that the user has set take precedence.
         foreach (var (name, value) in MemorySettings)
             start.Environment.TryAdd(name, value);
+        if (_keyLock.UsedPassphrase is { } passphrase)
+            start.Environment[KeyLock.Variable] = passphrase;
         // A holder runs little code, so compiling it once costs less memory and processor time than tiers do.
         if (IsHolder)
             start.Environment.TryAdd("DOTNET_TieredCompilation", "0");

@@ -32,7 +32,7 @@ static class RestoreHost
             {
                 if (target is null)
                     return await restore.CheckAsync().WaitAsync(cancel);
-                var (header, report) = await restore.RunAsync(target.NewJournalAsync).WaitAsync(cancel);
+                var (header, report) = await restore.RunAsync(() => target.NewJournalAsync(member)).WaitAsync(cancel);
                 await target.CompleteAsync(
                     header.Successor(member.PublicKey, report.Epoch, Clock.Now(system), RandomNumberGenerator.GetBytes),
                     member, request.ClusterKey, header.RootAccessKey);

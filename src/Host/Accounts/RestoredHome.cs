@@ -46,10 +46,11 @@ sealed class RestoredHome : IAsyncDisposable
     }
 
     /// <summary>Opens an empty journal, discarding any earlier one.</summary>
-    public async Task<IJournal> NewJournalAsync()
+    public async Task<IJournal> NewJournalAsync(NodeIdentity member)
     {
         await DeleteJournalAsync();
         _store = SqliteStore.Open(Path.Combine(DataOf(_layout), DataFolder.JournalFile));
+        await StorageEncryption.BeginAsync(_store.Database, member.Seed);
         return _store.Journal;
     }
 
@@ -59,7 +60,8 @@ sealed class RestoredHome : IAsyncDisposable
         await CloseJournalAsync();
         SecretFile.WriteKey(_layout.Nodes[0].KeyFile, member.Seed.Span);
         SecretFile.WriteKey(_layout.ClusterKeyFile, clusterKey.Span);
-        SecretFile.Write(_layout.AccessKeyFile, rootAccessKey.Span);
+        SecretFile.WriteKeyFile(_layout.AccessKeyFile, rootAccessKey.Span);
+        StorageEncryption.SetDefault(_layout.Home, isOn: true);
         WriteGenesis(genesis);
     }
 

@@ -5,6 +5,7 @@ using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Apps;
 
@@ -18,11 +19,19 @@ sealed class NodeApps : IAsyncDisposable
     readonly Lazy<IGuestRunner> _runner;
     readonly Lazy<IProcessSandbox> _sandbox;
     readonly Func<long> _spareBytes;
+    readonly BackgroundWork _deletions = new();
+    readonly bool _isEncrypted;
     volatile MemberStreams? _streams;
 
-    public NodeApps(NodeSettings settings, Func<long> spareBytes, Action<string> warn)
+    public NodeApps(NodeSettings settings, bool isEncrypted, Func<long> spareBytes, Action<string> warn)
     {
-        (_settings, _spareBytes) = (settings, spareBytes);
+        (_settings, _isEncrypted, _spareBytes) = (settings, isEncrypted, spareBytes);
+        var databases = new DatabaseFiles(FolderOf("databases"))
+        {
+            SpareBytes = spareBytes,
+            Grace = isEncrypted ? new(settings.Encryption.DatabaseGrace, TimeProvider.System, _deletions) : null,
+        };
+        DeletePlainCopies("databases", "uploads");
         _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
             async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn));
         _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes")));
@@ -38,7 +47,7 @@ sealed class NodeApps : IAsyncDisposable
             ProcessEvents = deferred,
             DialMemberAsync = member => _streams?.DialAsync(member) ?? throw new IOException("the node is starting"),
             Meter = _meter,
-            Databases = new(new DatabaseFiles(FolderOf("databases")) { SpareBytes = spareBytes })
+            Databases = new(databases)
             {
                 IsGated = settings.Apps.HasOutputGate,
             },
@@ -77,7 +86,16 @@ sealed class NodeApps : IAsyncDisposable
             await runner.DisposeAsync();
         if (_sandbox is { IsValueCreated: true, Value: IAsyncDisposable sandbox })
             await sandbox.DisposeAsync();
+        await _deletions.DisposeAsync();
+        DeletePlainCopies("databases", "uploads", "processes/archives");
         _meter.Dispose();
+    }
+
+    /// <summary>They are caches of encrypted data, which only a running app needs.</summary>
+    void DeletePlainCopies(params string[] purposes)
+    {
+        foreach (var purpose in _isEncrypted ? purposes : [])
+            FileTree.Delete(FolderOf(purpose));
     }
 
     string FolderOf(string purpose) => Path.Combine(_settings.Node.Data, "apps", purpose);

@@ -19,11 +19,17 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
     readonly Dictionary<BackupSource, IDisposable> _holds = [];
     readonly Queue<(BackupSource Source, JournalImage Image)> _images = [];
 
+    /// <summary>Locks the keys in the backup. They are always locked if those of the home are.</summary>
+    public bool LocksKeys { get; init; }
+
     /// <summary>Replaces the free space that the target's disk reports.</summary>
     public Func<long>? FreeBytes { get; init; }
 
     /// <summary>Replaces the system call that reads from a pack.</summary>
     public BlobPack.ReadAt? ReadPack { get; init; }
+
+    bool IsLocked
+        => LocksKeys || sources.SelectMany(static one => one.Files()).Any(file => KeyLock.IsLocked(file.From));
 
     /// <param name="target">The absolute path of a folder that does not exist yet.</param>
     /// <exception cref="SetupException">No backup was created.</exception>
@@ -45,6 +51,7 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             var blocks = AddBlocks(writer, cancel);
             NoteGaps(saved, genesis.MemberKeys.Count);
             await NoteHoldersAsync();
+            await NoteLockAsync(writer);
             var manifest = new BackupManifest(BackupManifest.CurrentFormat, created, $"{genesis.Filter}",
                 [.. saved.Union(_holds.Keys).Select(static source => source.Folder)], blocks, _notes, _losses,
                 writer.Files);
@@ -117,12 +124,19 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
 
     void AddFiles(BackupWriter writer)
     {
+        var added = new Dictionary<string, byte[]>();
         foreach (var source in sources)
         {
             writer.Add($"{BackupManifest.HomePrefix}{source.Folder}/node.conf", source.PortableSettings());
             foreach (var (from, to) in source.Files())
             {
-                if (!writer.Add(BackupManifest.HomePrefix + to, File.ReadAllBytes(from)))
+                var content = KeyLock.Current.Read(from);
+                if (added.TryAdd(to, content))
+                {
+                    writer.Add(BackupManifest.HomePrefix + to,
+                        IsLocked && source.IsSecret(to) ? KeyLock.Current.Lock(content) : content);
+                }
+                else if (!added[to].AsSpan().SequenceEqual(content))
                 {
                     throw new SetupException($"{from} differs from the {to} of another node, or changed just now",
                         "try again, or back up each node by itself with --node", SetupFault.Conflict);
@@ -179,6 +193,19 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
         _notes.Add($"striped blocks are not included: they are on the holders {string.Join(", ", holders)}");
         _notes.Add("if all members are restored from it, an object is readable only if its stripes have not been "
             + "deleted or rewritten since; `quil account restore` has no such limit, so keep the 24 words too");
+    }
+
+    async Task NoteLockAsync(BackupWriter writer)
+    {
+        if (!IsLocked)
+            return;
+        _notes.Add("its keys are locked: a restore needs the passphrase");
+        foreach (var journal in writer.Files.Where(static file => file.IsJournal))
+        {
+            var state = await SavedJournal.ReadEncryptionAsync(Path.Combine(writer.Folder, journal.Path));
+            if (state is not { IsOn: true, IsComplete: true })
+                _notes.Add($"the journal of {journal.Node} has names in plain text: run `quil encryption enable`");
+        }
     }
 
     void NoteGaps(List<BackupSource> saved, int founders)

@@ -108,6 +108,8 @@ sealed record BackupEntry(string Path, long Bytes, string Sha256)
 {
     internal bool IsBlocks => Path.StartsWith(BackupManifest.BlocksPrefix, StringComparison.Ordinal);
 
+    internal bool IsKey => Path.EndsWith(".key", StringComparison.Ordinal);
+
     internal bool IsJournal => Path.EndsWith("/" + Host.Node.JournalFile, StringComparison.Ordinal);
 
     /// <summary>For a journal: the path of its key slots.</summary>

@@ -38,6 +38,14 @@ sealed class BackupReader(string folder)
         return faults;
     }
 
+    /// <summary>Call it after <see cref="VerifyAsync"/> has found these files intact.</summary>
+    /// <exception cref="SetupException">The passphrase does not unlock the keys among them.</exception>
+    public void RequirePassphrase(IEnumerable<BackupEntry> entries)
+    {
+        foreach (var entry in entries.Where(static entry => entry.IsKey))
+            KeyLock.Current.Read(PathOf(entry));
+    }
+
     /// <summary>What a backup without damaged files lacks, whether or not its manifest says so.</summary>
     public async Task<List<string>> FindLossesAsync()
     {

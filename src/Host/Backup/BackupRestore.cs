@@ -86,11 +86,13 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
             throw new SetupException($"the backup is damaged: {fault}", $"{BackupManifest.DamageHint}; if `quil backup "
                 + "verify` names only blocks, --skip-damaged-blocks restores the rest", SetupFault.Damaged);
         }
+        backup.RequirePassphrase(Entries);
         foreach (var entry in Entries.Where(
             static file => Path.GetFileName(file.Path) is "genesis.json" or "cluster.key" or "node.key"))
         {
             var path = target.PathOf(entry);
-            if (File.Exists(path) && await BackupFiles.HashAsync(path, cancel) != entry.Sha256)
+            if (File.Exists(path)
+                && !KeyLock.Current.Read(path).AsSpan().SequenceEqual(KeyLock.Current.Read(backup.PathOf(entry))))
             {
                 throw Conflict($"{path} differs from the one in the backup",
                     "use a backup of this network and this node's key; if the file is damaged, move it away");
@@ -110,7 +112,7 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
         }
         foreach (var entry in Entries.Where(
             static file => !file.IsBlocks && file.Path != GenesisPath && Path.GetExtension(file.Path) != ".db"))
-            await target.CopyAsync(backup, entry, target.PathOf(entry), cancel);
+            await CopySmallFileAsync(target, entry, cancel);
         RequireCurrentKey();
         var inFiles = new List<string>();
         foreach (var folder in Folders)
@@ -144,6 +146,16 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
         if (Node is null)
             OwnerOnly.TryClose(home);
         return blocks;
+    }
+
+    /// <summary>In an existing home, a key is locked if the others there are.</summary>
+    async Task CopySmallFileAsync(RestoreTarget target, BackupEntry entry, CancellationToken cancel)
+    {
+        var (from, to) = (backup.PathOf(entry), target.PathOf(entry));
+        if (File.Exists(Path.Combine(home, "genesis.json")) && (entry.IsKey || KeyLock.IsLocked(from)))
+            target.AddKey(to, KeyLock.Current.Read(from));
+        else
+            await target.CopyAsync(backup, entry, to, cancel);
     }
 
     void RequireCurrentKey()

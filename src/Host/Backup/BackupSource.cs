@@ -46,7 +46,7 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
         var keys = Path.GetDirectoryName(Settings.Node.ClusterKeyFile)!;
         return NamedFiles().Select(static file => (From: file.From ?? "", file.To))
             .Concat(Beside(Home, "", "devnet.json", GenesisSetup.RecoveryFile, Roster.FileName,
-                RequiredKeys.FingerprintFile))
+                RequiredKeys.FingerprintFile, StorageEncryption.DefaultFile))
             .Concat(Beside(keys, "keys/", "tls-ca.key", "tls-ca.pem"))
             .Concat(Beside(Path.GetDirectoryName(Settings.Node.KeyFile)!, $"{Node}/", "authority.key", "journal.conf"))
             .Where(static file => File.Exists(file.From));
@@ -54,6 +54,11 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
         static IEnumerable<(string From, string To)> Beside(string folder, string prefix, params string[] names)
             => names.Select(name => (Path.Combine(folder, name), prefix + name));
     }
+
+    /// <param name="to">A path of <see cref="Files"/>.</param>
+    public bool IsSecret(string to) => Path.GetExtension(to) is ".key" or ".password" || to == "keys/access.json"
+        || (to == $"{Folder}/tls.pem"
+            && (Certificate!.KeyFile ?? Certificate.CertificateFile) == Certificate.CertificateFile);
 
     /// <summary>The settings that differ from the defaults as one file, with paths relative to it.</summary>
     public byte[] PortableSettings()

@@ -22,14 +22,11 @@ sealed class BackupWriter(string target, Func<long>? freeBytes) : IDisposable
 
     public IReadOnlyList<BackupEntry> Files => [.. _files.Values];
 
-    /// <summary>Adds a small file; one that several nodes name is stored once.</summary>
-    /// <returns>False if the path already has other contents.</returns>
-    public bool Add(string path, byte[] content)
+    /// <summary>Adds a small file.</summary>
+    public void Add(string path, byte[] content)
     {
-        var entry = new BackupEntry(path, content.Length, Convert.ToHexStringLower(SHA256.HashData(content)));
-        if (_files.TryAdd(path, entry))
-            SecretFile.Write(Path.Combine(_folder, path), content);
-        return _files[path] == entry;
+        _files.Add(path, new(path, content.Length, Convert.ToHexStringLower(SHA256.HashData(content))));
+        SecretFile.Write(Path.Combine(_folder, path), content);
     }
 
     /// <exception cref="JournalCorruptException">It is damaged, and nothing was added.</exception>

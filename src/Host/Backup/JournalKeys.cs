@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using QuilActors.Host.Setup;
 using QuilActors.Storage.Backup;
 
@@ -7,13 +8,14 @@ namespace QuilActors.Host.Backup;
 /// <summary>Checks that a node could start with a journal and its key slots.</summary>
 static class JournalKeys
 {
-    /// <summary>Whether the keystore belongs to another key; false if the keystore or a valid key is missing.</summary>
+    /// <summary>Whether the keystore belongs to another key; false without a keystore or a readable key.</summary>
     /// <param name="keyFile">Its permissions do not matter: a backup may be on a disk that has none.</param>
     public static bool IsForeign(byte[]? keystore, string keyFile)
     {
         var seed = new byte[32];
         return keystore is not null && File.Exists(keyFile)
-            && Convert.FromHexString(File.ReadAllText(keyFile).Trim(), seed, out _, out _) == OperationStatus.Done
+            && Encoding.ASCII.GetString(KeyLock.Current.TryRead(keyFile) ?? []).Trim() is [_, ..] hex
+            && Convert.FromHexString(hex, seed, out _, out _) == OperationStatus.Done
             && Keystore.IsForeign(keystore, seed);
     }
 

@@ -49,6 +49,16 @@ sealed class RestoreTarget(string home) : IDisposable
         SecretFile.Write(path, content);
     }
 
+    /// <summary>Writes a key file, unless that path exists.</summary>
+    public void AddKey(string path, byte[] content)
+    {
+        if (Path.Exists(path))
+            return;
+        MakeFolder(Path.GetDirectoryName(path)!);
+        Own(path);
+        SecretFile.WriteKeyFile(path, content);
+    }
+
     /// <summary>Adds lines to a settings file, which keeps its owner and permissions, or creates it.</summary>
     public void Append(string path, string lines)
     {

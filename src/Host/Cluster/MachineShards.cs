@@ -118,6 +118,8 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         var leases = await PostgresPlacement.Open(store, self.Now().Name, standsBy: false);
         _ends.Push(leases.DisposeAsync);
         store.WriteFor(leases);
+        await StorageEncryption.AttachAsync(store.Database, identity.Seed);
+        var storageKey = StorageEncryption.PrepareIndexes(store.Database, settings.Node.Data);
         var system = NodeSystem.Create("quil", new EventStoresSetup(store.Database), null, SystemSettings.Of(settings));
         _ends.Push(() => NodeTasks.StopAsync(system, log.Info));
         _ends.Push(async () => await system.Terminate());
@@ -126,8 +128,8 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         var shards = ShardSettings.Of(identity, genesis, blobs, new ReportedLeases(leases, self));
         return system.ActorOf(ShardHall.Props(shards with
         {
-            Shelves = ShelfFolder.In(settings.Node.Data),
-            Indexes = DataFolder.OpenIndexes(settings.Node.Data),
+            Shelves = ShelfFolder.In(settings.Node.Data, storageKey),
+            Indexes = DataFolder.OpenIndexes(settings.Node.Data, isEncrypted: storageKey is not null),
         }), "shards");
     }
 

@@ -20,6 +20,8 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
     /// <summary>The leases, where other machines can take them; null for a file.</summary>
     public PostgresPlacement? Shared => Leases as PostgresPlacement;
 
+    public required EncryptionState Encryption { get; init; }
+
     const int SchemaDigits = 16;
 
     static readonly TimeSpan StandbyNoticeDelay = TimeSpan.FromSeconds(1);
@@ -47,8 +49,29 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
             say($"{identity.Name} runs on another machine; this one stands by and takes over when that one ends");
         var node = await taking;
         database.WriteUnder(node.Epoch);
+        var encryption = await StorageEncryption.StartAsync(database, identity.Seed, settings);
         return new StoreSetup(new EventStoresSetup(database), leases, node,
-            leases is PostgresPlacement ? new SnapshotKeySlots(database.Snapshots) : OpenKeySlots(settings.Node, own));
+            leases is PostgresPlacement ? new SnapshotKeySlots(database.Snapshots) : OpenKeySlots(settings.Node, own))
+        {
+            Encryption = encryption,
+        };
+    }
+
+    /// <summary>Opens the stores of a node that does not run, and keeps it from starting on any machine.</summary>
+    public static async Task<StoreSetup> OpenStoppedAsync(
+        NodeSettings settings, NodeIdentity identity, Action<Func<ValueTask>> own)
+    {
+        using var cancel = new CancellationTokenSource();
+        try
+        {
+            // Cancel instead of waiting if another machine holds the lease.
+            return await OpenAsync(settings, identity, own, _ => cancel.Cancel(), waits: false, cancel.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new SetupException($"{identity.Name} runs on another machine", "stop it there first",
+                SetupFault.Conflict);
+        }
     }
 
     static KeySlotFile OpenKeySlots(IdentitySettings node, Action<Func<ValueTask>> own)

@@ -111,8 +111,8 @@ sealed class ServerCertificates
             throw new SetupException($"{missing} does not exist", Hint);
         try
         {
-            var chain = File.ReadAllText(file);
             var key = System.Text.Encoding.ASCII.GetString(SecretFile.Read(keyFile));
+            var chain = file == keyFile ? key : File.ReadAllText(file);
             var context = PemCertificates.ContextOf(chain, key);
             return new(context, [.. PemCertificates.Parse(chain).Select(one => one.PeriodOf(
                 $"in {file}", "renew it; the node loads a matching certificate and key without a restart"))]);

@@ -52,6 +52,8 @@ public sealed record NodeSettings(
 
     internal AuditSettings Audit { get; init; } = new();
 
+    internal EncryptionSettings Encryption { get; init; } = new();
+
     internal StewardSettings Steward { get; init; } = new();
 
     /// <summary>Budgets of SPARQL.</summary>

@@ -66,6 +66,7 @@ public static class SettingsLoader
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
             Audit = AuditReader.Read(quil.Child("audit")),
             Tracing = TracingSettings.Read(quil.Child("tracing")),
+            Encryption = EncryptionSettings.Read(quil.Child("encryption")),
             Queues = QueuesReader.Read(quil.Child("queues")),
             Holder = HolderSettings.Read(quil.Child("holder")),
             Steward = StewardSettings.Read(quil.Child("storage")),

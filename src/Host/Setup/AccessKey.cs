@@ -18,7 +18,7 @@ public sealed record AccessKey(string AccessKeyId, string SecretAccessKey)
             return Read(path);
         var key = new AccessKey("AKQA" + RandomNumberGenerator.GetString(Base32, 16),
             RandomNumberGenerator.GetString(SecretAlphabet, 40));
-        SecretFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(key, AccessKeyJson.Default.AccessKey));
+        SecretFile.WriteKeyFile(path, JsonSerializer.SerializeToUtf8Bytes(key, AccessKeyJson.Default.AccessKey));
         return key;
     }
 

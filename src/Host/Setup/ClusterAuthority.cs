@@ -59,6 +59,6 @@ static class ClusterAuthority
         var text = new StringBuilder().Append(key.ExportPkcs8PrivateKeyPem()).Append('\n');
         foreach (var certificate in certificates)
             text.Append(certificate.ExportCertificatePem()).Append('\n');
-        SecretFile.Write(file, Encoding.ASCII.GetBytes(text.ToString()));
+        SecretFile.WriteKeyFile(file, Encoding.ASCII.GetBytes(text.ToString()));
     }
 }

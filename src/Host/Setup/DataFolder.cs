@@ -1,6 +1,7 @@
 using QuilActors.Crypto.Memory;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Storage.Blobs;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Journal;
 
 namespace QuilActors.Host.Setup;
@@ -15,7 +16,8 @@ static class DataFolder
     /// <exception cref="IOException">The folder is locked by another process or cannot be read.</exception>
     public static BlobFolder OpenBlobs(string data) => new(BlobsOf(data), forget: PageCache.Forget);
 
-    internal static IndexStore OpenIndexes(string data) => new(new ScratchFile(data));
+    internal static IndexStore OpenIndexes(string data, bool isEncrypted)
+        => new(new ScratchFile(data) { Cipher = isEncrypted ? FileCipher.Ephemeral() : null });
 
     /// <summary>Creates the folder or restricts it to its owner. Call it before writing anything there.</summary>
     public static void Make(string data)

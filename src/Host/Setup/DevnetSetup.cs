@@ -23,6 +23,7 @@ public static class DevnetSetup
         var together = layout.Machines(machines, shareHost: hosts is null);
         try
         {
+            KeyLock.Current.Verify(layout.ClusterKeyFile);
             OwnerOnly.MakeFolder(layout.Home);
             RestrictToOwner(layout);
             var keys = HomeKeys.Prepare(layout, profile).Nodes;
@@ -72,7 +73,7 @@ public static class DevnetSetup
         var entries = Directory.GetFileSystemEntries(layout.Home).Select(path => Path.GetFileName(path)).ToArray();
         foreach (var folder in own.Intersect(entries))
             OwnerOnly.TryClose(Path.Combine(layout.Home, folder));
-        string[] files = ["devnet", "genesis", "up", "roster", "recovery", "cluster-key", "contexts"];
+        string[] files = ["devnet", "genesis", "up", "roster", "recovery", "cluster-key", "contexts", "encryption"];
         if (entries.Except(own).All(name => files.Contains(Path.GetFileNameWithoutExtension(name))))
             OwnerOnly.TryClose(layout.Home);
     }

@@ -24,6 +24,7 @@ static class GraphSetup
             new GraphSettings(LimitsOf(settings), settings.AtOnce)
             {
                 Salt = HMACSHA256.HashData(ports.ClusterKey.Span, "qa/hg/index/v1"u8)[..16],
+                Key = system.Events().Cipher is { IsOn: true } cipher ? cipher.Key : null,
             }, new NetworkTimeProvider(system), line => system.Log.Warning("{0}", line))
         {
             IsDiskFull = () => ports.SpareBytes() <= 0,

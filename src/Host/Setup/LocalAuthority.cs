@@ -101,7 +101,10 @@ public static class LocalAuthority
     static void Put(string file, string text, bool overwrite)
     {
         var own = $"{file}.{RandomNumberGenerator.GetHexString(8)}";
-        SecretFile.Write(own, Encoding.ASCII.GetBytes(text));
+        if (Path.GetExtension(file) == ".key")
+            SecretFile.WriteKeyFile(own, Encoding.ASCII.GetBytes(text));
+        else
+            SecretFile.Write(own, Encoding.ASCII.GetBytes(text));
         try
         {
             File.Move(own, file, overwrite);

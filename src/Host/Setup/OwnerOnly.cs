@@ -2,8 +2,8 @@ using QuilActors.Crypto.Files;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Restricts files and folders to their owner. A journal holds all object names and metadata in plaintext, so
-/// other local users must not read it. On Windows, folders inherit their parent's permissions.</summary>
+/// <summary>Restricts files and folders to their owner. They hold keys, and may hold unencrypted data, so
+/// other local users must not read them. On Windows, folders inherit their parent's permissions.</summary>
 public static class OwnerOnly
 {
     const UnixFileMode FolderMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;

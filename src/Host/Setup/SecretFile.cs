@@ -8,6 +8,8 @@ namespace QuilActors.Host.Setup;
 /// </summary>
 public static class SecretFile
 {
+    static readonly string[] NeighbourKeys = ["cluster.key", "node.key", "../node.key", "../keys/cluster.key"];
+
     /// <summary>Writes to a temporary file in the same folder, then renames.</summary>
     public static void Write(string path, ReadOnlySpan<byte> content)
     {
@@ -31,7 +33,8 @@ public static class SecretFile
     /// <summary>Restricts an existing file to its owner, if possible.</summary>
     public static void Close(string path) => OwnerOnly.TryClose(path);
 
-    /// <exception cref="SetupException">The file is missing, or group or others may read it.</exception>
+    /// <summary>Reads a file, and unlocks its contents if they are locked.</summary>
+    /// <exception cref="SetupException">The file is missing, stays locked, or others may read it.</exception>
     public static byte[] Read(string path)
     {
         if (!File.Exists(path))
@@ -41,7 +44,7 @@ public static class SecretFile
         }
         if (OwnerOnly.IsOpen(path))
             throw new SetupException($"{path} can be read by others", $"run: chmod 600 {path}");
-        return File.ReadAllBytes(path);
+        return KeyLock.Current.Read(path);
     }
 
     /// <summary>Reads 32 bytes kept as 64 hex digits, or makes new random ones when the file is missing.</summary>
@@ -55,10 +58,23 @@ public static class SecretFile
         return key;
     }
 
-    internal static void WriteKeyFile(string path, ReadOnlySpan<byte> content) => Write(path, content);
+    /// <summary>Writes a key file. It is locked if it was before, or if it is new and the home's keys are.</summary>
+    internal static void WriteKeyFile(string path, ReadOnlySpan<byte> content)
+    {
+        var model = NeighbourKeys.Select(name => Path.GetFullPath(Path.Combine(path, "..", name))).Prepend(path)
+            .FirstOrDefault(File.Exists);
+        var isLocked = model is null ? KeyLock.Current.IsExplicit : KeyLock.IsLocked(model);
+        // Reading refuses a wrong passphrase, under which the new key would be lost.
+        if (isLocked && model is not null)
+            KeyLock.Current.Read(model);
+        Write(path, isLocked ? KeyLock.Current.Lock(content) : content);
+    }
 
     internal static void WriteKey(string path, ReadOnlySpan<byte> key)
-        => WriteKeyFile(path, Encoding.ASCII.GetBytes(Convert.ToHexStringLower(key) + "\n"));
+        => WriteKeyFile(path, HexLine(key));
+
+    internal static byte[] HexLine(ReadOnlySpan<byte> bytes)
+        => Encoding.ASCII.GetBytes(Convert.ToHexStringLower(bytes) + "\n");
 
     /// <exception cref="SetupException">The file is missing, accessible to others, or not 64 hex digits.</exception>
     public static byte[] ReadKey(string path)

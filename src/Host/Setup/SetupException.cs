@@ -14,6 +14,9 @@ public enum SetupFault
 
     /// <summary>The data to store conflicts with existing data.</summary>
     Conflict,
+
+    /// <summary>A key file is locked, and the passphrase is missing or wrong.</summary>
+    Locked,
 }
 
 /// <summary>A problem with a node's machine or files. The message gives the cause, and <see cref="Hint"/> the

@@ -43,7 +43,7 @@ sealed class StoreMarkFiles(string name, string keyFile, string data, string? to
     {
         try
         {
-            SecretFile.WriteKey(MarkerFile, identity.ToArray());
+            SecretFile.Write(MarkerFile, SecretFile.HexLine(identity.ToArray()));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && !File.Exists(MarkerFile))
         {
@@ -55,7 +55,7 @@ sealed class StoreMarkFiles(string name, string keyFile, string data, string? to
     {
         var identity = RandomNumberGenerator.GetBytes(Bytes32.Length);
         DataFolder.Make(data);
-        SecretFile.WriteKey(IdentityFile, identity);
+        SecretFile.Write(IdentityFile, SecretFile.HexLine(identity));
         SecretFile.SyncName(Folder);
         return new Bytes32(identity);
     });

@@ -13,6 +13,10 @@ static class SavedJournal
                 && await journal.Scalar(
                     "SELECT 1 FROM journal WHERE persistence_id = @id LIMIT 1", ("id", stream)) is not null);
 
+    /// <summary>Also works on the journal of a running node.</summary>
+    public static Task<EncryptionState?> ReadEncryptionAsync(string journalFile)
+        => UseAsync(journalFile, SqliteOpenMode.ReadOnly, journal => EncryptionState.ReadAsync(journal, journalFile));
+
     /// <summary>Null if there is no such slot.</summary>
     public static Task<byte[]?> ReadSlotAsync(string slotsFile, string id)
         => UseAsync(slotsFile, SqliteOpenMode.ReadOnly, async slots

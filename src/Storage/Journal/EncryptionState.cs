@@ -1,4 +1,4 @@
-using Akka.Persistence;
+using System.Data.Common;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Events;
@@ -19,18 +19,17 @@ sealed record EncryptionState(bool IsOn, bool IsComplete, byte[] Fingerprint)
     public bool NeedsKey => IsOn || !IsComplete;
 
     /// <summary>Null for an empty journal that has no state yet.</summary>
-    public static async Task<EncryptionState?> ReadAsync(JournalDatabase database)
-    {
-        // In this order, because another machine may be writing the state and then the first event.
-        var hasEvents = await database.Use(static one => one.Scalar("SELECT 1 FROM journal LIMIT 1")) is not null;
-        return await database.Snapshots.Load(Id, SnapshotSelectionCriteria.Latest) switch
+    public static Task<EncryptionState?> ReadAsync(JournalDatabase database)
+        => database.Use(connection => ReadAsync(connection, database.Name));
+
+    public static async Task<EncryptionState?> ReadAsync(DbConnection connection, string journal)
+        => await connection.Scalar("SELECT snapshot FROM snapshot WHERE persistence_id = @id", ("id", Id)) switch
         {
-            null => hasEvents ? Plain : null,
-            { Manifest: Manifest, Snapshot: [<= 1 and var on, <= 1 and var complete, .. var fingerprint] }
+            null => await connection.Scalar("SELECT 1 FROM journal LIMIT 1") is null ? null : Plain,
+            byte[] and [<= 1 and var on, <= 1 and var complete, .. var fingerprint]
                 => new(on == 1, complete == 1, fingerprint),
-            _ => throw new JournalCorruptException(database.Name, "its encryption state cannot be read"),
+            _ => throw new JournalCorruptException(journal, "its encryption state cannot be read"),
         };
-    }
 
     public bool Accepts(StorageKey key) => !NeedsKey || Fingerprint.AsSpan().SequenceEqual(key.Fingerprint);
 

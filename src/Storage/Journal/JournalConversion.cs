@@ -10,8 +10,7 @@ sealed class JournalConversion(JournalDatabase database, Action<long> progress)
 {
     long _converted;
 
-    /// <returns>The number of rows that it converted.</returns>
-    public async Task<long> RunAsync(CancellationToken cancel)
+    public async Task RunAsync(CancellationToken cancel)
     {
         foreach (var (table, column) in new[] { ("journal", "message"), ("snapshot", "snapshot") })
         {
@@ -23,7 +22,6 @@ sealed class JournalConversion(JournalDatabase database, Action<long> progress)
             }
         }
         await database.Vacuum(cancel);
-        return _converted;
     }
 
     /// <returns>The last row that it looked at; null at the end of the table.</returns>

@@ -253,7 +253,7 @@ public sealed class SettingsLoaderTests : IDisposable
         // with the reference. Links are no setting.
         string[] internalKeys =
         [
-            "queues", "files.scrub", "gateway.domain", "gateway.region", "gateway.signature-v2",
+            "encryption", "queues", "files.scrub", "gateway.domain", "gateway.region", "gateway.signature-v2",
             "gateway.trusted-proxies", "mqtt.subscriptions-max", "p2p.relay", "acme", "admin.tls-listen", "audit",
             "tracing",
         ];

@@ -94,6 +94,7 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
     {
         _isClosed = true;
         Detach();
+        settings.OnClosed(this, folderLock);
     }
 
     bool ShouldCheckpoint(CheckpointMode mode) => mode != CheckpointMode.Never

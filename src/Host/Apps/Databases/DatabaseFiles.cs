@@ -1,8 +1,13 @@
 using System.Globalization;
 using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Apps;
+
+/// <summary>How long a copy is kept after it was closed.</summary>
+sealed record CopyGrace(TimeSpan Length, TimeProvider Time, BackgroundWork Work);
 
 /// <summary>Keeps each app's copy in a folder that is named by its serial.</summary>
 sealed class DatabaseFiles(string root) : IDatabaseFiles
@@ -21,6 +26,9 @@ sealed class DatabaseFiles(string root) : IDatabaseFiles
 
     /// <summary>The pause after a checkpoint that a long transaction prevented.</summary>
     public TimeSpan CheckpointPause { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Null keeps a closed copy until its app is removed.</summary>
+    public CopyGrace? Grace { get; init; }
 
     /// <summary>Resets the permissions, which the app may have changed.</summary>
     public static void Unlock(string folder)
@@ -68,6 +76,23 @@ sealed class DatabaseFiles(string root) : IDatabaseFiles
             Directory.Delete(folder);
         }
     });
+
+    /// <summary>Deletes the copy after the grace period, unless it was opened again.</summary>
+    public void OnClosed(DatabaseFile file, Lock folderLock) => Grace?.Work.Run(async () =>
+    {
+        await Task.Delay(Grace.Length, Grace.Time, Grace.Work.Stopping);
+        lock (folderLock)
+        {
+            if (IsNewest(file))
+                FileTree.Delete(file.Folder);
+        }
+    });
+
+    bool IsNewest(DatabaseFile file)
+    {
+        lock (_opened)
+            return _opened.Values.Any(one => one.File.TryGetTarget(out var open) && open == file);
+    }
 
     /// <returns>Its path without links, so that SQLite can refuse any that it finds.</returns>
     string CreateRoot()

@@ -1,0 +1,87 @@
+using QuilActors.Host.Cluster;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Sandbox;
+using QuilActors.Storage.Backup;
+using QuilActors.Storage.Journal;
+
+namespace QuilActors.Host.Encryption;
+
+/// <summary>Encrypts or decrypts what a stopped node has stored. The journal's state changes first and is marked
+/// complete last, so the node can start after any interruption, and a repeated run continues.</summary>
+static class NodeConversion
+{
+    /// <summary>Works while the node runs. Null if it has stored nothing yet.</summary>
+    public static async Task<EncryptionState?> ReadStateAsync(NodeSettings settings)
+    {
+        try
+        {
+            if (settings.Journal.Store == JournalStoreSetting.Sqlite)
+                return HasJournal(settings) ? await SavedJournal.ReadEncryptionAsync(FileOf(settings)) : null;
+            await using var store = await StoreSetup.OpenToReadAsync(
+                settings.Journal.Postgres, NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile));
+            return await EncryptionState.ReadAsync(store.Database);
+        }
+        catch (Exception e) when (StartErrors.Explain(e) is { } explained)
+        {
+            throw explained;
+        }
+    }
+
+    /// <param name="progress">Gets the number of rows converted so far.</param>
+    /// <exception cref="SetupException">The node runs, its settings forbid it, or its disk or database failed.
+    /// </exception>
+    public static async Task RunAsync(NodeSettings settings, bool isOn, Action<long> progress, CancellationToken cancel)
+    {
+        if (settings.Encryption.IsOn == !isOn)
+        {
+            throw new SetupException($"the settings of {settings.Node.Name} would undo this at its next start",
+                "set quil.encryption.at-rest to auto", SetupFault.Conflict);
+        }
+        var cleanups = new Stack<Func<ValueTask>>();
+        try
+        {
+            if (HasJournal(settings))
+            {
+                var store = await StoreSetup.OpenStoppedAsync(
+                    settings with { Encryption = new(isOn ? EncryptionMode.On : EncryptionMode.Off) },
+                    NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile), cleanups.Push);
+                await ConvertAsync(store, settings.Node.Data, progress, cancel);
+            }
+            StorageEncryption.SetDefault(Path.GetDirectoryName(settings.Node.GenesisFile)!, isOn);
+        }
+        catch (JournalFullException e)
+        {
+            throw new SetupException(e.Cause, "the data folder and $TMPDIR each need room for a copy of the journal; "
+                + "free that and repeat the command", SetupFault.DiskFull);
+        }
+        catch (Exception e) when (StartErrors.Explain(e) is { } explained)
+        {
+            throw explained;
+        }
+        finally
+        {
+            while (cleanups.TryPop(out var end))
+                await end();
+        }
+    }
+
+    static async Task ConvertAsync(StoreSetup store, string data, Action<long> progress, CancellationToken cancel)
+    {
+        var database = store.Actors.Database!;
+        if (Directory.Exists(data))
+        {
+            StorageEncryption.PrepareIndexes(database, data);
+            FileTree.Delete(Path.Combine(data, "apps"));
+        }
+        if (store.Encryption.IsComplete)
+            return;
+        await new JournalConversion(database, progress).RunAsync(cancel);
+        await (store.Encryption with { IsComplete = true }).WriteAsync(database);
+    }
+
+    static bool HasJournal(NodeSettings settings)
+        => settings.Journal.Store == JournalStoreSetting.Postgres || File.Exists(FileOf(settings));
+
+    static string FileOf(NodeSettings settings) => Path.Combine(settings.Node.Data, DataFolder.JournalFile);
+}
