@@ -17,6 +17,7 @@ using QuilActors.Bench.Processes;
 using QuilActors.Bench.S3;
 using QuilActors.Bench.Sim;
 using QuilActors.Bench.Stripes;
+using QuilActors.Bench.Trust;
 using QuilActors.Bench.Vdf;
 
 // Modes of the gossip suite's own processes; not for people.
@@ -36,7 +37,8 @@ IBenchSuite[] suites =
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
     new HypergraphSuite(), new OsSuite(), new MqttSuite(), new AppsSuite(), new StorageSuite(),
     new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000), new MemorySuite(), new BacklogSuite(),
-    new ProcessesSuite(), .. MarketSuite.All,
+    new ProcessesSuite(), new TrustSuite(),
+    .. MarketSuite.All,
 ];
 var json = args is [.., "-o", "json"];
 if ((json ? args[..^2] : args) is not [var name, .. var rows]

@@ -44,6 +44,8 @@ static class NetworkChecks
                 continue;
             }
             findings.Add(Settings(node, environment));
+            if (status is not null && findings[^1].Health == Health.Ok)
+                findings.AddRange(await EncryptionCheck.RunAsync(node, environment));
             findings.AddRange(status is null ? [failure!] : States(node.Name, status));
             if (failure?.Health == Health.Fault)
                 silent.Add(node);

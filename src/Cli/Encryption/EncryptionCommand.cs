@@ -86,14 +86,7 @@ sealed record EncryptionView(string Node, string Data, string Keys)
     public static async Task<EncryptionView> OfAsync(LocalNode node)
     {
         var locked = HomeLock.FilesOf(node.Settings).ConvertAll(KeyLock.IsLocked);
-        var data = await NodeConversion.ReadStateAsync(node.Settings) switch
-        {
-            null => "no journal",
-            { IsComplete: false } => "partly encrypted",
-            { IsOn: true } => "encrypted",
-            _ => "plain",
-        };
-        return new(node.Name, data,
+        return new(node.Name, await NodeConversion.DescribeAsync(node.Settings),
             !locked.Contains(true) ? "unlocked" : locked.Contains(false) ? "partly locked" : "locked");
     }
 }

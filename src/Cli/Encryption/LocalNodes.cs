@@ -30,6 +30,8 @@ sealed class LocalNodes(CliContext context)
         [
             .. from file in Directory.Exists(home) ? Directory.GetFiles(home, "node.conf", TwoLevels) : []
                let name = Path.GetRelativePath(home, Path.GetDirectoryName(file)!).Replace('\\', '/')
+               // A name such as n2.old is that of a folder that was moved away.
+               where name == "." || !name.Contains('.', StringComparison.Ordinal)
                where chosen is null || chosen == name || chosen == name.Split('/')[0]
                orderby name
                select new LocalNode(name,

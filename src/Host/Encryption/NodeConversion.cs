@@ -11,22 +11,16 @@ namespace QuilActors.Host.Encryption;
 /// complete last, so the node can start after any interruption, and a repeated run continues.</summary>
 static class NodeConversion
 {
-    /// <summary>Works while the node runs. Null if it has stored nothing yet.</summary>
-    public static async Task<EncryptionState?> ReadStateAsync(NodeSettings settings)
+    public const string Plain = "plain", Partial = "partly encrypted";
+
+    /// <summary>Also works while the node runs.</summary>
+    public static async Task<string> DescribeAsync(NodeSettings settings) => await ReadStateAsync(settings) switch
     {
-        try
-        {
-            if (settings.Journal.Store == JournalStoreSetting.Sqlite)
-                return HasJournal(settings) ? await SavedJournal.ReadEncryptionAsync(FileOf(settings)) : null;
-            await using var store = await StoreSetup.OpenToReadAsync(
-                settings.Journal.Postgres, NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile));
-            return await EncryptionState.ReadAsync(store.Database);
-        }
-        catch (Exception e) when (StartErrors.Explain(e) is { } explained)
-        {
-            throw explained;
-        }
-    }
+        null => "no journal",
+        { IsComplete: false } => Partial,
+        { IsOn: true } => "encrypted",
+        _ => Plain,
+    };
 
     /// <param name="progress">Gets the number of rows converted so far.</param>
     /// <exception cref="SetupException">The node runs, its settings forbid it, or its disk or database failed.
@@ -78,6 +72,22 @@ static class NodeConversion
             return;
         await new JournalConversion(database, progress).RunAsync(cancel);
         await (store.Encryption with { IsComplete = true }).WriteAsync(database);
+    }
+
+    static async Task<EncryptionState?> ReadStateAsync(NodeSettings settings)
+    {
+        try
+        {
+            if (settings.Journal.Store == JournalStoreSetting.Sqlite)
+                return HasJournal(settings) ? await SavedJournal.ReadEncryptionAsync(FileOf(settings)) : null;
+            await using var store = await StoreSetup.OpenToReadAsync(
+                settings.Journal.Postgres, NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile));
+            return await EncryptionState.ReadAsync(store.Database);
+        }
+        catch (Exception e) when (StartErrors.Explain(e) is { } explained)
+        {
+            throw explained;
+        }
     }
 
     static bool HasJournal(NodeSettings settings)

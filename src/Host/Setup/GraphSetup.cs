@@ -8,6 +8,7 @@ using QuilActors.Actors.Shards;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Storage.Events;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Sparql;
 

@@ -100,7 +100,7 @@ public sealed class RecoveryPhraseTests : IDisposable
         var key = Path.Combine(_home, "keys/cluster.key");
         await using (var interrupted = new RestoredHome(_home))
         {
-            await interrupted.NewJournalAsync();
+            await interrupted.NewJournalAsync(new("n1", Key, default));
             SecretFile.WriteKey(key, Key);
             Assert.Throws<IOException>(() => new RestoredHome(_home));
         }

@@ -1,0 +1,206 @@
+using System.Text;
+using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Up;
+using QuilActors.Host.Cluster;
+using QuilActors.Host.Encryption;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Storage.Events;
+using QuilActors.Storage.Journal;
+
+namespace QuilActors.Cli.Tests.Encryption;
+
+/// <summary>The commands on a home whose stores are opened as a node opens them, without a network.</summary>
+public sealed class EncryptionCommandTests : IDisposable
+{
+    const string Secret = "a-private-name", Off = "quil.encryption.at-rest=off";
+
+    static readonly string[] Right = ["--passphrase-command", "echo right"];
+    static readonly string[] Wrong = ["--passphrase-command", "echo no"];
+
+    readonly string _root = Directory.CreateTempSubdirectory("quil-test-").FullName;
+    string _home;
+
+    public EncryptionCommandTests() => DevnetSetup.Prepare(new(_home = At("home"), 2, 8600) { HasTls = true });
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Fact]
+    public async Task A_new_home_encrypts_all_rows_but_those_of_the_chain()
+    {
+        await WriteAsync(1);
+        await UseAsync(async database
+            => await database.Journal.Write([new("chain", [new(1, 0, [.. "public"u8], 1001, "qa.x", "w")], null, 0)]));
+        Assert.Matches("n1 +encrypted +unlocked", await MustAsync("encryption", "status"));
+        Assert.Empty(await Markers.FilesWithAsync(_home, Secret));
+        Assert.Contains("n1/data/journal.db", await Markers.FilesWithAsync(_home, "public"));
+        Assert.Contains(Secret, await MustAsync("journal", "show", "s", "--file", At("home/n1/data/journal.db")));
+
+        File.Copy(At("home/n1/data/journal.db"), At("copy.db"));
+        Assert.Contains("it is encrypted", await MustAsync("journal", "show", "s", "--file", At("copy.db")));
+        File.Copy(At("home/n2/node.key"), At("home/n1/node.key"), overwrite: true);
+        Assert.Contains("another node key", (await Assert.ThrowsAsync<SetupException>(() => WriteAsync(1))).Message);
+    }
+
+    [Fact]
+    public async Task An_interrupted_conversion_leaves_a_usable_node_and_resumes_without_remains()
+    {
+        await WriteAsync(3_000, Off);
+        await UseAsync(async database => await database.Journal.DeleteTo("s", 500));
+        var before = await MustAsync("journal", "export");
+        using var cancel = new CancellationTokenSource();
+        await Assert.ThrowsAsync<OperationCanceledException>(
+            () => NodeConversion.RunAsync(Settings(), isOn: true, _ => cancel.Cancel(), cancel.Token));
+        Assert.Contains("partly encrypted", await MustAsync("encryption", "status"));
+        Assert.NotEmpty(await Markers.FilesWithAsync(_home, Secret));
+        Assert.Equal(before, await MustAsync("journal", "export"));
+
+        Assert.Matches("n1 +encrypted", await MustAsync("encryption", "enable"));
+        Assert.Empty(await Markers.FilesWithAsync(_home, Secret));
+        Assert.Equal(before, await MustAsync("journal", "export"));
+
+        Assert.Matches("n1 +plain", await MustAsync("encryption", "disable"));
+        Assert.Empty(await Markers.FilesWithAsync(_home, "encrypted.1:"));
+        Assert.Equal(before, await MustAsync("journal", "export"));
+        Assert.Equal(ExitCode.Conflict, (await RunAsync("encryption", "enable", "--set", Off)).Exit);
+    }
+
+    [Fact]
+    public async Task A_released_home_is_converted_after_its_upgrade_and_stays_encrypted_on_a_new_disk()
+    {
+        using var released = ReleasedHome.Third();
+        DevnetSetup.Prepare(new(_home = released.Folder, 1, 8600));
+        var before = await MustAsync("journal", "export");
+        Assert.Contains("quil upgrade finish", (await RunAsync("encryption", "enable")).Error);
+        await UseAsync(database => database.RequireLevel(ChainLevel.Safety));
+        Assert.Matches("n1 +plain", await MustAsync("encryption", "status"));
+        Assert.Matches("n1 +encrypted", await MustAsync("encryption", "enable"));
+        Assert.Equal(before, await MustAsync("journal", "export"));
+
+        Directory.Delete(released.PathOf("n1/data"), recursive: true);
+        await WriteAsync(1);
+        Assert.Empty(await Markers.FilesWithAsync(_home, Secret));
+    }
+
+    [Fact]
+    public async Task A_wrong_or_missing_passphrase_is_named_and_changes_nothing()
+    {
+        await WriteAsync(1, Off);
+        await MustAsync(["encryption", "lock", .. Right]);
+        await MustAsync(["backup", "create", At("backup"), .. Right]);
+        var before = Files();
+        string[][] commands =
+        [
+            ["run"], ["init"], ["env"], ["encryption", "enable"], ["encryption", "unlock"],
+            ["backup", "create", At("other")], ["backup", "restore", At("backup"), "--home", At("other")],
+        ];
+        foreach (var command in commands)
+        {
+            var (wrong, missing) = (await RunAsync([.. command, .. Wrong]), await RunAsync(command));
+            Assert.Contains("wrong passphrase", wrong.Error);
+            Assert.Contains("no passphrase was given", missing.Error);
+            Assert.Equal((ExitCode.Denied, ExitCode.Denied), (wrong.Exit, missing.Exit));
+        }
+        Assert.Contains("exit code 3", (await RunAsync("env", "--passphrase-command", "exit 3")).Error);
+        Assert.Equal(before, Files());
+
+        File.WriteAllText(At("home/keys/access.json"), File.ReadAllText(At("home/keys/access.json"))[..^9]);
+        Assert.Equal(ExitCode.Integrity, (await RunAsync(["env", .. Right])).Exit);
+    }
+
+    [Fact]
+    public async Task A_change_of_the_passphrase_resumes_and_unlocking_gives_the_same_files()
+    {
+        File.WriteAllBytes(At("random"), [0, 255, 10, 7]);
+        var before = Files();
+        await MustAsync(["encryption", "lock", .. Right]);
+        Assert.Equal(5, (await Markers.FilesWithAsync(_home, "quil-locked-key")).Length);
+        var unchanged = File.ReadAllBytes(At("home/n2/node.key"));
+        string[] change = ["encryption", "change-passphrase", .. Right, "--new-passphrase-file", At("random")];
+        await MustAsync(change);
+        File.WriteAllBytes(At("home/n2/node.key"), unchanged);
+        await MustAsync(change);
+        Assert.Equal(ExitCode.Denied, (await RunAsync(["env", .. Right])).Exit);
+        await MustAsync("encryption", "unlock", "--passphrase-file", At("random"));
+        Assert.Equal(before, Files());
+    }
+
+    [Fact]
+    public async Task A_home_that_begins_with_a_passphrase_locks_every_later_key()
+    {
+        Assert.Contains("is not locked", (await RunAsync(["init", .. Right])).Error);
+        _home = At("locked");
+        await MustAsync(["init", "--nodes", "1", .. Right]);
+        await MustAsync(["init", "--nodes", "2", "--machines", "2", .. Right]);
+        var keys = Directory.GetFiles(_home, "*.key", SearchOption.AllDirectories);
+        Assert.Equal(6, keys.Length);
+        Assert.All([.. keys, At("locked/keys/access.json")], file => Assert.True(KeyLock.IsLocked(file), file));
+    }
+
+    [Fact]
+    public async Task A_locked_backup_holds_no_plain_key_and_restores_a_home_or_one_node()
+    {
+        await WriteAsync(1);
+        await MustAsync(["backup", "create", At("backup"), .. Right]);
+        foreach (var key in (string[])["n1/node.key", "keys/cluster.key", "keys/access.json", "keys/tls-ca.key"])
+            Assert.Empty(await Markers.FilesWithAsync(At("backup"), File.ReadLines(At($"home/{key}")).First()));
+        await MustAsync("backup", "verify", At("backup"));
+        Assert.Equal(ExitCode.Denied, (await RunAsync(["backup", "verify", At("backup"), .. Wrong])).Exit);
+
+        Directory.Delete(At("home/n1"), recursive: true);
+        await MustAsync(["backup", "restore", At("backup"), "--node", "n1", .. Right]);
+        Assert.Contains(Secret, await MustAsync("journal", "show", "s"));
+        _home = At("other");
+        await MustAsync(["backup", "restore", At("backup"), .. Right]);
+        Assert.Matches("n1 +encrypted +locked", await MustAsync("encryption", "status"));
+    }
+
+    string At(string path) => Path.Combine(_root, path);
+
+    string[] Files() => [.. Directory.GetFileSystemEntries(_root, "*", SearchOption.AllDirectories).Order()
+        .Select(path => path + Convert.ToHexString(File.Exists(path) ? File.ReadAllBytes(path) : []))];
+
+    NodeSettings Settings(params string[] sets)
+        => SettingsLoader.Read(SettingsLoader.LoadTree([Path.Combine(_home, "n1/node.conf")], sets, _ => null));
+
+    Task WriteAsync(int events, params string[] sets) => UseAsync(async database =>
+    {
+        var text = Encoding.UTF8.GetBytes(Secret);
+        JournalRow[] rows = [.. Enumerable.Range(1, events).Select(i => new JournalRow(i, 0, text, 1002, "S", "w"))];
+        await database.Journal.Write([new("s", rows, null, 0), new("deleted", rows[..1], null, 0)]);
+        await database.Journal.DeleteTo("deleted", 1);
+        await database.Snapshots.Save(new("s", events, 0, text, 1002, "S"));
+    }, sets);
+
+    async Task UseAsync(Func<JournalDatabase, Task> use, params string[] sets)
+    {
+        var (settings, ends) = (Settings(sets), new Stack<Func<ValueTask>>());
+        try
+        {
+            var store = await StoreSetup.OpenAsync(
+                settings, NodeKeys.Read("n1", settings.Node.KeyFile), ends.Push, _ => { }, waits: false, default);
+            await use(store.Actors.Database!);
+        }
+        finally
+        {
+            while (ends.TryPop(out var end))
+                await end();
+        }
+    }
+
+    async Task<string> MustAsync(params string[] arguments)
+    {
+        var (exit, output, error) = await RunAsync(arguments);
+        Assert.True(exit == ExitCode.Ok, error);
+        return output;
+    }
+
+    async Task<(int Exit, string Output, string Error)> RunAsync(params string[] arguments)
+    {
+        using StringWriter output = new(), error = new();
+        var exit = await CommandTree.RunAsync(
+            new(output, error, name => name == "QUIL_HOME" ? _home : null), arguments);
+        return (exit, output.ToString(), error.ToString());
+    }
+}
