@@ -28,7 +28,7 @@ sealed class IndexConnection : IDisposable
         {
             Check(opened);
             Check(raw.sqlite3_busy_timeout(_connection, BusyMillisecondsMax));
-            // With AES instructions, AEGIS-256 decrypts a page 20 times faster than the library's default cipher.
+            // With AES instructions, AEGIS-256 is many times faster than the library's default cipher.
             if (key is not null)
                 Execute($"PRAGMA cipher = aegis; PRAGMA key = 'raw:{Convert.ToHexString(key.IndexKey)}'");
             // SQLite's temporary files would not be encrypted.

@@ -156,6 +156,15 @@ public sealed class EncryptionCommandTests : IDisposable
         Assert.Matches("n1 +encrypted +locked", await MustAsync("encryption", "status"));
     }
 
+    [Fact]
+    public void A_locked_file_of_the_first_version_opens()
+    {
+        File.WriteAllLines(At("stored"),
+            ["quil-locked-key/1",
+            "AAAAAAAAAAAAAAAAAAAAAAABAgMEBQYHCAkKCwwNDg8QERITFBUWF6KX6pl09c7lZeesQuyPNvwk0MQ8vpXs"]);
+        Assert.Equal("key"u8.ToArray(), new KeyLock(() => "right").Read(At("stored")));
+    }
+
     string At(string path) => Path.Combine(_root, path);
 
     string[] Files() => [.. Directory.GetFileSystemEntries(_root, "*", SearchOption.AllDirectories).Order()

@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
+using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Tests.Journal;
 
@@ -12,6 +13,32 @@ public sealed class GraphIndexTests : IDisposable
     readonly List<string> _warnings = [];
 
     public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void An_encrypted_index_is_reused_with_its_key_and_rebuilt_after_damage_or_without_it()
+    {
+        var (shards, key) = (With(new MemoryShards(0), 0, 500), new StorageKey(new byte[32]));
+        Assert.Equal((500, false), Follow(key, 500));
+        With(shards, 500, 10);
+        Assert.Equal((10, false), Follow(key, 510));
+        Assert.Empty(_warnings);
+        var bytes = File.ReadAllBytes(Files()[0]);
+        bytes[^5_000] ^= 1;
+        File.WriteAllBytes(Files()[0], bytes);
+        Assert.Equal((510, false), Follow(key, 510));
+        Assert.Equal((510, true), Follow(null, 510));
+        Assert.Equal((510, false), Follow(key, 510));
+
+        (long Written, bool IsPlain) Follow(StorageKey? with, int count)
+        {
+            using var index = new GraphIndex(_folder.Path) { Warn = _warnings.Add, Key = with };
+            var written = index.Follow(shards.View);
+            using (var snapshot = index.Snapshot())
+                AssertHas(snapshot, count);
+            return (written, Directory.GetFiles(_folder.Path)
+                .Any(static file => File.ReadAllBytes(file).AsSpan().IndexOf("<urn:"u8) >= 0));
+        }
+    }
 
     [Theory]
     [InlineData(0), InlineData(2), InlineData(5)]

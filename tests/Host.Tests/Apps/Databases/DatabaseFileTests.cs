@@ -1,6 +1,7 @@
 using QuilActors.Host.Apps;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Databases;
+using QuilActors.Storage.Ports;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Apps;
@@ -35,6 +36,25 @@ public sealed class DatabaseFileTests : IDisposable
     }
 
     string Live => Path.Combine(_file.Folder, DatabaseFile.Name);
+
+    [SqliteFact]
+    public async Task A_closed_copy_is_deleted_after_its_grace_unless_it_is_open_again()
+    {
+        await using var work = new BackgroundWork();
+        var (time, grace) = (new ManualTimers(), TimeSpan.FromSeconds(10));
+        var files = new DatabaseFiles(PathOf("expiring")) { Grace = new(grace, time, work) };
+        IDatabaseFile[] copies = [files.Open(1), files.Open(2)];
+        foreach (var copy in copies)
+        {
+            await copy.TryReuseAsync(default);
+            copy.Dispose();
+        }
+        using var reopened = files.Open(2);
+        Assert.True(Directory.Exists(copies[0].Folder));
+        time.Advance(grace);
+        await Eventually.TrueAsync(() => Task.FromResult(work.Running == 0));
+        Assert.Equal([false, true], copies.Select(copy => Directory.Exists(copy.Folder)));
+    }
 
     [SqliteFact]
     public async Task Deferred_transactions_never_fail_across_100_checkpoints()
