@@ -49,7 +49,7 @@ static class BackupCommand
                     $"the backup has {Units.Count(faults.Count, "damaged file")}", BackupManifest.DamageHint);
             }
             context.Say(parsed, "all checksums match");
-            if (KeyLock.Current.UsedPassphrase is not null)
+            if (KeyLock.Current.IsExplicit || KeyLock.Current.UsedPassphrase is not null)
                 backup.RequirePassphrase(backup.Manifest.Files);
             return losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
         }, folder);

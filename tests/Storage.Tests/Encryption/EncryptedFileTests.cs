@@ -1,6 +1,6 @@
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Encryption;
-using QuilActors.Storage.Shelves;
+using QuilActors.Storage.Lsm;
 using QuilActors.Storage.Tests.Journal;
 
 namespace QuilActors.Storage.Tests.Encryption;
