@@ -13,7 +13,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
     readonly bool _terminal = !Console.IsOutputRedirected;
     TimeSpan _said;
     int _lineLength;
-    ulong? _printed;
+    (ulong? Frame, string? States) _printed;
 
     /// <summary>Null without holders.</summary>
     public StorageStatusView? Storage { get; init; }
@@ -103,15 +103,17 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
 
     public void ShowTick(IReadOnlyList<NodeSample> samples)
     {
-        var line = UpText.Line(samples, _terminal ? LineWidth : int.MaxValue);
-        var frame = UpStatusLine.Of(samples).Frame;
-        if (_terminal)
-            ShowLine(line);
-        else if (frame is { } number && number % 10 == 0 && number != _printed)
-        {
-            context.Print(line);
-            _printed = number;
-        }
+        if (_terminal) ShowLine(UpText.Line(samples, LineWidth));
+        else LogTick(samples);
+    }
+
+    /// <summary>Redirected output gets a line at every tenth frame, and whenever a node's state changes.</summary>
+    public void LogTick(IReadOnlyList<NodeSample> samples)
+    {
+        var (frame, states) = (UpStatusLine.Of(samples).Frame, UpText.States(samples));
+        if (states != _printed.States || (frame % 10 == 0 && frame != _printed.Frame))
+            context.Print(UpText.Line(samples));
+        _printed = (frame, states);
     }
 
     /// <summary>Erases the status line so that a message can be printed.</summary>

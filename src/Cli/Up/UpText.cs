@@ -54,7 +54,7 @@ static class UpText
         return known.Length == samples.Count ? sum : $"{sum} and more";
     }
 
-    static string States(IReadOnlyList<NodeSample> samples)
+    public static string States(IReadOnlyList<NodeSample> samples)
     {
         var words = samples.Select(s => (s.Name, Word: WordOf(s))).Where(s => s.Word.Length > 0)
             .GroupBy(s => s.Word, s => s.Name).Select(group => $"{string.Join(' ', group)} {group.Key}").ToArray();
@@ -64,7 +64,8 @@ static class UpText
     /// <summary>Empty for a healthy node.</summary>
     static string WordOf(NodeSample sample) => sample switch
     {
-        { State: NodeState.Up, Status.Phase: NodePhase.Following or NodePhase.Leading } => "",
+        { State: NodeState.Up, Status: { Phase: NodePhase.Following or NodePhase.Leading } status }
+            => status.Health?.Issues.Any(static issue => issue.Check == HealthModel.Startup) == true ? "starting" : "",
         { State: NodeState.Up, Status: { } status } => PhaseOf(status).ToLowerInvariant(),
         _ => sample.State.ToString().ToLowerInvariant(),
     };

@@ -122,6 +122,19 @@ public sealed class UpSummaryTests
     }
 
     [Fact]
+    public void A_log_says_all_up_as_soon_as_the_shards_serve()
+    {
+        using var log = new StringWriter();
+        var screen = new UpScreen(
+            new CliContext(log, TextWriter.Null, static _ => null), new System.CommandLine.RootCommand().Parse([]));
+        var (up, health) = (Node("n1", 1, 1, 0, 0), new NodeHealth([new(HealthModel.Startup, true, "", "")]));
+        screen.LogTick([up with { Status = up.Status! with { Health = health } }]);
+        foreach (var head in (byte[])[2, 3, 10, 10, 11])
+            screen.LogTick([Node("n1", head, 1, 0, 0)]);
+        Assert.Matches(@"^frame 1 .*n1 starting\s+frame 2 .*all up\s+frame 10 .*all up\s+$", log.ToString());
+    }
+
+    [Fact]
     public void Frames_fit_into_80_columns()
     {
         var frame = new FrameView
