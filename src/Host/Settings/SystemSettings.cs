@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
+using QuilActors.Host.Scheduling;
 
 namespace QuilActors.Host.Settings;
 
@@ -9,10 +10,11 @@ static class SystemSettings
 {
     public static Config Of(NodeSettings settings) => ConfigurationFactory.ParseString($$"""
         akka.loglevel = {{Level(settings.Node.LogLevel)}}
+        akka.scheduler.implementation = "{{typeof(TicklessScheduler).AssemblyQualifiedName}}"
         quil.dispatchers.prover.dedicated-thread-pool.thread-count = {{settings.Vdf.Threads}}
         """);
 
-    /// <summary>A holder has no short timers, and the scheduler's ticks would be most of its idle work. It
+    /// <summary>A holder has no short timers, so they can share few wake-ups. It
     /// serializes no message, so it need not load the JSON serializer.</summary>
     public static Config OfHolder(NodeSettings settings) => ConfigurationFactory.ParseString($"""
         akka.scheduler.tick-duration = 500ms
