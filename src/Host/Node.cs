@@ -196,8 +196,9 @@ public sealed class Node : IAsyncDisposable
                 system.Log.Warning("{0}", unused);
             if (vdf.Faulty)
                 system.Log.Error("{0}", vdf.Note);
-            system.Log.Info(
-                "{0} starts; VDF path: {1}; {2}", identity, vdf.Note, DelaySpeed.Measure(vdf, genesis.Profile));
+            // Measuring delays the start, and any machine is fast enough for a development network.
+            var speed = genesis.Profile.Secure ? $"; {DelaySpeed.Measure(vdf, genesis.Profile)}" : "";
+            system.Log.Info("{0} starts; VDF path: {1}{2}", identity, vdf.Note, speed);
             actors = NodeSupervisor.Start(system, ports);
             home.Start(system, feed);
             if (!store.Encryption.IsComplete)

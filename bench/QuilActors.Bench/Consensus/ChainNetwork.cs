@@ -35,7 +35,12 @@ sealed class ChainNetwork : IDisposable
         DevnetSetup.Prepare(_layout);
         Members = [.. _layout.Nodes.Select(node => NodeKeys.Read(node.Name, node.KeyFile))];
         var genesis = GenesisFile.Parse(File.ReadAllText(_layout.GenesisFile));
-        Genesis = genesis with { TimeMs = genesis.TimeMs - (long)past.TotalMilliseconds };
+        Genesis = genesis with
+        {
+            TimeMs = genesis.TimeMs - (long)past.TotalMilliseconds,
+            // The full VDF of the profile, whose verification is part of what is measured.
+            Profile = ConsensusProfile.Devnet with { IndexSteps = genesis.Profile.IndexSteps },
+        };
         File.WriteAllText(_layout.GenesisFile, GenesisFile.ToJson(Genesis));
         All = [.. _layout.Nodes.Select(node => new ChildNode(node, allowWrite: false))];
     }

@@ -3,6 +3,7 @@ using System.Text;
 using QuilActors.Actors;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Setup;
@@ -20,7 +21,7 @@ public static class GenesisSetup
 
     /// <summary>Timers pace a development network, and its VDF is too small to protect it. With this many squarings, a
     /// proof costs about as much as its verification.</summary>
-    const uint DevnetSquarings = 512;
+    const uint DevnetSquarings = 256;
 
     /// <summary>The file beside the genesis that evicts permanently lost members.</summary>
     public const string RecoveryFile = "recovery.json";
@@ -66,7 +67,7 @@ public static class GenesisSetup
         }
         profile ??= ConsensusProfile.Devnet;
         if (!profile.Secure)
-            profile = profile with { MasterDifficulty = DevnetSquarings, DataDifficulty = DevnetSquarings };
+            profile = profile.WithVdf(VdfProfile.Test256, DevnetSquarings, DevnetSquarings);
         var seed = RandomNumberGenerator.GetBytes(32);
         var genesis = new Genesis(profile with { IndexSteps = IndexSteps }, FilterTag.Of(seed),
             DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), seed, Vocabulary.App,

@@ -147,6 +147,14 @@ public sealed record ConsensusProfile
     public static IReadOnlyList<ConsensusProfile> All { get; } = [Devnet, Mainnet];
 
     public Fees FeesAt(ChainState state) => ChargesFees ? new Fees(EmissionDifficulty, state.WorldStateBytes) : default;
+
+    internal ConsensusProfile WithVdf(Vdf.VdfProfile vdf, uint pulseSquarings, uint frameSquarings) => this with
+    {
+        VdfProfile = vdf.Name,
+        VdfOutputBytes = vdf.ProofBytes,
+        MasterDifficulty = pulseSquarings,
+        DataDifficulty = frameSquarings,
+    };
 }
 
 /// <summary>Limits on the chain data that a node holds in memory.</summary>

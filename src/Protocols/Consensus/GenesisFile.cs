@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
@@ -14,8 +15,8 @@ public sealed class GenesisException(string message) : Exception(message)
 }
 
 /// <summary>The genesis file: JSON with format, profile, filter, time, seed, app, shardBits, members, and optionally
-/// indexSteps, pulseSquarings, frameSquarings, level, accountEpoch and firstFilter. Unknown fields are errors, since a
-/// node that ignores one may leave the network.</summary>
+/// indexSteps, vdf, pulseSquarings, frameSquarings, level, accountEpoch and firstFilter. Unknown fields are errors,
+/// since a node that ignores one may leave the network.</summary>
 public static class GenesisFile
 {
     public const string Format = "quilactors-genesis/1";
@@ -25,7 +26,7 @@ public static class GenesisFile
     static readonly string[] Fields =
     [
         "format", "profile", "filter", "time", "seed", "app", "shardBits", "indexSteps", "level", "accountEpoch",
-        "firstFilter", "pulseSquarings", "frameSquarings", "members",
+        "firstFilter", "vdf", "pulseSquarings", "frameSquarings", "members",
     ];
 
     public static string ToJson(Genesis genesis)
@@ -44,7 +45,7 @@ public static class GenesisFile
             json.WriteNumber("shardBits", genesis.ShardBits);
             if (genesis.Profile.IndexSteps > 0)
                 json.WriteNumber("indexSteps", genesis.Profile.IndexSteps);
-            WriteSquarings(json, genesis.Profile);
+            WriteVdf(json, genesis.Profile);
             if (genesis.Level > ChainLevel.Initial)
                 json.WriteNumber("level", genesis.Level);
             if (genesis.AccountEpoch > 0)
@@ -93,11 +94,7 @@ public static class GenesisFile
                 $"profile '{name}' is not known; known: {string.Join(", ", ConsensusProfile.All.Select(p => p.Name))}");
         if (root.TryGetProperty("indexSteps", out _))
             profile = profile with { IndexSteps = Number(root, "indexSteps", FrameLimits.IndexStepsMax) };
-        profile = profile with
-        {
-            MasterDifficulty = Squarings(root, "pulseSquarings", profile, profile.MasterDifficulty),
-            DataDifficulty = Squarings(root, "frameSquarings", profile, profile.DataDifficulty),
-        };
+        profile = WithVdf(root, profile);
         var filter = Hash(root, "filter");
         if (filter.IsZero)
             throw new GenesisException("filter must not be zero, which is reserved for the master clock");
@@ -114,21 +111,33 @@ public static class GenesisFile
 
     static ConsensusProfile? Named(string name) => ConsensusProfile.All.FirstOrDefault(known => known.Name == name);
 
-    static void WriteSquarings(Utf8JsonWriter json, ConsensusProfile profile)
+    static void WriteVdf(Utf8JsonWriter json, ConsensusProfile profile)
     {
         if (Named(profile.Name) is not { Secure: false } named)
             return;
+        if (profile.VdfProfile != named.VdfProfile)
+            json.WriteString("vdf", profile.VdfProfile);
         if (profile.MasterDifficulty != named.MasterDifficulty)
             json.WriteNumber("pulseSquarings", profile.MasterDifficulty);
         if (profile.DataDifficulty != named.DataDifficulty)
             json.WriteNumber("frameSquarings", profile.DataDifficulty);
     }
 
-    /// <summary>A development network may lower its profile's difficulty. A secure one relies on the delay.</summary>
-    static uint Squarings(JsonElement root, string name, ConsensusProfile profile, uint ofProfile)
-        => !root.TryGetProperty(name, out _) ? ofProfile
-            : profile.Secure ? throw new GenesisException($"{name} cannot be set with the {profile.Name} profile")
-            : (uint)Number(root, name, (int)ofProfile, min: 1);
+    /// <summary>A development network may choose a lighter VDF. A secure one relies on the delay.</summary>
+    static ConsensusProfile WithVdf(JsonElement root, ConsensusProfile profile)
+    {
+        var name = Has("vdf") ? Text(root, "vdf") : profile.VdfProfile;
+        if (!VdfProfile.TryFind(name, out var vdf))
+            throw new GenesisException($"vdf '{name}' is not known; known: {string.Join(", ", VdfProfile.All)}");
+        return profile.WithVdf(vdf,
+            Squarings("pulseSquarings", profile.MasterDifficulty), Squarings("frameSquarings", profile.DataDifficulty));
+
+        uint Squarings(string field, uint max) => Has(field) ? (uint)Number(root, field, (int)max, min: 1) : max;
+
+        bool Has(string field) => root.TryGetProperty(field, out _) is var has && has && profile.Secure
+            ? throw new GenesisException($"{field} cannot be set with the {profile.Name} profile")
+            : has;
+    }
 
     static int Level(JsonElement root)
     {
