@@ -65,6 +65,8 @@ sealed class Lexer(TextReader input)
         SkipSpace();
         _text.Clear();
         _start = new Token(TokenKind.End, "", _line, _column);
+        if (Peek() == '<' && TakePlainIri() is { } iri)
+            return _start with { Kind = TokenKind.Iri, Text = iri };
         var kind = Peek() switch
         {
             End => TokenKind.End,
@@ -103,6 +105,17 @@ sealed class Lexer(TextReader input)
             if (!isComment && c is not (' ' or '\t' or '\n' or '\r' or 0xA0 or 0xFEFF))
                 return;
         }
+    }
+
+    /// <summary>Most of a large document is IRIs that are in the buffer and have no escapes.</summary>
+    string? TakePlainIri()
+    {
+        var rest = _buffer.AsSpan((_at + 1).._filled);
+        var length = Iris.IndexOfForbidden(rest);
+        if (length is < 0 or > Iris.CharsMax || rest[length] != '>')
+            return null;
+        (_at, _column) = (_at + length + 2, _column + length + 2);
+        return new string(rest[..length]);
     }
 
     bool IsIriAhead()

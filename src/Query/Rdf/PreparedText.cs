@@ -6,8 +6,7 @@ namespace QuilActors.Storage.Rdf;
 /// <summary>A token-level preprocessor for dotNetRdf's Turtle-family parsers. It expands each IRI and makes it
 /// <see cref="Nodes.Safe"/>, and limits nesting because a stack overflow kills the process. It emits one token per
 /// line, which maps parser errors back to the original position.</summary>
-/// <param name="isLines">N-Triples or N-Quads, which have no short forms.</param>
-partial class PreparedText(TextReader input, string? baseIri, bool isLines = false) : TextReader
+partial class PreparedText(TextReader input, string? baseIri) : TextReader
 {
     /// <summary>The prefix of blank node labels that come from the input.</summary>
     public const char UsersLabel = 'u';
@@ -17,7 +16,7 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
     /// <summary>How many recent token positions are kept for error messages.</summary>
     const int LinesKept = 8192;
 
-    readonly Prologue _prologue = new(isLines ? null : baseIri);
+    readonly Prologue _prologue = new(baseIri);
     readonly Queue<Token> _lines = new();
     readonly Lexer _lexer = new(input);
     long _linesGone;
@@ -31,6 +30,12 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
 
     public static GraphException TooDeep()
         => GraphException.Over("nesting", $"{NestingMax} levels", "use fewer nested brackets");
+
+    public static GraphException InvalidIri(Token start)
+        => start.Fault("invalid IRI", "end it with > and write a space as %20");
+
+    /// <summary>Escapes a blank node's label into characters that every format allows.</summary>
+    public static string SafeLabel(string label) => Unusual.Replace(label, static c => $"x{(int)c.ValueSpan[0]:x4}");
 
     public override int Peek()
     {
@@ -67,14 +72,13 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
     /// <summary>What the parser gets for a token, on one line.</summary>
     protected virtual string Write(Token token) => token.Kind switch
     {
-        TokenKind.Name or TokenKind.OtherString when isLines => throw token.Fault("this is Turtle, not N-Triples"),
         TokenKind.Name when Declares(Last, "prefix") && token.Text.Split(':') is [_, ""] => "p:",
         TokenKind.Name or TokenKind.Iri => $"<{Nodes.Safe(IriOf(token))}>",
-        TokenKind.Blank => $"_:{UsersLabel}" + Unusual.Replace(token.Text, static c => $"x{(int)c.ValueSpan[0]:x4}"),
+        TokenKind.Blank => $"_:{UsersLabel}{SafeLabel(token.Text)}",
         TokenKind.Variable => "?" + token.Text,
         TokenKind.PlainString or TokenKind.OtherString => TermText.Quoted(token.Text),
         TokenKind.Tag => LanguageTag.IsValid(token.Text) ? "@" + token.Text : throw token.Fault("invalid language tag"),
-        _ when token.Is("<") => throw token.Fault("invalid IRI", "end it with > and write a space as %20"),
+        _ when token.Is("<") => throw InvalidIri(token),
         _ => token.Text,
     };
 

@@ -10,7 +10,7 @@ namespace QuilActors.Storage.Rdf;
 /// or time runs out.</summary>
 public delegate void Spend(long bytes);
 
-/// <summary>Streams statements from any supported RDF format, using dotNetRdf's parsers.</summary>
+/// <summary>Streams statements from any supported RDF format, mostly with dotNetRdf's parsers.</summary>
 public static class RdfDocuments
 {
     /// <summary>An unlimited budget.</summary>
@@ -21,6 +21,12 @@ public static class RdfDocuments
     public static void Read(
         Stream bytes, RdfFormat format, string? baseIri, BlankNodes blanks, Action<Quad> take, Spend? spend = null)
     {
+        if (format.IsLines)
+        {
+            using var text = SavedText.Open(bytes);
+            new LineReader(text, format == RdfFormat.NQuads, blanks).Read(take);
+            return;
+        }
         spend ??= Freely;
         Nodes.KeepNoIris();
         if (format == RdfFormat.JsonLd) JsonLdReader.Read(SavedText.Read(bytes), baseIri, blanks, take, spend);
@@ -56,13 +62,11 @@ public static class RdfDocuments
         var taker = new QuadHandler(
             label => label[0] == PreparedText.UsersLabel ? blanks.Labelled(label[1..]) : unlabelled(label), take);
         using var saved = SavedText.Open(bytes);
-        using var text = new PreparedText(saved, baseIri, format.IsLines);
+        using var text = new PreparedText(saved, baseIri);
         text.Parse(input =>
         {
             if (format == RdfFormat.Turtle) new TurtleParser(TurtleSyntax.W3C, validateIris: false).Load(taker, input);
-            else if (format == RdfFormat.TriG) new TriGParser(TriGSyntax.Rdf11).Load(taker, input);
-            else if (format == RdfFormat.NQuads) new NQuadsParser(NQuadsSyntax.Rdf11).Load(taker, input);
-            else new NTriplesParser(NTriplesSyntax.Rdf11).Load(taker, input);
+            else new TriGParser(TriGSyntax.Rdf11).Load(taker, input);
             return taker;
         });
     }

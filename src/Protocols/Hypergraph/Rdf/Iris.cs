@@ -45,6 +45,8 @@ public static class Iris
 
     public static bool IsForbidden(char c) => Forbidden.Contains(c);
 
+    internal static int IndexOfForbidden(ReadOnlySpan<char> text) => text.IndexOfAny(Forbidden);
+
     /// <summary>With its colon; 0 where there is none.</summary>
     static int SchemeLength(string iri)
     {
