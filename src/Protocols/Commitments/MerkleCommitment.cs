@@ -45,13 +45,19 @@ public sealed class MerkleCommitment
             if (sorted[i].Key == sorted[i - 1].Key)
                 throw new ArgumentException($"the key {sorted[i].Key} occurs twice", nameof(pairs));
         }
+        return SortedMapRoot(sorted);
+    }
+
+    /// <param name="sorted">By key, without duplicates.</param>
+    internal Bytes32 SortedMapRoot(ReadOnlySpan<(Bytes32 Key, Bytes32 ValueHash)> sorted)
+    {
         if (sorted.Length == 0)
             return Bytes32.Zero;
-        var messages = new Bytes32[2 * sorted.Length];
+        var (keys, messages) = (new Bytes32[sorted.Length], new Bytes32[2 * sorted.Length]);
         for (var i = 0; i < sorted.Length; i++)
-            (messages[2 * i], messages[2 * i + 1]) = sorted[i];
+            (keys[i], messages[2 * i], messages[2 * i + 1]) = (sorted[i].Key, sorted[i].Key, sorted[i].ValueHash);
         MerkleHash.MapLeaves(messages, messages, Lanes);
-        return Subtree([.. sorted.Select(pair => pair.Key)], messages);
+        return Subtree(keys, messages);
     }
 
     /// <exception cref="ArgumentException">Indices empty, unsorted, repeated or out of range.</exception>

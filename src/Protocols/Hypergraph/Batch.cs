@@ -92,7 +92,7 @@ public sealed class Batch
         BlobRef[] sorted = [.. blobs.Distinct().OrderBy(blob => blob.Hash)];
         Op[] all = [.. ops];
         var unsigned = new Batch(version, shard, signer.PublicKey, sequence, previous, all, sorted, [], default, 0);
-        var output = new ArrayBufferWriter<byte>(1024);
+        var output = new ArrayBufferWriter<byte>(1024 + (int)all.Sum(static op => op.Body.Size));
         unsigned.WriteSigned(output);
         var hash = Hashes.Batch.Of(output.WrittenSpan);
         return new Batch(version, shard, signer.PublicKey, sequence, previous, all, sorted, signer.Sign(hash),

@@ -14,6 +14,22 @@ public sealed class ShelfTests
 
     readonly MemoryAtomFiles _disk = new();
 
+    [Fact]
+    public void Few_lookups_of_absent_atoms_read_a_file()
+    {
+        var atoms = Enumerable.Range(0, 4_000).Select(Said).ToList();
+        var map = Shelve(AtomMap.Empty().With(atoms[..2_000].SelectMany(static atom => atom.Ops)));
+        Assert.All(atoms[..2_000], atom => Assert.NotNull(map.Find(atom.Key)));
+        var reads = 0;
+        foreach (var atom in atoms[2_000..])
+        {
+            var before = _disk.BytesRead;
+            Assert.Null(map.Find(atom.Key));
+            reads += _disk.BytesRead > before ? 1 : 0;
+        }
+        Assert.InRange(reads, 0, 80);
+    }
+
     /// <summary>The shard grows until shelves split, and shrinks until they are joined.</summary>
     [Theory]
     [InlineData(1)]

@@ -132,9 +132,10 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
         var (page, gone) = (new List<AtomFact>(), new List<AtomKey>());
         foreach (var key in keys)
         {
-            var atom = state.Find(key);
-            if (!state.AreStatementsHeard && atom is { IsStatement: true })
+            var packed = state.Atoms.FindPacked(key);
+            if (!state.AreStatementsHeard && packed?.Traits.HasFlag(AtomTraits.IsStatement) == true)
                 continue;
+            var atom = packed?.Read(state.Atoms.Words);
             if (atom is null)
                 gone.Add(key);
             if (AtomFact.Of(shard, atom, rules) is not { } fact)

@@ -29,7 +29,17 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
         return sorted.Length == 0 ? Empty : new AtomBucket(all, sorted.Length, counts);
     }
 
-    public override PackedAtom? Find(Bytes32 place, AtomKey key, AtomDictionary words) => Seek(key, words).Atom;
+    public override PackedAtom? Find(Bytes32 place, AtomKey key, AtomDictionary words)
+    {
+        for (var at = 0; at < bytes.Length;)
+        {
+            var (length, prefix) = PackedAtom.Peek(bytes.AsSpan(at));
+            if (prefix == key.Id.Data.Prefix && PackedAtom.At(bytes.AsMemory(at), words) is var atom && atom.Key == key)
+                return atom;
+            at += length;
+        }
+        return null;
+    }
 
     public override IEnumerable<PackedAtom> Atoms(AtomDictionary words, AtomFilter filter = AtomFilter.All)
     {

@@ -58,6 +58,9 @@ sealed class AtomDictionary
             writer.Text(type);
     }
 
+    /// <summary>The length of a value that starts with this byte.</summary>
+    public static int ValueBytes(byte first) => first < Max ? 1 : 1 + Bytes32.Length;
+
     public Bytes32 Value(ref CanonicalReader reader)
         => reader.U8() is var number and < Max ? _values[number] : reader.B32();
 

@@ -74,8 +74,9 @@ abstract class AtomNode(AtomCounts counts)
     public virtual AtomLeaf[] Leaves(AtomDictionary words, ISchemaRules rules)
         => [.. Atoms(words).Select(atom => atom.Leaf(words, rules)).OrderBy(static leaf => leaf.Place)];
 
-    public static Bytes32 RootOf(IEnumerable<AtomLeaf> leaves) => MerkleCommitment.Fastest.MapRoot(
-        leaves.Where(static leaf => !leaf.View.IsZero).Select(static leaf => (leaf.Place, leaf.View)));
+    /// <param name="leaves">Sorted by trie key.</param>
+    public static Bytes32 RootOf(IEnumerable<AtomLeaf> leaves) => MerkleCommitment.Fastest.SortedMapRoot(
+        leaves.Where(static leaf => !leaf.View.IsZero).Select(static leaf => (leaf.Place, leaf.View)).ToArray());
 
     protected virtual Bytes32 Compute(AtomDictionary words, ISchemaRules rules) => RootOf(Leaves(words, rules));
 }

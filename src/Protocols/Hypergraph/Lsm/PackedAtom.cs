@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
@@ -68,6 +69,15 @@ readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory
         var traits = (AtomTraits)reader.U8();
         var length = (int)reader.U32();
         return new PackedAtom(key, traits, bytes[..(bytes.Length - reader.Remaining + length)], length);
+    }
+
+    /// <summary>The length of the entry at the start of the bytes and the prefix of its data address, which take a
+    /// fraction of the time of <see cref="At"/>.</summary>
+    public static (int Bytes, ulong Prefix) Peek(ReadOnlySpan<byte> bytes)
+    {
+        var lengthAt = PackedOps.KeyBytes(bytes) + sizeof(AtomTraits);
+        return (lengthAt + sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(bytes[lengthAt..]),
+            BinaryPrimitives.ReadUInt64BigEndian(bytes));
     }
 
     public AtomHistory Read(AtomDictionary words) => new(PackedOps.Read(Ops.Span, Key, words));

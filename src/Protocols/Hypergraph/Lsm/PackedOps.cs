@@ -188,6 +188,13 @@ static class PackedOps
         words.Write(ref writer, key.Id.App);
     }
 
+    /// <summary>The length of the key at the start of the bytes.</summary>
+    public static int KeyBytes(ReadOnlySpan<byte> bytes)
+    {
+        const int AppAt = Bytes32.Length + sizeof(byte) + sizeof(ushort);
+        return AppAt + AtomDictionary.ValueBytes(bytes[AppAt]);
+    }
+
     public static AtomKey ReadKey(ref CanonicalReader reader, AtomDictionary words)
     {
         var (data, kind, segment) = (reader.B32(), (AtomKind)reader.U8(), reader.U16());

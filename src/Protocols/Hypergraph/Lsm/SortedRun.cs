@@ -28,8 +28,11 @@ readonly record struct SortedRunTag(uint Top, int Bytes, uint Sum, AtomTraits Tr
 /// <summary>A sorted run of the LSM tree: the atoms of one key range in a contiguous part of a file, ordered by trie
 /// key. The layout is all tags, all Merkle leaves, all entries, so a lookup reads the tags and one entry, and hashing
 /// reads only the leaves. Every read is verified against a checksum stored apart from the data.</summary>
-readonly record struct SortedRun(IAtomFile File, long Offset, int Rows, int EntryBytes, uint TagsSum, uint LeavesSum)
+sealed record SortedRun(IAtomFile File, long Offset, int Rows, int EntryBytes, uint TagsSum, uint LeavesSum)
 {
+    /// <summary>Built by the first lookup. Threads that race build the same one.</summary>
+    RunFilter? _filter;
+
     static int TagBytes => Unsafe.SizeOf<SortedRunTag>();
 
     static int LeafBytes => Unsafe.SizeOf<AtomLeaf>();
@@ -61,9 +64,12 @@ readonly record struct SortedRun(IAtomFile File, long Offset, int Rows, int Entr
     /// <summary>The entries with this trie key prefix; almost always one or none.</summary>
     public PackedAtom[] Find(uint top, AtomDictionary words)
     {
+        if (_filter?.MayContain(top) == false)
+            return [];
         var rented = ArrayPool<SortedRunTag>.Shared.Rent(Rows);
         var tags = rented.AsSpan(0, Rows);
         Read(Offset, MemoryMarshal.AsBytes(tags), TagsSum);
+        _filter ??= new RunFilter(tags);
         PackedAtom[] found = [];
         var at = EntriesAt;
         for (var i = 0; i < tags.Length && tags[i].Top <= top; at += tags[i++].Bytes)

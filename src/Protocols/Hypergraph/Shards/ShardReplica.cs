@@ -172,8 +172,8 @@ public sealed class ShardReplica
             if (HybridClock.TimeOf(op.Hlc) is var time && (Begun is null || time < Begun))
                 Begun = time;
             Clock.Observe(op.Hlc);
-            State.Apply(op);
         }
+        State.ApplyAll(batch.Ops);
     }
 
     /// <summary>An author's batches from a sequence number on: as many as fit, but at least one if any exists. Empty if

@@ -65,6 +65,36 @@ public sealed class ShardState
         Touch(op.Key);
     }
 
+    /// <summary>The same as applying each op. Consecutive new statements, as in a bulk load, are packed once and enter
+    /// the trie together.</summary>
+    internal void ApplyAll(IReadOnlyList<Op> ops)
+    {
+        var added = new Dictionary<AtomKey, AtomHistory?>();
+        foreach (var op in ops)
+        {
+            var key = op.Key;
+            if (op.Body is SetValue && added.TryGetValue(key, out var statement))
+                added[key] = statement!.With(op);
+            else if (IsNewStatement(op) && added.TryAdd(key, AtomHistory.Of(op)))
+                Touch(key);
+            else
+            {
+                InsertAdded();
+                Apply(op);
+            }
+        }
+        InsertAdded();
+
+        void InsertAdded()
+        {
+            if (added.Count == 0)
+                return;
+            Atoms = Atoms.With(added);
+            Count(added.Count, added.Count);
+            added.Clear();
+        }
+    }
+
     /// <summary>Replaces all atoms.</summary>
     internal void Begin(AtomMap atoms)
     {
@@ -182,6 +212,11 @@ public sealed class ShardState
             _touched.TrimExcess();
         return false;
     }
+
+    // No edge waits for it, so it changes the visibility of nothing else.
+    bool IsNewStatement(Op op)
+        => op.Body is AddAtom { Content: { Kind: AtomKind.Vertex, TypeIri: Rdf.Statements.Type } }
+            && Atoms.FindPacked(op.Key) is null && _links.Find(op.Key) is null;
 
     void Touch(AtomKey key)
     {
