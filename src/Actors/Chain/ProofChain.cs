@@ -12,7 +12,8 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>filter-&lt;id&gt;/chain: writes and reads the chain's journal (<see cref="FrameProposed"/>,
-/// <see cref="FrameAppended"/>, <see cref="HeadChangeStored"/>). A head change is published only once it is durable.
+/// <see cref="FrameAppended"/>, <see cref="HeadChangeStored"/>). A head change is published only once its frame is
+/// durable. A crash may lose the step to this node's own proposal, which is then sent again.
 /// Recovery rebuilds the reel from a frame that no reorg can undo, replays the head changes, and hands the reel to the
 /// <see cref="ReelActor"/>.</summary>
 sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHash

@@ -1,11 +1,12 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Contracts;
 
 /// <summary>Master clock event: the next pulse.</summary>
-sealed record MasterAppended(MasterFrame Frame) : ICanonical<MasterAppended>
+sealed record MasterAppended(MasterFrame Frame) : ICanonical<MasterAppended>, IRecomputable
 {
     public void Write(CanonicalWriter writer) => Frame.Write(writer);
 
@@ -89,7 +90,8 @@ sealed record FrameAppended(Frame Frame, FramePulses Pulses, bool IsHead) : ICan
 /// <param name="Row">Number of that event.</param>
 /// <param name="Pulses">The pulses needed to execute it.</param>
 /// <param name="IsHead">The head changed to it from its parent.</param>
-sealed record ProposalAppended(Bytes32 Parent, long Row, FramePulses Pulses, bool IsHead) : ICanonical<ProposalAppended>
+sealed record ProposalAppended(Bytes32 Parent, long Row, FramePulses Pulses, bool IsHead)
+    : ICanonical<ProposalAppended>, IRecomputable
 {
     public void Write(CanonicalWriter writer)
     {

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
@@ -11,7 +12,7 @@ namespace QuilActors.Actors.Ledger;
 /// <param name="SlotMilliseconds">The chain's slot length.</param>
 /// <param name="EpochFrames">The chain's epoch length.</param>
 sealed record FramePaid(EmissionComputed Emission, FrameWork Work, int SlotMilliseconds, int EpochFrames)
-    : ICanonical<FramePaid>
+    : ICanonical<FramePaid>, IProjected
 {
     const int ProofBytesExact = (2 * Bytes32.Length) + 8 + 4 + 4;
 

@@ -2,13 +2,14 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
 /// <summary>Scores event: the accepted and missed proofs of one frame.</summary>
 sealed record ScoresClosed(
     ulong Frame, Bytes32 Selector, IReadOnlyList<(Bytes32 Prover, Bytes32 ShardId)> Accepted,
-    IReadOnlyList<(Bytes32 Prover, Bytes32 ShardId)> Missed) : ICanonical<ScoresClosed>
+    IReadOnlyList<(Bytes32 Prover, Bytes32 ShardId)> Missed) : ICanonical<ScoresClosed>, IProjected
 {
     public static ScoresClosed Of(FrameNode node) => new(
         node.Number, node.Selector, [.. node.Accepted.Select(proof => (proof.Prover, proof.ShardId))],
@@ -155,7 +156,7 @@ sealed record RewardReverted(EmissionComputed Emission, Bytes32 Parent, Bytes32 
 /// <param name="Claimed">The part of them that had been claimed by then.</param>
 sealed record RewardsConfirmed(
     ulong Frame, IReadOnlyList<KeyValuePair<Bytes32, UInt128>> Units,
-    IReadOnlyList<KeyValuePair<Bytes32, UInt128>> Claimed) : ICanonical<RewardsConfirmed>
+    IReadOnlyList<KeyValuePair<Bytes32, UInt128>> Claimed) : ICanonical<RewardsConfirmed>, IProjected
 {
     public static RewardsConfirmed None { get; } = new(0, [], []);
 

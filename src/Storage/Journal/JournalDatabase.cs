@@ -131,6 +131,20 @@ public abstract class JournalDatabase
         }
     }
 
+    /// <summary>Makes the <see cref="IRecomputable"/> events of a stream durable.</summary>
+    /// <exception cref="JournalFaultException">They could not be stored.</exception>
+    internal async Task Flush(string id)
+    {
+        try
+        {
+            await (Appender?.FlushAsync(id) ?? Task.CompletedTask);
+        }
+        catch (DbException e)
+        {
+            throw Fault = Typed(e);
+        }
+    }
+
     protected abstract Task<DbConnection> Connect();
 
     /// <summary>The underlying database error, or null. If the rollback failed too, the original error is the last

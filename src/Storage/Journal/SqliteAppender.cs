@@ -30,12 +30,14 @@ sealed class SqliteAppender(SqliteConnection connection, SemaphoreSlim writeLock
 
     public SqliteBlobLog Blobs { get; } = new(connection);
 
+    public DeferredRows Deferred { get; } = new();
+
     /// <summary>Ends after all appends so far, and may fail.</summary>
     public Task Newest { get; private set; } = Task.CompletedTask;
 
     /// <summary>Stores rows atomically, after those of earlier calls.</summary>
     /// <exception cref="SqliteException">Nothing of the transaction was stored.</exception>
-    public Task AppendAsync(IEnumerable<(string Id, JournalRow Row)> rows)
+    public Task AppendAsync(IEnumerable<(string Id, JournalRow Row)> rows, bool withAllDeferred = false)
     {
         lock (_gate)
         {
@@ -46,15 +48,30 @@ sealed class SqliteAppender(SqliteConnection connection, SemaphoreSlim writeLock
                 _work.Run(CommitOpenAsync);
             }
             _open.Rows.AddRange(rows);
+            _open.HasAllDeferred |= withAllDeferred;
             return Newest;
         }
     }
 
-    /// <summary>Waits for a running commit. Later ones fail.</summary>
+    /// <summary>Stores the deferred rows, if the stream has any.</summary>
+    /// <param name="id">Null for any stream.</param>
+    public Task FlushAsync(string? id = null)
+        => Deferred.Has(id) ? AppendAsync([], withAllDeferred: true) : Task.CompletedTask;
+
+    /// <summary>Waits for a running commit and stores the deferred rows. Later commits fail.</summary>
     public void Dispose()
     {
         lock (_committing)
         {
+            try
+            {
+                if (!_isClosed && Deferred.Has())
+                    Commit(new Group { HasAllDeferred = true });
+            }
+            catch (SqliteException)
+            {
+                // As after a crash, their actors derive them again.
+            }
             _isClosed = true;
             _statements.Dispose();
         }
@@ -71,7 +88,7 @@ sealed class SqliteAppender(SqliteConnection connection, SemaphoreSlim writeLock
         try
         {
             lock (_committing)
-                Commit(group.Rows);
+                Commit(group);
         }
         catch (Exception e)
         {
@@ -82,14 +99,15 @@ sealed class SqliteAppender(SqliteConnection connection, SemaphoreSlim writeLock
         else group.Committed.SetException(fault);
     }
 
-    void Commit(List<(string Id, JournalRow Row)> rows)
+    void Commit(Group group)
     {
         ObjectDisposedException.ThrowIf(_isClosed, this);
         _statements.Execute("BEGIN IMMEDIATE");
         try
         {
             var blobs = Blobs.Write(_statements);
-            foreach (var (id, row) in rows)
+            var deferred = Deferred.Before(group.Rows, group.HasAllDeferred);
+            foreach (var (id, row) in deferred.Select(static entry => (entry.Id, entry.Row)).Concat(group.Rows))
             {
                 _statements.Execute(InsertEvent,
                     id, row.SequenceNumber, row.Created, row.Message, row.Identifier, row.Manifest, row.WriterUuid);
@@ -98,6 +116,7 @@ sealed class SqliteAppender(SqliteConnection connection, SemaphoreSlim writeLock
             }
             _statements.Execute("COMMIT");
             Blobs.OnCommitted(blobs);
+            Deferred.OnCommitted(deferred);
         }
         catch when (_statements.IsInTransaction)
         {
@@ -109,6 +128,8 @@ sealed class SqliteAppender(SqliteConnection connection, SemaphoreSlim writeLock
     sealed class Group
     {
         public List<(string Id, JournalRow Row)> Rows { get; } = [];
+
+        public bool HasAllDeferred { get; set; }
 
         public TaskCompletionSource Committed { get; } = new();
     }

@@ -11,14 +11,14 @@ namespace QuilActors.Storage.Journal;
 /// <summary>A SQLite journal file: opens connections, migrates the schema and reclaims free space.</summary>
 sealed class SqliteFile : JournalDatabase, IDisposable
 {
-    /// <summary>Pages freed per vacuum step, so that writers can run between steps.</summary>
-    const int ShrinkPages = 2_048;
+    /// <summary>Bytes freed per vacuum step, so that writers can run between steps.</summary>
+    const int ShrinkBytes = 8 << 20;
 
     /// <summary>Streams that one transaction deletes from.</summary>
     const int DeletionsMax = 128;
 
-    /// <summary>Free pages that any file may keep for reuse.</summary>
-    const int SparePages = 64;
+    /// <summary>Free space that any file may keep for reuse.</summary>
+    const int SpareBytes = 256 << 10;
 
     /// <summary>How long truncating the write-ahead log may block writers.</summary>
     const int TruncateMillisecondsMax = 100;
@@ -192,11 +192,13 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     {
         var unused = await connection.Scalar("PRAGMA freelist_count") as long? ?? 0;
         var pages = await connection.Scalar("PRAGMA page_count") as long? ?? 0;
-        if (unused <= Math.Clamp(pages / 8, SparePages, ShrinkPages))
+        var pageBytes = (long)(await connection.Scalar("PRAGMA page_size"))!;
+        var (spare, step) = (SpareBytes / pageBytes, ShrinkBytes / pageBytes);
+        if (unused <= Math.Clamp(pages / 8, spare, step))
             return false;
         await ((WriteLockConnection)connection).AcquireWriteLockAsync();
         await connection.Read(
-            static _ => true, $"PRAGMA incremental_vacuum({Text(Math.Min(unused - SparePages / 2, ShrinkPages))})");
+            static _ => true, $"PRAGMA incremental_vacuum({Text(Math.Min(unused - spare / 2, step))})");
         // A file that cannot shrink stays as it is.
         return await connection.Scalar("PRAGMA freelist_count") is long left && left < unused;
     }
@@ -216,6 +218,8 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     protected override async Task<DbConnection> Connect()
     {
         ObjectDisposedException.ThrowIf(_isClosed, this);
+        // Readers see the deferred events, but a full disk must not keep them from reading the others.
+        await Appender.FlushAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var connection = new WriteLockConnection(_address, _writeLock, _pagesMax);
         try
         {

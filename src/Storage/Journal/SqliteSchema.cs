@@ -13,6 +13,12 @@ static class SqliteSchema
     /// higher version before it changes anything.</summary>
     const int Version = 2;
 
+    /// <summary>For new files. A commit writes whole pages, and most commits have a few hundred bytes.</summary>
+    const string PageSize = "PRAGMA page_size=1024";
+
+    /// <summary>The size of the write-ahead log at which a commit checkpoints it.</summary>
+    const long LogBytesMax = 4 << 20;
+
     const string EventColumns = """
         deleted BIT NOT NULL,
           persistence_id VARCHAR(255) NOT NULL,
@@ -24,9 +30,10 @@ static class SqliteSchema
           writer_uuid VARCHAR(128) NULL
         """;
 
+    // AUTOINCREMENT would cost a page per commit. No ordering is used twice, since deletion keeps a stream's last row.
     const string Tables = $"""
         CREATE TABLE journal(
-          ordering INTEGER PRIMARY KEY AUTOINCREMENT NOT NULL,
+          ordering INTEGER PRIMARY KEY NOT NULL,
           {EventColumns},
           UNIQUE(persistence_id, sequence_number));
         CREATE TABLE tags(
@@ -83,8 +90,10 @@ static class SqliteSchema
     /// <exception cref="JournalFaultException">Damaged, or of a newer version.</exception>
     public static void Migrate(SqliteConnection connection, string path, bool isClosedProperly)
     {
-        // auto_vacuum takes effect only before the first table exists.
-        Execute(connection, "PRAGMA auto_vacuum=INCREMENTAL; PRAGMA journal_mode=WAL");
+        // The first two take effect only before the first table exists.
+        Execute(connection, $"{PageSize}; PRAGMA auto_vacuum=INCREMENTAL; PRAGMA journal_mode=WAL");
+        Execute(connection, string.Create(CultureInfo.InvariantCulture,
+            $"PRAGMA wal_autocheckpoint={LogBytesMax / (long)Scalar(connection, "PRAGMA page_size")!}"));
         if (!isClosedProperly && Scalar(connection, "PRAGMA quick_check(1)") is var found and not "ok")
         {
             throw new JournalCorruptException(

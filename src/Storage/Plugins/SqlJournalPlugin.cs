@@ -59,10 +59,12 @@ sealed class SqlJournalPlugin : SqlWriteJournal
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
+        if (_database.Appender is not { } appender)
+            return await base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
         // A write of the actor's previous instance may still be in flight.
-        if (_database.Appender is { } appender)
-            await appender.Newest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return await base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
+        await appender.Newest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _database.Flush(persistenceId);
+        return await _database.Journal.Highest(persistenceId);
     }
 
     protected override Task<IImmutableList<Exception>> WriteMessagesAsync(
@@ -85,23 +87,30 @@ sealed class SqlJournalPlugin : SqlWriteJournal
             () => base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken));
 
     /// <returns>For each write, the error that kept it from being serialized, or null.</returns>
-    static async Task<IImmutableList<Exception>> AppendAsync(SqliteAppender appender, AtomicWrite[] writes)
+    async Task<IImmutableList<Exception>> AppendAsync(SqliteAppender appender, AtomicWrite[] writes)
     {
         var (rows, rejections) = (new List<(string, JournalRow)>(), new Exception[writes.Length]);
         for (var i = 0; i < writes.Length; i++)
         {
             try
             {
-                rows.AddRange(((IEnumerable<IPersistentRepresentation>)writes[i].Payload).Select(RowOf).ToList());
+                rows.AddRange(EventsOf(writes[i]).Select(RowOf).ToList());
             }
             catch (Exception e)
             {
                 rejections[i] = e;
             }
         }
-        await appender.AppendAsync(rows);
+        var events = writes.SelectMany(EventsOf).Select(static stored => stored.Payload as IRecomputable);
+        if (_database.Fault is not null || events.Contains(null))
+            await appender.AppendAsync(rows);
+        else if (!appender.Deferred.TryAdd(rows, mayLag: events.All(static one => one is IProjected)))
+            await appender.AppendAsync(rows, withAllDeferred: true);
         return [.. rejections];
     }
+
+    static IEnumerable<IPersistentRepresentation> EventsOf(AtomicWrite write)
+        => (IEnumerable<IPersistentRepresentation>)write.Payload;
 
     static (string Id, JournalRow Row) RowOf(IPersistentRepresentation stored)
     {

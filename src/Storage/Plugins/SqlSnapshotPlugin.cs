@@ -21,9 +21,20 @@ sealed class SqlSnapshotPlugin : SqlSnapshotStore
         => _table = new SnapshotTable(_stores.Database
             ?? throw new ConfigurationException("the system has no database"));
 
+    // A snapshot that is durable before its events could leave a gap in the stream.
+    protected override async Task SaveAsync(
+        SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
+    {
+        await _stores.Database!.Flush(metadata.PersistenceId);
+        await base.SaveAsync(metadata, snapshot, cancellationToken);
+    }
+
     protected override async Task<SelectedSnapshot?> LoadAsync(
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
+        // The library's first query takes a second to compile, which a start without snapshots is spared.
+        if (_stores.Database!.Appender is not null && await _table.List(persistenceId) is [])
+            return null;
         for (var upTo = criteria.MaxSequenceNr; ;)
         {
             try

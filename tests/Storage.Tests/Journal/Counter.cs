@@ -33,6 +33,7 @@ sealed class Counter : EventSourcedActor
                     asker.Tell(_sum);
             });
         });
+        Command<Derived>(derived => Persist(derived, _ => Sender.Tell(_sum += derived.Number)));
         Command<string>(text => text == "sum", _ => Sender.Tell(_sum));
         Command<string>(text => text == "save", _ =>
         {
@@ -73,7 +74,9 @@ sealed class Counter : EventSourcedActor
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
         => _ended.TrySetResult(cause.Message);
 
-    public sealed record Added(long Number);
+    public record Added(long Number);
+
+    public sealed record Derived(long Number) : Added(Number), IProjected;
 
     sealed class AddedCodec : IEventCodec
     {

@@ -151,7 +151,7 @@ public sealed class SqliteStoreTests : IDisposable
     [Fact]
     public async Task A_full_disk_fails_a_call_whole_and_the_next_is_stored()
     {
-        await using var store = Open(pagesMax: 128);
+        await using var store = Open(pagesMax: 512);
         var large = Rows.Row(1, new byte[700_000]);
         var results = await store.Journal.Write([Rows.Write("a", Rows.Row(1)), Rows.Write("large", large)]);
         Assert.Equal([WriteOutcome.Failed, WriteOutcome.Failed], Outcomes(results));
@@ -166,7 +166,7 @@ public sealed class SqliteStoreTests : IDisposable
     [Fact]
     public async Task Space_freed_by_deletion_is_used_again()
     {
-        await using var store = Open(pagesMax: 128);
+        await using var store = Open(pagesMax: 512);
         var body = new byte[200_000];
         var both = await store.Journal.Write([Rows.Write("a", Rows.Row(1, body)), Rows.Write("a", Rows.Row(2, body))]);
         Assert.Equal([WriteOutcome.Stored, WriteOutcome.Stored], Outcomes(both));
@@ -233,7 +233,7 @@ public sealed class SqliteStoreTests : IDisposable
     }
 
     // The first pages of all tables and indexes.
-    const int SchemaBytes = 20 * 4_096;
+    const int SchemaBytes = 24 * 1_024;
 
     static async Task Fill(string file)
     {
@@ -310,6 +310,17 @@ public sealed class SqliteStoreTests : IDisposable
         Assert.InRange(Pages("freelist_count"), 0, unused / 4);
         Assert.InRange(Pages("page_count"), 1, pages - unused / 2);
         await system.Terminate();
+    }
+
+    [Fact]
+    public async Task A_new_file_has_small_pages_and_an_older_one_keeps_its_own()
+    {
+        await Open().DisposeAsync();
+        Assert.Equal(1_024, Pages("page_size"));
+        Query("PRAGMA journal_mode=DELETE");
+        Query("PRAGMA page_size=4096; VACUUM");
+        await Fill(_folder.File);
+        Assert.Equal(4_096, Pages("page_size"));
     }
 
     /// <summary>The first release made files that keep their room.</summary>
