@@ -43,9 +43,10 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
     /// <param name="hash">Its request hash, from which the ids of new coins are derived.</param>
     public RequestResult Execute(Request request, Bytes32 hash)
     {
+        if (OwnerOf(request) is not { } owner)
+            return RequestResult.NotAuthorized;
         if (!TryBurnFee(request, hash, out var change))
             return RequestResult.FeeTooLow;
-        var owner = ChainHashes.AddressOf(request.PublicKey);
         return Read(request) switch
         {
             Transfer transfer => ExecuteTransfer(transfer with { Coin = Left(transfer.Coin) }, hash, owner),
@@ -61,8 +62,8 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
 
     /// <summary>Whether a request offers the required fee from a coin that its signer owns.</summary>
     public bool CanPay(Request request) => (request.Fee == 0
-        || (FindSpendable(
-            request.FeeCoin, ChainHashes.AddressOf(request.PublicKey), out var coin) == RequestResult.Applied
+        || (OwnerOf(request) is { } owner
+            && FindSpendable(request.FeeCoin, owner, out var coin) == RequestResult.Applied
             && coin!.Amount >= request.Fee)) && request.Fee >= fees.Of(request);
 
     /// <param name="change">The id of the change coin, if there is one.</param>
@@ -79,6 +80,10 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
             change = Make(hash, ChangeSeq, coin.Amount - request.Fee, coin.Owner);
         return true;
     }
+
+    /// <summary>The address whose coins the signer may spend; null if its key was replaced.</summary>
+    Bytes32? OwnerOf(Request request)
+        => before.Market.PrincipalOf(request.PublicKey) is { } key ? ChainHashes.AddressOf(key) : null;
 
     RequestResult ExecuteTransfer(Transfer transfer, Bytes32 hash, Bytes32 owner)
     {

@@ -30,6 +30,7 @@ public enum RequestKind : byte
     LeaveValidators = 21,
     ConfirmSeats = 22,
     SeedStep = 23,
+    ReplaceKey = 24,
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>

@@ -34,7 +34,7 @@ sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, Ch
     /// requests do not, so their signer must at least own a coin.</summary>
     public bool Admits(Request request) => IMarketRequest.IsKind(request.Kind)
         || ((RequestKind)request.Kind is RequestKind.Transfer or RequestKind.Split or RequestKind.Merge
-            && CoinsOf(ChainHashes.AddressOf(request.PublicKey)).Any());
+            && state.Market.PrincipalOf(request.PublicKey) is { } key && CoinsOf(ChainHashes.AddressOf(key)).Any());
 
     IEnumerable<Coin> CoinsOf(Bytes32 owner)
     {

@@ -2,6 +2,7 @@ using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Market;
@@ -36,10 +37,14 @@ sealed record MarketAnswer(
 
     /// <summary>For the query of an account or holder with this address.</summary>
     public MarketPosition ToPosition(Bytes32 owner) => new(Head,
-        Escrows.SelectMany(static range => range.Records).FirstOrDefault() ?? new Escrow(owner),
+        Escrows.SelectMany(static range => range.Records).FirstOrDefault(one => one.Owner == owner) ?? new(owner),
         Offers.SelectMany(static range => range.Records).FirstOrDefault(),
         [.. Deals.SelectMany(static range => range.Records)],
-        [.. Balance.Coins.Select(static proved => proved.Coin)]);
+        [.. Balance.Coins.Select(static proved => proved.Coin)])
+    {
+        Certificates = [.. Escrows.SelectMany(static range => range.Records).Select(static one => one.Certificate)
+            .OfType<KeyCertificate>()],
+    };
 
     public void Write(CanonicalWriter writer)
     {

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Market;
@@ -16,7 +17,11 @@ sealed record MarketHead(ulong Frame, Instant Time, MarketSummary Summary)
 /// <summary>What an account or holder has on a market. The absence of an escrow, offer or deal is proved.</summary>
 /// <param name="Coins">The largest ones. A node can omit coins, but cannot invent any.</param>
 sealed record MarketPosition(
-    MarketHead Head, Escrow Escrow, StorageOffer? Offer, IReadOnlyList<ChainDeal> Deals, IReadOnlyList<Coin> Coins);
+    MarketHead Head, Escrow Escrow, StorageOffer? Offer, IReadOnlyList<ChainDeal> Deals, IReadOnlyList<Coin> Coins)
+{
+    /// <summary>Those of the accounts that were asked for.</summary>
+    public IReadOnlyList<KeyCertificate> Certificates { get; init; } = [];
+}
 
 /// <summary>Offers, of which none that was asked for is missing.</summary>
 sealed record OfferList(MarketHead Head, IReadOnlyList<StorageOffer> Offers);

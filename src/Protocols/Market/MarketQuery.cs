@@ -12,7 +12,7 @@ sealed record MarketQuery(
     Bytes32 CoinOwner = default) : ICanonical<MarketQuery>
 {
     /// <summary>Ranges of each map.</summary>
-    public const int RangesMax = 256, AccountsMax = RangesMax;
+    public const int RangesMax = 256, AccountsMax = RangesMax - 1;
 
     /// <summary>Records of each map in one answer, and thus of a page.</summary>
     public const int RecordsMax = 2_048;
@@ -28,9 +28,10 @@ sealed record MarketQuery(
 
     public static MarketQuery OfHolder(Bytes32 key, IEnumerable<Bytes32> accounts)
     {
-        var address = ChainHashes.AddressOf(key);
-        return new([MapKeys.Only(address)], [MapKeys.Only(address)],
-            [.. accounts.Distinct().Select(account => MapKeys.Only(ChainDeal.KeyOf(account, key)))], address);
+        var (address, asked) = (ChainHashes.AddressOf(key), accounts.Distinct().ToList());
+        return new([.. asked.Prepend(key).Select(static one => MapKeys.Only(ChainHashes.AddressOf(one)))],
+            [MapKeys.Only(address)],
+            [.. asked.Select(account => MapKeys.Only(ChainDeal.KeyOf(account, key)))], address);
     }
 
     public static MarketQuery OfOffers(IEnumerable<Bytes32> holders)

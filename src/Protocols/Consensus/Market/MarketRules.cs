@@ -29,8 +29,8 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
     public static bool IsWellFormed(Request request, int level, SignatureScheme signatures)
         => IMarketRequest.Of(request) is { } body && level >= LevelOf(body) && body switch
         {
-            CommitManifest commit
-                => commit.Manifest.IsSignedBy(commit.Manifest.Account, commit.AccountSignature, signatures),
+            CommitManifest commit => commit.Manifest.IsSignedBy(
+                commit.Signer ?? commit.Manifest.Account, commit.AccountSignature, signatures),
             RegisterValidator register => register.ProvesPossession(request.Filter, request.PublicKey, signatures),
             _ => true,
         };
@@ -45,17 +45,21 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
     /// <param name="request">It is signed and well-formed.</param>
     public RequestResult Execute(Request request)
     {
-        var signer = request.PublicKey;
+        if (Market.PrincipalOf(request.PublicKey) is not { } signer)
+            return RequestResult.NotAuthorized;
         var deals = new DealRules(before, Market, frame, profile.Market, signer);
         var body = IMarketRequest.Of(request);
         MarketOutcome outcome = body switch
         {
             SetDeal set => deals.Set(set, Market.IsOpen ? FeeOf(request) : UInt128.Zero),
+            CommitManifest commit when commit.Signer != Market.EscrowOf(commit.Manifest.Account).Certificate?.Signer
+                => RequestResult.NotAuthorized,
             CommitManifest commit => deals.Commit(commit.Manifest),
             ProveDeal proof => deals.Prove(proof),
             EndDeal end => deals.End(end),
             FundEscrow fund => Fund(fund, signer, FeeOf(request)),
-            WithdrawEscrow withdraw => Withdraw(withdraw, request),
+            WithdrawEscrow withdraw => Withdraw(withdraw, signer, request),
+            ReplaceKey replace when before.Level >= LevelOf(replace) => Replace(replace, request),
             StorageOffer offer when offer.Holder == signer => Offer(offer, FeeOf(request)),
             MarketVote vote => CountVote(vote.BondPerTiB, ChainHashes.AddressOf(signer)),
             IValidatorRequest asked => Registry(signer).Execute(asked, FeeOf(request)),
@@ -67,7 +71,9 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
         return outcome.Result;
     }
 
-    static int LevelOf(IMarketRequest body) => body is IValidatorRequest ? ChainLevel.Safety : ChainLevel.Market;
+    static int LevelOf(IMarketRequest body)
+        => body is IValidatorRequest or ReplaceKey or CommitManifest { Signer: not null }
+            ? ChainLevel.Safety : ChainLevel.Market;
 
     RegistryRules Registry(Bytes32 signer)
         => new(before, Market, Validators, ExecutedIn ?? frame, profile, ChainHashes.AddressOf(signer));
@@ -86,9 +92,9 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
         return Market.With(escrow with { Funded = escrow.Funded + coin.Amount, FeesPaid = escrow.FeesPaid + fee });
     }
 
-    MarketOutcome Withdraw(WithdrawEscrow withdraw, Request request)
+    MarketOutcome Withdraw(WithdrawEscrow withdraw, Bytes32 signer, Request request)
     {
-        var (escrow, fee) = (Market.EscrowOf(request.PublicKey), FeeOf(request));
+        var (escrow, fee) = (Market.EscrowOf(signer), FeeOf(request));
         if (withdraw.Withdrawn != escrow.Withdrawn)
             return RequestResult.NoChange;
         if (withdraw.Amount > escrow.Available)
@@ -98,6 +104,24 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
         var units = withdraw.Amount - fee;
         coins.Make(request.RequestHash(), 0, units, escrow.Owner);
         return Market.With(escrow with { Withdrawn = escrow.Withdrawn + units, FeesPaid = escrow.FeesPaid + fee });
+    }
+
+    MarketOutcome Replace(ReplaceKey replace, Request request)
+    {
+        var (certificate, fee) = (replace.Certificate, Market.IsOpen ? FeeOf(request) : UInt128.Zero);
+        var account = Market.EscrowOf(certificate.Account);
+        var (owner, signer) = (Market.EscrowOf(certificate.Owner), Market.EscrowOf(certificate.Signer));
+        if (account.Certificate == certificate)
+            return RequestResult.NoChange;
+        if (fee > account.Balance || (account.DealCount == 0 && account.Balance == 0))
+            return RequestResult.EscrowTooLow;
+        // All three keys have signed, so nobody's key is bound to an account against its will.
+        if (request.PublicKey != certificate.Signer || signer.Certificate is not null
+            || (owner.Certificate ?? certificate).Account != certificate.Account
+            || !certificate.Follows(account.Certificate))
+            return RequestResult.NotAuthorized;
+        return Market.With(owner with { Certificate = certificate }).With(signer with { Certificate = certificate })
+            .With(account with { Certificate = certificate, Epoch = replace.Epoch, FeesPaid = account.FeesPaid + fee });
     }
 
     MarketOutcome Offer(StorageOffer offer, UInt128 fee)

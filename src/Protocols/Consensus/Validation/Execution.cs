@@ -107,7 +107,9 @@ sealed class Execution
             {
                 seen = seen.Add((request.Expires, hash));
                 result = RequestResult.BadShardUpdate;
-                if (IPcasRequest.Of(request) is { } asked)
+                if (market.Market.PrincipalOf(request.PublicKey) is null)
+                    result = RequestResult.NotAuthorized;
+                else if (IPcasRequest.Of(request) is { } asked)
                 {
                     result = coins.TryBurnFee(request, hash, out _)
                         ? Execute(asked, frame.Number) : RequestResult.FeeTooLow;

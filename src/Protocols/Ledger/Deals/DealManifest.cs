@@ -48,9 +48,10 @@ sealed record DealManifest(
 
 sealed record SignedManifest(DealManifest Manifest, byte[] AccountSignature, byte[] HolderSignature)
 {
-    public bool IsBetween(Bytes32 account, Bytes32 holder, SignatureScheme signatures)
+    /// <param name="signer">The key that signed for the account, if not its first.</param>
+    public bool IsBetween(Bytes32 account, Bytes32 holder, SignatureScheme signatures, Bytes32? signer = null)
         => (Manifest.Account, Manifest.Holder) == (account, holder)
-            && Manifest.IsSignedBy(account, AccountSignature, signatures)
+            && Manifest.IsSignedBy(signer ?? account, AccountSignature, signatures)
             && Manifest.IsSignedBy(holder, HolderSignature, signatures);
 
     public void Write(CanonicalWriter writer)

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Ledger.Deals;
@@ -8,7 +9,10 @@ namespace QuilActors.Protocols.Ledger.Deals;
 /// <param name="Owner">A consensus address, and its key in the map.</param>
 sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
 {
-    public const int BytesExact = Bytes32.Length + (8 * 16) + (2 * 4) + (2 * 8);
+    public const int BytesMin = Bytes32.Length + (8 * 16) + (2 * 4) + (2 * 8);
+
+    /// <summary>Set in the encoded <see cref="DealCount"/> if a certificate ends the record.</summary>
+    const uint CertificateFlag = 1u << 31;
 
     static readonly TaggedHash Tag = new("qa/market/escrow");
 
@@ -43,6 +47,10 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
     /// </summary>
     public ulong BondUnlocksAt { get; init; }
 
+    /// <summary>Null unless the key was named by a <see cref="ReplaceKey"/>. An account has its newest certificate. Its
+    /// owner and its signers have one that leads to the account.</summary>
+    public KeyCertificate? Certificate { get; init; }
+
     /// <summary>Without the bond.</summary>
     public UInt128 Balance => Funded + RentEarned + EmissionEarned - RentPaid - FeesPaid - Withdrawn - Bond;
 
@@ -62,10 +70,11 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
         writer.U128(Withdrawn);
         writer.U128(Bond);
         writer.U128(Reserved);
-        writer.U32((uint)DealCount);
+        writer.U32((uint)DealCount | (Certificate is null ? 0 : CertificateFlag));
         writer.U32(Epoch);
         writer.U64(BondedBytes);
         writer.U64(BondUnlocksAt);
+        Certificate?.Write(writer);
     }
 
     public static Escrow Read(ref CanonicalReader reader) => new(reader.B32())
@@ -78,9 +87,19 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
         Withdrawn = reader.U128(),
         Bond = reader.U128(),
         Reserved = reader.U128(),
-        DealCount = reader.Count(MarketTerms.DealsPerAccountMax, 0),
+        DealCount = ReadDealCount(ref reader, out var hasCertificate),
         Epoch = reader.U32(),
         BondedBytes = reader.U64(),
         BondUnlocksAt = reader.U64(),
+        Certificate = hasCertificate ? KeyCertificate.Read(ref reader) : null,
     };
+
+    static int ReadDealCount(ref CanonicalReader reader, out bool hasCertificate)
+    {
+        var encoded = reader.U32();
+        (hasCertificate, var count) = (encoded >= CertificateFlag, (int)(encoded & ~CertificateFlag));
+        if (count > MarketTerms.DealsPerAccountMax)
+            reader.Fail();
+        return count;
+    }
 }

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Ledger.Deals;
@@ -13,7 +14,8 @@ interface IMarketRequest : IRequestBody
     /// <summary>With the kind and the signer, identifies the requests of which only one is pooled.</summary>
     Bytes32 Subject { get; }
 
-    static bool IsKind(byte kind) => (RequestKind)kind is >= RequestKind.SetDeal and <= RequestKind.ConfirmSeats;
+    static bool IsKind(byte kind)
+        => (RequestKind)kind is (>= RequestKind.SetDeal and <= RequestKind.ConfirmSeats) or RequestKind.ReplaceKey;
 
     /// <summary>Decodes the body; null for another kind or a malformed request.</summary>
     static IMarketRequest? Of(Request request)
@@ -34,6 +36,7 @@ interface IMarketRequest : IRequestBody
             RequestKind.RegisterValidator => request.BodyAs<RegisterValidator>(),
             RequestKind.LeaveValidators => request.BodyAs<LeaveValidators>(),
             RequestKind.ConfirmSeats => request.BodyAs<ConfirmSeats>(),
+            RequestKind.ReplaceKey => request.BodyAs<ReplaceKey>(),
             _ => null,
         };
     }
@@ -72,6 +75,9 @@ sealed record SetDeal(Bytes32 Account, Bytes32 Holder, uint Epoch, ulong Price, 
 sealed record CommitManifest(DealManifest Manifest, byte[] AccountSignature)
     : IMarketRequest, ICanonical<CommitManifest>
 {
+    /// <summary>The key of the signature, if the account's first key has been replaced.</summary>
+    public Bytes32? Signer { get; init; }
+
     public RequestKind Kind => RequestKind.CommitManifest;
 
     public Bytes32 Subject => Manifest.Account;
@@ -82,6 +88,8 @@ sealed record CommitManifest(DealManifest Manifest, byte[] AccountSignature)
     {
         Manifest.Write(writer);
         writer.Raw(AccountSignature);
+        if (Signer is { } signer)
+            writer.B32(signer);
     }
 
     public static CommitManifest Read(ref CanonicalReader reader)
@@ -90,7 +98,10 @@ sealed record CommitManifest(DealManifest Manifest, byte[] AccountSignature)
         if (manifest.Chunks < 0 || manifest.Chunks > manifest.Bytes || manifest.Bytes > (long)MarketTerms.DealBytesMax
             || manifest.Bytes > manifest.Chunks * FrameLimits.ChunkBytesMax)
             reader.Fail();
-        return new CommitManifest(manifest, reader.Raw(FrameLimits.SignatureBytes).ToArray());
+        return new CommitManifest(manifest, reader.Raw(FrameLimits.SignatureBytes).ToArray())
+        {
+            Signer = reader.Remaining > 0 ? reader.B32() : null,
+        };
     }
 }
 
@@ -178,6 +189,26 @@ sealed record WithdrawEscrow(UInt128 Amount, UInt128 Withdrawn) : IMarketRequest
     }
 
     public static WithdrawEscrow Read(ref CanonicalReader reader) => new(reader.U128(), reader.U128());
+}
+
+/// <summary>Gives an account's coins, escrow and deals to the key that its owner has certified, which signs this.
+/// </summary>
+/// <param name="Epoch">The account epoch. It replaces any that an earlier key has set.</param>
+sealed record ReplaceKey(KeyCertificate Certificate, uint Epoch) : IMarketRequest, ICanonical<ReplaceKey>
+{
+    public RequestKind Kind => RequestKind.ReplaceKey;
+
+    public Bytes32 Subject => Certificate.Signer;
+
+    public byte[] ToArray() => Canonical.ToArray(this);
+
+    public void Write(CanonicalWriter writer)
+    {
+        Certificate.Write(writer);
+        writer.U32(Epoch);
+    }
+
+    public static ReplaceKey Read(ref CanonicalReader reader) => new(KeyCertificate.Read(ref reader), reader.U32());
 }
 
 /// <summary>An Active member's vote to open the market with this bond, in units. It replaces its earlier vote.

@@ -57,6 +57,14 @@ sealed record MarketState : ICanonical<MarketState>
 
     public Escrow EscrowOf(Bytes32 publicKey) => EscrowAt(ChainHashes.AddressOf(publicKey));
 
+    /// <summary>The key that signs for an account now.</summary>
+    public Bytes32 SignerOf(Bytes32 account) => EscrowOf(account).Certificate?.Signer ?? account;
+
+    /// <summary>The key whose coins, escrow and deals a signer controls: its own, or the account's for which it is
+    /// certified. Null for a key that was replaced, and for an owner's.</summary>
+    public Bytes32? PrincipalOf(Bytes32 signer) => EscrowOf(signer).Certificate is not { Account: var account } ? signer
+        : SignerOf(account) == signer ? account : null;
+
     public MarketState With(Escrow escrow)
         => Escrows.Find(escrow.Owner) == escrow ? this : this with { Escrows = Escrows.With(escrow.Owner, escrow) };
 
@@ -75,7 +83,7 @@ sealed record MarketState : ICanonical<MarketState>
 
     public static MarketState Read(ref CanonicalReader reader) => Of(MarketTotals.Read(ref reader),
         Canonical.ReadList<ChainDeal>(ref reader, MarketTerms.DealsMax, ChainDeal.BytesMin),
-        Canonical.ReadList<Escrow>(ref reader, int.MaxValue, Escrow.BytesExact),
+        Canonical.ReadList<Escrow>(ref reader, int.MaxValue, Escrow.BytesMin),
         Canonical.ReadList<StorageOffer>(ref reader, int.MaxValue, StorageOffer.BytesMin));
 
     MarketState Replace(ChainDeal deal, ChainDeal? next, MarketTerms terms)
