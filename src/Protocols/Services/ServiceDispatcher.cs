@@ -7,6 +7,7 @@ using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Certificates;
+using QuilActors.Protocols.Services.Compromise;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Iam;
 using QuilActors.Protocols.Services.Keys;
@@ -44,6 +45,7 @@ static class ServiceDispatcher
             ("scheduler", _) => new ScheduleService(tx, input).Run(call.Action),
             (CertificateCalls.Service, _) => new CertificateService(tx, input).Run(call.Action),
             (AdminTokenCalls.Service, _) => new AdminTokenService(tx, input).Run(call.Action),
+            (CompromiseCalls.Service, _) => new CompromiseService(tx, input).Run(call.Action),
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
             (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
             (DatabaseToolCalls.Service, _) => new DatabaseToolService(tx, input).Run(call.Action),
@@ -128,5 +130,5 @@ sealed partial class RowJson : JsonSerializerContext
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)
-        ?? FunctionJson.Default.GetTypeInfo(type)!;
+        ?? CompromiseJson.Default.GetTypeInfo(type) ?? FunctionJson.Default.GetTypeInfo(type)!;
 }

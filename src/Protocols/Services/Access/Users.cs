@@ -6,7 +6,8 @@ namespace QuilActors.Protocols.Services.Access;
 /// of a role.</summary>
 static class Users
 {
-    public const string KeyPrefix = "access-key/", GetVersion = "GetAccessVersion", Active = "Active";
+    public const string KeyPrefix = "access-key/", GetVersion = "GetAccessVersion";
+    public const string Active = "Active", Inactive = "Inactive";
 
     const string VersionKey = "access-version";
 

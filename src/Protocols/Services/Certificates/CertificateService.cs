@@ -9,14 +9,14 @@ namespace QuilActors.Protocols.Services.Certificates;
 /// </summary>
 sealed class CertificateService(TableTransaction tx, Input input)
 {
-    public const string Alarm = "certificate";
+    public const string Alarm = "certificate", Prefix = "certificate/", AccountKey = "acme-account";
     public const int Level = ChainLevel.Safety;
 
     /// <summary>The lease of an order, and the first pause after a failure.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromMinutes(2);
 
-    const string Prefix = "certificate/", IndexPrefix = "certificate-change/", RevisionKey = "certificate-revision";
-    const string AccountKey = "acme-account", Topic = "certificate changes";
+    const string IndexPrefix = "certificate-change/", RevisionKey = "certificate-revision";
+    const string Topic = "certificate changes";
     const int PageMax = 32, ErrorCharsMax = 500;
     const long BackoffMaxMs = 6 * TimeSpan.MillisecondsPerHour, RetryAfterMaxMs = 7 * TimeSpan.MillisecondsPerDay;
 
@@ -36,6 +36,10 @@ sealed class CertificateService(TableTransaction tx, Input input)
     };
 
     public static void OnAlarm(TableTransaction tx, string host) => Remove(tx, host);
+
+    /// <summary>Ends any running order and makes a new one due. The certificate is served until then.</summary>
+    public void OrderAgain(CertificateRow row)
+        => Save(row with { Order = null, KeyAuthorization = null, NextOrder = tx.Now });
 
     static void Remove(TableTransaction tx, string host)
     {

@@ -60,7 +60,7 @@ sealed class AccessKeyCalls(IamCall call)
 
     JsonObject Update(AccessKeyRow key)
     {
-        var status = call.Input.OneOf("Status", Users.Active, "Inactive") ?? call.Input.Required("Status");
+        var status = call.Input.OneOf("Status", Users.Active, Users.Inactive) ?? call.Input.Required("Status");
         Users.SaveKey(Tx, key with { Status = status });
         return [];
     }

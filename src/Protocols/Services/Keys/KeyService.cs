@@ -227,7 +227,7 @@ sealed class KeyService(TableTransaction tx, Input input)
     JsonObject RotateEvery(KeyRow key, long days) => Save(days == key.RotationDays ? key
         : key with { RotationDays = days, Rotation = days == 0 ? 0 : tx.Now + (days * DayMs) });
 
-    JsonObject Rotate(KeyRow key)
+    public JsonObject Rotate(KeyRow key)
     {
         tx.Put(MaterialOf(key) + (key.Version + 1), tx.RandomBytes(KeySpec.Of(key.Spec).Bits / 8));
         return Save(key with { Version = key.Version + 1 });

@@ -23,6 +23,7 @@ sealed class Connection
     ClientRights _rights;
     Stage _stage;
     string _clientId = "";
+    string? _rootKeyId;
     TimeSpan? _keyExpires;
     uint _expirySeconds;
     int _orders, _orderBytes, _silentTicks, _silentTicksMax = MqttLimits.PatienceTicks;
@@ -93,7 +94,7 @@ sealed class Connection
         _outlet.ReturnDenied();
         if (_rights.UsesTime)
             _hub.WakeLater(this);
-        if (_keyExpires <= _hub.Steady)
+        if (_keyExpires <= _hub.Steady || (_rootKeyId is not null && _hub.RootSecret(_rootKeyId) is null))
             OnRights(null);
         if (_silentTicksMax > 0 && (_stage == Stage.New || !WaitsForTable) && ++_silentTicks > _silentTicksMax)
             End(Reason.Silent);
@@ -231,7 +232,10 @@ sealed class Connection
         else if (_line.IsAdmin)
             OpenSession(connect, Signer.Root(""));
         else if (_hub.RootSecret(connect.Username ?? "") is { } secret)
+        {
+            _rootKeyId = connect.Username;
             Check(connect, Signer.Root(secret));
+        }
         else
         {
             (KeyId, CheckedAt) = (connect.Username ?? "", _hub.Access);

@@ -59,13 +59,15 @@ sealed class MqttWorld
         public Site(TableWorld table, TableWorld.Node node, int seed)
         {
             (_table, Node) = (table, node);
-            Hub = new Hub(table.Account, id => id == RootKey ? RootSecret : null, new SeededBytes(seed).Next, this);
+            Hub = new Hub(table.Account, id => id == RootKeyId ? RootSecret : null, new SeededBytes(seed).Next, this);
             Tick();
         }
 
         public TableWorld.Node Node { get; }
 
         public Hub Hub { get; }
+
+        public string RootKeyId { get; set; } = RootKey;
 
         public Dictionary<string, int> Drops { get; } = [];
 

@@ -128,6 +128,15 @@ public sealed class RefusalTests
     }
 
     [Fact]
+    public void A_client_of_a_replaced_root_key_is_disconnected()
+    {
+        var root = Connect("s-root", 60);
+        Array.ForEach(_world.Sites, site => site.RootKeyId = "next");
+        _world.Run(1);
+        Assert.Equal(0x87, root.Ending);
+    }
+
+    [Fact]
     public void Policies_say_who_connects_publishes_subscribes_and_receives_and_a_revoked_key_is_disconnected()
     {
         var (iam, UserName) = (new Caller(_world.Table, "iam"), "sensor");

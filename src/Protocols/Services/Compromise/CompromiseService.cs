@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.AdminTokens;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Certificates;
+using QuilActors.Protocols.Services.Keys;
+
+namespace QuilActors.Protocols.Services.Compromise;
+
+/// <summary>Replaces the secrets that a stolen service table holds, one page for each call. Its position is a row, so
+/// any member can continue, and each rotation replaces a secret exactly once.</summary>
+sealed class CompromiseService(TableTransaction tx, Input input)
+{
+    const string PositionKey = "secrets-replaced";
+    const int PageRows = 64;
+
+    static readonly SecretKind[] Kinds = Enum.GetValues<SecretKind>();
+
+    public JsonObject Run(string action) => action switch
+    {
+        nameof(CompromiseCalls.Replace)
+            => CompromiseJson.Default.ToOutput(Replace((uint)input.RequiredNumber("KeyEpoch", 1, uint.MaxValue))),
+        nameof(CompromiseCalls.List)
+            => CompromiseJson.Default.ToOutput(List((SecretKind)input.RequiredNumber("Kind", 0, Kinds.Length - 1))),
+        _ => throw Refusal.UnknownAction(action),
+    };
+
+    ReplacedSecrets Replace(uint keyEpoch)
+    {
+        // Until then, the leader would replicate the new secrets to the nodes that the rotation excludes.
+        if (tx.Account.Keys.Current.Epoch < keyEpoch)
+            throw new Refusal(Refusal.Unavailable, "the leader does not have the new key yet; try again");
+        var at = tx.Get<ReplacedSecrets>(PositionKey) is { } stored && stored.KeyEpoch >= keyEpoch ? stored
+            : new ReplacedSecrets(keyEpoch, Kinds[0], null, new long[Kinds.Length]);
+        if (at.Kind is not { } kind)
+            return at;
+        var (count, next) = ReplacePage(kind, at.Next);
+        at.Counts[(int)kind] += count;
+        at = at with { Kind = next is not null ? kind : kind < Kinds[^1] ? kind + 1 : null, Next = next };
+        tx.Put(PositionKey, at);
+        return at;
+    }
+
+    (int Count, string? Next) ReplacePage(SecretKind kind, string? from)
+    {
+        if (kind == SecretKind.Certificates && from is null)
+            tx.Remove(CertificateService.AccountKey);
+        return kind switch
+        {
+            SecretKind.AdminTokens
+                => Each<AdminToken>(AdminTokenService.Prefix, one => tx.Remove(AdminTokenService.Prefix + one.Hash)),
+            SecretKind.AccessKeys
+                => Each<AccessKeyRow>(Users.KeyPrefix, key => Users.SaveKey(tx, key with { Status = Users.Inactive })),
+            SecretKind.Roles => Each<RoleRow>(Roles.Table.Prefix,
+                role => Roles.Table.Save(tx, role with { Secret = tx.RandomBytes(role.Secret.Length) })),
+            // A new revision retires the instances of functions, whose sessions have just ended.
+            SecretKind.Apps => Each<AppRow>(AppRows.Prefix, app => AppFeed.Save(tx, app)),
+            SecretKind.KmsKeys
+                => Each<KeyRow>(KeyService.Prefix, key => new KeyService(tx, input).Rotate(key), IsRenewable),
+            _ => Each<CertificateRow>(CertificateService.Prefix, new CertificateService(tx, input).OrderAgain),
+        };
+
+        (int, string?) Each<T>(string prefix, Action<T> replace, Func<T, bool>? wanted = null)
+        {
+            var (rows, next) = tx.Page(prefix, from, PageRows, wanted);
+            rows.ForEach(replace);
+            return (rows.Count, next);
+        }
+    }
+
+    ExposedSecrets List(SecretKind kind) => kind switch
+    {
+        SecretKind.Apps => NamesOf<AppRow>(AppRows.Prefix, app => AppSecrets.Of(tx, app).Keys
+            .Order(StringComparer.Ordinal).Select(secret => $"{app.Name}/{secret}")),
+        SecretKind.KmsKeys => NamesOf<KeyRow>(KeyService.Prefix, static key => IsRenewable(key) ? [] : [key.Id]),
+        SecretKind.Certificates => NamesOf<CertificateRow>(
+            CertificateService.Prefix, static row => row.Certificate is null ? [] : [row.Host]),
+        _ => new([], null),
+    };
+
+    ExposedSecrets NamesOf<T>(string prefix, Func<T, IEnumerable<string>> namesOf)
+    {
+        var (rows, next) = tx.Page<T>(prefix, input.Text("Next"), PageRows, row => namesOf(row).Any());
+        return new([.. rows.SelectMany(namesOf)], next);
+    }
+
+    /// <summary>A signature, a MAC or a ciphertext for a public key does not name a version of its key.</summary>
+    static bool IsRenewable(KeyRow key) => key.Spec == KeySpec.Symmetric;
+}
