@@ -126,7 +126,7 @@ static class HolderNode
 
     static async Task<MarketWallet?> WalletAsync(IActorRef holder, NodeIdentity identity)
         => await Asking.Ask<HolderChain>(holder, new GetHolderChain(), ViewTimeout) is { Client: { } client }
-            ? new MarketWallet(client, identity.PublicKey, request => request.Signed(identity.Seed)) : null;
+            ? new MarketWallet(client, identity.PublicKey, (request, _) => request.Signed(identity.Seed)) : null;
 
     /// <summary>Long work gets its own thread, because blocked flushes would exhaust a small machine's pool.</summary>
     static void Offload(Action work, bool isLong)

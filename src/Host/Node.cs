@@ -21,7 +21,6 @@ using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Peers;
-using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Transport;
 using QuilActors.Storage.Blobs;
@@ -132,7 +131,9 @@ public sealed class Node : IAsyncDisposable
         var apps = new NodeApps(settings, isEncrypted: storageKey is not null,
             () => DiskUsage.SpareOf(settings.Node.Data), line => _system!.Log.Warning("{0}", line));
         _cleanups.Push(apps.DisposeAsync);
-        var keys = await OpenKeysAsync(settings, identity, store);
+        var keys = new NodeKeyRing(await OpenKeysAsync(settings, identity, store));
+        var credentials = new NodeCredentials(keys, Path.GetDirectoryName(settings.Node.ClusterKeyFile)!,
+            settings.Node.AccessKeyFile, settings.Admin.TokenFile);
         var ports = new NodePorts
         {
             Identity = identity,
@@ -146,11 +147,11 @@ public sealed class Node : IAsyncDisposable
             Leases = leases,
             SupportedLevel = () => cluster?.View.Now.SupportedLevel ?? ChainLevel.Highest,
             RequireLevel = store.Actors.Database!.RequireLevel,
-            ClusterKey = keys.KeyOf(0),
-            Keys = new NodeKeyRing(keys),
-            RootAccessKey = SecretFile.Read(settings.Node.AccessKeyFile),
-            RootKeyFingerprint
-                = TemporaryKeys.FingerprintOf(AccessKey.Read(settings.Node.AccessKeyFile).SecretAccessKey),
+            ClusterKey = keys.Current.KeyOf(0),
+            Keys = keys,
+            RootAccessKey = () => credentials.RootKey.ToJson(),
+            RootKeyFingerprint = () => credentials.RootFingerprint,
+            RefreshCredentials = credentials.Refresh,
             Storage = settings.Steward.Over(StorageTuning.Of(genesis.Profile)),
             // Pieces stay on one disk, so a node that can fail over to another machine holds none.
             Holder = store.Shared is null ? OwnPieces(settings) : null,
@@ -208,7 +209,7 @@ public sealed class Node : IAsyncDisposable
             }
             if (store.Actors.Database?.DurabilityWarning is { } warning)
                 system.Log.Warning("{0}", warning);
-        }, cancel => new NodeGateways(settings, ports, _system!, actors!, cluster, _cleanups.Push)
+        }, cancel => new NodeGateways(settings, ports, credentials, _system!, actors!, cluster, _cleanups.Push)
             .StartAsync(apps, transport, HandoverOf(store, moved), _skipDrain.Token, cancel));
         _cleanups.Push(async () =>
         {

@@ -28,8 +28,8 @@ namespace QuilActors.Host;
 /// <summary>Builds the gateways of a node whose actors have started, and opens their ports.</summary>
 /// <param name="onStop">Registers a cleanup. The node runs them in reverse order.</param>
 sealed class NodeGateways(
-    NodeSettings settings, NodePorts ports, ActorSystem system, NodeActors actors, MachineCluster? cluster,
-    Action<Func<ValueTask>> onStop)
+    NodeSettings settings, NodePorts ports, NodeCredentials credentials, ActorSystem system, NodeActors actors,
+    MachineCluster? cluster, Action<Func<ValueTask>> onStop)
 {
     /// <summary>The maximum number of request body blocks being read, and likewise being replicated. More would cost
     /// memory without adding speed.</summary>
@@ -82,12 +82,11 @@ sealed class NodeGateways(
     {
         var logs = Own(LoggerFactory.Create(builder => builder
             .SetMinimumLevel(Microsoft.Extensions.Logging.LogLevel.Warning).AddProvider(new ServerLog(system))));
-        var rootKey = new RootAccessKey(AccessKey.Read(settings.Node.AccessKeyFile));
         var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, actors.Files, system);
         onStop(graphs.DisposeAsync);
         return new NodeServices(actors.Files, new FilesClient(AskFilesAsync) { System = system },
             ServicesClient.Of(actors.Files, new(ports.Genesis.FirstFilter, ports.ClusterKey) { Keys = ports.Keys }),
-            graphs, rootKey,
+            graphs, credentials,
             new NetworkTimeProvider(system), logs, new GatewayMetrics(meter));
     }
 
@@ -137,7 +136,9 @@ sealed class NodeGateways(
         PolicyTime = node.Time,
         Buffers = new BlockBuffers(BodyBlocksMax, TimeProvider.System),
         Metrics = metrics,
-        Token = AdminAccess.Token(settings.Admin.TokenFile),
+        Token = credentials.Token.Value,
+        CurrentToken = credentials.Token,
+        Ports = ports,
         IsOpenToOthers = !IPAddress.IsLoopback(settings.Admin.Listen.Address),
         AllowWrite = settings.Admin.AllowWrite,
         Genesis = ports.Genesis,

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Protocols.Admin;
@@ -118,6 +119,14 @@ sealed class RecoveryWorld : IDisposable
             Assert.Single(((HouseView)Member.View!).Feed!.Status!.Health!.Issues, issue => issue.IsFault).Message,
         ];
         Assert.All(messages, message => Assert.Contains(reason, message, StringComparison.Ordinal));
+    }
+
+    /// <summary>Starts the next key epoch for these members.</summary>
+    public void Rotate(SimOwner owner, bool isCompromised, params IEnumerable<SimNode> members)
+    {
+        var order = owner.Rotate(((HouseView)Member.View!).Keys!.Current.Epoch + 1,
+            members.Select(node => Network.IdentityOf(node).PublicKey), isCompromised);
+        Assert.Equal(new KeyOutcome(KeyResult.Done), Ask(static actors => actors.Keys, new RotateKey(order)));
     }
 
     /// <summary>Starts a recovery point without waiting for it.</summary>

@@ -52,6 +52,33 @@ public sealed class RentingTests
     }
 
     [Fact]
+    public void After_a_rotation_new_holders_are_rented_and_paid_and_the_owner_restores_through_the_market()
+    {
+        using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 0);
+        var (market, key, owner) = (Open(sim), KeyOf(sim), new SimOwner(sim.Network, sim.World.Stream("owner")));
+        sim.Rotate(owner, isCompromised: false, sim.Member);
+        Join(sim, market, key, 100 * Rent);
+        sim.Put("a", "one");
+        Until(sim, "striped", status => status is { UnstripedBytes: 0, Problems: [], Holders.Count: 4 });
+
+        sim.Rotate(owner, isCompromised: true, sim.Member);
+        Assert.True(sim.Storage<KeysAnnounced>(new AnnounceKeys()).IsMarketPending);
+        sim.Put("b", "two");
+        sim.Backup();
+        Until(sim, "the new lists are paid for", status => status.Market!.PaidUnits > 0 && sim.Holders.All(holder
+            => market.State.DealOf(key, holder.Identity.PublicKey)!.Content.ListRoot
+                == new HolderLog(holder.Disk).Deal.Pieces.Root));
+        Assert.Empty(sim.Storage<KeysAnnounced>(new AnnounceKeys()).Problems);
+        Assert.Null(market.State.PrincipalOf(key));
+
+        sim.KillMembers();
+        Assert.Throws<RecoveryException>(() => sim.Restore(market: market.File));
+        sim.Restore(key: owner.Phrase, market: market.File);
+        Assert.Equal(("one", "two"), (sim.Get("a"), sim.Get("b")));
+        Until(sim, "the market knows the epoch", _ => market.State.EscrowOf(key).Epoch == 1);
+    }
+
+    [Fact]
     public void Repair_needs_no_market_and_lost_or_leaving_holders_are_replaced()
     {
         using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 0);
@@ -102,10 +129,14 @@ public sealed class RentingTests
         Assert.Equal("one", sim.Get("a"));
     }
 
-    [Fact]
-    public void Own_holders_earn_on_the_own_chain()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Own_holders_earn_on_the_own_chain(bool isRotated)
     {
         using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 4);
+        if (isRotated)
+            sim.Rotate(new SimOwner(sim.Network, sim.World.Stream("owner")), isCompromised: false, sim.Member);
         var paid = 0;
         sim.World.On<FinalMarketRead>((_, read)
             => paid = read.Final?.State.Market.Escrows.Count(escrow => escrow.EmissionEarned > 0) ?? paid);

@@ -146,7 +146,8 @@ public sealed class VisitorTests : IDisposable
 
     HolderFault? Put(Peer from, HolderAddress to)
     {
-        var client = new HolderClient(from.Net, from.Identity.PublicKey, _account, 0, _random.Next);
+        var client = new HolderClient(
+            new NetHolderLink(from.Net).SendAsync, from.Identity.PublicKey, _account, 0, _random.Next);
         var piece = _random.Next(5_000);
         return _world.Await(() => client.PutAsync(to, StripeCodec.RootOf(piece), piece), 90 * Second)?.Fault;
     }

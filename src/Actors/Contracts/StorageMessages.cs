@@ -43,6 +43,14 @@ sealed record JoinMarket(string? Json, UInt128 Budget) : StorageCommand;
 /// <summary>Answered with the joined market's client and the account's key.</summary>
 sealed record GetJoinedMarket : StorageCommand;
 
+/// <summary>Tells the holders and the market of revocations and the current key, without waiting for the steward.
+/// Answer: <see cref="KeysAnnounced"/>.</summary>
+sealed record AnnounceKeys : StorageCommand;
+
+/// <param name="Problems">Who may still accept a revoked node or an earlier key, with the remedy.</param>
+/// <param name="IsMarketPending">The market has the request, but it is not final.</param>
+sealed record KeysAnnounced(IReadOnlyList<string> Problems, bool IsMarketPending) : Akka.Event.IDeadLetterSuppression;
+
 /// <param name="Message">Names the value, the rule and the remedy.</param>
 sealed record StorageRefused(StorageRefusal Kind, string Message);
 

@@ -73,10 +73,13 @@ public sealed record NodePorts
     internal Func<Genesis, MarketChecker> MarketCheck { get; init; } = MarketChecker.Real;
 
     /// <summary>The content of the root access key's file, which recovery points include.</summary>
-    internal ReadOnlyMemory<byte> RootAccessKey { get; init; }
+    internal Func<ReadOnlyMemory<byte>> RootAccessKey { get; init; } = static () => default;
 
     /// <summary>The fingerprint of the root key, with which temporary credentials end.</summary>
-    internal uint RootKeyFingerprint { get; init; }
+    internal Func<uint> RootKeyFingerprint { get; init; } = static () => 0;
+
+    /// <summary>Updates the node's key files after a rotation, and returns why it could not.</summary>
+    internal Func<string?> RefreshCredentials { get; init; } = static () => null;
 
     internal ScrubSettings Scrub { get; init; } = new();
 

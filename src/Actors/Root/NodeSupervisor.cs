@@ -14,6 +14,7 @@ using QuilActors.Actors.Os;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Scores;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
@@ -72,6 +73,8 @@ public static class NodeSupervisor
             Keys = ring,
             RandomBytes = ports.RandomBytes,
         }, ports.HasServices ? new(ports, net, consensus, shards) : null);
+        if (ports.HasServices)
+            system.ActorOf(SecretReplacer.Props(ports, files), "secret-replacer");
         if (ports.Holder is { } holder)
         {
             var account = new AccountKey(ports.ClusterKey.Span).PublicKey;

@@ -57,10 +57,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         };
         _log = new TableLog(key, ports.RandomBytes.Invoke, pager);
         _router = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
-            new Random(unchecked((int)chance.Next())), this)
-        {
-            RootKey = ports.RootKeyFingerprint,
-        };
+            new Random(unchecked((int)chance.Next())), this);
         _reads = new TableReads(_log, settings.Account, Self);
         // A random start keeps responses to an earlier incarnation of this actor from matching a call.
         _ticket = (long)(chance.Next() >> 2);
@@ -162,6 +159,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     {
         SetTime();
         _router.Level = _level.Level;
+        _router.RootKey = _settings.Ports.RootKeyFingerprint();
         _router.ReadOnlyReason = _fence.Fence?.Message;
         if (!_rollback.Verdict.IsTrusted(StateParts.Table) && _verdict != _rollback.Verdict)
             _router.OnVerdict(_rollback.Verdict with { Check = StateCheck.Local });

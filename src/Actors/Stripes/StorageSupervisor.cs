@@ -22,10 +22,10 @@ sealed class StorageSupervisor : ReceiveActor
 
     StorageSupervisor(NodePorts ports, IActorRef net, IActorRef consensus, IActorRef shards, IActorRef os)
     {
-        var account = new AccountKey(ports.ClusterKey.Span, ports.Signatures);
-        _scope = new StorageScope(ports, net, consensus, shards, os, ports.HasServices ? os : null, account,
-            new HolderClient(
-                net, ports.Identity.PublicKey, account, ports.Genesis.AccountEpoch, ports.RandomBytes.Invoke),
+        var keys = SealedKeys.Follow(() => ports.Keys.Current, ports.Signatures, ports.RandomBytes.Invoke);
+        _scope = new StorageScope(ports, net, consensus, shards, os, ports.HasServices ? os : null, keys,
+            new HolderClient(new NetHolderLink(net).SendAsync, ports.Identity.PublicKey, keys,
+                ports.Genesis.AccountEpoch, ports.RandomBytes.Invoke),
             Context.ActorOf(CatalogActor.Props(ports, shards), "catalog"));
         _ports = new NodeStewardPorts(Context.System, _scope);
         var (system, log) = (Context.System, Context.GetLogger());
@@ -90,7 +90,7 @@ sealed class StorageSupervisor : ReceiveActor
     {
         if ((CheckLevel(command) ?? (_isInUse ? null : AnswerWithoutHolders(command))) is { } answer)
             Sender.Tell(answer);
-        else if (command is GetStorageStatus or CheckStorage or GetJoinedMarket)
+        else if (command is GetStorageStatus or CheckStorage or GetJoinedMarket or AnnounceKeys)
             Background.Pipe(() => ExecuteAsync(command), Sender, failure: RefusalOf);
         else
         {
@@ -104,6 +104,7 @@ sealed class StorageSupervisor : ReceiveActor
     {
         JoinMarket join => _market.JoinAsync(join),
         GetJoinedMarket => _market.FindAsync(),
+        AnnounceKeys => new KeyAnnouncement(_scope, _market).RunAsync(),
         _ => Commands.RunAsync(command),
     };
 
@@ -125,6 +126,7 @@ sealed class StorageSupervisor : ReceiveActor
     {
         GetStorageStatus or DropUnknownPieces => new StorageStatusView(),
         GetJoinedMarket => MarketAccess.NotJoined,
+        AnnounceKeys => new KeysAnnounced([], IsMarketPending: false),
         CheckStorage => new StorageCheckView(new StorageStatusView(), [], IsTruncated: false),
         _ when LevelStatus.Of(Context.System).Level < ChainLevel.Stripes => new StorageRefused(StorageRefusal.Conflict,
             $"holders need chain level {ChainLevel.Stripes}; upgrade all members, then run `quil upgrade finish`"),

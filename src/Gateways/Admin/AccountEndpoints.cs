@@ -11,11 +11,21 @@ sealed class AccountEndpoints(AdminContext context) : ICommandPalette
 
     public IReadOnlyList<AdminHandler> Handlers =>
     [
-        AccountRoutes.GetStatus.Handle(http => RunAsync(http, new GetAccountStatus(), StorageCommand.Timeout)),
+        AccountRoutes.GetStatus.Handle(StatusAsync),
         AccountRoutes.MakeRecoveryPoint.Handle(
             http => RunAsync(http, new MakeRecoveryPoint(http.Flag(AccountRoutes.Force)), MakeRecoveryPoint.Timeout)),
         AccountRoutes.JoinMarket.Handle(JoinAsync),
+        .. new RotationEndpoints(context).Handlers,
     ];
+
+    async Task<AccountStatusView> StatusAsync(HttpContext http)
+    {
+        var status = await RunAsync(http, new GetAccountStatus(), StorageCommand.Timeout);
+        return context.Ports?.Keys.Current.History.IsEmpty != false ? status : status with
+        {
+            Problems = [.. status.Problems, .. (await RotationEndpoints.AnnounceAsync(context)).Problems],
+        };
+    }
 
     async Task<PurchaseView> JoinAsync(HttpContext http)
     {

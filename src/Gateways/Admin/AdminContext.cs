@@ -44,6 +44,12 @@ public sealed record AdminContext
     /// <summary>The bearer token for the TCP port. The Unix socket needs none, and browsers use a session.</summary>
     public required string Token { get; init; }
 
+    /// <summary>Takes the place of <see cref="Token"/> on a node that can replace it.</summary>
+    internal NodeToken? CurrentToken { get; init; }
+
+    /// <summary>Null if the gateway serves no whole node.</summary>
+    internal Actors.NodePorts? Ports { get; init; }
+
     /// <summary>Where a browser on this machine finds the dashboard, e.g. <c>http://127.0.0.1:8601</c>.</summary>
     public string DashboardUrl { get; init; } = "";
 

@@ -16,8 +16,8 @@ public sealed class AdminGateway
     /// <paramref name="app"/> then requires authentication unless it is marked <c>AllowAnonymous</c>.</summary>
     public static void MapQuilAdmin(WebApplication app, AdminContext context, ILogger<AdminGateway> log)
     {
-        var pipeline = new AdminPipeline(context.Token, context.AllowWrite, context.Cluster is not null,
-            context.IsOpenToOthers, context.Time, log)
+        var pipeline = new AdminPipeline(context.CurrentToken ?? new(context.Token), context.AllowWrite,
+            context.Cluster is not null, context.IsOpenToOthers, context.Time, log)
         {
             AdmitKey = (http, id, secret) => GraphPrincipal.AdmitAsync(context, http, id, secret),
             IssuedTokens = context.Services is { } services ? new(services, context.Time) : null,
@@ -49,7 +49,7 @@ public sealed class AdminGateway
     /// <summary>Maps the admin port of a standby machine: only probes, metrics, sessions and cluster routes.</summary>
     public static void MapStandBy(WebApplication app, StandByContext context, ILogger<AdminGateway> log)
     {
-        var pipeline = new AdminPipeline(context.Token, context.AllowWrite, hasCluster: true,
+        var pipeline = new AdminPipeline(new(context.Token), context.AllowWrite, hasCluster: true,
             context.IsOpenToOthers, TimeProvider.System, log);
         pipeline.UseMiddleware(app);
         // A standby's S3 gateway relays requests, so it is ready whenever some machine leads.

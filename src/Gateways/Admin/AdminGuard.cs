@@ -22,6 +22,8 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     readonly byte[] _token = Encoding.UTF8.GetBytes(token);
     readonly byte[] _key = SHA256.HashData(Encoding.UTF8.GetBytes("quil/admin-session/" + token));
 
+    public string Token { get; } = token;
+
     public static void AddHeaders(HttpResponse response)
     {
         response.Headers.ContentSecurityPolicy = "default-src 'self'; frame-ancestors 'none'";

@@ -10,15 +10,17 @@ namespace QuilActors.Gateways.Admin;
 
 /// <summary>The request pipeline of the admin port: error responses, authentication and route mapping.</summary>
 sealed class AdminPipeline(
-    string token, bool allowWrite, bool hasCluster, bool isOpenToOthers, TimeProvider time, ILogger log)
+    NodeToken token, bool allowWrite, bool hasCluster, bool isOpenToOthers, TimeProvider time, ILogger log)
 {
-    readonly AdminGuard _guard = new(token, allowWrite, hasCluster, time);
+    volatile AdminGuard _guard = new(token.Value, allowWrite, hasCluster, time);
 
     /// <summary>Throws unless the id and secret are a valid access key. Null if no route accepts keys.</summary>
     public Func<HttpContext, string, string, Task>? AdmitKey { get; init; }
 
     /// <summary>Null if this process has no service table.</summary>
     public AdminTokenGuard? IssuedTokens { get; init; }
+
+    AdminGuard Guard => _guard.Token == token.Value ? _guard : _guard = new(token.Value, allowWrite, hasCluster, time);
 
     /// <summary>Adds the middleware. Call it before mapping any route.</summary>
     public void UseMiddleware(WebApplication app)
@@ -59,7 +61,7 @@ sealed class AdminPipeline(
             .. palettes.SelectMany(palette => palette.Handlers.Select(one => one with { Palette = palette.Name })),
             NodeRoutes.ListPalettes.Handle(_ => new ItemList<PaletteView>([.. palettes.Select(ViewOf)])),
             SessionRoutes.Open.Handle(OpenSessionAsync),
-            SessionRoutes.Get.Handle(_guard.Session),
+            SessionRoutes.Get.Handle(http => Guard.Session(http)),
             SessionRoutes.CreateLink.Handle(http => IssueToken(http, dashboardUrl)),
         ];
         foreach (var handler in handlers)
@@ -107,7 +109,7 @@ sealed class AdminPipeline(
     {
         AdminAudit.Describe(http);
         var right = AdminHandler.RightOf(http);
-        var key = AdmitKey is null ? null : _guard.KeyIn(http);
+        var key = AdmitKey is null ? null : Guard.KeyIn(http);
         // As with MQTT, an access key works under any host name. Some clients send it only after a challenge.
         var isForOthers = right.AcceptsAnyHost || key is not null
             || (AdmitKey is not null && AdminGuard.NeedsBasicChallenge(http));
@@ -117,14 +119,16 @@ sealed class AdminPipeline(
             await AdmitKey!(http, id, secret);
         else if (!right.IsAnonymous && http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is null)
         {
-            await _guard.CheckCallerAsync(http, IssuedTokens);
+            await Guard.CheckCallerAsync(http, IssuedTokens);
             (http.Request.Body as ClientBody)?.DrainsAll = true;
         }
         AdminHandler.Of(http)?.RequireFeature?.Invoke();
         if (!allowWrite && right.GuardedChange is { } change)
             throw AdminException.WriteDisabled(change);
-        await (http.Features.Get<AdminCaller>()?.Token is { } issued
-            ? IssuedTokens!.WhileValidAsync(http, issued.Hash, next) : next(http));
+        // A rotation may end the credentials of its own request, which must still get its report.
+        var caller = AdminHandler.Of(http)?.Route == AccountRoutes.Rotate ? null : http.Features.Get<AdminCaller>();
+        await (caller?.Token is { } issued ? IssuedTokens!.WhileValidAsync(http, issued.Hash, next)
+            : caller is null || caller == AdminCaller.Socket ? next(http) : token.UntilReplacedAsync(http, next));
     }
 
     async Task<SessionView> OpenSessionAsync(HttpContext http)
@@ -132,7 +136,7 @@ sealed class AdminPipeline(
         var request = await SessionRoutes.Open.ReadAsync(http);
         if (request?.Token is not { } token)
             throw AdminException.BadRequest("the body must be {\"token\":\"..\"}");
-        return _guard.TryOpenSession(http, token)
+        return Guard.TryOpenSession(http, token)
             ?? throw new AdminException(401, AdminErrors.Denied,
                 "the dashboard token is invalid, expired or already used",
                 "`quil dashboard` prints a new address");
@@ -141,7 +145,7 @@ sealed class AdminPipeline(
     DashboardLinkView IssueToken(HttpContext http, string localUrl)
     {
         var dashboardUrl = http.Request.IsHttps ? $"https://{http.Request.Host}" : localUrl;
-        var (token, expires) = _guard.Tokens.Issue(AdminCaller.Of(http));
+        var (token, expires) = Guard.Tokens.Issue(AdminCaller.Of(http));
         return new DashboardLinkView(
             $"{dashboardUrl}/#token={token}", token, new Instant(expires.UtcTicks));
     }

@@ -27,7 +27,8 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
     ];
 
     public RequestDelegate Handler(string token, bool isOpenToOthers)
-        => new AdminPipeline(token, false, hasCluster: false, isOpenToOthers, TimeProvider.System, NullLogger.Instance)
+        => new AdminPipeline(
+            new(token), false, hasCluster: false, isOpenToOthers, TimeProvider.System, NullLogger.Instance)
             .Handler(Handlers, static _ => throw AdminException.NotFound(
                 "this node is a holder, not a member", "use `quil holder status`, or send the request to a member"));
 

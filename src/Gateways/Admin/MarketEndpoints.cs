@@ -7,6 +7,7 @@ using QuilActors.Actors.Stripes;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
@@ -72,7 +73,8 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
     }
 
     async Task<MarketWallet> WalletAsync() => await JoinedAsync() is { } joined
-        ? new MarketWallet(joined.Client, joined.Account.PublicKey, joined.Account.Sign, joined.BudgetUnits)
+        ? new MarketWallet(joined.Client, joined.Account, (request, escrow) => Sign(joined, request, escrow),
+            joined.BudgetUnits)
         : throw Conflict("this account has not joined a market",
             "run `quil account join market.json --budget N`, or leave out --market for this node's own coins");
 
@@ -89,7 +91,7 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
 
     async Task<MarketView> ViewAsync(JoinedMarket joined)
     {
-        var position = MarketTokenEndpoints.Require(await joined.Client.AccountAsync(joined.Account.PublicKey));
+        var position = MarketTokenEndpoints.Require(await joined.Client.AccountAsync(joined.Account));
         var head = position.Head;
         if (_cached is not var (filter, list) || filter != joined.File.Filter
             || (list.Head.Summary.OffersRoot != head.Summary.OffersRoot
@@ -113,6 +115,10 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
     }
 
     Task<T> AskAsync<T>(IActorRef actor, object question) => actor.Ask<T>(question, context.AskTimeout);
+
+    static Request Sign(JoinedMarket joined, Request request, Escrow escrow)
+        => joined.Keys().SignerAt(escrow) is { } key ? key.Sign(request with { PublicKey = key.PublicKey })
+            : throw new AdminException(409, AdminErrors.Conflict, MarketAccess.HasOtherKey);
 
     static AdminException Conflict(string message, string remedy) => new(409, AdminErrors.Conflict, message, remedy);
 

@@ -2,14 +2,17 @@ using QuilActors.Actors.Market;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
 
 /// <summary>The key with which an account or holder owns money on a market.</summary>
+/// <param name="Sign">Signs with the key that the escrow names.</param>
 /// <param name="KeepUnits">The escrow balance below which the node would put withdrawn coins back.</param>
-sealed record MarketWallet(IMarketClient Client, Bytes32 Key, Func<Request, Request> Sign, UInt128 KeepUnits = default);
+sealed record MarketWallet(
+    IMarketClient Client, Bytes32 Key, Func<Request, Escrow, Request> Sign, UInt128 KeepUnits = default);
 
 /// <summary>Routes for money on a market, at members and at holders. They keep no state: each call submits one step.
 /// </summary>
@@ -50,8 +53,8 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find) : ICommandPalet
         var (position, payment) = await ReadAsync(wallet);
         var step = plan(payment) ?? throw new AdminException(409, AdminErrors.Conflict, shortage,
             "see `quil token balance --market`; a bond, reserved rent and an account's budget stay in the escrow");
-        var failure = await wallet.Client.SubmitAsync(step.Body, position.Head, wallet.Key,
-            request => wallet.Sign(step.ToRequest(request.Filter, request.Nonce, request.Expires, request.PublicKey)));
+        var failure = await wallet.Client.SubmitAsync(step.Body, position.Head, wallet.Key, request => wallet.Sign(
+            step.ToRequest(request.Filter, request.Nonce, request.Expires, request.PublicKey), position.Escrow));
         if (failure is not null)
         {
             throw new AdminException(503, AdminErrors.Unavailable, failure,

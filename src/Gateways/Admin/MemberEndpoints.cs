@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Http;
@@ -53,6 +54,7 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
                 "use a name, address or key from `quil shard members -o wide`");
         }
         await context.ChangeKeysAsync(new RevokeNode(key));
+        context.Actors.Storage.Tell(new AnnounceKeys(), ActorRefs.NoSender);
         return await AnswerAsync(new ExpelMember(key));
     }
 

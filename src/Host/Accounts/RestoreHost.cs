@@ -11,6 +11,7 @@ using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
@@ -35,7 +36,7 @@ static class RestoreHost
                 var (header, report) = await restore.RunAsync(() => target.NewJournalAsync(member)).WaitAsync(cancel);
                 await target.CompleteAsync(
                     header.Successor(member.PublicKey, report.Epoch, Clock.Now(system), RandomNumberGenerator.GetBytes),
-                    member, request.ClusterKey, header.RootAccessKey);
+                    member, restore.Keys, header);
                 return report;
             }, cancel);
         });
@@ -73,15 +74,11 @@ static class RestoreHost
         try
         {
             var net = system.ActorOf(PeerManager.Props(new NetSettings { Listen = [] }, transport, member), "net");
-            var account = new AccountKey(request.ClusterKey.Span);
-            if (request.Market is { } market)
-            {
-                var client = MarketClient.Over(system, net, market, MarketChecker.Real(market.Genesis));
-                request = await MarketDiscovery.CompleteAsync(request, client, account.PublicKey).WaitAsync(cancel);
-            }
-            var restore = new AccountRestore(system, request, member,
-                epoch => new HolderClient(net, member.PublicKey, account, epoch, RandomNumberGenerator.GetBytes),
-                RandomNumberGenerator.GetBytes);
+            var client = request.Market is not { } market ? null
+                : MarketClient.Over(system, net, market, MarketChecker.Real(market.Genesis));
+            var discovery = new AccountDiscovery(
+                new NetHolderLink(net).SendAsync, member, SignatureScheme.Ed25519, RandomNumberGenerator.GetBytes);
+            var restore = await discovery.PrepareAsync(system, request, client).WaitAsync(cancel);
             return await run(restore, member, system);
         }
         finally

@@ -2,6 +2,8 @@ using System.Text;
 using QuilActors.Actors;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 
@@ -54,14 +56,16 @@ sealed class RestoredHome : IAsyncDisposable
         return _store.Journal;
     }
 
-    public async Task CompleteAsync(
-        Genesis genesis, NodeIdentity member, ReadOnlyMemory<byte> clusterKey, ReadOnlyMemory<byte> rootAccessKey)
+    public async Task CompleteAsync(Genesis genesis, NodeIdentity member, KeyRing keys, RecoveryHeader header)
     {
         await CloseJournalAsync();
         SecretFile.WriteKey(_layout.Nodes[0].KeyFile, member.Seed.Span);
-        SecretFile.WriteKey(_layout.ClusterKeyFile, clusterKey.Span);
-        SecretFile.WriteKeyFile(_layout.AccessKeyFile, rootAccessKey.Span);
+        SecretFile.WriteKey(_layout.ClusterKeyFile, keys.KeyOf(0).Span);
+        SecretFile.WriteKeyFile(_layout.AccessKeyFile, header.RootAccessKey.Span);
         StorageEncryption.SetDefault(_layout.Home, isOn: true);
+        // The root key of a recovery point from before a theft is replaced at the first start.
+        if (keys.Epoch > 0)
+            NodeCredentials.WriteEpoch(Path.Combine(_layout.KeysFolder, NodeCredentials.EpochFile), header.KeyEpoch);
         WriteGenesis(genesis);
     }
 

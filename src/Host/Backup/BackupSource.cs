@@ -47,7 +47,7 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
         return NamedFiles().Select(static file => (From: file.From ?? "", file.To))
             .Concat(Beside(Home, "", "devnet.json", GenesisSetup.RecoveryFile, Roster.FileName,
                 RequiredKeys.FingerprintFile, StorageEncryption.DefaultFile))
-            .Concat(Beside(keys, "keys/", "tls-ca.key", "tls-ca.pem"))
+            .Concat(Beside(keys, "keys/", "tls-ca.key", "tls-ca.pem", NodeCredentials.EpochFile))
             .Concat(Beside(Path.GetDirectoryName(Settings.Node.KeyFile)!, $"{Node}/", "authority.key", "journal.conf"))
             .Where(static file => File.Exists(file.From));
 

@@ -1,6 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
@@ -13,12 +11,7 @@ static class AdminAccess
     public static string DashboardUrl(AdminSettings admin) => admin.PlainListen is { } plain ? $"http://{Local(plain)}"
         : admin.TlsListen is { } secure ? $"https://{Local(secure)}" : "";
 
-    public static string Token(string path)
-    {
-        if (!File.Exists(path))
-            SecretFile.Write(path, Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(32, lowercase: true)));
-        return Encoding.ASCII.GetString(SecretFile.Read(path)).Trim();
-    }
+    public static string Token(string path) => NodeCredentials.ReadOrCreateToken(path);
 
     /// <summary>Uses loopback for a wildcard listener, because the admin guard rejects other host names.</summary>
     static IPEndPoint Local(IPEndPoint listen) => new(

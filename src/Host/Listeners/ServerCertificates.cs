@@ -18,6 +18,7 @@ sealed class ServerCertificates
 
     readonly CertificateSettings _settings;
     readonly string _keys;
+    readonly Func<Loaded> _load;
     readonly ConcurrentDictionary<string, SslStreamCertificateContext> _local = new(StringComparer.Ordinal);
     readonly Lock _renewing = new();
     Loaded _certificate;
@@ -26,8 +27,8 @@ sealed class ServerCertificates
     ServerCertificates(NodeSettings node)
     {
         (_settings, _keys) = (node.Gateway.Certificate, Path.GetDirectoryName(node.Node.ClusterKeyFile)!);
-        _written = WrittenOf(_settings);
-        _certificate = IsFromFile ? Read(_settings) : Certify(node, _keys);
+        _load = () => IsFromFile ? Read(_settings) : Certify(node, _keys);
+        (_written, _certificate) = (WrittenOf(_settings), _load());
     }
 
     /// <summary>Whether the node's own certificate is the operator's, rather than from the local CA.</summary>
@@ -62,7 +63,10 @@ sealed class ServerCertificates
             try
             {
                 if (WrittenOf(_settings) is var written && written != _written)
-                    (_certificate, _written) = (Read(_settings), written);
+                {
+                    (_certificate, _written) = (_load(), written);
+                    _local.Clear();
+                }
             }
             catch (Exception e) when (e is SetupException or IOException or UnauthorizedAccessException)
             {
@@ -82,8 +86,8 @@ sealed class ServerCertificates
         }
     }
 
-    static (DateTime, DateTime) WrittenOf(CertificateSettings settings) => settings.CertificateFile is { } file
-        ? (Written(file), Written(settings.KeyFile ?? file)) : default;
+    (DateTime, DateTime) WrittenOf(CertificateSettings settings) => settings.CertificateFile is { } file
+        ? (Written(file), Written(settings.KeyFile ?? file)) : (Written(LocalAuthority.KeyFile(_keys)), default);
 
     /// <summary>Tools that renew certificates point a link at the new file.</summary>
     static DateTime Written(string file) => File.Exists(file)
@@ -146,6 +150,8 @@ sealed class ServerCertificates
             return issued;
         if (IsFromFile || !IsAppHost(host))
             return null;
+        // This discards those of a replaced authority.
+        Newest();
         // Each app gets its own, because clients reject a wildcard as short as *.localhost.
         if (_local.Count >= LocalMax)
             _local.Clear();

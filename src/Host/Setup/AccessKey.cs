@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Host.Setup;
 
@@ -18,7 +19,7 @@ public sealed record AccessKey(string AccessKeyId, string SecretAccessKey)
             return Read(path);
         var key = new AccessKey("AKQA" + RandomNumberGenerator.GetString(Base32, 16),
             RandomNumberGenerator.GetString(SecretAlphabet, 40));
-        SecretFile.WriteKeyFile(path, JsonSerializer.SerializeToUtf8Bytes(key, AccessKeyJson.Default.AccessKey));
+        SecretFile.WriteKeyFile(path, key.ToJson());
         return key;
     }
 
@@ -36,6 +37,17 @@ public sealed record AccessKey(string AccessKeyId, string SecretAccessKey)
                 "expected {\"accessKeyId\":\"AKQA..\",\"secretAccessKey\":\"..\"}; restore it from a backup");
         }
     }
+
+    /// <summary>The root key of a key epoch.</summary>
+    internal static AccessKey Derive(ReadOnlySpan<byte> clusterKey)
+    {
+        var bytes = Kdf.Derive(clusterKey, [], "qa/root-key/v1\0"u8, 16 + 40);
+        return new("AKQA" + Spell(bytes[..16], Base32), Spell(bytes[16..], SecretAlphabet));
+
+        static string Spell(byte[] random, string letters) => new([.. random.Select(b => letters[b % letters.Length])]);
+    }
+
+    internal byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, AccessKeyJson.Default.AccessKey);
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Host.Setup;
 
@@ -21,6 +22,19 @@ public static class LocalAuthority
 
     /// <summary>Creates the authority, unless there is or was one.</summary>
     public static void Prepare(string keys) => ReadOrCreate(keys).Dispose();
+
+    internal static string KeyFile(string keys) => Path.Combine(keys, "tls-ca.key");
+
+    /// <summary>Replaces the authority by that of a key epoch.</summary>
+    internal static void Replace(string keys, ReadOnlySpan<byte> clusterKey)
+    {
+        var scalar = Kdf.Derive(clusterKey, [], "qa/tls-ca/v1\0"u8);
+        // This keeps it below the order of the curve.
+        scalar[0] &= 0x7f;
+        using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = scalar });
+        SecretFile.WriteKeyFile(KeyFile(keys), Encoding.ASCII.GetBytes(SelfSigned(key)));
+        Prepare(keys);
+    }
 
     internal static CertificatePeriod Period(string keys)
     {
@@ -60,7 +74,7 @@ public static class LocalAuthority
 
     static X509Certificate2 ReadOrCreate(string keys)
     {
-        var file = Path.Combine(keys, "tls-ca.key");
+        var file = KeyFile(keys);
         if (File.Exists(BundleFile(keys)) && !File.Exists(file))
         {
             throw new SetupException($"the key of the TLS authority is missing: {file} does not exist",
@@ -87,14 +101,20 @@ public static class LocalAuthority
     static void Create(string file)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(
-            $"CN=quil local {RandomNumberGenerator.GetHexString(8, lowercase: true)}", key, HashAlgorithmName.SHA256);
+        Put(file, SelfSigned(key), overwrite: false);
+    }
+
+    /// <summary>The name follows from the key, so all certificates of one key are the same trust anchor.</summary>
+    static string SelfSigned(ECDsa key)
+    {
+        var name = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()), 0, 4);
+        var request = new CertificateRequest($"CN=quil local {name}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         var now = DateTimeOffset.UtcNow.AddDays(-1);
         using var authority = request.CreateSelfSigned(now, now.AddYears(Years));
-        Put(file, $"{key.ExportPkcs8PrivateKeyPem()}\n{authority.ExportCertificatePem()}\n", overwrite: false);
+        return $"{key.ExportPkcs8PrivateKeyPem()}\n{authority.ExportCertificatePem()}\n";
     }
 
     /// <summary>Writes atomically. If nodes that share the folder start together, the first one's CA wins.</summary>

@@ -9,6 +9,9 @@ namespace QuilActors.Protocols.Admin;
 /// <param name="Epoch">The account epoch of these members. Every restore raises it.</param>
 sealed record AccountStatusView(string Number, Bytes32 Key, uint Epoch)
 {
+    /// <summary>The number of key rotations. From the first one on, the account has an owner.</summary>
+    public uint KeyEpoch { get; init; }
+
     /// <summary>The account was restored elsewhere, so holders accept no changes from these members.</summary>
     public bool IsSuperseded { get; init; }
 
@@ -46,4 +49,9 @@ sealed record RecoveryPointView(
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     Converters = [typeof(HexConverter), typeof(InstantConverter), typeof(UnitsConverter)])]
 [JsonSerializable(typeof(AccountStatusView))]
+[JsonSerializable(typeof(AccountKeysView))]
+[JsonSerializable(typeof(AppointmentRequest))]
+[JsonSerializable(typeof(AppointmentView))]
+[JsonSerializable(typeof(RotationRequest))]
+[JsonSerializable(typeof(RotationView))]
 sealed partial class AccountJson : JsonSerializerContext;

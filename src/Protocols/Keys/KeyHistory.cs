@@ -7,8 +7,8 @@ namespace QuilActors.Protocols.Keys;
 /// Immutable.</summary>
 sealed class KeyHistory : ICanonical<KeyHistory>
 {
-    /// <summary>Enough for about a thousand rotations among five members.</summary>
-    public const int BytesMax = 1 << 20;
+    /// <summary>Enough for about 900 rotations among five members. A holder stores it in one record.</summary>
+    public const int BytesMax = 896 << 10;
 
     public const int NodesMax = FrameLimits.RewardedMax;
 
@@ -43,6 +43,9 @@ sealed class KeyHistory : ICanonical<KeyHistory>
 
     /// <summary>0 until the first rotation.</summary>
     public uint Epoch => (uint)Rotations.Count;
+
+    /// <summary>That of the newest rotation which reported a theft; 0 if none did.</summary>
+    public uint CompromisedEpoch => Rotations.LastOrDefault(static one => one.IsCompromised)?.Epoch ?? 0;
 
     public SignedRotation? LastRotation => Rotations is [.., var last] ? last : null;
 

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Protocols.Routes;
 
-/// <summary>The routes for an account's recovery points and its market.</summary>
+/// <summary>The routes for an account's keys, its recovery points and its market.</summary>
 static class AccountRoutes
 {
     public static readonly FlagParameter Force = new(
@@ -24,4 +24,21 @@ static class AccountRoutes
     public static readonly AdminRoute<AccountStatusView> MakeRecoveryPoint = new(
         "POST account/recovery-points", "Make a recovery point", AccountJson.Default)
     { Commands = "quil account backup", Parameters = [Force], IsLongRunning = true };
+
+    public static readonly AdminRoute<AccountKeysView> GetKeys = new(
+        "GET account/keys", "Get the key epoch, the owner and the members' keys", AccountJson.Default)
+    { Commands = "quil account keys", Right = AdminRight.Read };
+
+    public static readonly AdminRoute<AppointmentRequest, AppointmentView> Appoint = new(
+        "POST account/appointments", "Certify a first owner, for the first rotation", AccountJson.Default)
+    { Commands = "quil account rotate", RequiredFields = ["owner"] };
+
+    public static readonly AdminRoute<RotationRequest, RotationView> Rotate = new(
+        "POST account/rotations", "Start a key epoch; safe to repeat", AccountJson.Default)
+    {
+        Commands = "quil account rotate",
+        RequiredFields = ["rotation"],
+        RequestBytesMax = 256 << 10,
+        IsLongRunning = true,
+    };
 }

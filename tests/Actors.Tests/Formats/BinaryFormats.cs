@@ -11,11 +11,13 @@ using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Pieces;
+
 using static QuilActors.Actors.Tests.Formats.BinaryFormat;
 using Canonical = QuilActors.Protocols.Frames.Canonical;
 
@@ -26,7 +28,7 @@ namespace QuilActors.Actors.Tests.Formats;
 static class BinaryFormats
 {
     static readonly byte[] ClusterKey = SHA256.HashData("cluster"u8);
-    static readonly RecoveryCipher Cipher = new(ClusterKey, length => new byte[length]);
+    static readonly RecoveryCipher Cipher = new(() => KeyRing.Of(ClusterKey), length => new byte[length]);
     static readonly AuditCipher Audit = new(NodeKeyRing.Of(ClusterKey), new(Bytes32.Zero, AuditKinds.Change));
     static readonly PieceMask Mask = new(ClusterKey, new Bytes32(SHA256.HashData("stripe"u8)));
     static readonly ErasureCode Code = new(2, 4);
@@ -56,6 +58,8 @@ static class BinaryFormats
         ["database.round"] = Of(ReadDatabaseRound, read => read.Round.Encode()),
         ["deal.log"] = Of(ReadDealLog),
         ["deal.state"] = Of(bytes => DealState.Decode(bytes), state => state.Encode()),
+        ["market.escrow"] = OfFields(Escrow.Read, escrow => escrow.Write),
+        ["recovery.keys"] = Of(bytes => SealedKeys.Open(new OwnerKey(ClusterKey), bytes)?.All),
         ["recovery.header"] = Of(bytes => Cipher.DecryptHeader(bytes), Cipher.Encrypt),
         ["recovery.segment"] = Of(bytes => Cipher.DecryptSegment(bytes), Cipher.Encrypt, isExact: false),
         ["stripe.pieces"] = Of(

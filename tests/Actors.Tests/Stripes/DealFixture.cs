@@ -50,12 +50,15 @@ sealed class DealFixture
     public void Restart(HolderOptions? options = null, MemoryHolderDisk? disk = null)
         => Core = new HolderCore(Options = options ?? Options, Disk = disk ?? Disk);
 
-    public HolderClient ClientOf(Bytes32 member, uint epoch = 0, AccountKey? key = null) => new((_, head, body, _) =>
+    public HolderClient ClientOf(Bytes32 member, uint epoch = 0, AccountKey? key = null)
+        => ClientOf(member, new AccountKeys([key ?? Account]), epoch);
+
+    public HolderClient ClientOf(Bytes32 member, AccountKeys keys, uint epoch = 0) => new((_, head, body, _) =>
     {
         Requests++;
         return Task.FromResult<HolderResult<HolderBytes>>(
             new HolderBytes(Distort(Core.Serve(member, [.. head, .. body.Span], Now).ToArray())));
-    }, member, key ?? Account, epoch, Random.Next);
+    }, member, () => keys, epoch, Random.Next);
 
     public byte[] Encode(HolderRequest request, HolderCredential? credential = null)
         => [.. request.Encode(credential ?? HolderCredential.Issue(Account, Member, Options.Key, 0)),

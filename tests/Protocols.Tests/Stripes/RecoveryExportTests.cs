@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Stripes;
@@ -143,7 +144,7 @@ public sealed class RecoveryExportTests
     static List<RecoverySegment> SegmentsOf(RecoveryExport export, int bytesMax)
         => [.. export.Begin(bytesMax), .. export.End(bytesMax)];
 
-    static RecoveryCipher CipherOf(byte key) => new([key], count => new byte[count]);
+    static RecoveryCipher CipherOf(byte key) => new(() => KeyRing.Of(new[] { key }), count => new byte[count]);
 
     static AccountAtoms View(OpBody[] ops) => new(new ShardPlacement(Vocabulary.App, 0),
         [AtomMap.Empty().With(ops.Select((op, at) => Op.Cover(op, (ulong)at + 1, Bytes32.Zero)))]);

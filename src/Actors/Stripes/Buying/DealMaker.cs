@@ -39,13 +39,17 @@ sealed class DealMaker(
 
     async Task UpdateOwnAsync(StorageDemand demand)
     {
-        var (member, account) = (scope.Ports.Identity, scope.Account.PublicKey);
+        var (member, account) = (scope.Ports.Identity, scope.Account);
         _ownDue = ports.Steady + (PollsPerOwnRound * ports.Tuning.PollInterval);
         _own ??= MarketClient.Via(system, scope.Net, scope.Ports.Genesis, () => [member.PeerId],
             MarketChecker.Trusting(scope.Ports.Signatures));
         if (await _own.AccountAsync(account) is not { IsOk: true, Value: { } position })
             return;
         _pending.Update(position);
+        var keys = scope.Keys();
+        if (keys.ReplacementAt(position.Escrow, ports.AccountEpoch) is { } replace && !_pending.Contains(replace)
+            && await _own.SubmitAsync(replace, position.Head, keys.Current.PublicKey, keys.Current.Sign) is null)
+            _pending.Add(replace, position.Head);
         foreach (var request in OwnDeals.Plan(account, ports.AccountEpoch, demand, position))
         {
             if (!_pending.Contains(request) && await _own.SubmitAsync(

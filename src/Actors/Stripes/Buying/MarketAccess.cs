@@ -2,21 +2,35 @@ using Akka.Actor;
 using QuilActors.Actors.Market;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 
-/// <summary>The market that an account has joined, and its key there.</summary>
-sealed record JoinedMarket(MarketFile File, IMarketClient Client, AccountKey Account)
+/// <summary>The market that an account has joined, and its keys there.</summary>
+sealed record JoinedMarket(MarketFile File, IMarketClient Client, Func<AccountKeys> Keys)
 {
     /// <summary>Set in the answer to <see cref="GetJoinedMarket"/>.</summary>
     public UInt128 BudgetUnits { get; init; }
+
+    /// <inheritdoc cref="AccountKeys.Account"/>
+    public Bytes32 Account => Keys().Account;
+
+    /// <summary>Signs a request with the key that the market expects for it.</summary>
+    /// <returns>Null if it was pooled.</returns>
+    public async Task<string?> SubmitAsync(IMarketRequest request, MarketPosition position)
+        => (request is ReplaceKey ? Keys().Current : Keys().SignerAt(position.Escrow)) is { } key
+            ? await Client.SubmitAsync(request, position.Head, key.PublicKey, key.Sign) : MarketAccess.HasOtherKey;
 }
 
 /// <summary>A member's client of the account's market, and the commands that concern it. Thread-safe.</summary>
 sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts ports)
 {
+    public const string HasOtherKey = "the market has a key for this account that these members lack; send it no "
+        + "money, and use the members that rotated the key, or `quil account restore` with the owner's words";
+
     public static readonly StorageRefused NotJoined = new(StorageRefusal.NotFound,
         "the account has not joined a market; run `quil account join market.json --budget QUIL`");
 
@@ -64,11 +78,11 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
             return Conflict("the account still rents holders on another market; add holders of your own, run "
                 + "`quil account join --budget 0`, and wait until the rented ones are gone");
         }
-        var answer = await market.Client.AccountAsync(scope.Account.PublicKey);
+        var answer = await market.Client.AccountAsync(scope.Account);
         if (answer is not { IsOk: true, Value: { } position })
             return new StorageRefused(StorageRefusal.Unavailable, $"nothing was changed: {answer.Failure}");
         var view = PurchaseStatus.With(
-            choice.ToView(scope.Account.PublicKey), position, market.File.Terms, catalog.Holders);
+            choice.ToView(scope.Account), position, market.File.Terms, catalog.Holders);
         if (Objection(view, position) is { } objection)
             return Conflict(objection);
         await ports.WriteAsync(StorageAtoms.SetMarket(choice));
@@ -82,7 +96,9 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
     {
         if (!position.Head.Totals.IsOpen)
             return "the market is not open; its members must run `quil market open`";
-        if (position.Escrow.Epoch > ports.AccountEpoch)
+        if (scope.Keys().SignerAt(position.Escrow) is null && view.BudgetUnits > 0)
+            return HasOtherKey;
+        if (scope.Keys().IsSuperseded(position.Escrow, ports.AccountEpoch))
             return AccountFence.OfMarket.Message;
         return view.BudgetUnits > 0 && view.BudgetUnits < view.CostUnits
             ? "the budget is below the cost that `quil account status` shows, so nothing could be repaired; "
@@ -91,5 +107,5 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
     }
 
     JoinedMarket Connect(MarketFile file)
-        => new(file, MarketClient.Over(system, scope.Net, file, scope.Ports.MarketCheck(file.Genesis)), scope.Account);
+        => new(file, MarketClient.Over(system, scope.Net, file, scope.Ports.MarketCheck(file.Genesis)), scope.Keys);
 }

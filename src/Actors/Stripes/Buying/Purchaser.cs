@@ -15,10 +15,9 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
     /// </summary>
     const int FailedRoundsMax = 4;
 
-    readonly DealPlanner _planner = new(
-        market.Account.PublicKey, ports.AccountEpoch, market.File.Terms, ports.Tuning.PieceBytes);
+    readonly DealPlanner _planner = new(market.Account, ports.AccountEpoch, market.File.Terms, ports.Tuning.PieceBytes);
 
-    readonly OfferPicker _picker = new(market.Account.PublicKey, OfferAddresses.Of(market.File), random);
+    readonly OfferPicker _picker = new(market.Account, OfferAddresses.Of(market.File), random);
     readonly OfferCache _offers = new(ports, market.Client);
     MarketPosition? _position;
     string? _shortage;
@@ -38,13 +37,13 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
         _failedRounds = failure is null ? 0 : _failedRounds + 1;
         return new StorageSupply(ViewOf(demand.Catalog, failure), _planner.Quotas)
         {
-            IsSuperseded = _position?.Escrow.Epoch > ports.AccountEpoch,
+            IsSuperseded = _position is not null && market.Keys().IsSuperseded(_position.Escrow, ports.AccountEpoch),
         };
     }
 
     PurchaseView ViewOf(CatalogSummary catalog, string? failure)
     {
-        var view = catalog.Market!.ToView(market.Account.PublicKey);
+        var view = catalog.Market!.ToView(market.Account);
         if (_position is not null)
             view = PurchaseStatus.With(view, _position, market.File.Terms, catalog.Holders);
         var problem = _failedRounds >= FailedRoundsMax ? $"deals on the market cannot change: {failure}" : _shortage;
@@ -54,10 +53,13 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
     /// <returns>Why a step failed; null if none did.</returns>
     async Task<string?> ReconcileAsync(StorageDemand demand)
     {
-        var answer = await market.Client.AccountAsync(market.Account.PublicKey);
+        var answer = await market.Client.AccountAsync(market.Account);
         if (answer is not { IsOk: true, Value: { } position })
             return answer.Failure;
         _position = position;
+        // Requests with the earlier key would fail once the replacement is executed.
+        if (await IsReplacingKeyAsync(position))
+            return null;
         if (position.Escrow.Epoch > ports.AccountEpoch)
             return "the account was restored elsewhere; use the restored home";
         if (demand.Catalog.Fence is not null)
@@ -65,7 +67,7 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
             // Unpaid holders would give up the pieces before an operator has decided which state to keep.
             _shortage = null;
             _planner.Pending.Update(position);
-            return await SubmitAsync([.. _planner.Funding(position, demand.Catalog.Market!.Budget)], position.Head);
+            return await SubmitAsync([.. _planner.Funding(position, demand.Catalog.Market!.Budget)], position);
         }
         await _offers.RefreshAsync(_planner.Review(demand, position, _offers.Find).Rentals);
         var portfolio = _planner.Review(demand, position, _offers.Find);
@@ -74,7 +76,16 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
         var (budget, lacksMoney, failure) = await AddDealsAsync(portfolio);
         var requests = _planner.Requests(portfolio, budget);
         _shortage = PurchaseStatus.Shortage(portfolio, budget, lacksMoney, _planner.Quotas, ports.Tuning.PieceBytes);
-        return await SubmitAsync(requests, position.Head) ?? failure;
+        return await SubmitAsync(requests, position) ?? failure;
+    }
+
+    /// <returns>False if the market has the current key, or refuses it. The earlier key then stays in use.</returns>
+    async Task<bool> IsReplacingKeyAsync(MarketPosition position)
+    {
+        if (market.Keys().ReplacementAt(position.Escrow, ports.AccountEpoch) is not { } request)
+            return false;
+        _planner.Pending.Update(position);
+        return _planner.Pending.Contains(request) || await SubmitAsync([request], position) is null;
     }
 
     async Task UpdateCatalogAsync(Portfolio portfolio)
@@ -140,7 +151,7 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
         return (budget, covered.Count < picked.Count, failure);
     }
 
-    async Task<string?> SubmitAsync(IReadOnlyList<IMarketRequest> requests, MarketHead head)
+    async Task<string?> SubmitAsync(IReadOnlyList<IMarketRequest> requests, MarketPosition position)
     {
         // A majority must know that no stripe needs the holder.
         if (requests.Any(static request => request is EndDeal))
@@ -148,10 +159,10 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
         string? failure = null;
         foreach (var request in requests)
         {
-            var refusal = await market.Client.SubmitAsync(request, head, market.Account.PublicKey, market.Account.Sign);
+            var refusal = await market.SubmitAsync(request, position);
             // Anyone can send the account a coin that is not worth its fee.
             if (refusal is null || request is FundEscrow)
-                _planner.Pending.Add(request, head);
+                _planner.Pending.Add(request, position.Head);
             else
                 failure ??= refusal;
         }

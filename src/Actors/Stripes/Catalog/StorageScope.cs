@@ -14,8 +14,11 @@ sealed class StorageUnavailableException(string message) : Exception(message);
 /// <param name="Catalog">A <see cref="CatalogActor"/>.</param>
 sealed record StorageScope(
     NodePorts Ports, IActorRef Net, IActorRef Consensus, IActorRef Shards, IActorRef Files, IActorRef? Services,
-    AccountKey Account, HolderClient Holders, IActorRef Catalog)
+    Func<AccountKeys> Keys, HolderClient Holders, IActorRef Catalog)
 {
+    /// <inheritdoc cref="AccountKeys.Account"/>
+    public Bytes32 Account => Keys().Account;
+
     public PieceMask MaskOf(Bytes32 stripe) => new(Ports.ClusterKey.Span, stripe);
 
     /// <summary>Runs a short function in the catalog's actor once all shards are loaded. It sees every write and

@@ -1,58 +1,65 @@
 using System.Buffers.Binary;
-using System.Collections.Concurrent;
-using Akka.Actor;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
+using static QuilActors.Actors.Stripes.HolderFailure;
 
 namespace QuilActors.Actors.Stripes;
 
 /// <summary>A member's requests to holders. Thread-safe. Failures are returned, not thrown. The first request of a
 /// higher account epoch durably stops all writes of lower ones at that holder.</summary>
 /// <param name="member">The key with which this node connects.</param>
-sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, uint epoch, Entropy random)
+sealed class HolderClient(HolderLink link, Bytes32 member, Func<AccountKeys> keys, uint epoch, Entropy random)
 {
-    readonly ConcurrentDictionary<Bytes32, HolderCredential> _credentials = [];
+    /// <summary>Bounds the download of a list that a thief of an earlier key may have signed.</summary>
+    const int UntrustedPiecesMax = 1 << 25;
 
-    public HolderClient(IActorRef net, Bytes32 member, AccountKey account, uint epoch, Entropy random)
-        : this(new NetHolderLink(net).SendAsync, member, account, epoch, random)
+    readonly HolderChannel _channel = new(link, member, keys, epoch);
+
+    /// <summary>For an account that has only its first key.</summary>
+    public HolderClient(HolderLink link, Bytes32 member, AccountKey account, uint epoch, Entropy random)
+        : this(link, member, () => new AccountKeys([account]), epoch, random)
     {
     }
+
+    public int KeyEpoch => keys().KeyEpoch;
 
     /// <summary>The limit for one request, including the dial. Those that transfer a piece or a page of the list get
     /// four times as long.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>The holder's state and piece list. It takes one request if the known deal is recent.</summary>
+    /// <summary>The epoch of the key that this holder accepts, as far as is known.</summary>
+    public int KeyEpochAt(Bytes32 holder) => _channel.KeyEpochAt(holder);
+
+    /// <inheritdoc cref="HolderChannel.SetKeysAsync"/>
+    public Task<HolderFailure?> SetKeysAsync(HolderAddress holder) => _channel.SetKeysAsync(holder, Timeout);
+
+    /// <summary>The holder's state and piece list. It takes one request if the known deal is recent, and another that
+    /// repeats any revocations and certificate, since the holder may have lost them.</summary>
     public async Task<HolderResult<HolderReport>> StatusAsync(HolderAddress holder, Deal? known = null)
     {
         known ??= Deal.None;
+        if (await SetKeysAsync(holder) is { Fault: HolderFault.Unreachable } silence)
+            return silence;
         var answer = await AskAsync(holder, new HolderRequest.Status(known.Digest()), HolderStatus.Read);
         if (!answer.IsOk)
             return answer.Failure;
-        var (status, manifest) = (answer.Value, answer.Value.Signed?.Manifest);
-        var isKnown = manifest == known.Manifest;
-        if (!IsOurs(status.Newest, holder)
-            || (!isKnown && status.Signed?.IsBetween(account.PublicKey, holder.Key, account.Signatures) == false))
+        var (status, isProof) = (answer.Value, _channel.IsProof(answer.Value.Newest, holder.Key));
+        if (!isProof && KeyEpoch == 0)
             return Wrong("status");
-        HolderResult<Deal> deal = isKnown ? known : Deal.None;
-        if (!isKnown && manifest is not null)
-        {
-            var pieces = status.Changes.Aggregate(known.Pieces, static (list, changes) => list.With(changes));
-            deal = pieces.Root == manifest.ListRoot ? new Deal(manifest, pieces) : await ListAsync(holder, manifest);
-        }
+        var deal = status.Signed?.Manifest == known.Manifest ? known : await DealOfAsync(holder, status, known);
         if (!deal.IsOk)
             return deal.Failure;
-        return new HolderReport(deal.Value, status.Newest.Epoch, status.SizeBytes, status.FreeBytes,
+        return new HolderReport(deal.Value, isProof ? status.Newest.Epoch : epoch, status.SizeBytes, status.FreeBytes,
             [.. status.Damaged.Where(deal.Value.Pieces.Contains)]);
     }
 
     /// <summary>The first credential of the holder's highest account epoch; null without a valid answer.</summary>
     public async Task<HolderCredential?> NewestCredentialAsync(HolderAddress holder)
         => await AskAsync(holder, new HolderRequest.Status(default), HolderStatus.Read) is { Value.Newest: var newest }
-            && IsOurs(newest, holder) ? newest : null;
+            && _channel.IsProof(newest, holder.Key) ? newest : null;
 
     /// <summary>Stores a piece, which the holder drops unless an amendment lists it within an hour.</summary>
     /// <returns>Null once it is on the holder's disk.</returns>
@@ -76,13 +83,19 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
     {
         Invariant.Require(Math.Max(added.Count, dropped.Count) <= PieceChanges.CountMax, "an amendment is bounded");
         var changes = new PieceChanges(added, dropped);
-        var next = deal.Amend(changes, CredentialFor(holder), new Bytes32(random(Bytes32.Length)));
+        var next = deal.Amend(changes, _channel.CredentialFor(holder.Key), new Bytes32(random(Bytes32.Length)));
         var manifest = next.Manifest!;
-        var answer = await AskAsync(holder, new HolderRequest.Amend(changes, manifest, account.Sign(next.Digest())),
+        var answer = Decode(await _channel.SendAsync(holder, SignedIn, Timeout),
             static (ref CanonicalReader reader) => reader.Raw(FrameLimits.SignatureBytes).ToArray());
         if (!answer.IsOk)
             return answer.Failure;
-        return manifest.IsSignedBy(holder.Key, answer.Value, account.Signatures) ? next : Wrong("signature");
+        return manifest.IsSignedBy(holder.Key, answer.Value, keys().Signatures) ? next : Wrong("signature");
+
+        HolderRequest SignedIn(int keyEpoch)
+        {
+            next = next with { KeyEpoch = keyEpoch };
+            return new HolderRequest.Amend(changes, manifest, keys().All[keyEpoch].Sign(next.Digest()));
+        }
     }
 
     /// <summary>Reads a range of a piece. Only its length is checked.</summary>
@@ -110,7 +123,11 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
 
     /// <summary>Stores a recovery point's header, unless the holder has a higher number of this epoch.</summary>
     public async Task<HolderFailure?> PutHeaderAsync(HolderAddress holder, ulong number, ReadOnlyMemory<byte> header)
-        => (await SendAsync(holder, new HolderRequest.PutHeader(number, header))).Failure;
+    {
+        // The owner could not read the header without the sealed keys.
+        return await SetKeysAsync(holder) is { Fault: HolderFault.Unreachable } silence ? silence
+            : (await SendAsync(holder, new HolderRequest.PutHeader(number, header))).Failure;
+    }
 
     /// <summary>The newest header, or the one that many before it; empty if the holder has none.</summary>
     public Task<HolderResult<HolderBytes>> GetHeaderAsync(HolderAddress holder, byte age = 0)
@@ -119,6 +136,20 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
     /// <summary>Whether the holder serves a piece, listed or not. The content is not checked.</summary>
     public async Task<bool> HasAsync(HolderAddress holder, PieceEntry piece)
         => (await GetAsync(holder, piece.Root, piece.Length - 1, 1, Timeout)).IsOk;
+
+    async Task<HolderResult<Deal>> DealOfAsync(HolderAddress holder, HolderStatus status, Deal known)
+    {
+        if (status.Signed is not { Manifest: var manifest } signed)
+            return Deal.None;
+        var now = keys();
+        var keyEpoch = now.All.ToList()
+            .FindLastIndex(key => signed.IsBetween(now.Account, holder.Key, now.Signatures, key.PublicKey));
+        if (keyEpoch < 0 || (keyEpoch < now.KeyEpoch && manifest.Pieces > UntrustedPiecesMax))
+            return Wrong("status");
+        var pieces = status.Changes.Aggregate(known.Pieces, static (list, changes) => list.With(changes));
+        var deal = pieces.Root == manifest.ListRoot ? new Deal(manifest, pieces) : await ListAsync(holder, manifest);
+        return deal.IsOk ? deal.Value with { KeyEpoch = keyEpoch } : deal;
+    }
 
     /// <summary>Downloads a piece list. The manifest has our signature, so its count is a safe bound.</summary>
     async Task<HolderResult<Deal>> ListAsync(HolderAddress holder, DealManifest manifest)
@@ -138,57 +169,20 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
 
     async Task<HolderResult<T>> AskAsync<T>(HolderAddress holder, HolderRequest request, CanonicalRead<T> read)
         where T : class
-    {
-        var answer = await SendAsync(holder, request);
-        if (!answer.IsOk)
-            return answer.Failure;
-        var value = Decode(answer.Value.Bytes.Span, read);
-        answer.Value.Lent?.GiveBack();
-        return new HolderResult<T>(value, value is null ? Wrong("response") : null);
-    }
+        => Decode(await SendAsync(holder, request), read);
 
-    async Task<HolderResult<HolderBytes>> SendAsync(HolderAddress holder, HolderRequest request, TimeSpan? limit = null)
-    {
-        limit ??= request is HolderRequest.Put or HolderRequest.Get or HolderRequest.List ? 4 * Timeout : Timeout;
-        var answer = await link(holder, request.Encode(CredentialFor(holder)), request.Body, limit.Value);
-        if (!answer.IsOk)
-            return answer;
-        if (answer.Value.Bytes.IsEmpty)
-            return Wrong("response");
-        var (fault, body) = ((HolderFault)answer.Value.Bytes.Span[0], answer.Value.Bytes[1..]);
-        return fault == HolderFault.None ? answer.Value with { Bytes = body } : Explain(fault, body.Span, holder);
-    }
-
-    HolderFailure Explain(HolderFault fault, ReadOnlySpan<byte> body, HolderAddress holder) => fault switch
-    {
-        HolderFault.Malformed => new(fault, "it did not understand the request; upgrade it"),
-        HolderFault.Unauthorized when holder.IsRented => new(fault, "it knows of no deal with this account"),
-        HolderFault.Unauthorized => new(fault, "it does not serve this account; if it is a new holder, set "
-            + $"quil.holder.account = \"{account.PublicKey}\" there and restart it"),
-        HolderFault.Superseded when Decode(body, HolderCredential.Read) is { } proof && proof.Epoch > epoch
-            && IsOurs(proof, holder) => new(fault,
-                $"the account was restored elsewhere (account epoch {proof.Epoch}), so this network may only read"),
-        HolderFault.Conflict => new(fault, "another member changed its state first"),
-        HolderFault.Missing => new(fault, "a piece is missing or damaged"),
-        HolderFault.Full => new(fault, "it is full"),
-        HolderFault.DiskError => new(fault, "its disk failed or is missing; see its log"),
-        _ => Wrong("refusal"),
-    };
-
-    bool IsOurs(HolderCredential credential, HolderAddress holder) => credential == CredentialFor(holder)
-        || (credential.Account == account.PublicKey && credential.IsSigned(account.Signatures));
-
-    HolderCredential CredentialFor(HolderAddress holder)
-        => _credentials.GetOrAdd(holder.Key, key => HolderCredential.Issue(account, member, key, epoch));
+    Task<HolderResult<HolderBytes>> SendAsync(HolderAddress holder, HolderRequest request, TimeSpan? limit = null)
+        => _channel.SendAsync(holder, _ => request,
+            limit ?? (request is HolderRequest.Put or HolderRequest.Get or HolderRequest.List ? 4 * Timeout : Timeout));
 
     long RandomBelow(long end) => (long)(BinaryPrimitives.ReadUInt64BigEndian(random(sizeof(ulong))) % (ulong)end);
 
-    static T? Decode<T>(ReadOnlySpan<byte> bytes, CanonicalRead<T> read) where T : class
+    static HolderResult<T> Decode<T>(HolderResult<HolderBytes> answer, CanonicalRead<T> read) where T : class
     {
-        var reader = new CanonicalReader(bytes);
-        var value = read(ref reader);
-        return reader.Complete ? value : null;
+        if (!answer.IsOk)
+            return answer.Failure;
+        var value = answer.Value.Decode(read);
+        answer.Value.Lent?.GiveBack();
+        return new HolderResult<T>(value, value is null ? Wrong("response") : null);
     }
-
-    static HolderFailure Wrong(string what) => new(HolderFault.WrongAnswer, $"it sent a wrong {what}");
 }

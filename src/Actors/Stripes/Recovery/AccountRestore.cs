@@ -1,7 +1,9 @@
 using Akka.Actor;
+using QuilActors.Actors.Keys;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Events;
@@ -13,12 +15,16 @@ namespace QuilActors.Actors.Stripes;
 /// repeated after a failure at any step.</summary>
 /// <param name="clientOf">Makes a client with the credentials of an account epoch.</param>
 sealed class AccountRestore(
-    ActorSystem system, RestoreRequest request, NodeIdentity member, Func<uint, HolderClient> clientOf, Entropy random)
+    ActorSystem system, RestoreRequest request, KeyRing keys, NodeIdentity member, Func<uint, HolderClient> clientOf,
+    Entropy random)
 {
-    readonly RecoveryCipher _cipher = new(request.ClusterKey.Span, random);
+    readonly RecoveryCipher _cipher = new(() => keys, random);
 
     /// <summary>Holders serve reads at any account epoch, and the lowest one supersedes nobody.</summary>
     readonly HolderClient _reading = clientOf(0);
+
+    /// <summary>The keys of the new member.</summary>
+    public KeyRing Keys { get; } = keys.Epoch == 0 ? keys : keys.Admit(member.PublicKey, random);
 
     /// <summary>Reads the chosen recovery point without changing anything.</summary>
     public async Task<RestoreReport> CheckAsync() => (await ReadAsync(await DiscoverAsync(), null)).Report;
@@ -37,7 +43,10 @@ sealed class AccountRestore(
         var survey = await DiscoverAsync();
         while (true)
         {
-            var (header, report) = await ReadAsync(survey, await newJournal());
+            var journal = await newJournal();
+            var (header, report) = await ReadAsync(survey, journal);
+            if (Keys.Epoch > 0)
+                await KeyJournal.WriteAsync(journal, Keys.History);
             var fenced = await FenceAsync(survey);
             if (!fenced.HasNewerThan(survey.Newest!))
                 return (header, report with { Epoch = fenced.Epoch });
@@ -51,7 +60,8 @@ sealed class AccountRestore(
             "name another holder with --holder, and check that the phrase is this account's")
         : survey.Answers.Any(static one => one.Failure?.Fault == HolderFault.Unauthorized)
         ? new(RecoveryFault.NotFound, "the words form a valid phrase, but not that of the account on this holder",
-            "use the phrase of the right account, and compare every word: one mistake in 256 passes the checksum")
+            "use the phrase of the right account, which after `quil account rotate` is the owner's, and compare every "
+            + "word: one mistake in 256 passes the checksum")
         : new(RecoveryFault.Unavailable, "no holder answers: " + string.Join("; ", survey.Answers.Select(
             static one => $"{string.Join(' ', one.Holder.Addresses)}: {one.Failure?.Reason}")),
             "check that the holder runs and that its address is right, or name another with --holder");
@@ -97,10 +107,10 @@ sealed class AccountRestore(
             ?? throw new RecoveryException(RecoveryFault.NotFound,
                 $"the holders keep no recovery point {request.Point}",
                 $"choose --point {string.Join(" or ", kept.Select(static point => point.Number))}");
-        var account = new Account(header.Genesis.FirstFilter, request.ClusterKey);
+        var account = new Account(header.Genesis.FirstFilter, keys.KeyOf(0)) { Keys = new(keys) };
         var target = journal is null ? null : new RestoreJournal(
             journal, new RecoveryImport(header, account, new OpSigner(member.Seed), now, random), now);
-        var segments = new SegmentReader(new StripeReader(system, _reading, request.ClusterKey), _cipher,
+        var segments = new SegmentReader(new StripeReader(system, _reading, keys.KeyOf(0)), _cipher,
             [.. survey.HoldersWhere(static _ => true)]);
         var reader = new RecoveryReader(segments, _reading, survey, header, lists);
         var report = await reader.ReadAsync(account.Number, target, request.Progress) with { KeptPoints = kept };

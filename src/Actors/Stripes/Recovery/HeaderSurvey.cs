@@ -53,6 +53,10 @@ sealed class HeaderSurvey(IReadOnlyList<HeaderAnswer> answers, RecoveryHeader? k
     public List<HolderRecord> SilentVoters(RecoveryHeader header) => [.. header.Voters
         .Where(voter => !answers.Any(one => one.Holder.Key == voter.Key && one.Header is not null))];
 
+    /// <summary>The same answers without the other headers.</summary>
+    public HeaderSurvey Only(Func<RecoveryHeader, bool> isKept)
+        => new([.. answers.Select(one => one.Header is null || isKept(one.Header) ? one : one with { Header = null })]);
+
     public bool HasNewerThan(RecoveryHeader header) => Newest?.Rank.CompareTo(header.Rank) > 0;
 
     public IEnumerable<HolderRecord> HoldersWhere(Func<HeaderAnswer, bool> test)

@@ -1,7 +1,7 @@
 using QuilActors.Actors.Market;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 
@@ -9,10 +9,11 @@ namespace QuilActors.Actors.Stripes;
 static class MarketDiscovery
 {
     /// <exception cref="RecoveryException">The market does not answer, or there is no holder to ask.</exception>
-    public static async Task<RestoreRequest> CompleteAsync(
-        RestoreRequest request, IMarketClient client, Bytes32 account)
+    public static async Task<RestoreRequest> CompleteAsync(RestoreRequest request, IMarketClient client)
     {
         var (addresses, found) = (OfferAddresses.Of(request.Market!), new List<HolderRecord>());
+        var owned = Require(await client.AccountAsync(new OwnerKey(request.Phrase.Span).PublicKey)).Escrow.Certificate;
+        var account = owned?.Account ?? new AccountKey(request.Phrase.Span).PublicKey;
         var position = Require(await client.AccountAsync(account));
         foreach (var keys in position.Deals.Select(static deal => deal.Holder).Chunk(MarketQuery.RangesMax))
         {

@@ -2,6 +2,7 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 
@@ -10,9 +11,9 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
 {
     uint Epoch => Ports.Genesis.AccountEpoch;
 
-    /// <summary>The newest header, if these members completed it.</summary>
-    public RecoveryHeader? Current
-        => Survey.Newest is { } newest && RecoveryPins.IsCurrent(newest, Epoch, Pins) ? newest : null;
+    /// <summary>The newest header, if these members completed it with their current key.</summary>
+    public RecoveryHeader? Current => Survey.Newest is { } newest && newest.KeyEpoch == Ports.Keys.Current.Epoch
+        && RecoveryPins.IsCurrent(newest, Epoch, Pins) ? newest : null;
 
     public IReadOnlyList<HolderRecord> Holders => [.. Survey.HoldersWhere(static _ => true)];
 
@@ -38,7 +39,7 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
 
     AccountFence? Fence { get; init; }
 
-    public static RecoveryCipher CipherOf(NodePorts ports) => new(ports.ClusterKey.Span, ports.RandomBytes.Invoke);
+    public static RecoveryCipher CipherOf(NodePorts ports) => new(() => ports.Keys.Current, ports.RandomBytes.Invoke);
 
     public static async Task<RecoveryState> ReadAsync(StorageScope scope)
     {
@@ -46,6 +47,13 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
         var survey = await HeaderSurvey.TakeAsync(
             scope.Holders, CipherOf(scope.Ports), await scope.QueryAsync(static catalog => catalog.Holders));
         await scope.SyncAsync();
+        var (keyEpoch, epoch) = (scope.Ports.Keys.Current.Epoch, scope.Ports.Genesis.AccountEpoch);
+        // A thief can write headers under a replaced key, so those prove no newer state.
+        if (keyEpoch > 0)
+        {
+            survey = await scope.QueryAsync(catalog => survey.Only(header
+                => header.KeyEpoch == keyEpoch || (header.Epoch <= epoch && RecoveryPins.IsPinned(header, catalog))));
+        }
         var newest = survey.Newest;
         var state = await scope.QueryAsync((catalog, atoms)
             => new RecoveryState(scope.Ports, survey, catalog.Code, catalog.Pins)
@@ -54,7 +62,7 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
                 Fence = catalog.Fence,
                 Last = newest is not null && RecoveryPins.IsPinned(newest, catalog)
                     ? newest.Last.Locate(catalog) : null,
-                Stranger = newest?.Epoch != scope.Ports.Genesis.AccountEpoch ? null
+                Stranger = newest?.Epoch != epoch || newest.KeyEpoch < keyEpoch ? null
                     : newest.Holders.FirstOrDefault(holder => atoms.Find(StorageAtoms.HolderKey(holder.Key)) is null),
             });
         var readable = await Task.WhenAll((state.Last?.Stripes ?? []).Select(one => CanReadAsync(scope, survey, one)));
@@ -104,16 +112,17 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
     }
 
     /// <param name="failure">Why this member's last attempt failed.</param>
-    public AccountStatusView ToView(AccountKey key, string? failure)
-        => new(new Account(Ports.Genesis.FirstFilter, Ports.ClusterKey).Number, key.PublicKey, Epoch)
+    public AccountStatusView ToView(Bytes32 key, string? failure)
+        => new(new Account(Ports.Genesis.FirstFilter, Ports.ClusterKey).Number, key, Epoch)
         {
+            KeyEpoch = Ports.Keys.Current.Epoch,
             IsSuperseded = Survey.Epoch > Epoch || Fence is { IsSuperseded: true },
             RecoveryPoint = Survey.Newest?.Point,
             KeptPoints = [.. RecoveryPins.Kept(Pins).Select(number => new LastRecoveryPointView(
                 number, Pins.Where(pin => pin.Number == number).Max(static pin => pin.Completed)!.Value))],
             Holders = Survey.Answers.Count,
             RestoreFrom = [.. Survey.Current.SelectMany(static holder => holder.Addresses.Take(1))],
-            Market = Market?.ToView(key.PublicKey, Ports.Feed.Storage.Market),
+            Market = Market?.ToView(key, Ports.Feed.Storage.Market),
             Problems = [.. Problems(failure)],
         };
 

@@ -90,7 +90,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
 
     async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportAsync(ulong number, bool force)
     {
-        var time = Clock.Now(system);
+        var (time, keyEpoch) = (Clock.Now(system), scope.Ports.Keys.Current.Epoch);
         // Rows first: the files of an app are stored before its rows name them.
         var (table, cut, parts) = (await ReadTableAsync(), await CutAsync(), await ViewAsync());
         // The rows name the newest version of each app, which would not run without its files.
@@ -110,14 +110,17 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
                 Level = Math.Max(ChainLevel.Stripes, LevelStatus.Of(system).Level),
             }),
             Epoch = scope.Ports.Genesis.AccountEpoch,
-            RootAccessKey = scope.Ports.RootAccessKey,
+            KeyEpoch = keyEpoch,
+            RootAccessKey = scope.Ports.RootAccessKey(),
             TableTerm = table?.LeaderTerm ?? 0,
             Fingerprint = FingerprintOf(cut, table),
             Code = await scope.QueryAsync(static catalog => catalog.Code!.Value),
             Holders = await scope.QueryAsync(static catalog => catalog.Holders),
             Last = last,
         };
-        return (header, Clock.Steady(system) - started);
+        // The header may hold a new root key, which the earlier cluster key must not reveal.
+        return keyEpoch == scope.Ports.Keys.Current.Epoch ? (header, Clock.Steady(system) - started)
+            : throw new StorageUnavailableException("the key was rotated meanwhile; try again");
     }
 
     async Task<(SegmentLink Last, long Bytes)> StoreAsync(RecoveryExport export, ulong number, bool force)
@@ -196,7 +199,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     }
 
     UInt128 FingerprintOf(AccountAtoms atoms, TableView? table)
-        => _fingerprint.Of(atoms, table?.Rows ?? Rows.Empty, scope.Ports.RootAccessKey.Span);
+        => _fingerprint.Of(atoms, table?.Rows ?? Rows.Empty, scope.Ports.RootAccessKey().Span);
 
     /// <summary>A view that has each graph transaction completely or not at all.</summary>
     async Task<AccountAtoms> CutAsync()

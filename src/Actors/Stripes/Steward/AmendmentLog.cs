@@ -23,7 +23,9 @@ sealed class AmendmentLog(IStewardPorts ports)
             await ports.SyncAsync();
             origin = await OriginAsync(holder);
         }
-        holder.Checked = (list, origin);
+        // A thief of a replaced key must not be able to make the members read-only.
+        var isProof = holder.Pieces.Deal.KeyEpoch == ports.Holders.KeyEpoch;
+        holder.Checked = (list, origin == ListOrigin.Foreign && !isProof ? ListOrigin.Unverified : origin);
     }
 
     /// <returns>False if the holder's list is foreign, and must not be amended.</returns>

@@ -47,7 +47,8 @@ sealed class HolderCalls(IStewardPorts ports)
         }
         try
         {
-            holder.UncheckedHeader = ports.Cipher.DecryptHeader(answer.Value.Bytes.Span);
+            var header = ports.Cipher.DecryptHeader(answer.Value.Bytes.Span);
+            holder.UncheckedHeader = header?.KeyEpoch >= ports.Holders.KeyEpoch ? header : null;
         }
         catch (RecoveryException newer)
         {
@@ -118,6 +119,15 @@ sealed class HolderCalls(IStewardPorts ports)
     /// else has amended the list, and is never retried, because the caller's decision is then out of date.</summary>
     public async Task<bool> CompareAndDropAsync(HolderMonitor holder, IReadOnlyList<Bytes32> roots)
         => holder.IsReachable && await AmendAsync(holder, new PieceChanges([], roots)) is null;
+
+    /// <summary>Signs those lists again that have a replaced key's signature, which no chain accepts.</summary>
+    /// <returns>Whether it signed any.</returns>
+    public async Task<bool> RenewSignaturesAsync(IEnumerable<HolderMonitor> holders)
+    {
+        var outdated = holders.Where(holder => holder is { MayBeAhead: false, Pieces.Deal.Manifest: not null }
+            && holder.Pieces.Deal.KeyEpoch < ports.Holders.KeyEpochAt(holder.Key));
+        return (await Task.WhenAll(outdated.Select(holder => CompareAndDropAsync(holder, [])))).Contains(true);
+    }
 
     async Task<HolderFailure?> PutAsync(
         HolderMonitor holder, IEnumerable<(PieceEntry Entry, ReadOnlyMemory<byte> Bytes)> pieces)

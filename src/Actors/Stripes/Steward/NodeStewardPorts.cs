@@ -20,7 +20,7 @@ sealed class NodeStewardPorts(ActorSystem system, StorageScope scope) : ISteward
 
     public (int First, int Now) Level => (scope.Ports.Genesis.Level, LevelStatus.Of(system).Level);
 
-    public RecoveryCipher Cipher { get; } = new(scope.Ports.ClusterKey.Span, scope.Ports.RandomBytes.Invoke);
+    public RecoveryCipher Cipher { get; } = new(() => scope.Ports.Keys.Current, scope.Ports.RandomBytes.Invoke);
 
     public uint AccountEpoch => scope.Ports.Genesis.AccountEpoch;
 

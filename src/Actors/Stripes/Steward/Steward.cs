@@ -86,6 +86,7 @@ sealed class Steward
                 || (_striper.Shortage is not null && await _rebalancer.RunAsync(code)),
             _mover.MoveAsync, _auditor.VerifyAsync, () => _striper.RewriteAsync(code),
             _reclaimer.ScanAsync, _collector.DropLeftoversAsync,
+            () => new HolderCalls(_ports).RenewSignaturesAsync(_roster.All),
         ];
         var hasWorked = false;
         foreach (var step in steps.TakeWhile(_ => !IsFenced))

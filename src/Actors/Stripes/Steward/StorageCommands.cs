@@ -56,7 +56,7 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
             report = await directory.AskAsync(StewardOrders.None);
         var catalog = await ports.QueryAsync(CatalogSummary.Of);
         var status = StorageStatusBuilder.Merge(catalog, (report ?? StewardReport.Idle).Status);
-        return status with { Market = catalog.Market?.ToView(scope.Account.PublicKey, status.Market) };
+        return status with { Market = catalog.Market?.ToView(scope.Account, status.Market) };
     }
 
     async Task<StewardReport> OrderAsync(StewardOrders orders) => await directory.AskAsync(orders) switch

@@ -8,8 +8,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
 
-/// <summary>The Ed25519 key by which holders know an account. It is derived from the cluster key alone, so every member
-/// has it, and it survives a restore.</summary>
+/// <summary>The Ed25519 key that signs for an account in one key epoch. It is derived from that epoch's cluster key
+/// alone, so every member has it, and it survives a restore.</summary>
 sealed class AccountKey
 {
     readonly byte[] _seed = new byte[Ed25519.SeedBytes];

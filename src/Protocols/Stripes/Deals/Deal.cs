@@ -10,6 +10,9 @@ sealed record Deal(DealManifest? Manifest, PieceList Pieces)
     /// <summary>What a new or wiped holder has.</summary>
     public static Deal None { get; } = new(null, PieceList.Empty);
 
+    /// <summary>At a member: the epoch of the key that signed the manifest.</summary>
+    public int KeyEpoch { get; init; }
+
     public ulong Revision => Manifest?.Revision ?? 0;
 
     /// <summary>Identifies this revision and its history; zero for <see cref="None"/>.</summary>

@@ -11,7 +11,7 @@ sealed class HolderCore
     /// <summary>The most that one new piece deletes from the trash.</summary>
     public const int EvictionsMax = 1_024;
 
-    const int DeletionsPerStepMax = 32, MembersMax = 1_024;
+    const int DeletionsPerStepMax = 32;
 
     // A stranger pays only for listed bytes, so its unlisted bytes and its number of small files are bounded too.
     const int UnlistedBytesMax = 1 << 30, SmallPiecesMax = 4_096, AveragePieceBytesMin = 64 << 10;
@@ -22,7 +22,6 @@ sealed class HolderCore
     readonly HolderOptions _options;
     readonly IHolderDisk _disk;
     readonly UnlistedPieces _unlisted;
-    readonly Dictionary<Bytes32, HolderCredential> _verified = [];
 
     // The last revisions, each with the changes that ended it.
     readonly List<(Bytes32 Digest, PieceList Pieces, PieceChanges Next)> _recent = [];
@@ -31,7 +30,7 @@ sealed class HolderCore
     public HolderCore(HolderOptions options, IHolderDisk disk)
     {
         (_options, _disk, Log) = (options, disk, new HolderLog(disk));
-        _unlisted = new UnlistedPieces(Log);
+        (_unlisted, Access) = (new UnlistedPieces(Log), new HolderAccess(options, Log));
         Scrub = new HolderScrub(disk, Log, _unlisted, options.ScrubInterval);
         if (Log.Newest is { } bound && (bound.Holder != options.Key || bound.Account != Account))
             throw new HolderDiskException($"the pieces belong to holder {bound.Holder} and account {bound.Account}");
@@ -41,6 +40,8 @@ sealed class HolderCore
     }
 
     public HolderLog Log { get; }
+
+    public HolderAccess Access { get; }
 
     public HolderScrub Scrub { get; }
 
@@ -54,7 +55,11 @@ sealed class HolderCore
     /// <summary>Whether it has no pieces outside the trash. It asks the disk, since the list may be lost.</summary>
     public bool IsEmpty => UsedBytes == 0 && !_disk.HasPieces;
 
-    public Bytes32? Account => _options.Account ?? Log.Newest?.Account;
+    public Bytes32? Account => Access.Account;
+
+    /// <summary>Whether the account's present key has signed the list, as a chain requires.</summary>
+    public bool CanCommit => Log.Signed is { } signed && (Log.Certificate is not { } certificate
+        || signed.Manifest.IsSignedBy(certificate.Signer, signed.AccountSignature, _options.Signatures));
 
     public long RetainedBytes => Log.Retained.Dropped.Bytes;
 
@@ -70,8 +75,8 @@ sealed class HolderCore
         return (size, Math.Max(0, size - UsedBytes));
     }
 
-    /// <summary>Whether this node has shown a valid credential.</summary>
-    public bool IsMember(Bytes32 node) => _verified.ContainsKey(node);
+    /// <inheritdoc cref="HolderAccess.IsMember"/>
+    public bool IsMember(Bytes32 node) => Access.IsMember(node);
 
     /// <summary>Answers a request on this thread.</summary>
     public ReadOnlyMemory<byte> Serve(Bytes32 from, byte[] request, Instant now)
@@ -84,9 +89,17 @@ sealed class HolderCore
     {
         var reader = new CanonicalReader(bytes.Span);
         var credential = HolderCredential.Read(ref reader);
-        if (reader.Failed || !Authenticate(from, credential))
+        if (reader.Failed)
             return HolderFault.Unauthorized;
-        if (HolderRequest.Decode(bytes[^reader.Remaining..]) is not { } request)
+        var rest = bytes[^reader.Remaining..];
+        if (rest.Span is [(byte)HolderRequest.Kind.GetKeys])
+            return Access.Get(from, credential);
+        if (rest.Span is [(byte)HolderRequest.Kind.SetKeys, ..] && Access.Concerns(from, credential)
+            && HolderRequest.Decode(rest) is HolderRequest.SetKeys keys)
+            return HolderStep.Guard(() => SetKeys(from, credential, keys, now));
+        if (!Access.Authenticate(from, credential))
+            return HolderFault.Unauthorized;
+        if (HolderRequest.Decode(rest) is not { } request)
             return HolderFault.Malformed;
         return HolderStep.Guard(() => Execute(credential, request, now));
     }
@@ -142,17 +155,12 @@ sealed class HolderCore
         }
     }
 
-    bool Authenticate(Bytes32 from, HolderCredential credential)
+    /// <summary>The certificate comes first, since its key has signed the credential.</summary>
+    HolderStep SetKeys(Bytes32 from, HolderCredential credential, HolderRequest.SetKeys request, Instant now)
     {
-        if (credential.Member != from || credential.Holder != _options.Key
-            || !(Account is { } account ? credential.Account == account : _options.Founders.Contains(from)))
-            return false;
-        if (_verified.GetValueOrDefault(from) != credential && !credential.IsSigned(_options.Signatures))
-            return false;
-        if (_verified.Count >= MembersMax)
-            _verified.Clear();
-        _verified[from] = credential;
-        return true;
+        if (request.Certificate is { } certificate)
+            Access.Offer(certificate);
+        return Access.Authenticate(from, credential) ? Execute(credential, request, now) : HolderFault.Unauthorized;
     }
 
     HolderStep Execute(HolderCredential credential, HolderRequest request, Instant now)
@@ -178,6 +186,7 @@ sealed class HolderCore
                 Trash.Count, Trash.Bytes, _options.TrashTime,
                 [.. Unlisted.After(page.After).Take(PieceChanges.CountMax)]).Write),
             HolderRequest.Amend amend => Amend(amend, credential),
+            HolderRequest.SetKeys keys => Access.Set(keys),
             HolderRequest.Get get => Get(get),
             HolderRequest.Audit audit => Audit(audit),
             HolderRequest.PutHeader header => PutHeader(header, credential.Epoch),
@@ -289,7 +298,7 @@ sealed class HolderCore
         var (before, changes, next) = (Log.Deal, request.Changes, request.Next);
         if (next.Previous != before.Digest())
             return HolderFault.Conflict;
-        if (!next.IsSignedBy(credential.Account, request.Signature, _options.Signatures)
+        if (!next.IsSignedBy(Log.Certificate?.Signer ?? credential.Account, request.Signature, _options.Signatures)
             || before.Amend(changes, credential, next.Id).Manifest != next)
             return HolderFault.Malformed;
         if (!changes.Added.All(piece => _unlisted.CanList(piece)

@@ -13,13 +13,13 @@ sealed record HolderCredential(Bytes32 Account, Bytes32 Member, Bytes32 Holder, 
     static readonly TaggedHash Tag = new("qa/hold/member");
 
     public static HolderCredential Issue(AccountKey account, Bytes32 member, Bytes32 holder, uint epoch)
-    {
-        var unsigned = new HolderCredential(account.PublicKey, member, holder, epoch, []);
-        return unsigned with { Signature = account.Sign(unsigned.Digest()) };
-    }
+        => new HolderCredential(account.PublicKey, member, holder, epoch, []).SignedBy(account.Sign);
 
-    public bool IsSigned(SignatureScheme signatures)
-        => signatures.Verify(Account.ToArray(), Digest().ToArray(), Signature);
+    public HolderCredential SignedBy(Func<Bytes32, byte[]> sign) => this with { Signature = sign(Digest()) };
+
+    /// <param name="signer">The key that signs for the account, if not its first.</param>
+    public bool IsSigned(SignatureScheme signatures, Bytes32? signer = null)
+        => signatures.Verify((signer ?? Account).ToArray(), Digest().ToArray(), Signature);
 
     public bool Equals(HolderCredential? other) => other is not null
         && (Account, Member, Holder, Epoch) == (other.Account, other.Member, other.Holder, other.Epoch)

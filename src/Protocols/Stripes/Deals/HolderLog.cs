@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
@@ -14,7 +15,7 @@ sealed class HolderLog
     const int SlackBytes = 256 << 10, BytesPerPiece = Bytes32.Length + 4;
 
     readonly IHolderDisk _disk;
-    readonly SortedSet<Bytes32> _damaged = [];
+    readonly SortedSet<Bytes32> _damaged = [], _revoked = [];
     readonly List<((uint, ulong) Version, ReadOnlyMemory<byte> Bytes)> _headers = [];
     HashSet<Bytes32> _dropped = [];
     DealState _state;
@@ -41,10 +42,24 @@ sealed class HolderLog
         // Written only for a deal on a chain, which needs level 4.
         Retention,
         Standing,
+
+        // Written only after a revocation or rotation, which need level 5.
+        Certificate,
+        SealedKeys,
+        Revoked,
     }
 
-    /// <summary>Names the account and its highest epoch; null until a member has called.</summary>
+    /// <summary>Names the account and its highest epoch; null until a member has called with the present key.
+    /// </summary>
     public HolderCredential? Newest { get; private set; }
+
+    /// <summary>Null while the account has its first key.</summary>
+    public KeyCertificate? Certificate { get; private set; }
+
+    /// <summary>What the owner of the <see cref="Certificate"/> needs to read the recovery points.</summary>
+    public ReadOnlyMemory<byte> SealedKeys { get; private set; }
+
+    public IReadOnlySet<Bytes32> Revoked => _revoked;
 
     public Deal Deal { get; private set; } = Deal.None;
 
@@ -101,6 +116,12 @@ sealed class HolderLog
 
     public void SetNewest(HolderCredential credential) => Append(Record(Kind.Credential, credential.Write));
 
+    public void SetCertificate(KeyCertificate certificate) => Append(Record(Kind.Certificate, certificate.Write));
+
+    public void SetSealedKeys(ReadOnlyMemory<byte> keys) => Append(SealedKeysRecord(keys));
+
+    public void Revoke(IReadOnlyList<Bytes32> nodes) => Append(RevokedRecord(nodes));
+
     public void Amend(SignedManifest signed, PieceChanges changes) => Append(AmendmentRecord(signed, changes));
 
     public void SetHeader((uint, ulong) version, ReadOnlyMemory<byte> header) => Append(HeaderRecord(version, header));
@@ -122,7 +143,8 @@ sealed class HolderLog
 
     public void CompactIfDue()
     {
-        var snapshotBytes = BytesPerPiece * (Deal.Pieces.Count + 2L * Retained.Dropped.Count + _damaged.Count);
+        var snapshotBytes = SealedKeys.Length
+            + BytesPerPiece * (Deal.Pieces.Count + 2L * Retained.Dropped.Count + _damaged.Count);
         if (_bytes <= 2 * snapshotBytes + SlackBytes)
             return;
         // Set first, so that a full disk is not tried again at once.
@@ -132,6 +154,12 @@ sealed class HolderLog
 
     IEnumerable<byte[]> Snapshot()
     {
+        if (Certificate is { } certificate)
+            yield return Record(Kind.Certificate, certificate.Write);
+        if (!SealedKeys.IsEmpty)
+            yield return SealedKeysRecord(SealedKeys);
+        if (_revoked.Count > 0)
+            yield return RevokedRecord([.. _revoked]);
         if (Newest is { } newest)
             yield return Record(Kind.Credential, newest.Write);
         if (Signed is { } signed)
@@ -212,6 +240,15 @@ sealed class HolderLog
             case Kind.Standing:
                 Standing = DealStanding.Read(ref reader);
                 break;
+            case Kind.Certificate:
+                OnCertificate(KeyCertificate.Read(ref reader));
+                break;
+            case Kind.SealedKeys:
+                SealedKeys = reader.Bytes(HolderRequest.SealedKeysBytesMax).ToArray();
+                break;
+            case Kind.Revoked:
+                _revoked.UnionWith(Canonical.ReadHashes(ref reader, HolderRequest.RevokedMax));
+                break;
             default:
                 reader.Fail();
                 break;
@@ -219,6 +256,22 @@ sealed class HolderLog
         if (!reader.Complete)
             throw new HolderDiskException("the piece list was written by a newer program");
     }
+
+    /// <summary>Forgets everything with which a thief of the earlier key could keep the members out: revocations, the
+    /// account epoch, and the numbers of the headers.</summary>
+    void OnCertificate(KeyCertificate certificate)
+    {
+        (Certificate, SealedKeys, Newest) = (certificate, default, null);
+        _revoked.Clear();
+        for (var i = 0; i < _headers.Count; i++)
+            _headers[i] = (HeaderVersion = (0, (ulong)i), _headers[i].Bytes);
+    }
+
+    static byte[] SealedKeysRecord(ReadOnlyMemory<byte> keys)
+        => Record(Kind.SealedKeys, writer => writer.Bytes(keys.Span));
+
+    static byte[] RevokedRecord(IReadOnlyList<Bytes32> nodes)
+        => Record(Kind.Revoked, writer => Canonical.WriteHashes(writer, nodes));
 
     static byte[] AmendmentRecord(SignedManifest signed, PieceChanges changes) => Record(Kind.Amendment, writer =>
     {

@@ -1,5 +1,7 @@
 using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
@@ -10,6 +12,7 @@ abstract record HolderRequest
 {
     public const string ProtocolId = "/quilactors/hold/1";
     public const int BytesMax = ErasureCode.PieceBytesMax + 1_024, HeaderBytesMax = 64 << 10;
+    public const int SealedKeysBytesMax = 960 << 10, RevokedMax = 1_024;
 
     internal enum Kind : byte
     {
@@ -24,13 +27,15 @@ abstract record HolderRequest
         Unlisted,
         Reclaim,
         GetEarlierHeader,
+        SetKeys,
+        GetKeys,
     }
 
     /// <summary>Bytes that follow the encoded fields without being copied.</summary>
     public virtual ReadOnlyMemory<byte> Body => default;
 
     /// <summary>Whether members of an earlier account epoch are refused.</summary>
-    public bool IsWrite => this is Put or Amend or PutHeader or Reclaim;
+    public bool IsWrite => this is Put or Amend or PutHeader or Reclaim or SetKeys { Revoked.Count: > 0 };
 
     /// <summary>Everything except the <see cref="Body"/>.</summary>
     public byte[] Encode(HolderCredential credential)
@@ -59,6 +64,9 @@ abstract record HolderRequest
             Kind.Unlisted => new Unlisted(reader.Flag() ? reader.B32() : null),
             Kind.Reclaim => new Reclaim(new PieceEntry(reader.B32(), (int)reader.U32())),
             Kind.GetEarlierHeader => new GetEarlierHeader(reader.U8()),
+            Kind.SetKeys => new SetKeys(reader.Flag() ? KeyCertificate.Read(ref reader) : null,
+                Canonical.ReadHashes(ref reader, RevokedMax), reader.Bytes(SealedKeysBytesMax).ToArray()),
+            Kind.GetKeys => new GetKeys(),
             _ => null,
         };
         return reader.Complete ? request : null;
@@ -177,5 +185,28 @@ abstract record HolderRequest
             writer.U8((byte)Kind.GetEarlierHeader);
             writer.U8(Age);
         }
+    }
+
+    /// <summary>Tells a holder who may act for the account. It answers <see cref="HolderFault.Missing"/> while it has a
+    /// certificate without its sealed keys.</summary>
+    /// <param name="Revoked">Node keys to refuse until the next certificate.</param>
+    /// <param name="Sealed">For the owner; empty unless the holder has asked for it.</param>
+    internal sealed record SetKeys(
+        KeyCertificate? Certificate, IReadOnlyList<Bytes32> Revoked, ReadOnlyMemory<byte> Sealed) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.SetKeys);
+            writer.Flag(Certificate is not null);
+            Certificate?.Write(writer);
+            Canonical.WriteHashes(writer, Revoked);
+            writer.Bytes(Sealed.Span);
+        }
+    }
+
+    /// <summary>Asks for the sealed keys. The owner signs the credential, and stands in it for the account.</summary>
+    internal sealed record GetKeys : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer) => writer.U8((byte)Kind.GetKeys);
     }
 }

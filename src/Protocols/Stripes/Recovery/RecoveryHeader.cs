@@ -18,6 +18,9 @@ sealed record RecoveryHeader
 
     public required uint Epoch { get; init; }
 
+    /// <summary>That of the key which encrypts the header. It is not stored.</summary>
+    public uint KeyEpoch { get; init; }
+
     /// <summary>The contents of the root access key's file.</summary>
     public required ReadOnlyMemory<byte> RootAccessKey { get; init; }
 
@@ -37,7 +40,7 @@ sealed record RecoveryHeader
     public Genesis Genesis => field ??= GenesisFile.Parse(GenesisJson);
 
     /// <summary>Orders headers. The time only orders those of one recovery point; see <see cref="For"/>.</summary>
-    public (uint Epoch, ulong Number, Instant Time) Rank => (Epoch, Point.Number, Point.Time);
+    public (uint KeyEpoch, uint Epoch, ulong Number, Instant Time) Rank => (KeyEpoch, Epoch, Point.Number, Point.Time);
 
     /// <summary>The holders that count towards its quorum.</summary>
     public IReadOnlyList<HolderRecord> Voters => VotersOf(Code, Holders);

@@ -4,8 +4,9 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Stripes;
 
+/// <param name="Phrase">What the 24 words encode: the owner's secret, or without an owner the cluster key.</param>
 /// <param name="Holders">At least one, unless a market is given. Their addresses are tried first.</param>
-sealed record RestoreRequest(ReadOnlyMemory<byte> ClusterKey, IReadOnlyList<HolderRecord> Holders)
+sealed record RestoreRequest(ReadOnlyMemory<byte> Phrase, IReadOnlyList<HolderRecord> Holders)
 {
     /// <summary>Accept a recovery point that may not be the newest, or that has unreadable stripes.</summary>
     public bool Force { get; init; }

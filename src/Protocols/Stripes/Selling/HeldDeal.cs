@@ -62,7 +62,7 @@ sealed class HeldDeal(HolderCore core)
     {
         var pieces = core.Log.Deal.Pieces;
         if (Record is not { End: DealEnd.None, Commits: < MarketTerms.CommitsPerPeriodMax } deal
-            || core.Log.Signed is null || pieces.Root == deal.Content.ListRoot
+            || pieces.Root == deal.Content.ListRoot || !core.CanCommit
             || core.Log.Retained.Lists.Count == RetainedLists.CountMax)
             return false;
         var (start, step) = (deal.Due - terms.PeriodFrames, terms.PeriodFrames / MarketTerms.CommitsPerPeriodMax);
@@ -77,7 +77,7 @@ sealed class HeldDeal(HolderCore core)
         var (manifest, signature, _) = core.Log.Signed!;
         _sent.Add((manifest.ListRoot, frame + RequestFrames));
         Retain();
-        return new CommitManifest(manifest, signature);
+        return new CommitManifest(manifest, signature) { Signer = core.Log.Certificate?.Signer };
     }
 
     /// <summary>Reads the sampled pieces of the open challenge, and sends the proof if they are intact.</summary>

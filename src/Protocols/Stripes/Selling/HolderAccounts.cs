@@ -74,6 +74,11 @@ sealed class HolderAccounts
         var reader = new CanonicalReader(bytes.Span);
         var credential = HolderCredential.Read(ref reader);
         var kind = (HolderRequest.Kind)reader.U8();
+        if (kind == HolderRequest.Kind.GetKeys)
+        {
+            return Deals.FirstOrDefault(one => one.Core.Log.Certificate?.Owner == credential.Account)
+                ?.Core.Begin(from, bytes, now) ?? HolderFault.Unauthorized;
+        }
         if (Find(credential.Account) is not { } deal)
             return reader.Failed ? HolderFault.Unauthorized : Refuse(from, credential);
         var step = deal.Core.Begin(from, bytes, now);
@@ -91,11 +96,12 @@ sealed class HolderAccounts
         && (deal == Own || (deal.DiskBytes > 0 && _trusted.Values.Count(one => one == deal) < TrustedPerAccountMax))
         && _trusted.TryAdd(node, deal);
 
-    /// <summary>Forgets and returns the trusted nodes of accounts that store nothing any more.</summary>
+    /// <summary>Forgets and returns the trusted nodes that were shut out, or whose accounts store nothing any more.
+    /// </summary>
     public List<Bytes32> RevokeTrust()
     {
-        var nodes = _trusted.Where(pair => pair.Value != Own
-                && (pair.Value.DiskBytes == 0 || Find(pair.Value.Core.Account!.Value) != pair.Value))
+        var nodes = _trusted.Where(pair => !pair.Value.Core.IsMember(pair.Key) || (pair.Value != Own
+                && (pair.Value.DiskBytes == 0 || Find(pair.Value.Core.Account!.Value) != pair.Value)))
             .Select(static pair => pair.Key).ToList();
         nodes.ForEach(node => _trusted.Remove(node));
         return nodes;

@@ -86,6 +86,9 @@ sealed class HolderMarket(
     HolderStep Update(Bytes32 account, HeldDeal deal, ChainDeal? record)
     {
         deal.Observe(record, Frame);
+        // A holder that was away, or is new to the account, learns of a rotation before any member calls.
+        if (Position!.Certificates.FirstOrDefault(one => one.Account == account) is { } certificate)
+            deal.Core.Access.Offer(certificate);
         if (deal.IsCommitDue(Terms))
         {
             accounts.Lookups.Add(account);

@@ -9,17 +9,19 @@ namespace QuilActors.TestKit.Sim.House;
 /// <summary>Someone who knows the cluster key, has new words, and signs rotations with them.</summary>
 sealed class SimOwner(HouseNetwork network, SimRandom random)
 {
-    readonly OwnerKey _key = new(random.Bytes(Kdf.KeyBytes));
     readonly AccountKey _account = new(network.ClusterKey.Span);
 
-    public SignedRotation Rotate(uint epoch, IEnumerable<Bytes32> members)
+    /// <summary>What the words encode.</summary>
+    public byte[] Phrase { get; } = random.Bytes(Kdf.KeyBytes);
+
+    public SignedRotation Rotate(uint epoch, IEnumerable<Bytes32> members, bool isCompromised = false)
     {
-        var key = random.Bytes(Kdf.KeyBytes);
+        var (owner, key) = (new OwnerKey(Phrase), random.Bytes(Kdf.KeyBytes));
         var signer = new AccountKey(key, network.Signatures);
         (network.Signatures as SimSignatures)?.Register(signer);
         var certificate = KeyCertificate.Issue(
-            _key, _account.PublicKey, [_account.Appoint(_key.PublicKey)], epoch, signer.PublicKey);
+            owner, _account.PublicKey, [_account.Appoint(owner.PublicKey)], epoch, signer.PublicKey);
         return SignedRotation.Create(
-            certificate, _key.SealingKey, isCompromised: false, key, members, _key.Sign, random.Bytes);
+            certificate, owner.SealingKey, isCompromised, key, members, owner.Sign, random.Bytes);
     }
 }

@@ -5,6 +5,7 @@ using QuilActors.Actors.Stripes;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.TestKit.Sim.House;
@@ -64,20 +65,13 @@ sealed class SimRestore
             new NetSettings { Listen = [], Signatures = signatures }, context.Transport(identity.PeerId), identity),
             "net");
         var link = new NetHolderLink(net);
-        _prepare = async request =>
+        var discovery = new AccountDiscovery((holder, head, body, timeout) =>
         {
-            var account = new AccountKey(request.ClusterKey.Span, signatures);
-            if (request.Market is { } market)
-            {
-                var client = MarketClient.Over(context.System, net, market, MarketChecker.Trusting(signatures));
-                request = await MarketDiscovery.CompleteAsync(request, client, account.PublicKey);
-            }
-            return new AccountRestore(context.System, request, identity, epoch => new HolderClient(
-                (holder, head, body, timeout) =>
-                {
-                    BeforeRequest?.Invoke(epoch);
-                    return link.SendAsync(holder, head, body, timeout);
-                }, identity.PublicKey, account, epoch, context.RandomBytes.Invoke), context.RandomBytes.Invoke);
-        };
+            var reader = new CanonicalReader(head);
+            BeforeRequest?.Invoke(HolderCredential.Read(ref reader).Epoch);
+            return link.SendAsync(holder, head, body, timeout);
+        }, identity, signatures, context.RandomBytes.Invoke);
+        _prepare = request => discovery.PrepareAsync(context.System, request, request.Market is not { } market ? null
+            : MarketClient.Over(context.System, net, market, MarketChecker.Trusting(signatures)));
     }
 }

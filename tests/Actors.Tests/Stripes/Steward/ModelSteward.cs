@@ -1,6 +1,7 @@
 using QuilActors.Actors.Stripes;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -53,7 +54,7 @@ sealed class ModelSteward(StewardWorld world, ModelShards.Replica member) : ISte
 
     public (int First, int Now) Level => world.Level;
 
-    public RecoveryCipher Cipher => field ??= new RecoveryCipher(new byte[32], world.Loop.Random.Bytes);
+    public RecoveryCipher Cipher => field ??= new(() => KeyRing.Of(new byte[32]), world.Loop.Random.Bytes);
 
     public uint AccountEpoch => 0;
 
