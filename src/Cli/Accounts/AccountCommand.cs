@@ -5,14 +5,17 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Accounts;
 
-/// <summary><c>quil account</c>: the recovery phrase, recovery points, and the market that it rents on.</summary>
+/// <summary><c>quil account</c>: keys, the recovery phrase, recovery points, and the market that it rents on.</summary>
 static class AccountCommand
 {
-    const int WordsPerLine = 4;
-
     public static Command Build(CliContext context) => Verb.Group("account",
-        "Rent storage on a market, or recover an account from 24 words",
-        Status(context), JoinVerb.Build(context), Phrase(context), Backup(context), RestoreVerb.Build(context));
+        "Rotate keys, rent storage on a market, or recover an account from 24 words",
+        Status(context), JoinVerb.Build(context), Phrase(context), Backup(context), RestoreVerb.Build(context),
+        Keys(context), new RotateVerb(context).Build());
+
+    static Command Keys(CliContext context) => Verb.Ask(context, "keys",
+        "Show the key epoch, the owner, and which members have the key", static async (_, admin, printer, cancel)
+            => RotationReport.Print(printer, await admin.CallAsync(AccountRoutes.GetKeys, cancel)));
 
     static Command Status(CliContext context) => Verb.Ask(context, "status",
         "Show the newest recovery point, and the rent on a market", static async (_, admin, printer, cancel)
@@ -21,20 +24,21 @@ static class AccountCommand
     static Command Phrase(CliContext context)
     {
         var config = new ConfigOptions();
-        return Verb.Plain("phrase", "Print the 24 words that restore the account", (parsed, _) =>
+        var isNew = new Option<bool>("--new")
+        { Description = "print new random words for `quil account rotate` instead; changes nothing" };
+        return Verb.Plain("phrase", "Print the 24 words that restore an account without an owner", (parsed, _) =>
         {
-            var words = RecoveryPhrase.Encode(ReadClusterKey(context, parsed, config));
+            var key = parsed.GetValue(isNew) ? NewPhrase.Create() : ReadClusterKey(context, parsed, config);
             if (context.Printer(parsed) is { IsTable: false } printer)
-                printer.Document(new JsonObject { ["phrase"] = string.Join(' ', words) });
+                printer.Document(new JsonObject { ["phrase"] = string.Join(' ', RecoveryPhrase.Encode(key)) });
             else
-            {
-                context.Print(string.Join('\n', words.Select(static (word, at) => $"{at + 1,2}. {word,-10}")
-                    .Chunk(WordsPerLine).Select(static line => string.Concat(line).TrimEnd())));
-            }
-            context.Say(parsed, "Anyone with these words can read and delete all of the account's data.\n"
-                + "Keep them offline, with the holder addresses from `quil account status`.");
+                context.Print(RecoveryPhrase.Table(key));
+            context.Say(parsed, parsed.GetValue(isNew)
+                ? "These words become the owner's when you give them to `quil account rotate`. Keep them offline."
+                : "Anyone with these words can read and delete all of the account's data.\n"
+                    + "Keep them offline, with the holder addresses from `quil account status`.");
             return Task.FromResult(ExitCode.Ok);
-        }, [.. config.All]);
+        }, [isNew, .. config.All]);
     }
 
     static Command Backup(CliContext context)
@@ -72,6 +76,11 @@ static class AccountCommand
             throw new CliException(ExitCode.NotFound, "NoFile", $"there is no cluster key at {key}",
                 "name a member's home with --home, or its settings with --config; holders do not have the key");
         }
+        if (File.Exists(Path.Combine(Path.GetDirectoryName(key)!, NodeCredentials.EpochFile)))
+        {
+            throw new CliException(ExitCode.Conflict, "HasOwner", "the account has an owner, whose words no member has",
+                "use those from `quil account rotate`; test your copy with `quil account restore --dry-run`");
+        }
         RequiredKeys.CheckClusterKey(key, Path.GetDirectoryName(genesis)!);
         return SecretFile.ReadKey(key);
     }
@@ -80,7 +89,7 @@ static class AccountCommand
         => printer.One(status, AccountJson.Default.AccountStatusView,
         [
             ("account", status.Number), ("epoch", $"{status.Epoch}{(status.IsSuperseded ? " (superseded)" : "")}"),
-            .. RestoreVerb.Describe(printer, status.RecoveryPoint),
+            ("key epoch", $"{status.KeyEpoch}"), .. RestoreVerb.Describe(printer, status.RecoveryPoint),
             .. status.KeptPoints.Where(point => point.Number != status.RecoveryPoint?.Number)
                 .Select(point => ("also kept", $"{point.Number}, made {printer.Time(point.Time)}")),
             .. status.RestoreFrom.Select(static address => ("restore from", address)),

@@ -5,7 +5,18 @@ static class PhraseInput
 {
     const int BytesMax = 16 << 10;
 
-    /// <returns>The cluster key.</returns>
+    /// <summary>Replaces the usual error for unmatched tokens, which would repeat the words.</summary>
+    public static void RequireNoArguments(ParseResult parsed, string hint)
+    {
+        if (parsed.UnmatchedTokens is not [var first, ..])
+            return;
+        throw new CliException(ExitCode.Usage, "Usage",
+            first.StartsWith('-') ? $"unknown option {first.Split('=', ':', ' ')[0]}" : "this command has no arguments",
+            $"{hint}; type the words when asked or use --phrase-file, because a command line is visible to other users "
+            + "and stays in the shell's history");
+    }
+
+    /// <returns>The 32 bytes that the words encode.</returns>
     public static async Task<byte[]> ReadKeyAsync(CliContext context, string? file, CancellationToken cancel)
     {
         var text = file is not (null or "-") ? await ReadFileAsync(file, cancel)
@@ -18,7 +29,7 @@ static class PhraseInput
         catch (FormatException e)
         {
             throw new CliException(ExitCode.Usage, "BadPhrase", e.Message,
-                "give the words that `quil account phrase` printed; the first four letters of each are enough");
+                "give the words from `quil account rotate` or `phrase`; the first four letters of each are enough");
         }
     }
 

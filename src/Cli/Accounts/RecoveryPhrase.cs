@@ -12,7 +12,7 @@ static partial class RecoveryPhrase
 {
     public const int WordCount = 24;
 
-    const int WordBits = 11, KeyBytes = 32;
+    const int WordBits = 11, KeyBytes = 32, WordsPerLine = 4;
 
     /// <summary>No two words begin with the same four letters.</summary>
     const int PrefixLetters = 4;
@@ -29,6 +29,11 @@ static partial class RecoveryPhrase
     /// <summary>A caption such as "My phrase:", or a comment line.</summary>
     [GeneratedRegex(@"^[^\n:]*\p{L}[^\p{L}0-9\n:]*:|^#+ *\p{L}.*", RegexOptions.Multiline)]
     private static partial Regex Caption();
+
+    /// <summary>The numbered words, on several lines.</summary>
+    public static string Table(ReadOnlySpan<byte> key)
+        => string.Join('\n', Encode(key).Select(static (word, at) => $"{at + 1,2}. {word,-10}")
+            .Chunk(WordsPerLine).Select(static line => string.Concat(line).TrimEnd()));
 
     public static string[] Encode(ReadOnlySpan<byte> key)
     {

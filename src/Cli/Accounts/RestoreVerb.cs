@@ -28,7 +28,7 @@ static class RestoreVerb
         var verb = Verb.Plain("restore", "Restore the account into a new --home, superseding its old members",
             async (parsed, cancel) =>
         {
-            RequireNoArguments(parsed);
+            PhraseInput.RequireNoArguments(parsed, "name a holder with --holder");
             var joined = parsed.GetValue(market) is { } path ? MarketSetup.Read(path) : null;
             var addresses = AddressesOf(parsed.GetValue(holders) ?? [], areOptional: joined is not null);
             if (parsed.GetValue(list) && parsed.GetValue(point) is not null)
@@ -61,16 +61,6 @@ static class RestoreVerb
             ("contents", $"{Units.Count(point.Objects, "object")}, {Units.Count(point.Statements, "statement")}, "
                 + $"{Units.Count(point.Rows, "service row")} ({Units.Bytes(point.Bytes)} of metadata)"),
         ];
-
-    static void RequireNoArguments(ParseResult parsed)
-    {
-        if (parsed.UnmatchedTokens is not [var first, ..])
-            return;
-        throw new CliException(ExitCode.Usage, "Usage",
-            first.StartsWith('-') ? $"unknown option {first.Split('=', ':', ' ')[0]}" : "this command has no arguments",
-            "name a holder with --holder; type the words when asked or use --phrase-file, because a command line is "
-            + "visible to other users and stays in the shell's history");
-    }
 
     static HolderRecord[] AddressesOf(string[] texts, bool areOptional) => texts.Length == 0 && !areOptional
         ? throw new CliException(

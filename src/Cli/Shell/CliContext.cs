@@ -166,4 +166,12 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
 
     /// <summary>Writes an error or a hint to standard error, even with --quiet.</summary>
     public void Complain(string line) => Error.WriteLine(Plain.Lines(line));
+
+    /// <summary>Asks a question whose default answer is no.</summary>
+    public async Task<bool> AgreesAsync(string question, CancellationToken cancel)
+    {
+        await Error.WriteAsync($"{question} [y/N] ");
+        // A read of the console cannot be cancelled.
+        return (await Task.Run(Input.ReadLine, cancel).WaitAsync(cancel))?.Trim().ToLowerInvariant() is "y" or "yes";
+    }
 }

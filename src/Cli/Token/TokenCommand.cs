@@ -73,10 +73,7 @@ static class TokenCommand
         context.Complain($"The chain has no record of this address:\n  {payee.ChecksumAddress}\n  {payee.Address}");
         if (payee.Warning is not null)
             context.Complain("This node may be behind; see `quil status`.");
-        await context.Error.WriteAsync($"Coins sent to a wrong address are lost. Send {amount} QUIL? [y/N] ");
-        // A read of the console cannot be cancelled.
-        var answer = await Task.Run(context.Input.ReadLine, cancel).WaitAsync(cancel);
-        if (answer?.Trim().ToLowerInvariant() is not ("y" or "yes"))
+        if (!await context.AgreesAsync($"Coins sent to a wrong address are lost. Send {amount} QUIL?", cancel))
             throw new CliException(ExitCode.Failed, "Declined", "nothing was sent", "check the address, or add --yes");
     }
 

@@ -1,0 +1,30 @@
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Cli.Doctor;
+
+/// <summary>Says whether a thief of a member's files could take the account from its operator.</summary>
+static class OwnerCheck
+{
+    const string Check = "owner";
+
+    /// <returns>Null if the node cannot tell; other checks report why.</returns>
+    public static async Task<Finding?> RunAsync(NodeLayout node, TimeSpan timeout, CancellationToken cancel)
+    {
+        using var admin = AdminClient.ForSocket(node.AdminSocket, timeout);
+        try
+        {
+            return Of(await admin.CallAsync(AccountRoutes.GetKeys, cancel));
+        }
+        catch (CliException)
+        {
+            return null;
+        }
+    }
+
+    static Finding Of(AccountKeysView keys) => keys.Owner is not { } owner
+        ? Finding.Warning(Check, "the account has no owner, so a thief of a member's files could rotate first",
+            "before you store real data, run `quil account rotate` and keep its 24 words offline")
+        : keys.IsRotationDue
+        ? Finding.Warning(Check, "a revoked node has the current key", "run `quil account rotate --compromised`")
+        : Finding.Good(Check, $"only the words of {owner.ToShortString()} can end key epoch {keys.KeyEpoch}");
+}
