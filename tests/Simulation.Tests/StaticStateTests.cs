@@ -22,6 +22,7 @@ public sealed class StaticStateTests
     /// <summary>Field, and why it is none of a node's state.</summary>
     static readonly SortedDictionary<string, string> Allowed = new(StringComparer.Ordinal)
     {
+        ["DiskSyncs._total"] = "a metric of the process, on which nothing depends",
         ["EventSerializer._written"] = "a count that one call on a thread reads before and after",
         ["RecordCodec.Known"] = "how types are written, which follows from the code alone",
         ["Scratch._idle"] = "an empty buffer of a thread",
