@@ -69,9 +69,9 @@ sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapsh
             _finality.On(twins.Evidence);
             PersistPending();
         });
-        Command<VotesSeen>(seen =>
+        Command<FrameSeen>(seen =>
         {
-            _finality.Examine(seen.Votes);
+            _finality.OnFrame(seen.Node);
             PersistPending();
         });
         Command<Candidate>(OnCandidate);
@@ -173,7 +173,8 @@ sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapsh
             branch.Push(node);
         _settings.Topics.Tell(new JoinTopic(_topic, Self));
         _finality.Follow(0, branch, ready.Head, MayVoteOn(ready.Head));
-        _finality.Examine(branch.SelectMany(static node => node.Frame.Body.Votes));
+        foreach (var node in ready.Nodes.Values)
+            _finality.OnFrame(node);
         // Stored, but perhaps not sent before the end of the last process.
         PublishVote();
         PersistPending();

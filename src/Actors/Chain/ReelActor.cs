@@ -222,8 +222,8 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             case AppendFrame append:
                 _chain.Tell(append);
                 _work.Tell(new NodeJoined(append.Node));
-                if (append.Node is { State.Validators.IsOpen: true, Frame.Body.Votes: { Count: > 0 } votes })
-                    Context.Parent.Tell(new VotesSeen(votes));
+                if (append.Node.State.Validators.IsOpen)
+                    Context.Parent.Tell(new FrameSeen(append.Node));
                 break;
             case MoveHead:
                 _chain.Tell(decision);

@@ -111,7 +111,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             _children.Voters.Tell(final);
         });
         Receive<TwinsFound>(twins => _children!.Finality.Tell(twins));
-        Receive<VotesSeen>(seen => _children!.Finality.Tell(seen));
+        Receive<FrameSeen>(seen => _children!.Finality.Tell(seen));
         Receive<SeedStepKnown>(known => _round.OnSeedStep(known.Step));
         Receive<FinalityState>(state =>
         {

@@ -30,8 +30,8 @@ sealed record ProvePulses(ChainState State);
 /// <summary>To the round: a verified step of a seed, for this node's next frame.</summary>
 sealed record SeedStepKnown(Request Step);
 
-/// <summary>To finality: the votes in a valid frame of an open chain, on any branch.</summary>
-sealed record VotesSeen(IReadOnlyList<Vote> Votes);
+/// <summary>To finality: a valid frame of an open chain, on any branch.</summary>
+sealed record FrameSeen(FrameNode Node);
 
 /// <summary>To the master clock: load the pulses from this one on, or skip to it if it is ahead of the clock.</summary>
 sealed record BeginMasters(MasterFrame Pulse);

@@ -12,6 +12,14 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
 {
     readonly SortedList<ulong, (Bytes32 Selector, VoterSet Voters)> _checkpoints = [];
 
+    /// <summary>On an open chain, the checkpoints of all branches that are not older than <see cref="Final"/>.
+    /// </summary>
+    readonly Dictionary<Checkpoint, (Checkpoint Previous, VoterSet Voters)> _tree = [];
+
+    /// <summary>On an open chain, the newest final checkpoint; otherwise 0. Votes from older sources do not count,
+    /// because their voters may have nothing left to lose.</summary>
+    public ulong Final { get; set => field = Math.Max(field, value); }
+
     public ulong Head { get; private set; }
 
     /// <summary>Whether the head's timestamp is close to the current time.</summary>
@@ -37,6 +45,16 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
             FirstRecentHead ??= head;
     }
 
+    /// <summary>Notes a checkpoint of any branch. Dishonest seats can help a minority to justify a lighter branch, and
+    /// the others must be able to verify that certificate, or they would never follow.</summary>
+    public void Add(FrameNode checkpoint)
+    {
+        var previous = checkpoint.State.Checkpoints.LastOrDefault()?.At ?? default;
+        _tree[new Checkpoint(checkpoint.Number, checkpoint.Selector)] = (previous, SetOf(checkpoint.State.Voters));
+        foreach (var old in _tree.Keys.Where(at => at.Number < Final || at.Number + ConsensusLimits.ReelFrames < Head))
+            _tree.Remove(old);
+    }
+
     /// <summary>Whether the checkpoint is on the branch. One older than the window is assumed to be, since no reorg is
     /// that deep.</summary>
     public bool Has(Checkpoint checkpoint) => checkpoint.Number == 0
@@ -49,15 +67,27 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
             ? new Checkpoint(number, _checkpoints[number].Selector) : null;
 
     /// <summary>The voters for votes that have this checkpoint as their source.</summary>
-    /// <param name="isSure">False if the checkpoint is on another branch, whose members may differ.</param>
+    /// <param name="isSure">False if the checkpoint is on an unknown branch, whose members may differ.</param>
     public VoterSet VotersAt(Checkpoint checkpoint, out bool isSure)
     {
         isSure = Has(checkpoint);
         if (checkpoint.Number == 0)
             return first;
+        if (!isSure && DescendsFromFinal(checkpoint))
+        {
+            isSure = true;
+            return _tree[checkpoint].Voters;
+        }
         var nearest = _checkpoints.Keys.LastOrDefault(number => number <= checkpoint.Number);
         return nearest > 0 ? _checkpoints[nearest].Voters
             : _checkpoints.Count > 0 ? _checkpoints.Values[0].Voters : first;
+    }
+
+    bool DescendsFromFinal(Checkpoint checkpoint)
+    {
+        while (!Has(checkpoint) && _tree.TryGetValue(checkpoint, out var known))
+            checkpoint = known.Previous;
+        return Has(checkpoint) && checkpoint.Number >= Final;
     }
 
     VoterSet SetOf(ImmutableArray<Voter> voters)

@@ -27,10 +27,6 @@ public sealed class Finality
     /// <summary>Null until consensus is open.</summary>
     VoteHistory? _history;
 
-    /// <summary>Once consensus is open, the newest checkpoint that a head's frames made final. Votes from older sources
-    /// do not count, because their voters may have nothing left to lose.</summary>
-    ulong _oldestSource;
-
     /// <param name="self">Address of this node.</param>
     /// <param name="seed">The seed of its key.</param>
     public Finality(Genesis genesis, SignatureScheme signatures, Bytes32 self, ReadOnlyMemory<byte> seed)
@@ -101,10 +97,10 @@ public sealed class Finality
         var checkpoints = joined.Where(node => node.Number % CheckpointInterval == 0)
             .Select(static node => (new Checkpoint(node.Number, node.Selector), node.State.Voters));
         _checkpoints.Follow(above, checkpoints, head.Number, isNews);
-        if (head.State.Validators.IsOpen && head.State.Final > _oldestSource)
+        if (head.State.Validators.IsOpen)
         {
-            _oldestSource = head.State.Final;
-            foreach (var voter in (_history ??= new VoteHistory()).ForgetSilent(_oldestSource))
+            _checkpoints.Final = Math.Max(head.State.Final, Final.Number);
+            foreach (var voter in (_history ??= new VoteHistory()).ForgetSilent(_checkpoints.Final))
                 _votes.Remove(voter);
         }
         Recount();
@@ -154,6 +150,14 @@ public sealed class Finality
     {
         foreach (var vote in votes)
             On(new ProvedVote(vote, null));
+    }
+
+    /// <summary>Takes a valid frame of an open chain, on any branch.</summary>
+    internal void OnFrame(FrameNode node)
+    {
+        if (_history is not null && node.Number % CheckpointInterval == 0)
+            _checkpoints.Add(node);
+        Examine(node.Frame.Body.Votes);
     }
 
     /// <summary>Looks for equivocation in verified votes from any branch, without counting them.</summary>
@@ -313,7 +317,7 @@ public sealed class Finality
         if (!proof.Target.IsAbove(_pendingCertificate?.Target ?? Justified))
             return true;
         var voters = _checkpoints.VotersAt(proof.Source, out var isSure);
-        isSure &= proof.Source.Number >= _oldestSource;
+        isSure &= proof.Source.Number >= _checkpoints.Final;
         if (isSure && voters.IsValid(proof))
         {
             Examine(voters.Votes(proof));
@@ -328,6 +332,8 @@ public sealed class Finality
     {
         if (!_votes.TryGetValue(vote.Voter, out var known))
             _votes[vote.Voter] = known = [];
+        // After a rollback, a node may sign a vote again that it has already received.
+        known.RemoveAll(other => (other.Source, other.Target) == (vote.Source, vote.Target));
         known.Add(vote);
         _history?.Add(vote);
         known.Sort(static (left, right) => left.Target.Number.CompareTo(right.Target.Number));
@@ -339,7 +345,7 @@ public sealed class Finality
     /// <summary>Builds a certificate if a quorum voted for the same source and target as this vote.</summary>
     void Certify(Vote way)
     {
-        if (!way.Target.IsAbove(_pendingCertificate?.Target ?? Justified) || way.Source.Number < _oldestSource
+        if (!way.Target.IsAbove(_pendingCertificate?.Target ?? Justified) || way.Source.Number < _checkpoints.Final
             || _checkpoints.VotersAt(way.Source, out var isSure) is var voters && !isSure)
             return;
         Vote[] alike = [.. _votes.Values.SelectMany(votes => votes).Where(
@@ -354,6 +360,8 @@ public sealed class Finality
             (Justified, Proof) = (target, certificate);
         if (target.Number == source.Number + CheckpointInterval && source.Number > Final.Number)
             (Final, FinalProof) = (source, certificate);
+        if (_history is not null)
+            _checkpoints.Final = Final.Number;
         if (_pendingCertificate?.Target.IsAbove(Justified) == false)
             _pendingCertificate = null;
     }
