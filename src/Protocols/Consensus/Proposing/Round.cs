@@ -281,9 +281,20 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         };
         var bytesLeft = FrameLimits.GossipBytesMax - FrameLimits.HeaderBytesMax - Canonical.ToArray(body).Length;
         var isStepDue = _seedStep is not null && rules.CheckRequest(_seedStep, cut.Challenge) == FrameReject.None;
-        body = body with { Requests = Requests.Cut(cut.Challenge, bytesLeft, isStepDue ? _seedStep : null) };
+        var requests = Requests.Cut(cut.Challenge, bytesLeft, isStepDue ? _seedStep : null);
+        body = body with { Requests = [.. requests.Where(request => IsStillValid(request, cut.Challenge))] };
         _draft = rules.Draft(cut.Challenge, body, self, _pulses!, Now);
         _effects.Enqueue(new ProveFrame(++_run, _draft.Header));
+    }
+
+    /// <summary>A claim's certificate is checked only once its source is on the branch. The leader of that checkpoint
+    /// could pool a forged one beforehand, and make the frames of all later leaders invalid.</summary>
+    bool IsStillValid(Request request, FrameNode parent)
+    {
+        if (request.Kind != (byte)RequestKind.MintClaim || rules.CheckRequest(request, parent) == FrameReject.None)
+            return true;
+        Requests.Remove(request.RequestHash());
+        return false;
     }
 
     public bool IsProving(ulong run) => _draft is not null && run == _run;
