@@ -3,6 +3,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Topics;
+using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 
@@ -74,6 +75,21 @@ public sealed class UnverifiedInputTests
         Assert.Equal(pulses[ahead].Number, node.Status().MasterNumber);
 
         static IActorRef ClockOf(ChainNode of) => Child(of, "master-clock");
+    }
+
+    [Fact]
+    public void Once_consensus_is_to_open_each_peer_has_a_budget_for_pulses()
+    {
+        using var world = new ChainWorld(2);
+        world.Start();
+        world.Run(5);
+        var (node, clock) = (world.Nodes[0], Child(world.Nodes[0], "master-clock"));
+        var scheduled = ValidatorState.None with { Opening = new Opening(1, 1, 1) };
+        clock.Tell(new ProvePulses(world.Genesis.FirstState().With(scheduled)), ActorRefs.NoSender);
+        var forged = Canonical.ToArray(new MasterFrame(node.Status().MasterNumber + 1, default, 1, default));
+
+        Assert.All(world.Nodes, peer => Assert.Equal(8, Enumerable.Range(0, 20).Count(_ => Verdict.Reject
+            == Ask<Validated>(node, clock, new Candidate(0, "", default, peer.Identity.PeerId, forged)).Verdict)));
     }
 
     static IActorRef Child(ChainNode node, params string[] path) => ((IInternalActorRef)node.Consensus).GetChild(path);
