@@ -103,6 +103,9 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
 
     public long OrphanBytes => _orphans.Bytes;
 
+    /// <summary>Valid frames by selector, so that the nodes of a simulation need not all execute each one.</summary>
+    internal IReadOnlyDictionary<Bytes32, FrameNode>? Executed { get; init; }
+
     public bool TryTake(out FrameDecision decision) => _decisions.TryDequeue(out decision!);
 
     /// <summary>Starts validating a frame.</summary>
@@ -338,7 +341,8 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             End(judged, Verdict.Ignore, reject: FrameReject.TooOld);
             return;
         }
-        var reject = rules.TryJoin(parent, judged.Frame, line, out var node);
+        var node = Executed?.GetValueOrDefault(judged.Selector);
+        var reject = node is null ? rules.TryJoin(parent, judged.Frame, line, out node) : FrameReject.None;
         if (reject != FrameReject.None)
         {
             Reject(judged, reject);

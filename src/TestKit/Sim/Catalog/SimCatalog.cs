@@ -2,6 +2,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.House;
+using QuilActors.TestKit.Sim.OpenChain;
 
 namespace QuilActors.TestKit.Sim.Scenarios;
 
@@ -74,6 +75,8 @@ public class SimCatalog : ISimCatalog
         AddAsked(ShardsSteady, run => run.Part<ShardTides>().AllAreSteady());
         AddAsked(CoinsAddUp, run => run.Part<CoinPayments>().AddUp());
         DurabilityCatalog.Register(_workloads.Add, _always.Add, AddAsked, _sometimes.Add);
+        _systems.Add(OpenCatalog.System, OpenCatalog.Build);
+        OpenCatalog.Register(_workloads.Add, _always.Add, AddAsked, _sometimes.Add);
     }
 
     /// <summary>Fault points of the product, by name.</summary>
@@ -107,6 +110,8 @@ public class SimCatalog : ISimCatalog
 
     /// <inheritdoc />
     public IReadOnlyDictionary<string, Action<ScenarioRun>> Sometimes => _sometimes;
+
+    string? ISimCatalog.Misfit(Scenario scenario) => OpenCatalog.Misfit(scenario);
 
     /// <summary>Adds a system under test.</summary>
     protected void AddSystem(string name, Action<ScenarioRun> build) => _systems.Add(name, build);

@@ -26,4 +26,7 @@ public interface ISimCatalog
 
     /// <summary>Coverage conditions, which must occur at least once in a campaign.</summary>
     IReadOnlyDictionary<string, Action<ScenarioRun>> Sometimes { get; }
+
+    /// <summary>Why a scenario's system cannot run it; null if it can.</summary>
+    internal string? Misfit(Scenario scenario) => null;
 }

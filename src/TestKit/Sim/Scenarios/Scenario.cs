@@ -51,6 +51,9 @@ public sealed record Scenario
     /// <summary>The code that the operator sets for the holders.</summary>
     internal ErasureCode Code { get; init; } = new(2, 4);
 
+    /// <summary>The most seats that the adversary of the system <c>validators</c> controls.</summary>
+    internal int DishonestSeats { get; init; }
+
     /// <summary>The scheduling strategy; null to choose by seed.</summary>
     public Chaos? Chaos { get; init; }
 

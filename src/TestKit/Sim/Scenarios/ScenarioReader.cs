@@ -71,6 +71,7 @@ public sealed partial class ScenarioReader
             Pace = c.OneOfOrNull<Pace>("pace") ?? Pace.Slow,
             Squaring = c.DurationOrNull("squaring", TimeSpan.FromMicroseconds(1), TimeSpan.FromSeconds(1)),
             Keep = c.IntOrNull("keep", 1),
+            DishonestSeats = c.IntOrNull("dishonest-seats", 0) ?? 0,
             Chaos = ChaosOf(c),
             Workload = c.Has("workload") ? [.. c.List("workload").Select(Workload)] : [],
             Random = random,
@@ -82,6 +83,8 @@ public sealed partial class ScenarioReader
         };
         scenario = Levels(c, Holders(c, Links(c, scenario)));
         c.Done();
+        if (_catalog.Misfit(scenario) is { } misfit)
+            _problems.Add("sim.system", misfit);
         if (scenario is { Crypto: CryptoMode.Real, Nodes: > 16 })
             _problems.Add("sim.nodes", "must be at most 16 with crypto = real");
         if (scenario is { Crypto: CryptoMode.Real, Pace: not Pace.Slow })

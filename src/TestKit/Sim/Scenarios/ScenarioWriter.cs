@@ -35,6 +35,8 @@ public static class ScenarioWriter
             Line(text, "holders", scenario.Holders.ToString(CultureInfo.InvariantCulture));
             Line(text, "code", $"\"{scenario.Code}\"");
         }
+        if (scenario.DishonestSeats > 0)
+            Line(text, "dishonest-seats", scenario.DishonestSeats.ToString(CultureInfo.InvariantCulture));
         Line(text, "chaos", scenario.Chaos?.ToString() ?? "mixed");
         Line(text, "link.default",
             scenario.Link == Link.Lan ? "lan" : scenario.Link == Link.Hostile ? "hostile"
