@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 
 namespace QuilActors.Crypto.Hashing;
 
@@ -31,15 +30,14 @@ public static unsafe class Sha256Chunks
                 for (; whole - i >= Lanes16.Count; i += Lanes16.Count)
                     HashLanes(mark, first + (uint)i, from + (long)i * chunkBytes, chunkBytes, to + i * DigestWords);
         }
-        Span<byte> message = new byte[HeadBytes + Math.Min(chunkBytes, data.Length)];
+        Span<byte> head = stackalloc byte[HeadBytes];
         Span<byte> digest = stackalloc byte[DigestWords * sizeof(ulong)];
         for (; i < count; i++)
         {
             var rest = data[(i * chunkBytes)..];
             var chunk = rest[..Math.Min(rest.Length, chunkBytes)];
-            WriteHead(message, mark, first + (uint)i);
-            chunk.CopyTo(message[HeadBytes..]);
-            SHA256.HashData(message[..(HeadBytes + chunk.Length)], digest);
+            WriteHead(head, mark, first + (uint)i);
+            ShortSha256.Hash(head, chunk, digest);
             for (var word = 0; word < DigestWords; word++)
                 digests[i * DigestWords + word] = BinaryPrimitives.ReadUInt64BigEndian(digest[(word * 8)..]);
         }
