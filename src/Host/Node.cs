@@ -108,6 +108,8 @@ public sealed class Node : IAsyncDisposable
         var transport = Transport(settings, identity);
         _cleanups.Push(transport.DisposeAsync);
         var disk = cluster?.Disk ?? OwnDisk(settings.Node.Data);
+        if (store.Actors.Database!.Appender is { } appender)
+            await disk.RecoverAsync(appender.Blobs);
         if (!DataFolder.TryRestrict(settings.Node.Data))
             output.Info($"cannot restrict the permissions of {settings.Node.Data}: other users may read its contents");
 
@@ -139,14 +141,19 @@ public sealed class Node : IAsyncDisposable
             Identity = identity,
             Genesis = genesis,
             Transport = transport,
-            Blobs = cluster?.Disks.Blobs ?? disk,
+            Blobs = cluster?.Disks.Blobs ?? (IBlobStore)disk,
             Indexes = DataFolder.OpenIndexes(settings.Node.Data, isEncrypted: storageKey is not null),
             Shelves = ShelfFolder.In(settings.Node.Data, storageKey),
             StateMarker = await StateMarkerFile.OpenAsync(
                 settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots),
             Leases = leases,
             SupportedLevel = () => cluster?.View.Now.SupportedLevel ?? ChainLevel.Highest,
-            RequireLevel = store.Actors.Database!.RequireLevel,
+            RequireLevel = async level =>
+            {
+                await store.Actors.Database!.RequireLevel(level);
+                if (cluster is null)
+                    disk.OnLevel(level);
+            },
             ClusterKey = keys.Current.KeyOf(0),
             Keys = keys,
             RootAccessKey = () => credentials.RootKey.ToJson(),

@@ -10,10 +10,13 @@ public static partial class PageCache
 
     /// <summary>Drops a flushed file from the page cache. Otherwise each written file takes fresh pages until memory is
     /// full, which costs more than the write. Does nothing except on 64-bit Linux.</summary>
-    public static void Forget(SafeFileHandle file)
+    public static void Forget(SafeFileHandle file) => Forget(file, 0, 0);
+
+    /// <summary>The same for a range. A length of 0 means the rest of the file.</summary>
+    internal static void Forget(SafeFileHandle file, long offset, long length)
     {
         if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
-            _ = Advise(file, 0, 0, DontNeed);
+            _ = Advise(file, offset, length, DontNeed);
     }
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]

@@ -215,6 +215,11 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
             await StoreAsync(store, batch);
             bytes = 0;
         }
+        foreach (var journal in Folders.Select(folder => backup.Manifest.DataFile(folder, Host.Node.JournalFile)))
+        {
+            foreach (var blob in journal is null ? [] : await SavedJournal.ReadLoggedBlobsAsync(backup.PathOf(journal)))
+                batch.Add((JoinedHash.Of(blob), blob));
+        }
         await StoreAsync(store, batch);
         foreach (var folder in Directory.GetDirectories(DataFolder.BlobsOf(data)))
             OwnerOnly.TryCloseFolders(folder);

@@ -13,6 +13,7 @@ using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Machines;
+using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
 
@@ -91,7 +92,7 @@ public sealed class MachineCluster : IAsyncDisposable
     internal MachineGateway Gateway { get; private set; } = null!;
 
     /// <summary>This machine's blob store, whether or not it leads.</summary>
-    internal IBlobStore Disk { get; private set; } = null!;
+    internal BlobFolder Disk { get; private set; } = null!;
 
     /// <summary>The disks of all machines.</summary>
     internal MachineDisks Disks { get; private set; } = null!;

@@ -1,4 +1,3 @@
-using QuilActors.Crypto.Memory;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Encryption;
@@ -14,7 +13,7 @@ static class DataFolder
     public static string BlobsOf(string data) => Path.Combine(data, "blobs");
 
     /// <exception cref="IOException">The folder is locked by another process or cannot be read.</exception>
-    public static BlobFolder OpenBlobs(string data) => new(BlobsOf(data), forget: PageCache.Forget);
+    public static BlobFolder OpenBlobs(string data) => new(BlobsOf(data), new BlobDisk());
 
     internal static IndexStore OpenIndexes(string data, bool isEncrypted)
         => new(new ScratchFile(data) { Cipher = isEncrypted ? FileCipher.Ephemeral() : null });

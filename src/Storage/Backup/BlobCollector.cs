@@ -22,7 +22,8 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
     /// <summary>Blobs of which only damaged copies were found so far.</summary>
     public IEnumerable<Bytes32> Damaged => _damaged.Except(_collected).Order();
 
-    /// <summary>Packs in which some record headers could not be read, so that the affected blobs are unknown.</summary>
+    /// <summary>Packs and segments in which some record headers could not be read, so that their blobs are unknown.
+    /// </summary>
     public IEnumerable<string> UnreadablePacks => _unreadable;
 
     /// <summary>The names of the holders that keep the blocks which a folder has released.</summary>
@@ -41,6 +42,8 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
                 yield return (hash, data);
         }
         _damaged.UnionWith(wanted);
+        foreach (var block in FilesBelow(Path.Combine(root, SegmentFile.Folder)).SelectMany(ReadSegment))
+            yield return block;
         foreach (var folder in Directory.GetDirectories(root, "??"))
         {
             foreach (var path in FilesBelow(folder))
@@ -71,6 +74,41 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
                 }
             }
         }
+    }
+
+    IEnumerable<(Bytes32 Hash, byte[] Data)> ReadSegment(string path)
+    {
+        foreach (var entry in TableOf(path))
+        {
+            if (entry.Header is not { GivenMs: not 0, Hash: var hash, Length: var length })
+                continue;
+            var wasDamaged = _damaged.Contains(hash);
+            if (Take(hash, () => InSegment(path, file => file.Read(entry.Slot, length))) is { } data)
+                yield return (hash, data);
+            // Neither a write that a power loss tore is damage, nor a deletion that began before the hold.
+            else if (!wasDamaged && _damaged.Contains(hash) && !(entry.IsSynced && TableOf(path).Contains(entry)))
+                _damaged.Remove(hash);
+        }
+    }
+
+    List<SegmentEntry> TableOf(string path)
+    {
+        try
+        {
+            return InSegment(path, static file => file.ReadTable());
+        }
+        catch (IOException e)
+        {
+            if (e is not FileNotFoundException)
+                _unreadable.Add(path);
+            return [];
+        }
+    }
+
+    T InSegment<T>(string path, Func<SegmentFile, T> read)
+    {
+        using var file = new SegmentFile(open(path));
+        return read(file);
     }
 
     BlobPack? OpenPack(string path)

@@ -17,6 +17,11 @@ static class SavedJournal
     public static Task<EncryptionState?> ReadEncryptionAsync(string journalFile)
         => UseAsync(journalFile, SqliteOpenMode.ReadOnly, journal => EncryptionState.ReadAsync(journal, journalFile));
 
+    /// <summary>After a power loss, the backup may have no other copy of these.</summary>
+    public static Task<IReadOnlyList<byte[]>> ReadLoggedBlobsAsync(string journalFile)
+        => UseAsync(journalFile, SqliteOpenMode.ReadOnly, static journal
+            => Task.FromResult(new SqliteBlobLog(journal).TakeRecovered()));
+
     /// <summary>Null if there is no such slot.</summary>
     public static Task<byte[]?> ReadSlotAsync(string slotsFile, string id)
         => UseAsync(slotsFile, SqliteOpenMode.ReadOnly, async slots

@@ -9,7 +9,7 @@ namespace QuilActors.Storage.Blobs;
 /// fsync again. The second fsync makes the name durable: .NET cannot sync a folder, and on journalling file systems
 /// (ext4, xfs, btrfs) syncing a renamed file commits the rename. Temporary files left by a crash are removed at the
 /// next start.</summary>
-sealed class BlobFiles : IDisposable
+sealed class BlobFiles
 {
     const int WritersMax = 4;
     const int NameTriesMax = 8;
@@ -21,7 +21,7 @@ sealed class BlobFiles : IDisposable
     readonly string _temporary;
     readonly Func<long, Exception?> _lackOfRoom;
     readonly Action<SafeFileHandle> _forget;
-    readonly SemaphoreSlim _writers = new(WritersMax);
+    readonly DiskThreads _writers = new(WritersMax);
     long _temporaries;
 
     /// <param name="root">The folder; created if missing.</param>
@@ -40,28 +40,16 @@ sealed class BlobFiles : IDisposable
     /// <param name="hash">Its name.</param>
     /// <param name="data">Its bytes.</param>
     /// <param name="isReadSoon">Whether to keep the bytes in the page cache.</param>
-    public async Task PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
-    {
-        await _writers.WaitAsync();
-        try
-        {
-            // Use a dedicated thread: blocked writers would exhaust a small machine's thread pool and stall the receipt
-            // of further blocks.
-            await Task.Factory.StartNew(() => Write(hash, data, isReadSoon), CancellationToken.None,
-                TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-                TaskScheduler.Default);
-        }
-        finally
-        {
-            _writers.Release();
-        }
-    }
+    public Task PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
+        => _writers.RunAsync(() => Write(hash, data, isReadSoon));
 
     public bool Contains(Bytes32 hash) => File.Exists(PathOf(hash));
 
     /// <summary>The whole blob, unchecked; null when it is not here.</summary>
     public async ValueTask<byte[]?> ReadAsync(Bytes32 hash)
     {
+        if (!Contains(hash))
+            return null;
         try
         {
             await using var file = new FileStream(
@@ -77,11 +65,16 @@ sealed class BlobFiles : IDisposable
     }
 
     /// <summary>Reads from an offset. Returns the byte count, or -1 if the blob is missing.</summary>
-    public async ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
+    /// <remarks>Every striped block is missing, so that case must not cost an exception.</remarks>
+    public ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
+        => PathOf(hash) is var path && File.Exists(path) ? ReadAsync(path, offset, destination) : new(-1);
+
+    /// <summary>The same for any file.</summary>
+    public static async ValueTask<int> ReadAsync(string path, long offset, Memory<byte> destination)
     {
         try
         {
-            using var file = File.OpenHandle(PathOf(hash), share: Shared, options: FileOptions.Asynchronous);
+            using var file = File.OpenHandle(path, share: Shared, options: FileOptions.Asynchronous);
             var read = 0;
             while (read < destination.Length)
             {
@@ -133,8 +126,6 @@ sealed class BlobFiles : IDisposable
         }
         return found;
     }
-
-    public void Dispose() => _writers.Dispose();
 
     // Up to 65,536 empty folders would take as much space as many small blobs.
     void DeleteEmpty(string folder)

@@ -1,11 +1,12 @@
 using Microsoft.Win32.SafeHandles;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;
 
-/// <summary>A blob store in a folder. Small blobs are appended to packs (<c>packs/&lt;number&gt;.pack</c>); larger ones
-/// get a file each. A small blob that already has its own file stays there.</summary>
+/// <summary>A blob store in a folder. Small blobs are appended to packs (<c>packs/&lt;number&gt;.pack</c>), and full
+/// blocks to segments; the others get a file each. A blob that already has its own file stays there.</summary>
 public sealed class BlobFolder : IBlobStore, IDisposable
 {
     /// <summary>Disk space reserved for the journal, capped at a quarter of the disk; a blob that needs it fails with
@@ -14,7 +15,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     public const long ReserveBytes = 128 << 20;
 
     /// <summary>The largest blob stored in a pack. A separate file costs a multiple of 4 KiB and more I/O.</summary>
-    public const int SmallBytesMax = 32 << 10;
+    public const int SmallBytesMax = SmallBlob.BytesMax;
 
     /// <summary>The pause between blob counts, as a multiple of the time that a count takes.</summary>
     const int CountingShare = 20;
@@ -25,23 +26,54 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     readonly long _reserveBytes;
     readonly BlobFiles _files;
     readonly BlobPacks _packs;
+    readonly BlobSegments _segments;
     readonly BlobNotes _notes;
+    readonly BlobDisk _disk;
     readonly SemaphoreSlim _counting = new(1);
     (long Blobs, long Bytes) _counted;
     long? _countedAt;
     TimeSpan _countAfter;
+    BlobStaging? _staging;
+    volatile bool _mayStage, _usesSegments;
 
     /// <param name="root">The folder; created if missing.</param>
     /// <param name="reserveBytes">Disk space to leave free; null for <see cref="ReserveBytes"/>.</param>
     /// <param name="forget">Optionally evicts a synced file that will not be read soon from the page cache.</param>
     /// <exception cref="IOException">The folder is in use by another process or cannot be read.</exception>
     public BlobFolder(string root, long? reserveBytes = null, Action<SafeFileHandle>? forget = null)
+        : this(root, new BlobDisk { Forget = (file, _, _) => forget?.Invoke(file) }, reserveBytes)
     {
-        _root = Path.GetFullPath(root);
-        _files = new BlobFiles(_root, LackOfRoom, forget ?? (static _ => { }));
+    }
+
+    internal BlobFolder(string root, BlobDisk disk, long? reserveBytes = null)
+    {
+        (_root, _disk) = (Path.GetFullPath(root), disk);
+        _files = new BlobFiles(_root, LackOfRoom, file => disk.Forget(file, 0, 0));
         _reserveBytes = reserveBytes ?? ReserveOf(new DriveInfo(_root).TotalSize);
-        _packs = new BlobPacks(Path.Combine(_root, "packs"), LackOfRoom, TimeProvider.System);
+        _packs = new BlobPacks(Path.Combine(_root, "packs"), LackOfRoom, TimeProvider.System, disk);
+        _segments = new BlobSegments(_root, disk, LackOfRoom);
         _notes = new BlobNotes(Path.Combine(_root, "notes"), LackOfRoom);
+    }
+
+    bool IBlobStore.CanStage => Staging is not null;
+
+    BlobStaging? Staging => _mayStage && _staging is { HasFailed: false } staging ? staging : null;
+
+    /// <summary>Restores the blobs that only the journal has kept. Call it before any other use.</summary>
+    /// <param name="time">Schedules the checkpoints.</param>
+    internal Task RecoverAsync(IBlobLog log, TimeProvider? time = null)
+    {
+        _staging?.Dispose();
+        _staging = new BlobStaging(_packs, log, time ?? TimeProvider.System);
+        return _staging.RecoverAsync();
+    }
+
+    /// <summary>Starts to write the formats of a chain level, once earlier programs refuse the node's journal.
+    /// </summary>
+    internal void OnLevel(int level)
+    {
+        if (level >= ChainLevel.Safety)
+            (_mayStage, _usesSegments) = (true, CanPunchHoles());
     }
 
     public ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
@@ -55,11 +87,35 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     ValueTask IBlobStore.PutVerifiedAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
         => data.Length > SmallBytesMax ? PutAsync(hash, data, isReadSoon: false) : PutAsync(hash, data);
 
-    public ValueTask<bool> ContainsAsync(Bytes32 hash) => new(_packs.Find(hash) is not null || _files.Contains(hash));
+    async ValueTask IBlobStore.StageAsync(IReadOnlyList<SmallBlob> blobs, bool usesReserve)
+    {
+        if (Staging is not { } staging)
+        {
+            await Task.WhenAll(blobs.Select(blob => PutOwnAsync(blob.Hash, blob.Data).AsTask()));
+            return;
+        }
+        if (blobs.Where(blob => _packs.Find(blob.Hash) is null).ToList() is not [var first, ..] fresh)
+            return;
+        try
+        {
+            var borrowed = usesReserve ? _reserveBytes / 2 : 0;
+            if (LackOfRoom(fresh.Sum(static blob => blob.Data.Length) - borrowed) is { } lack)
+                throw lack;
+            await staging.StageAsync(fresh);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
+        {
+            throw Fault(first.Hash, e);
+        }
+    }
+
+    public async ValueTask<bool> ContainsAsync(Bytes32 hash)
+        => _packs.Find(hash) is not null || await _segments.LengthAsync(hash) is not null || _files.Contains(hash);
 
     public async ValueTask<byte[]?> GetAsync(Bytes32 hash)
     {
-        var data = await Reading(hash, async () => await _packs.ReadAsync(hash) ?? await _files.ReadAsync(hash));
+        var data = await Reading(hash, async ()
+            => await _packs.ReadAsync(hash) ?? await _segments.ReadAsync(hash) ?? await _files.ReadAsync(hash));
         return data is null || BlobPack.HasHash(hash, data) ? data : throw Damaged(hash);
     }
 
@@ -72,17 +128,20 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     }
 
     public async ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
-        => await Reading(hash, async () => await _packs.ReadAsync(hash, offset, destination) is >= 0 and var read
-            ? read
+        => await Reading(hash, async ()
+            => await _packs.ReadAsync(hash, offset, destination) is >= 0 and var small ? small
+            : await _segments.ReadAsync(hash, offset, destination) is >= 0 and var full ? full
             : await _files.ReadAsync(hash, offset, destination));
 
-    public ValueTask DeleteAsync(Bytes32 hash)
+    public async ValueTask DeleteAsync(Bytes32 hash)
     {
         try
         {
-            if (!DeletionHold.IsHeld(_root) && !_packs.Delete(hash))
+            if (DeletionHold.IsHeld(_root) || _packs.Delete(hash))
+                return;
+            await _segments.DeleteAsync(hash);
+            if (_files.Contains(hash))
                 _files.Delete(hash);
-            return ValueTask.CompletedTask;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -90,7 +149,8 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         }
     }
 
-    public ValueTask<IReadOnlyList<StoredBlob>> ListAsync(byte first) => ListAsync(first, withPacks: true);
+    public async ValueTask<IReadOnlyList<StoredBlob>> ListAsync(byte first)
+        => [.. await ListAsync(first, withPacks: true), .. await _segments.ListAsync(first)];
 
     async ValueTask<IReadOnlyList<StoredBlob>> ListAsync(byte first, bool withPacks)
     {
@@ -112,7 +172,8 @@ public sealed class BlobFolder : IBlobStore, IDisposable
             var began = TimeProvider.System.GetTimestamp();
             if (_countedAt is not { } at || TimeProvider.System.GetElapsedTime(at, began) >= _countAfter)
             {
-                _counted = _packs.Totals;
+                var (packed, full) = (_packs.Totals, await _segments.CountAsync());
+                _counted = (packed.Blobs + full.Blobs, packed.Bytes + full.Bytes);
                 for (var first = 0; first <= byte.MaxValue; first++)
                 {
                     var blobs = await ListAsync((byte)first, withPacks: false);
@@ -142,8 +203,9 @@ public sealed class BlobFolder : IBlobStore, IDisposable
 
     public void Dispose()
     {
+        _staging?.Dispose();
         _packs.Dispose();
-        _files.Dispose();
+        _segments.Dispose();
         _counting.Dispose();
     }
 
@@ -154,6 +216,9 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         {
             if (data.Length is > 0 and <= SmallBytesMax && !_files.Contains(hash))
                 fault = await _packs.PutAsync(hash, data);
+            else if (BlobSegments.Fits(data.Length)
+                && (await _segments.LengthAsync(hash) is not null || (_usesSegments && !_files.Contains(hash))))
+                await _segments.PutAsync(hash, data, isReadSoon);
             else
                 await _files.PutAsync(hash, data, isReadSoon);
         }
@@ -163,6 +228,20 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         }
         if (fault is not null)
             throw fault as BlobStoreException ?? Fault(hash, fault);
+    }
+
+    bool CanPunchHoles()
+    {
+        try
+        {
+            using var probe = File.OpenHandle(Path.Combine(_root, "tmp", "probe"), FileMode.Create, FileAccess.Write,
+                options: FileOptions.DeleteOnClose);
+            return _disk.TryPunchHole(probe, 0, SegmentFile.SlotBytes);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     internal static long ReserveOf(long diskBytes) => Math.Min(ReserveBytes, diskBytes / 4);

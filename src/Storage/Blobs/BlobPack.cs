@@ -1,9 +1,6 @@
-using System.Buffers.Binary;
-using System.Numerics;
 using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;
 
@@ -16,18 +13,13 @@ readonly record struct BlobLocation(BlobPack Pack, long Offset, int Length)
     public long RecordBytes => BlobPack.RecordBytes(Length);
 }
 
-/// <summary>An append-only file of small blobs. A record (little endian) is: checksum u32 (CRC-32C of length and hash),
-/// length u32, timestamp u64 (Unix milliseconds; 0 = deleted), hash 32, the blob, zero padding to a multiple of 8. Only
-/// the timestamp is ever overwritten, and it lies within one sector.</summary>
+/// <summary>An append-only file of small blobs. A record is a <see cref="BlobHeader"/>, the blob, and zero padding to a
+/// multiple of 8.</summary>
 sealed class BlobPack : IDisposable
 {
-    const int HeaderBytes = 48;
-    const int TimestampOffset = 8;
+    const int HeaderBytes = BlobHeader.Bytes;
     const int Alignment = 8;
     const int SectorBytes = 512;
-
-    /// <summary>The timestamp that marks a record as deleted.</summary>
-    static readonly byte[] Never = new byte[sizeof(long)];
 
     readonly string _path;
     readonly SafeFileHandle _file;
@@ -61,12 +53,7 @@ sealed class BlobPack : IDisposable
     /// <summary>Encodes a record as buffers for a gather write.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Record(Bytes32 hash, ReadOnlyMemory<byte> data, long givenMs)
     {
-        var header = new byte[HeaderBytes];
-        BinaryPrimitives.WriteInt32LittleEndian(header.AsSpan(4), data.Length);
-        BinaryPrimitives.WriteInt64LittleEndian(header.AsSpan(TimestampOffset), givenMs);
-        hash.CopyTo(header.AsSpan(16));
-        BinaryPrimitives.WriteUInt32LittleEndian(header, CheckOf(header));
-        yield return header;
+        yield return new BlobHeader(hash, data.Length, givenMs).ToArray();
         yield return data;
         yield return new byte[RecordBytes(data.Length) - HeaderBytes - data.Length];
     }
@@ -93,10 +80,7 @@ sealed class BlobPack : IDisposable
                 offset += SectorBytes - offset % SectorBytes;
                 continue;
             }
-            var size = BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(4));
-            var hash = new Bytes32(header.AsSpan(16));
-            if (BinaryPrimitives.ReadUInt32LittleEndian(header) != CheckOf(header) || size <= 0
-                || offset + RecordBytes(size) > length
+            if (BlobHeader.Read(header) is not var (hash, size, givenMs) || offset + RecordBytes(size) > length
                 || (isTail && !HasHash(hash, Read(new BlobLocation(this, offset, size)))))
             {
                 offset += Alignment;
@@ -104,19 +88,18 @@ sealed class BlobPack : IDisposable
             }
             var place = new BlobLocation(this, offset, size);
             End = offset += place.RecordBytes;
-            yield return (hash, place, BinaryPrimitives.ReadInt64LittleEndian(header.AsSpan(TimestampOffset)));
+            yield return (hash, place, givenMs);
         }
         if (isTail) RandomAccess.SetLength(_file, End);
         else End = length;
     }
 
-    /// <summary>Appends and syncs records; truncates them on failure.</summary>
+    /// <summary>Appends records without a sync; truncates them on failure.</summary>
     public void Append(IReadOnlyList<ReadOnlyMemory<byte>> records)
     {
         try
         {
             RandomAccess.Write(_file, records, End);
-            DiskSyncs.Sync(_file);
         }
         catch
         {
@@ -126,13 +109,15 @@ sealed class BlobPack : IDisposable
         End += records.Sum(static piece => (long)piece.Length);
     }
 
+    public void Sync(BlobDisk disk) => disk.Sync(_file, _path);
+
     /// <summary>Marks a blob as deleted without syncing. At worst it reappears after a crash and is deleted
     /// again.</summary>
     public void MarkDeleted(BlobLocation place)
     {
         try
         {
-            RandomAccess.Write(_file, Never, place.Offset + TimestampOffset);
+            RandomAccess.Write(_file, BlobHeader.Deleted, place.Offset + BlobHeader.TimestampOffset);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
@@ -176,13 +161,5 @@ sealed class BlobPack : IDisposable
         Span<byte> digest = stackalloc byte[Bytes32.Length];
         SHA256.HashData(data, digest);
         return new Bytes32(digest) == hash;
-    }
-
-    static uint CheckOf(ReadOnlySpan<byte> header)
-    {
-        var check = BitOperations.Crc32C(~0u, BinaryPrimitives.ReadUInt32LittleEndian(header[4..]));
-        for (var i = 16; i < HeaderBytes; i += sizeof(ulong))
-            check = BitOperations.Crc32C(check, BinaryPrimitives.ReadUInt64LittleEndian(header[i..]));
-        return ~check;
     }
 }

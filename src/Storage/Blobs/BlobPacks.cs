@@ -32,17 +32,22 @@ sealed class BlobPacks : IDisposable
     readonly List<PendingBlobWrite> _waiting = [];
     readonly List<BlobPack> _packs = [];
     readonly PackIndex _index;
+    readonly BlobDisk _disk;
     int _number;
     readonly BackgroundWork _work = new();
+
+    /// <summary>The newest pack, if it has records that are not synced. No other pack has any.</summary>
+    BlobPack? _unsynced;
+    bool _hasSyncFailed;
     bool _isCompactionScheduled;
     bool _isClosed;
 
     /// <param name="folder">Created if missing.</param>
     /// <param name="lackOfRoom">Returns an error if the disk lacks space for that many bytes, otherwise null.</param>
     /// <param name="time">The clock for blob timestamps.</param>
-    public BlobPacks(string folder, Func<long, Exception?> lackOfRoom, TimeProvider time)
+    public BlobPacks(string folder, Func<long, Exception?> lackOfRoom, TimeProvider time, BlobDisk? disk = null)
     {
-        (_folder, _lackOfRoom, _time) = (folder, lackOfRoom, time);
+        (_folder, _lackOfRoom, _time, _disk) = (folder, lackOfRoom, time, disk ?? new BlobDisk());
         _compactionTimer = time.CreateTimer(
             _ => _work.Run(CompactAsync), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Directory.CreateDirectory(folder);
@@ -50,6 +55,8 @@ sealed class BlobPacks : IDisposable
         var paths = Directory.GetFiles(folder, "*.pack").Order(StringComparer.Ordinal).ToList();
         foreach (var path in paths)
             Load(path, isNewest: path == paths[^1]);
+        // The last process may have ended before it synced.
+        _unsynced = _packs.LastOrDefault();
         if (_packs.Exists(NeedsCompaction))
             ScheduleCompaction();
     }
@@ -84,7 +91,40 @@ sealed class BlobPacks : IDisposable
         {
             // A new record takes the place of one that cannot be read.
         }
-        return isWhole && Touch(hash) ? null : await StoreAsync(new PendingBlobWrite(hash, data, Now, From: null));
+        return isWhole && await TrySyncAsync() && Touch(hash)
+            ? null : await StoreAsync(new PendingBlobWrite(hash, data, Now, From: null));
+    }
+
+    /// <summary>Appends blobs on the calling thread, without a sync or a check of the free space.</summary>
+    /// <param name="log">Receives them before anybody can find them here.</param>
+    public async ValueTask StageAsync(IReadOnlyList<SmallBlob> blobs, IBlobLog? log)
+    {
+        await _writing.WaitAsync();
+        try
+        {
+            var writes = blobs.Select(blob => new PendingBlobWrite(blob.Hash, blob.Data, Now, From: null)).ToList();
+            Append(writes, () => writes.ForEach(write => log?.Add(write.Data)));
+        }
+        finally
+        {
+            _writing.Release();
+        }
+    }
+
+    /// <returns>Whether all blobs that were ever staged are durable in the packs.</returns>
+    public async Task<bool> TrySyncAsync()
+    {
+        await _writing.WaitAsync();
+        try
+        {
+            if (_unsynced is not null)
+                await Task.Run(Sync).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return !_hasSyncFailed;
+        }
+        finally
+        {
+            _writing.Release();
+        }
     }
 
     /// <summary>The whole blob, unchecked; null when it is not here.</summary>
@@ -149,6 +189,7 @@ sealed class BlobPacks : IDisposable
                 _compactionTimer.Change(CompactionDelay, Timeout.InfiniteTimeSpan);
                 return;
             }
+            await TrySyncAsync();
             Remove(pack);
         }
     }
@@ -226,7 +267,7 @@ sealed class BlobPacks : IDisposable
         try
         {
             if (arrivals.Count > 0)
-                Append(arrivals);
+                Append(arrivals, Sync);
             arrivals.ForEach(static arrival => arrival.End(null));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
@@ -235,12 +276,28 @@ sealed class BlobPacks : IDisposable
         }
     }
 
-    void Append(List<PendingBlobWrite> arrivals)
+    void Sync()
     {
-        var pack = Newest();
+        try
+        {
+            Interlocked.Exchange(ref _unsynced, null)?.Sync(_disk);
+        }
+        catch
+        {
+            // The system may have dropped the pages, so that a later sync succeeds without them.
+            _hasSyncFailed = true;
+            throw;
+        }
+    }
+
+    /// <param name="protect">Syncs or logs the records before they are indexed.</param>
+    void Append(List<PendingBlobWrite> arrivals, Action protect)
+    {
+        var pack = _unsynced = Newest();
         var offset = pack.End;
         pack.Append([.. arrivals.SelectMany(static arrival
             => BlobPack.Record(arrival.Hash, arrival.Data, arrival.GivenMs))]);
+        protect();
         var deleted = new List<BlobLocation>();
         lock (_gate)
         {
@@ -255,6 +312,9 @@ sealed class BlobPacks : IDisposable
                     deleted.Add(before);
             }
         }
+        // A record must not be deleted before the one that replaces it is durable.
+        if (deleted.Count > 0)
+            Sync();
         deleted.ForEach(static place => place.Pack.MarkDeleted(place));
     }
 
@@ -266,7 +326,10 @@ sealed class BlobPacks : IDisposable
             if (_packs.Count > 0 && _packs[^1] is { IsRetired: false, End: < PackBytesMax } newest)
                 return newest;
         }
-        var pack = BlobPack.Open(Path.Combine(_folder, $"{++_number:D8}.pack"));
+        Sync();
+        var path = Path.Combine(_folder, $"{++_number:D8}.pack");
+        var pack = BlobPack.Open(path);
+        _disk.SyncName(path);
         lock (_gate)
             _packs.Add(pack);
         return pack;

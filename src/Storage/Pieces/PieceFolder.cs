@@ -121,10 +121,7 @@ sealed class PieceFolder : IHolderDisk, IDisposable
     {
         // The disk may have been replaced since the folder was opened.
         lock (_opening)
-        {
-            _files?.Dispose();
             _files = null;
-        }
         Guard(() => _log.Read(apply));
     }
 
@@ -136,11 +133,7 @@ sealed class PieceFolder : IHolderDisk, IDisposable
 
     public void ReplaceLog(IEnumerable<byte[]> records) => Guard(() => _log.Replace(records));
 
-    public void Dispose()
-    {
-        _isClosed = true;
-        _files?.Dispose();
-    }
+    public void Dispose() => _isClosed = true;
 
     string PathOf(Bytes32 root, long? batch) => batch is not { } number ? Open().PathOf(root)
         : Path.Combine(TrashFolder, number.ToString(CultureInfo.InvariantCulture), root.ToString());

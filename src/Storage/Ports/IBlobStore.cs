@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Storage.Ports;
@@ -28,6 +29,14 @@ public sealed class BlobStoreException(BlobFault fault, string message, Exceptio
 /// <param name="Age">The time since it was last put.</param>
 public readonly record struct StoredBlob(Bytes32 Hash, long Length, TimeSpan Age);
 
+/// <summary>A blob of at most <see cref="BytesMax"/> bytes with its verified hash.</summary>
+readonly record struct SmallBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data)
+{
+    public const int BytesMax = FencedAppend.BlobBytesMax;
+
+    public static SmallBlob Of(ReadOnlyMemory<byte> data) => new(JoinedHash.Of(data.Span), data);
+}
+
 /// <summary>The disk usage of a blob store.</summary>
 /// <param name="Free">Bytes.</param>
 /// <param name="Total">Bytes.</param>
@@ -49,6 +58,16 @@ public interface IBlobStore
 
     /// <summary>Stores another node's blob that the caller has verified, so the store need not hash it.</summary>
     internal ValueTask PutVerifiedAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => PutAsync(hash, data);
+
+    /// <summary>Whether <see cref="StageAsync"/> saves a sync.</summary>
+    internal bool CanStage => false;
+
+    /// <summary>Stores blobs that are readable at once, and durable as soon as the node's journal has committed any
+    /// event that is written afterwards. Their bytes must not change.</summary>
+    /// <param name="usesReserve">They may take some of the space that is kept free for the journal.</param>
+    /// <exception cref="BlobStoreException">DiskFull, Io.</exception>
+    internal async ValueTask StageAsync(IReadOnlyList<SmallBlob> blobs, bool usesReserve = false)
+        => await Task.WhenAll(blobs.Select(blob => PutAsync(blob.Hash, blob.Data).AsTask()));
 
     /// <summary>Whether the blob is there. Its bytes are not checked.</summary>
     ValueTask<bool> ContainsAsync(Bytes32 hash);

@@ -63,12 +63,32 @@ sealed record ReplicaState(ulong View, bool IsTrusted, bool IsCurrent, IReadOnly
 /// <summary>An append that a replica in another <see cref="QuorumView"/> refuses.</summary>
 sealed record FencedAppend(ulong View, AppendBatches Append) : HgRequest
 {
+    public const int BlobsMax = 1024, BlobBytesMax = 32 << 10;
+
+    /// <summary>Small blobs that the batches name, for the same commit. Only from chain level 5 on.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Blobs { get; init; } = [];
+
+    private protected override int BytesEstimate
+        => 32 + Append.Batches.Concat(Blobs).Sum(static bytes => sizeof(uint) + bytes.Length);
+
+    public static FencedAppend Read(ref CanonicalReader reader)
+        => new(reader.U64(), new AppendBatches(reader.U32(), Pages.Read(ref reader)));
+
+    public static FencedAppend? ReadWithBlobs(ref CanonicalReader reader)
+    {
+        var append = Read(ref reader);
+        var blobs = reader.List<ReadOnlyMemory<byte>>(BlobsMax, 4, static (ref r) => r.Bytes(BlobBytesMax).ToArray());
+        return blobs.Length == 0 || blobs.Any(static blob => blob.IsEmpty) ? null : append with { Blobs = blobs };
+    }
+
     internal override void Write(ref CanonicalWriter writer)
     {
-        writer.U8(21);
+        writer.U8(Blobs.Count == 0 ? (byte)21 : (byte)41);
         writer.U64(View);
         writer.U32(Append.Shard);
         Pages.Write(ref writer, Append.Batches);
+        if (Blobs.Count > 0)
+            Pages.Write(ref writer, Blobs);
     }
 }
 

@@ -19,6 +19,7 @@ public sealed class HgMessageTests
         new ClaimAtom(Samples.Bytes(4), 9), new ReleaseAtom(Samples.Bytes(4), 9),
         new GetPast(1, Vector, 5), new GetVersions(3), new GetStage(3),
         new GetReplicaState(3), new GetLogRange(1), new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])),
+        new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])) { Blobs = [new byte[] { 2, 3 }] },
     ];
 
     static readonly HgReply[] Replies =

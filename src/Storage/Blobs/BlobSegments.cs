@@ -1,0 +1,346 @@
+using System.Globalization;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Storage.Blobs;
+
+/// <summary>Stores full blocks in <see cref="SegmentFile"/>s, with one sync for all pending writes. Deletion punches a
+/// hole, so it needs no compaction and no free space. One thread makes all changes to the files. The index is in a
+/// scratch file, and is rebuilt from the segments' tables in the background at startup.</summary>
+sealed class BlobSegments : IDisposable
+{
+    /// <summary>Segments are indexed in sorted groups, so that several blocks share one write of a page.</summary>
+    const int LoadedAtOnce = 128;
+
+    readonly string _folder;
+    readonly BlobDisk _disk;
+    readonly Func<long, Exception?> _lackOfRoom;
+    readonly DiskThreads _thread = new(1);
+    readonly BackgroundWork _work = new();
+    readonly Task _loaded;
+
+    readonly Lock _gate = new();
+    readonly OrderedIndex _index;
+    List<PendingBlock> _waiting = [];
+    List<Place> _deleted = [];
+    long _bytes;
+
+    // The rest belongs to the thread, which holds this lock while it works.
+    readonly Lock _working = new();
+    readonly Dictionary<int, int> _usedSlots = [];
+    int _newest, _nextSlot = SegmentFile.Slots;
+    bool _isClosed;
+
+    /// <param name="root">The blob folder.</param>
+    /// <param name="lackOfRoom">Returns an error if the disk lacks space for that many bytes, otherwise null.</param>
+    public BlobSegments(string root, BlobDisk disk, Func<long, Exception?> lackOfRoom)
+    {
+        (_folder, _disk, _lackOfRoom) = (Path.Combine(root, SegmentFile.Folder), disk, lackOfRoom);
+        _index = new IndexStore(new ScratchFile(root), bufferedPages: 256).CreateIndex();
+        var paths = Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + SegmentFile.Extension) : [];
+        _loaded = paths.Length == 0 ? Task.CompletedTask : RunAsync(() => Load(paths));
+    }
+
+    static long Now => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public static bool Fits(int length) => length is >= 1 << 20 and <= SegmentFile.SlotBytes;
+
+    /// <summary>Stores a block, or refreshes its timestamp if an intact copy exists.</summary>
+    /// <param name="isReadSoon">Whether to keep the bytes in the page cache.</param>
+    public Task PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
+    {
+        var block = new PendingBlock(new BlobHeader(hash, data.Length, Now), data, isReadSoon);
+        lock (_gate)
+        {
+            _waiting.Add(block);
+            if (_waiting.Count == 1)
+                _work.Run(() => RunAsync(WriteWaiting));
+        }
+        return block.Stored.Task;
+    }
+
+    /// <returns>Null if the block is not here.</returns>
+    public async ValueTask<int?> LengthAsync(Bytes32 hash)
+    {
+        await _loaded;
+        return Find(hash)?.Length;
+    }
+
+    /// <summary>The whole block, unchecked; null when it is not here.</summary>
+    public async ValueTask<byte[]?> ReadAsync(Bytes32 hash)
+        => await LengthAsync(hash) is { } length && new byte[length] is var data && await ReadAsync(hash, 0, data) >= 0
+            ? data : null;
+
+    /// <summary>Reads from an offset. Returns the byte count, or -1 if the block is missing.</summary>
+    public async ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
+    {
+        await _loaded;
+        while (Find(hash) is { Place: var place } row)
+        {
+            var read = await BlobFiles.ReadAsync(PathOf(place.Segment), SegmentFile.OffsetOf(place.Slot) + offset,
+                destination[..(int)Math.Clamp(row.Length - offset, 0, destination.Length)]);
+            // A slot that was freed meanwhile reads as zeros.
+            if (Find(hash)?.Place == place)
+                return read;
+        }
+        return -1;
+    }
+
+    /// <summary>The space is freed in the background. After a crash before that, the block is back.</summary>
+    public async ValueTask DeleteAsync(Bytes32 hash)
+    {
+        await _loaded;
+        lock (_gate)
+            Release(_index.RemoveRow<Row>(hash.ToArray()));
+    }
+
+    public async ValueTask<List<StoredBlob>> ListAsync(byte first)
+    {
+        await _loaded;
+        var now = Now;
+        lock (_gate)
+        {
+            return [.. _index.ScanRows<Row>([first]).Select(one => new StoredBlob(
+                new Bytes32(one.Key), one.Row.Length, TimeSpan.FromMilliseconds(now - one.Row.GivenMs)))];
+        }
+    }
+
+    public async ValueTask<(long Blobs, long Bytes)> CountAsync()
+    {
+        await _loaded;
+        lock (_gate)
+            return (_index.Count, _bytes);
+    }
+
+    public void Dispose()
+    {
+        lock (_working)
+        {
+            FreeDeleted();
+            _isClosed = true;
+        }
+    }
+
+    static bool IsDiskFault(Exception e) => e is IOException or UnauthorizedAccessException;
+
+    Task RunAsync(Action work) => _thread.RunAsync(() =>
+    {
+        lock (_working)
+            work();
+    });
+
+    string PathOf(int segment) => Path.Combine(_folder, $"{segment:D8}{SegmentFile.Extension}");
+
+    Row? Find(Bytes32 hash)
+    {
+        lock (_gate)
+            return _index.FindRow<Row>(hash.ToArray());
+    }
+
+    void Index(BlobHeader block, Place place)
+    {
+        lock (_gate)
+        {
+            _bytes += block.Length;
+            Release(_index.PutRow(block.Hash.ToArray(), new Row(block.GivenMs, place, block.Length)));
+        }
+    }
+
+    void Release(Row? removed)
+    {
+        if (removed is not { } row)
+            return;
+        _bytes -= row.Length;
+        FreeLater(row.Place);
+    }
+
+    void FreeLater(Place place)
+    {
+        lock (_gate)
+        {
+            _deleted.Add(place);
+            if (_deleted.Count == 1)
+                _work.Run(() => RunAsync(FreeDeleted));
+        }
+    }
+
+    void Load(string[] paths)
+    {
+        var numbers = paths.Select(static path => int.TryParse(
+            Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture, out var number) ? number : 0);
+        foreach (var segments in numbers.Where(number => number > 0 && !_isClosed).Order().Chunk(LoadedAtOnce))
+        {
+            _newest = segments[^1];
+            // The sort is stable, so the later of two copies wins.
+            foreach (var (block, place) in segments.SelectMany(Recover).OrderBy(static one => one.Block.Hash.Prefix))
+                Index(block, place);
+        }
+    }
+
+    List<(BlobHeader Block, Place Place)> Recover(int segment)
+    {
+        var found = new List<(BlobHeader, Place)>();
+        try
+        {
+            using var file = SegmentFile.Open(PathOf(segment));
+            var entries = file.ReadTable();
+            // A damaged entry counts too, so that its bytes are never deleted.
+            _usedSlots[segment] = entries.Count;
+            if (entries.Exists(static entry => !entry.IsSynced))
+                _disk.Sync(file.Handle, PathOf(segment));
+            foreach (var (slot, header, isSynced) in entries)
+            {
+                if (header is not { } block)
+                    continue;
+                if (block.GivenMs == 0 || !(isSynced || BlobPack.HasHash(block.Hash, file.Read(slot, block.Length))))
+                {
+                    FreeLater(new Place(segment, slot));
+                    continue;
+                }
+                found.Add((block, new Place(segment, slot)));
+                if (!isSynced)
+                    file.MarkSynced(slot);
+            }
+        }
+        catch (Exception e) when (IsDiskFault(e))
+        {
+            // The node reports the other blocks of this segment as missing, and fetches them again.
+        }
+        return found;
+    }
+
+    void WriteWaiting()
+    {
+        List<PendingBlock> blocks;
+        lock (_gate)
+            (blocks, _waiting) = (_waiting, []);
+        try
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, this);
+            PendingBlock[] fresh = [.. blocks.Where(block => !TryKeep(block.Header))];
+            if (fresh.Length > 0 && _lackOfRoom((long)fresh.Length * SegmentFile.SlotBytes) is { } lack)
+                throw lack;
+            while (fresh.Length > 0)
+                fresh = fresh[Append(fresh)..];
+            blocks.ForEach(static block => block.Stored.SetResult());
+        }
+        catch (Exception e)
+        {
+            blocks.ForEach(block => block.Stored.SetException(e));
+        }
+    }
+
+    // Keeps an existing intact block, whatever the new bytes are. A corrupt one is repaired by writing it again.
+    bool TryKeep(BlobHeader block)
+    {
+        if (Find(block.Hash) is not { } row)
+            return false;
+        try
+        {
+            using var file = SegmentFile.Open(PathOf(row.Place.Segment));
+            if (!BlobPack.HasHash(block.Hash, file.Read(row.Place.Slot, row.Length)))
+                return false;
+        }
+        catch (Exception e) when (IsDiskFault(e))
+        {
+            return false;
+        }
+        lock (_gate)
+        {
+            return Find(block.Hash) == row
+                && _index.PutRow(block.Hash.ToArray(), row with { GivenMs = block.GivenMs }) is not null;
+        }
+    }
+
+    /// <returns>How many of the blocks fitted into the newest segment.</returns>
+    int Append(PendingBlock[] blocks)
+    {
+        if (_nextSlot == SegmentFile.Slots || !File.Exists(PathOf(_newest)))
+            CreateSegment();
+        using var file = SegmentFile.Open(PathOf(_newest));
+        var group = blocks.Zip(Enumerable.Range(_nextSlot, SegmentFile.Slots - _nextSlot)).ToList();
+        _nextSlot += group.Count;
+        _usedSlots[_newest] += group.Count;
+        try
+        {
+            foreach (var (block, slot) in group)
+                file.Write(slot, block.Header, block.Data.Span);
+            _disk.Sync(file.Handle, PathOf(_newest));
+            foreach (var (_, slot) in group)
+                file.MarkSynced(slot);
+        }
+        catch
+        {
+            // After a failed sync, the next one of this file could succeed without having written its table.
+            _nextSlot = SegmentFile.Slots;
+            foreach (var (_, slot) in group)
+                FreeLater(new Place(_newest, slot));
+            throw;
+        }
+        foreach (var (block, slot) in group)
+        {
+            Index(block.Header, new Place(_newest, slot));
+            if (!block.IsReadSoon)
+                _disk.Forget(file.Handle, SegmentFile.OffsetOf(slot), SegmentFile.SlotBytes);
+        }
+        return group.Count;
+    }
+
+    void CreateSegment()
+    {
+        _nextSlot = SegmentFile.Slots;
+        Directory.CreateDirectory(_folder);
+        SegmentFile.Open(PathOf(++_newest), FileMode.CreateNew).Dispose();
+        _disk.SyncName(PathOf(_newest));
+        _disk.SyncName(_folder);
+        (_usedSlots[_newest], _nextSlot) = (0, 0);
+    }
+
+    void FreeDeleted()
+    {
+        List<Place> places;
+        lock (_gate)
+            (places, _deleted) = (_isClosed ? [] : _deleted, []);
+        foreach (var slots in places.GroupBy(static place => place.Segment, static place => place.Slot))
+        {
+            try
+            {
+                Free(slots.Key, [.. slots]);
+            }
+            catch (Exception e) when (IsDiskFault(e))
+            {
+                // The next start finds the slots again.
+            }
+        }
+    }
+
+    void Free(int segment, List<int> slots)
+    {
+        if ((_usedSlots[segment] -= slots.Count) == 0)
+        {
+            _usedSlots.Remove(segment);
+            _nextSlot = segment == _newest ? SegmentFile.Slots : _nextSlot;
+            File.Delete(PathOf(segment));
+            return;
+        }
+        using var file = SegmentFile.Open(PathOf(segment));
+        slots.ForEach(file.MarkDeleted);
+        // Otherwise a power loss could leave a live entry for a hole.
+        _disk.Sync(file.Handle, PathOf(segment));
+        foreach (var slot in slots)
+        {
+            if (_disk.TryPunchHole(file.Handle, SegmentFile.OffsetOf(slot), SegmentFile.SlotBytes))
+                file.Clear(slot);
+        }
+    }
+
+    readonly record struct Place(int Segment, int Slot);
+
+    readonly record struct Row(long GivenMs, Place Place, int Length);
+
+    sealed record PendingBlock(BlobHeader Header, ReadOnlyMemory<byte> Data, bool IsReadSoon)
+    {
+        public TaskCompletionSource Stored { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}
