@@ -10,7 +10,7 @@ namespace QuilActors.Actors.Net;
 /// <param name="IsChannel">True for one-way frames, false for request and response.</param>
 sealed record ProtocolEntry(
     string Id, IActorRef Handler, bool IsChannel, int InboundBytesMax, int ResponseBytesMax,
-    bool AllowsVisitors = false)
+    bool AllowsVisitors = false, bool KeepsStreams = false)
 {
     /// <summary>Whether this is the protocol's <see cref="TracedProtocol"/> variant.</summary>
     public bool IsTraced { get; init; }
@@ -80,6 +80,9 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
     {
         if (_protocols.Count >= NetLimits.ProtocolsMax && !_protocols.ContainsKey(entry.Id))
             return false;
+        if (entry.KeepsStreams)
+            _protocols = _protocols.SetItem(entry.Id + IdleStreams.Suffix, entry);
+        entry = entry with { KeepsStreams = false };
         _protocols = _protocols.SetItem(entry.Id, entry);
         if (TracedProtocol.IdOf(entry.Id) is { } traced)
         {

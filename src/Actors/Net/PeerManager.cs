@@ -57,7 +57,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Receive<PeerInfoChanged>(OnPeerInfo);
         Receive<RegisterProtocol>(r => Register(new ProtocolEntry(
             r.ProtocolId, r.Handler, false, Math.Min(r.RequestBytesMax, NetLimits.MessageBytesMax),
-            Math.Min(r.ResponseBytesMax, NetLimits.MessageBytesMax), r.AllowsVisitors)));
+            Math.Min(r.ResponseBytesMax, NetLimits.MessageBytesMax), r.AllowsVisitors, r.KeepsStreams)));
         Receive<RegisterChannelHandler>(r => Register(new ProtocolEntry(
             r.ProtocolId, r.Handler, true, Math.Min(r.FrameBytesMax, NetLimits.MessageBytesMax), 0)));
         Receive<SendRequest>(OnSendRequest);

@@ -27,6 +27,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     readonly Dictionary<long, Pending> _requests = [];
     readonly List<Responder> _responders = [];
     readonly List<OutboundChannel> _channels = [];
+    readonly IdleStreams _idle = new();
     readonly InboundLimits _limits = new();
 
     IdentifyInfo _identified = new();
@@ -64,6 +65,11 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         Receive<SendRequest>(OnSendRequest);
         Receive<RequestEnded>(OnRequestEnded);
         Receive<RequestLate>(OnRequestLate);
+        Receive<SweepIdleStreams>(_ =>
+        {
+            _idle.Sweep();
+            PlanSweep();
+        });
         Receive<InboundRequest>(OnInboundRequest);
         Receive<ResponseLate>(_ => OnResponseLate());
         Receive<InboundFrame>(OnInboundFrame);
@@ -244,8 +250,6 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     void OnSendRequest(SendRequest request)
     {
         var number = ++_lastRequest;
-        var responseMax = _state.Find(request.ProtocolId)?.ResponseBytesMax is > 0 and var max
-            ? max : NetLimits.MessageBytesMax;
         var fault = !Allows(request.ProtocolId) ? NotAllowed
             : request.Bytes > NetLimits.MessageBytesMax ? "request too long"
             : _requests.Count >= NetLimits.RequestsPerPeerMax ? "too many requests under way"
@@ -254,12 +258,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         if (fault is null)
         {
             var pending = new Pending(Sender, request.Bytes, StartSpan(ref request));
-            var opened = Oldest?.OpenStream([request.ProtocolId], stream =>
-            {
-                pending.Stream = stream;
-                return new ResponseSink(stream, number, request, responseMax, Self);
-            }) == true;
-            if (opened)
+            if (Oldest is { } oldest && (pending.Sink = Send(oldest, number, request)) is not null)
             {
                 InspectedActors.Of(Context.System).CountPeerRequest();
                 _requests.Add(number, pending);
@@ -270,6 +269,29 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             fault = "connection takes no more streams";
         }
         Sender.Tell(new RequestFailed(_peer, fault));
+    }
+
+    /// <returns>Null if the connection takes no more streams.</returns>
+    ResponseSink? Send(IPeerConnection connection, long number, SendRequest request)
+    {
+        if (_idle.Take(connection, request.ProtocolId) is { } idle)
+        {
+            idle.Send(number, request);
+            return idle;
+        }
+        var responseMax = _state.Find(request.ProtocolId)?.ResponseBytesMax is > 0 and var max
+            ? max : NetLimits.MessageBytesMax;
+        var keptId = request.ProtocolId + IdleStreams.Suffix;
+        var keptOn = _identified.Protocols?.Contains(keptId) == true ? connection : null;
+        ResponseSink? sink = null;
+        return connection.OpenStream([keptOn is null ? request.ProtocolId : keptId], stream
+            => sink = new ResponseSink(stream, number, request, responseMax, Self) { KeptOn = keptOn }) ? sink : null;
+    }
+
+    void PlanSweep()
+    {
+        if (!_idle.IsEmpty && !Timers.IsTimerActive(nameof(SweepIdleStreams)))
+            Timers.StartSingleTimer(nameof(SweepIdleStreams), new SweepIdleStreams(), IdleStreams.SweepInterval);
     }
 
     /// <summary>Starts the span of a request, and adds its context if the peer is of this network and traces too.
@@ -290,6 +312,11 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         if (TakeRequest(ended.Number, hasFailed: ended.Payload is null) is not { } pending)
             return;
         Timers.Cancel(ended.Number);
+        if (ended.Payload is not null && pending.Sink is { KeptOn: not null } kept)
+        {
+            _idle.Add(kept);
+            PlanSweep();
+        }
         pending.Sender.Tell(ended.Payload is { } payload
             ? new ResponseReceived(_peer, payload) { Lent = ended.Lent }
             : new RequestFailed(_peer, ended.Fault ?? "torn"));
@@ -299,7 +326,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     {
         if (TakeRequest(late.Number, hasFailed: true) is not { } pending)
             return;
-        pending.Stream?.Reset("deadline");
+        pending.Sink?.Reset("deadline");
         pending.Sender.Tell(new RequestFailed(_peer, "no response before the deadline"));
     }
 
@@ -315,6 +342,12 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     void OnInboundRequest(InboundRequest request)
     {
+        // The peer may have been revoked since it opened the stream.
+        if (!Allows(request.Protocol.Id))
+        {
+            request.Stream.Reset(NotAllowed);
+            return;
+        }
         _responders.RemoveAll(static responder => responder.IsEnded);
         if (_responders.Count >= NetLimits.InboundRequestsPerPeerMax
             || NodeChance.Of(Context.System).Faults.Chance(FaultPointNames.RequestRefused, 0.02))
@@ -326,7 +359,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         _responders.Add(new Responder(Context.System, request.Stream, protocol.ResponseBytesMax,
             Clock.Steady(Context.System) + NetLimits.ResponseDeadline)
         { Sink = request.Sink, Span = TracedProtocol.Enter(protocol, ref payload) });
-        protocol.Handler.Tell(
+        // A kept stream can outlast the handler that it was opened for.
+        (_state.Find(protocol.Id) ?? protocol).Handler.Tell(
             new RequestReceived(_peer, protocol.Id, payload) { Lent = request.Lent }, _responders[^1]);
         if (!Timers.IsTimerActive(nameof(ResponseLate)))
             Timers.StartSingleTimer(nameof(ResponseLate), new ResponseLate(), NetLimits.ResponseDeadline);
@@ -464,6 +498,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         _manager.Tell(new PeerInfoChanged(_info));
     }
 
+    sealed record SweepIdleStreams;
+
     sealed class Pending(IActorRef sender, int bytes, TraceSpan? span)
     {
         public TraceSpan? Span { get; } = span;
@@ -473,6 +509,6 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         /// <summary>The size of the request.</summary>
         public int Bytes { get; } = bytes;
 
-        public IPeerStream? Stream { get; set; }
+        public ResponseSink? Sink { get; set; }
     }
 }

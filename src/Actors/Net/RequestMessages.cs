@@ -15,6 +15,10 @@ public sealed record RegisterProtocol(
 {
     /// <summary>Whether <see cref="Visitors"/> may send these requests too.</summary>
     internal bool AllowsVisitors { get; init; }
+
+    /// <summary>Whether peers may reuse streams (<see cref="IdleStreams"/>). The handler must authorize each request.
+    /// </summary>
+    internal bool KeepsStreams { get; init; }
 }
 
 /// <summary>To /user/net: one request on a stream of its own over the oldest connection. Sender gets

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
@@ -13,7 +12,7 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
 
     public Instant Deadline => deadline;
 
-    public RequestSink? Sink { get; init; }
+    public required RequestSink Sink { get; init; }
 
     public TraceSpan? Span { get; init; }
 
@@ -32,12 +31,11 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
             case SendResponse { Payload.Length: var bytes } when bytes > responseBytesMax:
                 Refuse($"the response of {bytes} bytes exceeds the limit of {responseBytesMax}");
                 break;
-            case SendResponse { Payload.Length: var bytes } when Sink?.Lease?.TryHoldResponse(bytes) == false:
+            case SendResponse { Payload.Length: var bytes } when Sink.Lease?.TryHoldResponse(bytes) == false:
                 Refuse("too many large responses to visitors are under way");
                 break;
-            case SendResponse response when End() is { } open:
-                Sink?.Response = response.Lent;
-                open.WriteLast(Uvarint.Encode((ulong)response.Payload.Length), response.Payload);
+            case SendResponse response when End() is not null:
+                Sink.Respond(response);
                 break;
             case RefuseRequest refuse:
                 Refuse(refuse.Reason);

@@ -29,11 +29,11 @@ abstract class StreamSink(IPeerStream stream) : IStreamSink
     }
 }
 
-/// <summary>Collects exactly one length-prefixed message.</summary>
+/// <summary>Collects exactly one length-prefixed message, and another only when told to.</summary>
 abstract class OneMessageSink(IPeerStream stream, int bytesMax) : StreamSink(stream)
 {
     readonly DelimitedReader _reader = new(bytesMax);
-    bool _isRead;
+    volatile bool _isRead;
 
     public sealed override void OnData(ReadOnlySpan<byte> bytes)
     {
@@ -59,6 +59,8 @@ abstract class OneMessageSink(IPeerStream stream, int bytesMax) : StreamSink(str
             Stream.Reset("closed before the message was complete");
     }
 
+    protected void ExpectMessage() => _isRead = false;
+
     /// <summary>Whether so many more bytes may be held in memory.</summary>
     protected virtual bool TryHold(int bytes) => true;
 
@@ -67,7 +69,7 @@ abstract class OneMessageSink(IPeerStream stream, int bytesMax) : StreamSink(str
     protected abstract void OnMessage(ReadOnlyMemory<byte> message, LentBytes? lent);
 }
 
-/// <summary>A peer's request.</summary>
+/// <summary>A peer's request, or one after another if the protocol keeps its streams.</summary>
 sealed class RequestSink(IPeerStream stream, ProtocolEntry protocol, InboundLimits limits, IActorRef session)
     : OneMessageSink(stream, protocol.InboundBytesMax)
 {
@@ -75,6 +77,8 @@ sealed class RequestSink(IPeerStream stream, ProtocolEntry protocol, InboundLimi
     const int UnsharedBytes = 1_024;
 
     int _held, _shared;
+    LentBytes? _response;
+    volatile bool _isAnswered, _isReadClosed;
 
     /// <summary>A further budget, which all unauthenticated peers share.</summary>
     public InboundLimits? Strangers { get; init; }
@@ -82,20 +86,50 @@ sealed class RequestSink(IPeerStream stream, ProtocolEntry protocol, InboundLimi
     /// <summary>Set for the protocols that allow visitors.</summary>
     public VisitorRequestLease? Lease { get; init; }
 
-    /// <summary>The response's buffer. Set it before the response is written.</summary>
-    public LentBytes? Response { get; set; }
+    /// <summary>Writes the response, from any thread.</summary>
+    public void Respond(SendResponse response)
+    {
+        var length = Uvarint.Encode((ulong)response.Payload.Length);
+        if (!protocol.KeepsStreams || _isReadClosed)
+        {
+            _response = response.Lent;
+            Stream.WriteLast(length, response.Payload);
+            return;
+        }
+        ReleaseBytes();
+        _isAnswered = true;
+        ExpectMessage();
+        Stream.TryWrite(length, response.Payload);
+        // Not earlier: a premature request would release the buffer before it is queued.
+        _response = response.Lent;
+    }
+
+    public override void OnReadClosed()
+    {
+        _isReadClosed = true;
+        if (_isAnswered) Stream.CloseWrite();
+        else base.OnReadClosed();
+    }
 
     public override void OnClosed(string? fault)
     {
-        limits.ReleaseBytes(_held);
-        Strangers?.ReleaseBytes(_shared);
+        ReleaseBytes();
         Lease?.Release();
         if (fault is null)
-            Response?.GiveBack();
+            Interlocked.Exchange(ref _response, null)?.GiveBack();
     }
 
     protected override bool TryHold(int bytes)
     {
+        if (_isAnswered)
+        {
+            // The next request may begin only after the whole response has left.
+            var sent = Interlocked.Exchange(ref _response, null);
+            if (Stream.UnsentBytes > 0)
+                return false;
+            _isAnswered = false;
+            sent?.GiveBack();
+        }
         if (!limits.TryHoldBytes(bytes))
             return false;
         _held += bytes;
@@ -109,6 +143,12 @@ sealed class RequestSink(IPeerStream stream, ProtocolEntry protocol, InboundLimi
 
     protected override void OnMessage(ReadOnlyMemory<byte> message, LentBytes? lent)
         => session.Tell(new InboundRequest(protocol, Stream, message, lent, this), ActorRefs.NoSender);
+
+    void ReleaseBytes()
+    {
+        limits.ReleaseBytes(Interlocked.Exchange(ref _held, 0));
+        Strangers?.ReleaseBytes(Interlocked.Exchange(ref _shared, 0));
+    }
 }
 
 /// <summary>Our request: writes it when open, collects the response.</summary>
@@ -118,22 +158,51 @@ sealed class ResponseSink(
 {
     // Released once written: it may be as large as a file block, and the response may be slow.
     SendRequest? _request = request;
-    readonly bool _isLarge = !request.Rest.IsEmpty;
-    bool _done;
+    readonly string _protocolId = request.ProtocolId;
+    long _number = number;
+    bool _isLarge, _done;
+    volatile bool _isClosed;
+
+    /// <summary>The stream's connection, if the stream stays open for further requests.</summary>
+    public IPeerConnection? KeptOn { get; init; }
+
+    public bool CanSend(string protocolId) => !_isClosed && protocolId == _protocolId;
+
+    /// <summary>Sends a further request, after the response to the last one.</summary>
+    public void Send(long next, SendRequest message)
+    {
+        _number = next;
+        Volatile.Write(ref _done, false);
+        ExpectMessage();
+        if (!TryWrite(message))
+        {
+            End(null, "connection lost");
+            Reset("the stream takes no request");
+        }
+    }
+
+    public void Close() => Stream.CloseWrite();
+
+    public void Reset(string reason) => Stream.Reset(reason);
 
     public override void OnOpened(string protocolId)
     {
-        var message = _request!;
-        _request = null;
-        var length = Uvarint.Encode((ulong)message.Bytes);
-        if (message.Rest.IsEmpty)
-            Stream.TryWrite(length, message.Payload);
-        else
-            Stream.TryWrite((byte[])[.. length, .. message.Payload.Span], message.Rest);
-        Stream.CloseWrite();
+        TryWrite(Interlocked.Exchange(ref _request, null)!);
+        if (KeptOn is null)
+            Close();
     }
 
-    public override void OnClosed(string? fault) => End(null, fault ?? "closed without a response");
+    public override void OnReadClosed()
+    {
+        _isClosed = true;
+        base.OnReadClosed();
+    }
+
+    public override void OnClosed(string? fault)
+    {
+        _isClosed = true;
+        End(null, fault ?? "closed without a response");
+    }
 
     // The caller may reuse a large request's buffer as soon as it has the response.
     protected override void OnMessage(ReadOnlyMemory<byte> message, LentBytes? lent)
@@ -144,12 +213,19 @@ sealed class ResponseSink(
             End(message, null, lent);
     }
 
+    bool TryWrite(SendRequest message)
+    {
+        _isLarge = !message.Rest.IsEmpty;
+        var length = Uvarint.Encode((ulong)message.Bytes);
+        return _isLarge
+            ? Stream.TryWrite((byte[])[.. length, .. message.Payload.Span], message.Rest)
+            : Stream.TryWrite(length, message.Payload);
+    }
+
     void End(ReadOnlyMemory<byte>? payload, string? fault, LentBytes? lent = null)
     {
-        if (_done)
-            return;
-        _done = true;
-        session.Tell(new RequestEnded(number, payload, fault, lent), ActorRefs.NoSender);
+        if (!Interlocked.Exchange(ref _done, true))
+            session.Tell(new RequestEnded(_number, payload, fault, lent), ActorRefs.NoSender);
     }
 }
 

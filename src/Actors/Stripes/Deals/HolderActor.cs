@@ -93,8 +93,10 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
 
     protected override void PreStart()
     {
-        _net.Tell(
-            new RegisterProtocol(HolderRequest.ProtocolId, Self, HolderRequest.BytesMax, HolderResponse.BytesMax));
+        _net.Tell(new RegisterProtocol(HolderRequest.ProtocolId, Self, HolderRequest.BytesMax, HolderResponse.BytesMax)
+        {
+            KeepsStreams = true,
+        });
         if (_ports.Sale is not null)
             StartTicking();
     }
