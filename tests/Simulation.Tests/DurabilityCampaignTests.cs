@@ -8,7 +8,7 @@ public sealed class DurabilityCampaignTests
     static readonly string[] Incidents =
     [
         "crashes", "partitions", "wiped-disks", "restored-disks", "damaged-blocks", "wrong-clocks", "member-changes",
-        "old-backups",
+        "old-backups", "power-losses",
     ];
 
     readonly SimCatalog _catalog = new();

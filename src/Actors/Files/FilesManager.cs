@@ -49,6 +49,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     ObjectCatalog _catalog;
     ShardClient _shards;
     long _tickets;
+    int _smallPuts;
 
     /// <summary>The garbage collector's last count, plus the bytes uploaded through this node since.</summary>
     long _bytesHeld;
@@ -204,24 +205,13 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     void Uploads()
     {
-        Receive<BeginUpload>(message =>
+        Receive<BeginUpload>(message => Admit(message, small: null));
+        Receive<PutSmallObject>(message => Admit(message.Begin, message));
+        Receive<SmallPutEnded>(message =>
         {
-            if (FenceStatus.Of(Context.System).Fence is { } fence)
-                Fail(FilesError.ReadOnly, fence.Message);
-            else if (!ObjectRules.IsKey(message.Key))
-                Fail(FilesError.InvalidKey, $"a key must have 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
-            else if (!ObjectRules.IsMetadata(message.Metadata) || !ObjectRules.IsContentType(message.ContentType))
-                Fail(FilesError.TooLarge, $"metadata must have at most {FilesLimits.MetadataBytesMax} bytes");
-            else if (message.Metadata.ContainsKey(ObjectKey.CustomerNote)
-                && Context.RefuseBelow(ChainLevel.Safety, "SSE-C") is { } tooLow)
-                Sender.Tell(tooLow);
-            else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
-                && _atoms.Known.AreHeard && !_settings.Keys.View.MayBeBehind
-                && _catalog.TryGetBucket(message.Bucket, out _))
-                Begin(message, Sender);
-            else
-                InBucket(message.Bucket, sender => _intents.When(IntentSubject.Of(message.Bucket, message.Key),
-                    IntentWait.Decided, sender, _ => Begin(message, sender)));
+            _written.Remove(message.Id);
+            _smallPuts--;
+            message.Sender.Tell(message.Answer);
         });
         Receive<BytesHeld>(message =>
         {
@@ -409,7 +399,27 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             result => new KeyChangeEnded(bucket, turn, result.Message, sender));
     }
 
-    void Begin(BeginUpload message, IActorRef sender)
+    void Admit(BeginUpload message, PutSmallObject? small)
+    {
+        if (FenceStatus.Of(Context.System).Fence is { } fence)
+            Fail(FilesError.ReadOnly, fence.Message);
+        else if (!ObjectRules.IsKey(message.Key))
+            Fail(FilesError.InvalidKey, $"a key must have 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
+        else if (!ObjectRules.IsMetadata(message.Metadata) || !ObjectRules.IsContentType(message.ContentType))
+            Fail(FilesError.TooLarge, $"metadata must have at most {FilesLimits.MetadataBytesMax} bytes");
+        else if (message.Metadata.ContainsKey(ObjectKey.CustomerNote)
+            && Context.RefuseBelow(ChainLevel.Safety, "SSE-C") is { } tooLow)
+            Sender.Tell(tooLow);
+        else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
+            && _atoms.Known.AreHeard && !_settings.Keys.View.MayBeBehind
+            && _catalog.TryGetBucket(message.Bucket, out _))
+            Begin(message, small, Sender);
+        else
+            InBucket(message.Bucket, sender => _intents.When(IntentSubject.Of(message.Bucket, message.Key),
+                IntentWait.Decided, sender, _ => Begin(message, small, sender)));
+    }
+
+    void Begin(BeginUpload message, PutSmallObject? small, IActorRef sender)
     {
         // Fail early, before the content is sent. The check at commit is the one that decides.
         var found = message.Condition.IsNone ? null : _catalog.StateOf(message.Bucket, message.Key);
@@ -452,8 +462,24 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         var goal = new UploadGoal.Whole(target, message.Condition,
             message.Condition.Match.Count > 0 ? _catalog.CurrentFile(message.Bucket, message.Key) : null)
         { Quota = QuotaOf(new(message.Bucket, message.Owner, file, message.Key)) };
-        if (Start(file, message.DataKey?.JoinedWith(key) ?? key, goal, uploadId, sender) is { } begun)
+        key = message.DataKey?.JoinedWith(key) ?? key;
+        if (small is not null)
+            PutSmall(small, goal, key, uploadId, sender);
+        else if (Start(file, key, goal, uploadId, sender) is { } begun)
             sender.Tell(new UploadBegun(begun));
+    }
+
+    void PutSmall(PutSmallObject put, UploadGoal.Whole goal, byte[] key, Bytes32 id, IActorRef sender)
+    {
+        if (goal.Quota is not null || _settings.Quota.Bytes is not null || _smallPuts >= UploadsMax)
+        {
+            sender.Tell(SmallObjectPut.Declined);
+            return;
+        }
+        _smallPuts++;
+        _written.Add(id, goal.Target.File);
+        Context.Continue(() => new SmallObjects(Context.System, _shards, Self).PutAsync(put, goal, key, NewAttempt()),
+            result => new SmallPutEnded(id, result.Message, sender));
     }
 
     (IActorRef, QuotaReservation)? QuotaOf(QuotaReservation upload)
@@ -479,8 +505,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             Fail(FilesError.Busy, $"the limit of {UploadsMax} open uploads is reached; try again", client);
             return null;
         }
-        var attempt = ETags.Number(_settings.RandomBytes(16));
-        var upload = Context.ActorOf(UploadActor.Props(_settings, id, file, key, attempt, goal), $"upload-{id}");
+        var upload = Context.ActorOf(UploadActor.Props(_settings, id, file, key, NewAttempt(), goal), $"upload-{id}");
         Context.WatchWith(upload, new UploadGone(id));
         _uploads.Add(id, upload);
         _written.Add(id, file);
@@ -638,12 +663,16 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     Bytes32 NewId() => new(_settings.RandomBytes(Bytes32.Length));
 
+    UInt128 NewAttempt() => ETags.Number(_settings.RandomBytes(16));
+
     void Fail(FilesError error, string message, IActorRef? to = null)
         => (to ?? Sender).Tell(new FilesFailed(error, message));
 
     sealed record SyncEnded(long Ticket, FilesFailed? Failure);
 
     sealed record KeyChangeEnded(string Bucket, string Turn, object Answer, IActorRef Sender);
+
+    sealed record SmallPutEnded(Bytes32 Id, object Answer, IActorRef Sender);
 
     sealed record UploadGone(Bytes32 UploadId);
 }

@@ -32,7 +32,7 @@ sealed class TimeGate(ActorSystem system, IActorRef manager)
     }
 
     static bool NeedsTime(object message) => message is CreateBucket or BeginUpload { Multipart: true }
-        or CompleteUpload or CompletePart or CompleteMultipart or ChangeName or ExpireObjects;
+        or PutSmallObject or CompleteUpload or CompletePart or CompleteMultipart or ChangeName or ExpireObjects;
 
     void Hold(object request, IActorRef sender)
     {

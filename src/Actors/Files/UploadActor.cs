@@ -152,9 +152,11 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     SealedBlock Seal(StoreBlock message)
     {
         var text = message.Plaintext.Span;
-        return message.Lent is { } lent
-            ? _cipher.Seal(message.Number, text, lent.Memory[..(text.Length + BlockCipher.TagBytes)])
-            : _cipher.Seal(message.Number, text);
+        if (message.Lent is not { } lent)
+            return _cipher.Seal(message.Number, text);
+        var block = _cipher.Seal(message.Number, text, lent.Memory[..(text.Length + BlockCipher.TagBytes)]);
+        lent.MarkEncrypted();
+        return block;
     }
 
     void Store(StoreBlock message, SealedBlock block)

@@ -197,7 +197,12 @@ sealed class QuorumReadCoordinator(
         if (message.State is { } told && message.Generation == shards.Placement.Generation && !IsClosed)
         {
             foreach (var (one, tips) in shards.Placement.Numbers.Zip(told.Shards))
-                shards[one].Tell(new PeerVersions(message.Member, tips, told.View));
+            {
+                // Most answers to reads repeat what the shard knows. Anti-entropy always reaches it.
+                var versions = new PeerVersions(message.Member, tips, told.View);
+                if (shards.TakeNews(one, versions) || message.Round == 0)
+                    shards[one].Tell(versions);
+            }
         }
         if (_round is null || _round.Number != message.Round)
             return;

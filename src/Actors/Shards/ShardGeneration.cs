@@ -25,6 +25,7 @@ sealed class ShardGeneration : IDisposable
     readonly ShardHost[] _hosts;
     readonly LogTips?[] _held;
     readonly Queue<LogTips>[] _recent;
+    readonly Dictionary<(uint Shard, Bytes32 Peer), PeerVersions> _heard = [];
     readonly bool[] _wasUp;
     readonly HashSet<uint> _moving = [];
     readonly List<(uint Shard, Instant At)> _stops = [];
@@ -91,6 +92,15 @@ sealed class ShardGeneration : IDisposable
     public bool HeldLately(uint shard, LogEnd end)
         => _recent[Placement.IndexOf(shard)].Any(tips => tips.Ends.Contains(end));
 
+    /// <returns>False if the peer has reported the same before, and the shard holds all of it.</returns>
+    public bool TakeNews(uint shard, PeerVersions told)
+    {
+        var before = _heard.GetValueOrDefault((shard, told.Peer));
+        _heard[(shard, told.Peer)] = told;
+        return before?.View != told.View || !before.Tips.Ends.SequenceEqual(told.Tips.Ends)
+            || !told.Tips.Ends.All(end => HeldLately(shard, end));
+    }
+
     public bool IsThere(uint shard) => !_context.Child($"{shard}").IsNobody();
 
     /// <summary>Checks the child too, because a stopped actor disappears before its termination message
@@ -117,6 +127,7 @@ sealed class ShardGeneration : IDisposable
     public void OnRecovered(ShardRecovered message, SetMembers members)
     {
         OnHeld(message.Shard, message.Tips);
+        _heard.Clear();
         if (_wasUp[Placement.IndexOf(message.Shard)])
         {
             this[message.Shard].Tell(members);

@@ -101,7 +101,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     protected override void PreStart()
     {
         _settings.Net.Tell(new RegisterProtocol(ReplicationLimits.ProtocolId, Self,
-            ReplicationLimits.RequestBytesMax, ReplicationLimits.RequestBytesMax));
+            ReplicationLimits.RequestBytesMax, ReplicationLimits.RequestBytesMax)
+        { KeepsStreams = true });
         foreach (var fact in (Type[])
             [typeof(PeerConnected), typeof(PeerCleared), typeof(HeadChanged), typeof(ChainRecovered)])
             Context.System.EventStream.Subscribe(Self, fact);
@@ -222,7 +223,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
                 _claims.Forward(new RemoteRequest(from, request));
                 break;
             case FencedAppend fenced when fenced.View == _ring.View:
-                Pass(fenced.Append.Shard, from, fenced.Append);
+                // The shard may run on a machine of an earlier release, which knows only the inner request.
+                Pass(fenced.Append.Shard, from, fenced.Blobs.Count == 0 ? fenced.Append : fenced);
                 break;
             case FencedAppend or AppendBatches:
                 Answer(new HgRefused(HgRefusal.Unavailable, "this replica has a different set of active members"));

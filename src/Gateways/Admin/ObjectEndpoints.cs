@@ -106,7 +106,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         if (set.Rules.Encryption?.Key is { } keyId)
             begin = await DataKeysOf(http).SealAsync(DataKeys.Root, keyId, begin, "", http.RequestAborted);
         using var md5 = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
-        var stored = await _writer.PutAsync(begin,
+        var stored = await _writer.PutAsync(begin, (ulong?)http.Request.ContentLength,
             async (buffer, cancellation) =>
             {
                 var count = await http.Request.Body.ReadAsync(buffer, cancellation);

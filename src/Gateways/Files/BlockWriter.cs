@@ -1,6 +1,7 @@
 using Akka.Streams.Dsl;
 using Akka.Util;
 using QuilActors.Actors;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Files;
@@ -52,6 +53,27 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
             var it = end().Under(begin.DataKey);
             return new CompleteUpload(id, it.Md5, size) { Notes = it.Notes };
         }, cancellation);
+    }
+
+    /// <summary>The same for content of a known length, which takes one request if it is small.</summary>
+    internal async Task<ObjectStored> PutAsync(
+        BeginUpload begin, ulong? length, ReadBody read, Func<BodyEnd> end, CancellationToken cancellation)
+    {
+        // A program's own object store knows only the public messages.
+        if (length is not <= PutSmallObject.BytesMax || files.System is null)
+            return await PutAsync(begin, read, end, cancellation);
+        // The spare byte lets the last read find the end, which verifies the body.
+        var (content, size) = (new byte[length.Value + 1], 0);
+        while (await read(content.AsMemory(size), cancellation) is > 0 and var count)
+        {
+            if ((size += count) == content.Length)
+                throw new FilesException(FilesError.InvalidBlock, $"the content is longer than {length} bytes");
+        }
+        var ended = end();
+        var stored = ended.Under(begin.DataKey);
+        var put = new PutSmallObject(begin, content.AsMemory(0, size), stored.Md5, stored.Notes);
+        return (await files.AskAsync(put, cancellation)).Stored
+            ?? await PutAsync(begin, new MemoryStream(content, 0, size).ReadAsync, () => ended, cancellation);
     }
 
     /// <summary>Stores a part of a multipart upload.</summary>

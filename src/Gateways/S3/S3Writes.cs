@@ -38,7 +38,7 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
             Owner = request.User?.UserId,
             Cause = request.Cause(kind),
         });
-        var stored = await writer.PutAsync(begin, read, () => new BodyEnd(body.Md5)
+        var stored = await writer.PutAsync(begin, body.PromisedLength, read, () => new BodyEnd(body.Md5)
         {
             Notes = ObjectChecksum.OfWhole(body.Checksums)?.ToNotes() ?? FilesLimits.NoNotes,
         }, request.Aborted);

@@ -115,6 +115,9 @@ public sealed class SignedBody : IDisposable
     /// <summary>Bytes handed out.</summary>
     public ulong Length { get; private set; }
 
+    /// <summary>Null if the request declares no length.</summary>
+    internal ulong? PromisedLength => _promise.Length;
+
     /// <summary>MD5 of all, once the end is read.</summary>
     public byte[] Md5 => _digests.Md5;
 

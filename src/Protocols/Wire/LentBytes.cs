@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Wire;
 /// garbage collection and memory use.</summary>
 /// <remarks><see cref="Take"/> returns one reference. Call <see cref="Share"/> before each further reader starts, and
 /// <see cref="GiveBack"/> once per reference. If a reader may still be active, as after a timeout, do not give it back;
-/// the garbage collector then frees the buffer. A returned buffer is cleared.</remarks>
+/// the garbage collector then frees the buffer. A returned buffer is cleared of plaintext.</remarks>
 public sealed class LentBytes
 {
     /// <summary>A block of 1 MiB, its tag, and the rest of its message.</summary>
@@ -19,6 +19,7 @@ public sealed class LentBytes
 
     byte[]? _bytes;
     int _readers = 1;
+    bool _isEncrypted;
 
     LentBytes(byte[] bytes) => _bytes = bytes;
 
@@ -48,6 +49,9 @@ public sealed class LentBytes
     public void Share()
         => Invariant.Require(Interlocked.Increment(ref _readers) > 1, "a buffer is not shared after it was returned");
 
+    /// <summary>Says that the buffer holds only ciphertext from now on, so it need not be cleared.</summary>
+    internal void MarkEncrypted() => _isEncrypted = true;
+
     /// <summary>Releases a reference. The last one returns the buffer to the pool.</summary>
     public void GiveBack()
     {
@@ -57,12 +61,13 @@ public sealed class LentBytes
             return;
         var bytes = _bytes!;
         _bytes = null;
-        Array.Clear(bytes);
+        if (!_isEncrypted)
+            Array.Clear(bytes);
         if (Idle.Bytes.Count < IdleMax)
             Idle.Bytes.Push(bytes);
     }
 
-    /// <summary>The idle buffers. They are cleared, so all nodes of a process can share them.</summary>
+    /// <summary>The idle buffers. They hold no plaintext, so all nodes of a process can share them.</summary>
     sealed class IdleBuffers
     {
         public readonly ConcurrentStack<byte[]> Bytes = new();

@@ -4,32 +4,46 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>A blob store on a <see cref="SimDisk"/>. A blob becomes visible after it is written and synced.</summary>
+/// <summary>A blob store on a <see cref="SimDisk"/>. A blob becomes visible after it is written and synced. A
+/// staged one survives a power loss only together with a later transaction of the journal.</summary>
 public sealed class SimBlobStore : IBlobStore
 {
     const long DiskBytes = 1L << 40;
 
     readonly SimDisk _disk;
+    readonly SimJournal? _journal;
     readonly SortedDictionary<Bytes32, string> _named = [];
     readonly Dictionary<Bytes32, TimeSpan> _given = [];
     readonly Dictionary<string, byte[]> _notes = [];
 
+    /// <summary>The journal's newest transaction when each blob was staged.</summary>
+    readonly Dictionary<Bytes32, long> _staged = [];
+
     /// <summary>How many are stored.</summary>
     public int Count => _named.Count;
 
-    internal SimBlobStore(SimDisk disk)
+    bool IBlobStore.CanStage => _journal is not null;
+
+    internal SimBlobStore(SimDisk disk, SimJournal? journal = null)
     {
-        _disk = disk;
+        (_disk, _journal) = (disk, journal);
         disk.OnWipe += _named.Clear;
         disk.OnWipe += _notes.Clear;
     }
 
     /// <inheritdoc />
-    public async ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
+    public ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => new(WriteAsync(hash, data));
+
+    async ValueTask IBlobStore.StageAsync(IReadOnlyList<SmallBlob> blobs, bool usesReserve)
+        => await Task.WhenAll(blobs.Select(one => WriteAsync(one.Hash, one.Data, _journal is not null, usesReserve)));
+
+    async Task WriteAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isStaged = false, bool usesReserve = false)
     {
         _given[hash] = _disk.Now;
-        if (IsIntact(hash))
+        if (IsIntact(hash) && (isStaged || !_staged.ContainsKey(hash)))
             return;
+        if (IsAtReserve && !usesReserve)
+            throw new BlobStoreException(BlobFault.DiskFull, "the disk is full");
         if (WriteDelay > TimeSpan.Zero)
             await _disk.DelayAsync(WriteDelay);
         if (!SHA256.HashData(data.Span).AsSpan().SequenceEqual(hash.ToArray()))
@@ -38,13 +52,16 @@ public sealed class SimBlobStore : IBlobStore
         try
         {
             await _disk.WriteAsync(file, 0, data);
-            await _disk.SyncAsync(file);
+            if (isStaged) _disk.Replace(file, data.ToArray());
+            else await _disk.SyncAsync(file);
         }
         catch (IOException e)
         {
             throw new BlobStoreException(
                 _disk.Has(DiskFaultKind.Full) ? BlobFault.DiskFull : BlobFault.Io, e.Message, e);
         }
+        if (!isStaged) _staged.Remove(hash);
+        else if (!_named.ContainsKey(hash)) _staged[hash] = _journal!.Written;
         _named[hash] = file;
     }
 
@@ -117,6 +134,9 @@ public sealed class SimBlobStore : IBlobStore
     /// <inheritdoc />
     public ValueTask<byte[]?> NoteAsync(string name) => new(_notes.GetValueOrDefault(name));
 
+    /// <summary>Only the space that is kept for the journal is left.</summary>
+    internal bool IsAtReserve { get; set; }
+
     /// <summary>Additional time that storing a blob takes.</summary>
     internal TimeSpan WriteDelay { get; set; }
 
@@ -127,6 +147,17 @@ public sealed class SimBlobStore : IBlobStore
 
     internal bool IsIntact(Bytes32 hash)
         => _named.TryGetValue(hash, out var file) && new Bytes32(SHA256.HashData(_disk.Peek(file))) == hash;
+
+    /// <summary>Call it after the journal has crashed.</summary>
+    internal void Crash(CrashMode mode)
+    {
+        foreach (var (hash, after) in _staged)
+        {
+            if (mode == CrashMode.LoseUnsynced && _journal!.Durable <= after && _named.Remove(hash, out var file))
+                _disk.Delete(file);
+        }
+        _staged.Clear();
+    }
 
     /// <summary>Flips a bit of a blob, truncates it or deletes it.</summary>
     internal void Damage(Bytes32 hash, SimRandom random)

@@ -98,6 +98,9 @@ public sealed class SimDisk
     /// <summary>Called when the disk is wiped.</summary>
     internal Action? OnWipe { get; set; }
 
+    /// <summary>Called when a sync begins, with the time that it will take.</summary>
+    internal Action<TimeSpan>? OnSync { get; set; }
+
     /// <summary>Completes after a delay; never, if the node crashes first.</summary>
     internal Task DelayAsync(TimeSpan span)
     {
@@ -137,7 +140,11 @@ public sealed class SimDisk
     internal TimeSpan Latency() => Random.Exp(LatencyMin, LatencyMean);
 
     internal TimeSpan SyncLatency()
-        => Random.Exp(SyncMin, SyncMean) * (Has(DiskFaultKind.SlowSync) ? SlowSyncFactor : 1);
+    {
+        var latency = Random.Exp(SyncMin, SyncMean) * (Has(DiskFaultKind.SlowSync) ? SlowSyncFactor : 1);
+        OnSync?.Invoke(latency);
+        return latency;
+    }
 
     internal void Crash(CrashMode mode)
     {

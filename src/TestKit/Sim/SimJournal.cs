@@ -25,6 +25,12 @@ public sealed class SimJournal : IJournal
     /// <summary>Rows stored so far, also those lost since.</summary>
     public long RowsStored { get; private set; }
 
+    /// <summary>The number of the newest transaction.</summary>
+    internal long Written => _written;
+
+    /// <summary>The number of the newest transaction that is synced, or that survived a crash.</summary>
+    internal long Durable { get; private set; }
+
     SimDisk Disk => _node.Disk;
 
     /// <summary>Sets a shard's lease epoch, as its placement would.</summary>
@@ -131,6 +137,7 @@ public sealed class SimJournal : IJournal
             return;
         }
         var kept = Disk.Random.Below(_unsynced.Count + 1);
+        Durable = kept > 0 ? _unsynced[kept - 1].Number : Durable;
         for (var i = _unsynced.Count - 1; i >= kept; i--)
             Undo(_unsynced[i]);
         _unsynced.Clear();
@@ -203,7 +210,7 @@ public sealed class SimJournal : IJournal
 
     void EndSync(long upTo)
     {
-        _isSyncing = false;
+        (_isSyncing, Durable) = (false, upTo);
         var count = _unsynced.FindIndex(t => t.Number > upTo);
         _unsynced.RemoveRange(0, count < 0 ? _unsynced.Count : count);
         while (_waiting.TryPeek(out var first) && first.Number <= upTo)

@@ -52,7 +52,7 @@ public sealed class SimNode
         Journal = new SimJournal(world, this);
         _leases = NewLeases();
         Snapshots = new SimSnapshots(Disk, Journal);
-        Blobs = new SimBlobStore(Disk);
+        Blobs = new SimBlobStore(Disk, _database is null ? Journal : null);
         Shelves = new SimLsmStore(world, Disk);
         States = new RecoveredStates(world, this);
         Key = KeyOf(world, index);
@@ -194,6 +194,7 @@ public sealed class SimNode
         }
         Disk.Crash(mode);
         Journal.Crash(mode);
+        Blobs.Crash(mode);
         Shelves.Crash(mode);
     }
 

@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -41,6 +43,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     readonly BlobAdmission _admission;
     readonly Queue<(ReadBlob Read, IActorRef Sender, TimeSpan Expires)> _reads = new();
     readonly BlobRepairs _repairs = new(Context.GetLogger());
+    readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly IActorRef _region = Context.Parent;
     readonly IActorRef _self = Context.Self;
     IReadOnlyList<Bytes32> _members = [], _guests = [], _sources = [];
@@ -61,7 +64,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         _admission = new BlobAdmission(settings, Context.System);
         OnMembers(settings.CurrentMembers);
         Receive<SetMembers>(OnMembers);
-        Receive<StoreBlob>(message => Start(() => StoreAsync(message, _members)));
+        Receive<StoreBlob>(store => Start(() => CanStage(store) ? StageAsync(store) : StoreAsync(store, _members)));
         Receive<ReadBlob>(OnRead);
         Receive<SetStripeReader>(message =>
         {
@@ -84,7 +87,12 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             _openReads--;
             StartReads();
         });
-        Receive<TransferEnded>(_transfers.OnEnded);
+        Receive<TransferEnded>(ended =>
+        {
+            if (ended.IsStored)
+                _settings.Outbox.OnRoom(ended.Member);
+            _transfers.OnEnded(ended);
+        });
         Receive<DiskRefused>(refused =>
         {
             Context.System.EventStream.Publish(new SubjectDegraded("blobs", refused.Reason));
@@ -265,6 +273,18 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             sender.Tell(e.Fault == BlobFault.DiskFull
                 ? _admission.OnFull(e.Message) : new ShardFailed(ShardFault.Integrity, e.Message), _self);
         }
+    }
+
+    bool CanStage(StoreBlob message) => message is { MayStage: true, Data.Length: <= SmallBlob.BytesMax }
+        && _level.Level >= ChainLevel.Safety && _settings.Blobs.CanStage && _settings.Outbox.MaySendTo(_members);
+
+    async Task<IStoreReply> StageAsync(StoreBlob message)
+    {
+        var blob = new SmallBlob(message.Hash, message.Data);
+        await _settings.Blobs.StageAsync([blob]);
+        _settings.Fresh.Add(blob.Hash, blob.Data);
+        _settings.Outbox.Add(blob);
+        return new BlobKept(blob.Hash);
     }
 
     async Task<IStoreReply> StoreAsync(StoreBlob message, IReadOnlyList<Bytes32> members)
@@ -450,6 +470,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     async Task<HgReply> PutAsync(PutBlob put, LentBytes? lent)
     {
         await _local.KeepAsync(put);
+        lent?.MarkEncrypted();
         lent?.GiveBack();
         return new BlobStored();
     }

@@ -14,6 +14,10 @@ sealed record StoreBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data) : IShardRequest
 
     /// <summary>The chunk tree of Data, if the sender computed it together with the hash.</summary>
     public PrunedTree? Tree { get; init; }
+
+    /// <summary>A small blob may be only staged here. The batch that names it then replicates it and makes it durable.
+    /// </summary>
+    public bool MayStage { get; init; }
 }
 
 sealed record BlobKept(Bytes32 Hash) : IStoreReply;

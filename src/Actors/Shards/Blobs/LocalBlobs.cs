@@ -46,8 +46,9 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
     {
         try
         {
-            if (skipsHash && into is { } whole && await settings.Blobs.ReadAsync(hash, 0, whole) == whole.Length)
-                return (whole, BlobDamage.None);
+            if (skipsHash && into is { } whole && await settings.Blobs.ReadAsync(hash, 0, whole) is var read
+                && (read < 0 || read == whole.Length))
+                return (whole, read < 0 ? BlobDamage.Missing : BlobDamage.None);
             if (into is { } memory)
                 return (memory, await settings.Blobs.GetAsync(hash, memory) ? BlobDamage.None : BlobDamage.Missing);
             var data = await settings.Blobs.GetAsync(hash);

@@ -117,6 +117,8 @@ public sealed record ShardSettings
 
     internal BlobTreeCache Fresh { get; } = new();
 
+    internal BlobOutbox Outbox { get; } = new();
+
     /// <summary>The flush threshold of one shard.</summary>
     internal long MemtableBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
@@ -10,8 +11,8 @@ namespace QuilActors.Actors.Shards;
 sealed record AppendAnswered(Bytes32 Peer, HgReply? Reply, ulong Sent);
 
 /// <summary>The blob check for received batches has finished.</summary>
-/// <param name="Missing">Their blobs that are not here; null when that is not known.</param>
-sealed record AppendReady(IReadOnlyList<Batch> Batches, IReadOnlyList<Bytes32>? Missing, IActorRef ReplyTo);
+/// <param name="Refusal">Null if their blobs are here.</param>
+sealed record AppendReady(IReadOnlyList<Batch> Batches, HgReply? Refusal, IActorRef ReplyTo);
 
 /// <summary>The result of a pull; Reply is null if none came.</summary>
 sealed record Pulled(Pull Pull, HgReply? Reply);
@@ -35,6 +36,7 @@ sealed class ReplicationClient(
     ShardSettings settings, ShardReplica replica, HgClient client, IActorRef blobs, IActorRef shard)
 {
     static readonly TimeSpan TransferDeadline = TimeSpan.FromMinutes(1);
+    static readonly HgReply BlobsUnavailable = new HgRefused(HgRefusal.Unavailable, "blobs");
 
     /// <summary>Sends own batches; answer: <see cref="AppendAnswered"/>.</summary>
     public void Append(SendAppend send, ulong view)
@@ -43,7 +45,8 @@ sealed class ReplicationClient(
         var append = new AppendBatches(replica.Shard.Number, [.. page.Take(ReplicationLimits.BatchesPerPageMax)
             .Select(batch => batch.Bytes)]);
         var sent = Math.Max(send.From + (ulong)append.Batches.Count - 1, replica.Past[settings.Signer.PublicKey]);
-        Background.Pipe(() => client.AskAsync(send.Peer, new FencedAppend(view, append)), shard,
+        var request = new FencedAppend(view, append) { Blobs = settings.Outbox.Of(page.Take(append.Batches.Count)) };
+        Background.Pipe(() => client.AskAsync(send.Peer, request), shard,
             success: reply => new AppendAnswered(send.Peer, reply, sent));
     }
 
@@ -54,17 +57,43 @@ sealed class ReplicationClient(
             failure: _ => new BlobsPushed(peer, false));
 
     /// <summary>Looks for the blobs of another replica's batches; answer: <see cref="AppendReady"/>.</summary>
-    public void Find(IReadOnlyList<Batch> batches, IActorRef replyTo)
+    /// <param name="attached">The blobs that came with them.</param>
+    public void Find(IReadOnlyList<Batch> batches, IReadOnlyList<ReadOnlyMemory<byte>> attached, IActorRef replyTo)
+        => Background.Pipe(() => FindAsync([.. BlobsOf(batches)], attached), shard,
+            success: refusal => new AppendReady(batches, refusal, replyTo),
+            failure: _ => new AppendReady(batches, BlobsUnavailable, replyTo));
+
+    async Task<HgReply?> FindAsync(HashSet<Bytes32> hashes, IReadOnlyList<ReadOnlyMemory<byte>> attached)
     {
-        var hashes = BlobsOf(batches);
-        if (hashes.Length == 0)
+        SmallBlob[] named = [.. attached.Select(SmallBlob.Of).Where(blob => hashes.Remove(blob.Hash))];
+        if (named.Length > 0 && !await TryStageAsync(named))
+            return new HgRefused(HgRefusal.DiskFull, "");
+        if (hashes.Count == 0)
+            return null;
+        return await blobs.Ask<object>(new FindMissing([.. hashes]), settings.RequestDeadline) switch
         {
-            shard.Tell(new AppendReady(batches, [], replyTo));
-            return;
+            BlobsMissing { Hashes.Count: 0 } => null,
+            BlobsMissing missing => new MissingBlobs([.. missing.Hashes.Take(BatchPage.BlobsMax)]),
+            _ => BlobsUnavailable,
+        };
+    }
+
+    /// <returns>False if the disk is full. The blobs then go into its reserve: the refusal makes their author stop
+    /// staging, and its next attempt succeeds.</returns>
+    async Task<bool> TryStageAsync(SmallBlob[] named)
+    {
+        try
+        {
+            await settings.Blobs.StageAsync(named);
+            Array.ForEach(named, blob => settings.Fresh.Add(blob.Hash, blob.Data));
+            return true;
         }
-        Background.Pipe(() => blobs.Ask<object>(new FindMissing(hashes), settings.RequestDeadline), shard,
-            success: answer => new AppendReady(batches, (answer as BlobsMissing)?.Hashes, replyTo),
-            failure: _ => new AppendReady(batches, null, replyTo));
+        catch (BlobStoreException e) when (e.Fault == BlobFault.DiskFull)
+        {
+            await settings.Blobs.StageAsync(named, usesReserve: true).AsTask().ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            return false;
+        }
     }
 
     /// <summary>Pulls missing batches from a replica; answer: <see cref="Pulled"/>.</summary>

@@ -218,6 +218,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                 _replication.Push(missing, message.Peer);
                 break;
             default:
+                if (message.Reply is HgRefused { Code: HgRefusal.DiskFull })
+                    _settings.Outbox.OnFull(message.Peer);
                 _links.OnFailed(message.Peer, Now);
                 break;
         }
@@ -232,7 +234,10 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             switch (message.Request)
             {
                 case AppendBatches append:
-                    Append(message.From, append);
+                    Append(message.From, append, []);
+                    break;
+                case FencedAppend fenced:
+                    Append(message.From, fenced.Append, fenced.Blobs);
                     break;
                 case GetBatches get when get.From <= _replica.Past[get.Author]:
                     Answer(Sender, new HgRefused(HgRefusal.Past, "these batches have been compacted"));
@@ -259,10 +264,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         });
         Command<AppendReady>(message =>
         {
-            if (message.Missing is null)
-                Answer(message.ReplyTo, new HgRefused(HgRefusal.Unavailable, "blobs"));
-            else if (message.Missing.Count > 0)
-                Answer(message.ReplyTo, new MissingBlobs([.. message.Missing.Take(BatchPage.BlobsMax)]));
+            if (message.Refusal is { } refusal)
+                Answer(message.ReplyTo, refusal);
             else
                 Take(message.Batches, standing => Answer(message.ReplyTo, standing == BatchStanding.Fork
                     ? new HgRefused(HgRefusal.Fork, "the batch conflicts with this replica's log")
@@ -270,7 +273,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         });
     }
 
-    void Append(Bytes32 from, AppendBatches append)
+    void Append(Bytes32 from, AppendBatches append, IReadOnlyList<ReadOnlyMemory<byte>> blobs)
     {
         if (!BatchPage.TryRead(append.Batches, _name, _placement, _settings.Rules, out var batches, out var refusal))
         {
@@ -291,7 +294,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             });
             return;
         }
-        _replication.Find(next, Sender);
+        _replication.Find(next, blobs, Sender);
     }
 
     // Tombstones are purged only after all ops that members carry have arrived. Ops that a non-member carries later

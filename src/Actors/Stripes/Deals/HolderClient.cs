@@ -103,6 +103,7 @@ sealed class HolderClient(HolderLink link, Bytes32 member, Func<AccountKeys> key
         HolderAddress holder, Bytes32 root, int offset, int length, TimeSpan? timeout = null)
     {
         var answer = await SendAsync(holder, new HolderRequest.Get(root, offset, length), timeout);
+        answer.Value?.Lent?.MarkEncrypted();
         return answer.IsOk && answer.Value.Bytes.Length != length ? Wrong("number of bytes") : answer;
     }
 

@@ -73,7 +73,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
         var rest = content;
         try
         {
-            return (await _writer.PutAsync(await _encryption.SealAsync(request, begin), Read,
+            return (await _writer.PutAsync(await _encryption.SealAsync(request, begin), (ulong)content.Length, Read,
                 () => new BodyEnd(MD5.HashData(content.Span)), cancel)).Info;
         }
         catch (FilesException failed) when (failed.Error is FilesError.ConditionFailed or FilesError.NoSuchKey)

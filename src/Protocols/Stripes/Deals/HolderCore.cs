@@ -327,6 +327,7 @@ sealed class HolderCore
         return new HolderStep.DiskWork(() =>
         {
             var lent = _options.PoolsBuffers && length > LentBytes.Length / 4 ? LentBytes.Take() : null;
+            lent?.MarkEncrypted();
             var response = lent?.Memory[..(1 + length)] ?? new byte[1 + length];
             response.Span[0] = (byte)HolderFault.None;
             if (_disk.TryRead(root, offset, response.Span[1..])

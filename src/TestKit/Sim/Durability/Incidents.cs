@@ -14,10 +14,13 @@ sealed class Incidents(Cluster cluster)
     public const string Crashed = "node-crashed", Partitioned = "network-partitioned", Wiped = "disk-wiped",
         Restored = "disk-restored", StaleQuorum = "stale-nodes-started-first", Damaged = "block-damaged",
         ClockAhead = "clock-ahead", ClockBehind = "clock-behind", Joined = "member-joined", Paused = "member-paused",
-        Left = "member-left";
+        Left = "member-left", PowerLost = "power-lost";
 
     /// <summary>A network with fewer members gets a new one before the next incident.</summary>
     const int MembersMin = 3;
+
+    /// <summary>More than the syncs of an upload at all members.</summary>
+    const int SyncsMax = 8;
 
     readonly World _world = cluster.World;
     readonly SimRandom _random = cluster.World.Stream("incidents");
@@ -50,6 +53,29 @@ sealed class Incidents(Cluster cluster)
         foreach (var node in _random.Shuffle(nodes))
         {
             await WaitAsync(0, 8);
+            Start(node);
+        }
+    }
+
+    /// <summary>Cuts the power of all members, or of some, during or just after one of the syncs of a write.</summary>
+    public async Task LosePowerAsync()
+    {
+        var nodes = _random.Shuffle(cluster.Nodes);
+        var (reached, left) = (new TaskCompletionSource(), _random.Below(SyncsMax));
+        cluster.OnWrite = _ => Array.ForEach(nodes, node => node.Disk.OnSync = latency =>
+        {
+            if (left-- == 0)
+                _world.After(latency * _random.Pick([0.5, 1.01]), reached.SetResult);
+        });
+        await Task.WhenAny(reached.Task, cluster.SleepAsync(10));
+        cluster.OnWrite = null;
+        Array.ForEach(nodes, static node => node.Disk.OnSync = null);
+        var victims = _random.Chance(0.5) ? nodes : nodes[..(1 + _random.Below(nodes.Length))];
+        Record(PowerLost, $"cut the power of {Names(victims)}");
+        Array.ForEach(victims, static node => node.Crash(CrashMode.LoseUnsynced));
+        foreach (var node in victims)
+        {
+            await WaitAsync(0, 3);
             Start(node);
         }
     }

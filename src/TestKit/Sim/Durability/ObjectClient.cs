@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -24,6 +25,7 @@ sealed class ObjectClient
     readonly List<ObjectPath> _paths = [];
     readonly Dictionary<string, byte[]> _contents = [];
     readonly Dictionary<string, string> _valuesByETag = [];
+    int _puts;
 
     public ObjectClient(Cluster cluster)
     {
@@ -46,8 +48,16 @@ sealed class ObjectClient
     public async Task<Operation> PutAsync(SimNode node, ObjectPath path, string value, string? expected = null)
     {
         var write = Begin(path, OperationKind.Write, node, value, expected);
-        var answer = await _cluster.FilesAsync(
-            node, new BeginUpload(path.Bucket, path.Key, "", FilesLimits.NoNotes) { Condition = Condition(expected) });
+        var begin = new BeginUpload(path.Bucket, path.Key, "", FilesLimits.NoNotes) { Condition = Condition(expected) };
+        // Every fourth object takes the path of the large ones.
+        if (++_puts % 4 != 0 && _contents[value].Length <= PutSmallObject.BytesMax)
+        {
+            var put = await _cluster.FilesAsync(
+                node, new PutSmallObject(begin, _contents[value], Md5Of(value), FilesLimits.NoNotes));
+            if (put is not SmallObjectPut { Stored: null })
+                return Finish(path, write, (put as SmallObjectPut)?.Stored ?? put);
+        }
+        var answer = await _cluster.FilesAsync(node, begin);
         if (answer is not UploadBegun { UploadId: var upload }
             || (answer = await StoreAsync(node, upload, value)) is not BlockStored)
             return Finish(path, write, answer, OperationResult.Aborted);

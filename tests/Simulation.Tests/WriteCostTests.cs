@@ -1,0 +1,136 @@
+using System.Security.Cryptography;
+using QuilActors.Actors;
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.House;
+
+namespace QuilActors.Simulation.Tests;
+
+/// <summary>Counts what uploads cost three whole nodes, and cuts their power at each sync.</summary>
+public sealed class WriteCostTests : IDisposable
+{
+    const string Bucket = "costs";
+
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(60), Moment = TimeSpan.FromMilliseconds(100);
+
+    readonly World _world = World.Create(1);
+    readonly List<(string Kind, IPeerStream Stream)> _requests = [];
+
+    public void Dispose() => _world.Dispose();
+
+    [Theory]
+    [InlineData(ChainLevel.Safety, 3, 0)]
+    [InlineData(ChainLevel.Safety - 1, 6, 2)]
+    public void A_small_object_takes_one_append_and_from_its_level_on_one_sync_per_member(
+        int level, int syncs, int blobRequests)
+    {
+        Start(level);
+        var (counts, synced) = (new List<(int Syncs, int Appends, int Reads)>(), 0);
+        OnSync(_ => synced++);
+        for (var i = 0; i < 10; i++)
+        {
+            _requests.Clear();
+            synced = 0;
+            Assert.IsType<SmallObjectPut>(Ask(0, Put($"{i}")));
+            _world.Run(Moment);
+            Assert.Equal(blobRequests, CountOf(nameof(PutBlob)));
+            counts.Add((synced, CountOf(nameof(FencedAppend)), CountOf(nameof(GetReplicaState))));
+        }
+        // The chain's own work adds to some of the uploads, and an append that overtakes its blob is repeated.
+        Assert.Equal((syncs, 2, 2), counts.Min());
+    }
+
+    [Fact]
+    public void The_blocks_of_a_large_object_reuse_their_streams()
+    {
+        Start(ChainLevel.Safety);
+        Assert.NotNull(_world.Await(() => SimUpload.StoreAsync(
+            ActorsOf(0).Files, Bucket, "large", new byte[8 << 20], Patience), Patience));
+        _world.Run(Moment);
+
+        Assert.Equal(16, CountOf(nameof(PutBlob)));
+        Assert.InRange(_requests.Where(one => one.Kind == nameof(PutBlob)).Distinct().Count(), 2, 6);
+    }
+
+    [Fact]
+    public void After_a_power_loss_at_any_sync_an_object_is_whole_and_an_acknowledged_one_is_on_a_majority()
+    {
+        Start(ChainLevel.Safety);
+        var outcomes = new HashSet<bool>();
+        for (var cut = 0; cut < 12; cut++)
+        {
+            var (left, share, isDue, isAcknowledged) = (cut / 3, cut % 3 * 0.51, false, false);
+            var before = _world.Nodes.SelectMany(static node => node.Blobs.Hashes).ToList();
+            OnSync(latency =>
+            {
+                if (left-- == 0)
+                    _world.After(latency * share, () => isDue = true);
+            });
+            _world.BeforeMessage = (_, _, message) => isAcknowledged |= message.GetType().Name == "SmallPutEnded";
+            _world.After(TimeSpan.Zero, () => ActorsOf(0).Files.Tell(Put($"{cut}"), Akka.Actor.ActorRefs.Nobody));
+            Assert.True(_world.RunUntil(() => isDue, Patience));
+            foreach (var node in _world.Nodes)
+                node.Crash(CrashMode.LoseUnsynced);
+
+            outcomes.Add(isAcknowledged);
+            Assert.True(!isAcknowledged || _world.Nodes.Count(node => node.Blobs.Hashes.Except(before).Any()) >= 2);
+            _world.Heal().Run(TimeSpan.FromSeconds(8));
+            if (Ask(1, new HeadObject(Bucket, $"{cut}")) is ObjectInfo info)
+                Assert.IsType<BlockRead>(Ask(1, new ReadBlock(info, 0)));
+            else
+                Assert.False(isAcknowledged);
+        }
+        Assert.Equal(2, outcomes.Count);
+    }
+
+    [Fact]
+    public void Replicas_with_full_disks_stop_small_uploads_but_not_deletions()
+    {
+        Start(ChainLevel.Safety);
+        _world.Nodes[1].Blobs.IsAtReserve = _world.Nodes[2].Blobs.IsAtReserve = true;
+        Assert.IsType<SmallObjectPut>(Ask(0, Put("key")));
+        Assert.Contains("a disk is full", Assert.IsType<FilesFailed>(Ask(0, Put("key"))).Message);
+        Assert.IsType<ObjectDeleted>(Ask(0, new DeleteObject(Bucket, "key")));
+
+        _world.Nodes[1].Blobs.IsAtReserve = _world.Nodes[2].Blobs.IsAtReserve = false;
+        Assert.IsType<SmallObjectPut>(Ask(0, Put("key")));
+        _world.Run(Moment);
+        _requests.Clear();
+        Assert.IsType<SmallObjectPut>(Ask(0, Put("key")));
+        Assert.Equal(0, CountOf(nameof(PutBlob)));
+    }
+
+    static PutSmallObject Put(string key) => new(new BeginUpload(Bucket, key, "", FilesLimits.NoNotes),
+        new byte[4096], MD5.HashData(new byte[4096]), FilesLimits.NoNotes);
+
+    void Start(int level)
+    {
+        HouseNetwork.Build(_world, 3, HouseSettings.Devnet with { Level = level, Dials = 2 });
+        _world.Run(TimeSpan.FromSeconds(12));
+        Assert.IsNotType<FilesFailed>(Ask(0, new CreateBucket(Bucket)));
+        _world.Run(Moment);
+        _world.On<InboundRequest>((_, inbound) =>
+        {
+            if (inbound.Protocol.Id == ReplicationLimits.ProtocolId && HgRequest.TryRead(inbound.Payload, out var read))
+                _requests.Add((read!.GetType().Name, inbound.Stream));
+        });
+    }
+
+    void OnSync(Action<TimeSpan> seen)
+    {
+        foreach (var node in _world.Nodes)
+            node.Disk.OnSync = seen;
+    }
+
+    int CountOf(string kind) => _requests.Count(request => request.Kind == kind);
+
+    NodeActors ActorsOf(int node) => ((HouseView)_world.Nodes[node].View!).Actors;
+
+    object Ask(int node, object request)
+        => _world.Await(() => ActorsOf(node).Files.Ask<object>(request, Patience), Patience);
+}
