@@ -40,6 +40,7 @@ sealed class ChainCodecs : IExtension
             persistence.Register(new CanonicalCodec<VoteFloor>("qa.vote.floor/1"));
             persistence.Register(new CanonicalCodec<FinalitySnapshot>("qa.finality.snapshot/1"));
             persistence.Register(new CompressedCodec<VoterTrail>("qa.voters.trail/1"));
+            persistence.Register(new CompressedCodec<OpenTrail>("qa.voters.seats/1"));
             persistence.Register(new CanonicalCodec<AimChanged>("qa.aim.changed/1"));
             persistence.Register(new CompressedCodec<Ledger.ScoresClosed>("qa.scores.closed/2"));
             persistence.Register(

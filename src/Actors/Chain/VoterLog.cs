@@ -3,7 +3,11 @@ using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
@@ -13,32 +17,60 @@ namespace QuilActors.Actors.Chain;
 /// have been pruned. Its journal holds only the newest trail, and is empty until the members change.</summary>
 sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
 {
+    /// <summary>Spoken once consensus is open. The request is empty, and the response an <see cref="OpenTrail"/>.
+    /// </summary>
+    const string ProtocolId = "/quilactors/trail/1";
+
     readonly Genesis _genesis;
+    readonly IActorRef _net;
     readonly VoterWatch _watch;
     VoterTrail _stored = VoterTrail.None;
-    FrameNode? _final;
+    SeatTrail _storedSeats = SeatTrail.None;
+    FrameNode? _final, _head;
+    byte[]? _encoded;
+
+    /// <summary>The frame of the snapshot from which the chain started; 0 if it has all frames.</summary>
+    ulong _startFrame;
+    bool _isServing, _isAsking;
 
     public VoterLog(ChainSettings settings)
     {
         (_genesis, _watch) = (settings.Genesis, new VoterWatch(settings.Genesis, settings.Signatures));
+        _net = settings.Net;
         Recover<VoterTrail>(trail => _watch.Trail = _stored = trail);
+        Recover<OpenTrail>(trail => (_watch.Trail, _watch.Seats) = (_stored, _storedSeats) = trail);
         // The chain's journal may have been ahead of this one.
-        Command<ReelReady>(ready => Follow(BranchOf(ready)));
+        Command<ReelReady>(ready =>
+        {
+            _startFrame = ready.Begun?.Start.Root.Number ?? 0;
+            Follow(BranchOf(ready));
+        });
         Command<FollowHead>(head => Follow(head.Change.Applied));
         Command<FrameFinal>(final => _final = final.Node);
         Command<GetLight>(query => Sender.Tell(Answer(query)));
+        Command<RequestReceived>(_ => Sender.Tell(NeedsOlderLinks ? new RefuseRequest("the trail is incomplete")
+            : new SendResponse(_encoded ??= Canonical.ToArray(new OpenTrail(_stored, _storedSeats)))));
+        Command<ResponseReceived>(Inherit);
+        Command<RequestFailed>(_ => _isAsking = false);
     }
 
     public override string PersistenceId => $"voters/{_genesis.ShortFilter}";
 
     protected override bool BeginsAnywhere => true;
 
+    bool NeedsOlderLinks => _storedSeats.InheritedUpTo < _startFrame;
+
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
         ["trail"] = string.Join(' ', _stored.Links.Select(static link => link.Header.Number).Prepend(0UL)),
     };
 
-    public void WriteState(IBufferWriter<byte> to) => _stored.Write(new CanonicalWriter(to));
+    public void WriteState(IBufferWriter<byte> to)
+    {
+        _stored.Write(new CanonicalWriter(to));
+        if (_storedSeats != SeatTrail.None)
+            _storedSeats.Write(new CanonicalWriter(to));
+    }
 
     static Stack<FrameNode> BranchOf(ReelReady ready)
     {
@@ -51,19 +83,66 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
     void Follow(IEnumerable<FrameNode> nodes)
     {
         foreach (var node in nodes)
-            _watch.On(node);
-        if (_watch.Trail.Links.SequenceEqual(_stored.Links))
+            _watch.On(_head = node);
+        if (_head is { State.Validators: { IsOpen: true } validators })
+            Exchange(validators.Committee.Keys);
+        Store();
+    }
+
+    /// <summary>A snapshot has no trail, so a node that starts from one asks a seat for the links before it.</summary>
+    void Exchange(IReadOnlyList<Bytes32> seats)
+    {
+        if (!_isServing)
+            _net.Tell(new RegisterProtocol(ProtocolId, Self, 1, NetLimits.MessageBytesMax));
+        _isServing = true;
+        if (!NeedsOlderLinks || _isAsking)
             return;
-        Persist(_watch.Trail, trail =>
+        _isAsking = true;
+        var seat = seats[(int)(NodeChance.Of(Context.System).Random.Next() % (ulong)seats.Count)];
+        _net.Tell(new SendRequest(PeerId.FromEd25519(seat.ToArray()), ProtocolId, default, NetLimits.ResponseDeadline));
+    }
+
+    void Inherit(ResponseReceived response)
+    {
+        _isAsking = false;
+        if (!Canonical.TryRead<OpenTrail>(response.Payload.Span, out var peer))
+            return;
+        (_watch.Trail, _watch.Seats) = (peer.Founders, _watch.Seats.Inherit(peer.Seats, _startFrame));
+        Store();
+    }
+
+    void Store()
+    {
+        var next = new OpenTrail(_watch.Trail, _watch.Seats);
+        if (next.Founders.Links.SequenceEqual(_stored.Links) && next.Seats == _storedSeats)
+            return;
+        Persist<object>(next.Seats == SeatTrail.None ? next.Founders : next, _ =>
         {
-            _stored = trail;
+            (_stored, _storedSeats, _encoded) = (next.Founders, next.Seats, null);
             DeleteMessages(LastSequenceNr - 1);
         });
     }
 
-    LightRead Answer(GetLight query) => _final is { } final && final.Selector == query.Certificate.Source.Selector
-        ? new LightRead(LightBalance.Of(query.Certificate, final, query.Owner),
-            _stored.To(new VoterLink(query.Certificate, final.Header, final.State.Ring), _genesis))
-        { Final = final }
-        : new LightRead(null);
+    LightRead Answer(GetLight query)
+    {
+        if (_final is not { } final || final.Selector != query.Certificate.Source.Selector)
+            return new LightRead(null);
+        var founders = final.State.Validators.IsOpen ? _stored
+            : _stored.To(new VoterLink(query.Certificate, final.Header, final.State.Ring), _genesis);
+        return new LightRead(LightBalance.Of(query.Certificate, final, query.Owner), founders)
+        { Final = final, Seats = _storedSeats };
+    }
+}
+
+/// <summary>Event of the <see cref="VoterLog"/> once consensus is open: both parts of the trail.</summary>
+sealed record OpenTrail(VoterTrail Founders, SeatTrail Seats) : ICanonical<OpenTrail>
+{
+    public void Write(CanonicalWriter writer)
+    {
+        Founders.Write(writer);
+        Seats.Write(writer);
+    }
+
+    public static OpenTrail Read(ref CanonicalReader reader)
+        => new(VoterTrail.Read(ref reader), SeatTrail.Read(ref reader));
 }

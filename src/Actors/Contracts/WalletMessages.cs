@@ -43,6 +43,8 @@ public sealed record LightRead(LightBalance? Balance, VoterTrail? Trail = null)
 {
     /// <summary>The frame of the balance.</summary>
     internal FrameNode? Final { get; init; }
+
+    internal SeatTrail Seats { get; init; } = SeatTrail.None;
 }
 
 /// <summary>To /user/wallet: an operation on the node's own coins. Answer: <see cref="OrderState"/>.</summary>

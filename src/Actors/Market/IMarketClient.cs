@@ -24,6 +24,8 @@ interface IMarketClient
 {
     Genesis Genesis { get; }
 
+    MarketTrust Trust { get; }
+
     /// <summary>The escrow, the coins and all deals of an account.</summary>
     Task<MarketResult<MarketPosition>> AccountAsync(Bytes32 accountKey);
 
@@ -36,6 +38,10 @@ interface IMarketClient
 
     /// <param name="holders">At most <see cref="MarketQuery.RangesMax"/> public keys.</param>
     Task<MarketResult<OfferList>> OffersAsync(IReadOnlyList<Bytes32> holders);
+
+    /// <summary>The seats, and the records of those of these owners that have registered.</summary>
+    /// <param name="owners">At most <see cref="MarketQuery.RangesMax"/> addresses; null for all with a seat.</param>
+    Task<MarketResult<SeatList>> SeatsAsync(IEnumerable<Bytes32>? owners = null);
 
     /// <summary>Signs and submits a request that expires <see cref="MarketHead.RequestFrames"/> after the head. Only a
     /// later read shows whether it took effect.</summary>

@@ -8,6 +8,7 @@ using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Market;
@@ -32,13 +33,15 @@ sealed class MarketClient(
 
     public Genesis Genesis => genesis;
 
+    public MarketTrust Trust { get; init; } = new(new MarketFile(genesis, []), static _ => false);
+
     /// <summary>For the market of another network, whose nodes treat this one as a visitor.</summary>
     public static MarketClient Over(ActorSystem system, IActorRef net, MarketFile file, MarketChecker checker)
     {
-        MarketNode[] nodes = [.. file.Nodes.GroupBy(static address => address.Peer!.Value).Select(
-            static group => new MarketNode(group.Key, [.. group.Select(static one => $"{one.WithPeer(null)}")]))];
+        var nodes = MarketNode.Of(file.Nodes);
         return new MarketClient(file.Genesis, () => nodes, new NetMarketLink(net).SendAsync, checker,
-            () => Clock.Now(system), (uint)(NodeChance.Of(system).Random.Fork("market").Next() >> 48));
+            () => Clock.Now(system), (uint)(NodeChance.Of(system).Random.Fork("market").Next() >> 48))
+        { Trust = new MarketTrust(file, OfferAddresses.Of(file).Accepts) };
     }
 
     /// <summary>For an account's own chain, through connected members or this node itself.</summary>
@@ -94,6 +97,14 @@ sealed class MarketClient(
         return new(answer.Value?.ToOffers(), answer.Failure);
     }
 
+    public async Task<MarketResult<SeatList>> SeatsAsync(IEnumerable<Bytes32>? owners = null)
+    {
+        var answer = await QueryAsync(MarketQuery.OfValidators(owners ?? []));
+        var seats = answer.Value?.ToSeats();
+        return owners is null && seats?.Owners.Any() == true ? await SeatsAsync(seats.Owners)
+            : new(seats, answer.Failure);
+    }
+
     /// <summary>A node can accept a request and drop it, or refuse a valid one. So the request's hash selects the node,
     /// which makes a repetition likely to reach another, and a refusal is tried elsewhere.</summary>
     public async Task<string?> SubmitAsync(
@@ -117,16 +128,24 @@ sealed class MarketClient(
     async Task<MarketResult<MarketPosition>> PositionAsync(MarketQuery query)
     {
         var answer = await QueryAsync(query);
-        return new(answer.Value?.ToPosition(query.CoinOwner), answer.Failure);
+        var position = answer.Value?.ToPosition(query.CoinOwner);
+        // An invented epoch could use up all of a restored account's.
+        if (position is not null && checker.AcceptsExpired && Trust.IsExpired(now()))
+            position = position with { Escrow = new Escrow(position.Escrow.Owner) };
+        return new(position, answer.Failure);
     }
 
     async Task<MarketResult<MarketAnswer>> QueryAsync(MarketQuery query, TimeSpan? timeout = null)
     {
+        if (Trust.IsExpired(now()) && !checker.AcceptsExpired)
+            return $"the market's checkpoint has expired, or this machine's clock is ahead; {MarketChecker.NeedsFile}";
         string? failure = null;
         var (index, floor) = (_reader, NewestFrame());
         foreach (var node in Attempts(index))
         {
-            var result = Verify(query, await link(node, MarketWire.Encode(query), timeout ?? Timeout), floor);
+            var result = await AskAsync(node, query, timeout ?? Timeout, floor);
+            if (result.IsOk && Trust.NeedsAddresses)
+                await LocateAsync(node, result.Value.ToSeats());
             if (result.IsOk)
                 return result;
             failure ??= Explain(node, result.Failure);
@@ -135,27 +154,56 @@ sealed class MarketClient(
         return failure ?? NoNodes;
     }
 
+    async Task LocateAsync(MarketNode node, SeatList seats)
+    {
+        if (await AskAsync(node, MarketQuery.OfValidators(seats.Owners), Timeout, floor: 0) is { Value: { } answer })
+            Trust.Locate(answer.ToSeats());
+        else
+            Interlocked.Increment(ref _reader);
+    }
+
+    /// <summary>Seated validators come first, since the file's nodes may have left long ago.</summary>
     IEnumerable<MarketNode> Attempts(uint start)
     {
-        var all = nodes();
-        return Enumerable.Range(0, Math.Min(all.Count, AttemptsMax)).Select(i => all[(int)((start + i) % all.Count)]);
+        return Rotated(MarketNode.Of(Trust.Checkpoint?.Nodes ?? [])).Take(AttemptsMax - 1).Concat(Rotated(nodes()))
+            .DistinctBy(static node => (node.Peer, $"{node}")).Take(AttemptsMax);
+
+        IEnumerable<MarketNode> Rotated(IReadOnlyList<MarketNode> all)
+            => Enumerable.Range(0, all.Count).Select(i => all[(int)((start + i) % all.Count)]);
     }
 
     /// <param name="floor">The newest frame that was known when the query was sent.</param>
-    MarketResult<MarketAnswer> Verify(MarketQuery query, MarketResult<byte[]> response, ulong floor)
+    async Task<MarketResult<MarketAnswer>> AskAsync(MarketNode node, MarketQuery query, TimeSpan timeout, ulong floor)
     {
-        if (!response.IsOk)
-            return response.Failure;
-        if (response.Value is not [(byte)MarketReply.Ok, ..] || response.Value.Length > MarketWire.ResponseBytesMax
-            || !Canonical.TryRead<MarketAnswer>(response.Value.AsSpan(1), out var answer))
-            return MarketWire.ReasonOf(response.Value);
-        if (checker.Fault(genesis, query, answer, now()) is { } fault)
+        var trusted = Trust.Checkpoint;
+        if (trusted is not null)
+            query = query with { Validators = query.Validators ?? [] };
+        var response = await link(node, MarketWire.Encode(query), timeout);
+        if (query.Validators is null && response.Value is [(byte)MarketReply.Opened, ..])
+            return await AskAsync(node, query with { Validators = [] }, timeout, floor);
+        var decoded = Decode<MarketAnswer>(response);
+        if (decoded.Value is not { } answer)
+            return decoded;
+        var trail = MarketChecker.MissingTrail(genesis, answer, trusted) is { } missing
+            ? Decode<SeatTrail>(await link(node, MarketWire.Encode(missing), PageTimeout)) : SeatTrail.None;
+        if ((trail.Failure ?? checker.Fault(genesis, query, answer, now(), trusted, trail.Value)) is { } fault)
             return fault;
         if (answer.Head.Frame < floor)
             return "it is behind the market's other nodes";
         lock (_gate)
             _newestFrame = Math.Max(_newestFrame, answer.Head.Frame);
+        if (answer.Link is { } verified && !Trust.IsExpired(now()))
+            Trust.Advance(trusted, verified, now());
         return answer;
+    }
+
+    static MarketResult<T> Decode<T>(MarketResult<byte[]> response) where T : class, ICanonical<T>
+    {
+        if (!response.IsOk)
+            return response.Failure;
+        return response.Value is [(byte)MarketReply.Ok, ..] and { Length: <= MarketWire.ResponseBytesMax }
+            && Canonical.TryRead<T>(response.Value.AsSpan(1), out var value)
+            ? value : MarketWire.ReasonOf(response.Value);
     }
 
     ulong NewestFrame()

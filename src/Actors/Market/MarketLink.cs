@@ -8,6 +8,11 @@ namespace QuilActors.Actors.Market;
 /// <param name="Addresses">Empty for a node that is not dialled.</param>
 sealed record MarketNode(PeerId Peer, IReadOnlyList<string> Addresses)
 {
+    /// <param name="addresses">Each with a peer id.</param>
+    public static MarketNode[] Of(IEnumerable<Multiaddr> addresses) => [.. addresses
+        .GroupBy(static address => address.Peer!.Value, static address => $"{address.WithPeer(null)}")
+        .Select(static group => new MarketNode(group.Key, [.. group]))];
+
     public override string ToString() => Addresses is [var first, ..] ? first : Peer.ToShortString();
 }
 

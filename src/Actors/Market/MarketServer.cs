@@ -21,8 +21,8 @@ sealed record GetFinalMarket;
 /// <param name="Final">Null until the node has seen a final frame.</param>
 sealed record FinalMarketRead(FinalMarket? Final);
 
-/// <summary>To /user/market: submits this member's vote. Answered like <see cref="SubmitRequest"/>.</summary>
-sealed record VoteToOpenMarket(ulong BondPerTiB, ulong FinalFrame);
+/// <summary>To /user/market: signs a request with this node's key. Answered like <see cref="SubmitRequest"/>.</summary>
+sealed record SubmitOwn(IMarketRequest Body, ulong FinalFrame);
 
 /// <summary>/user/market: serves the market of this node's chain to light clients. It reads the chain only when it is
 /// asked, and at most once in a slot.</summary>
@@ -62,9 +62,9 @@ sealed class MarketServer : ReceiveActor, IInspectable
             _submitting--;
             submitted.Asker.Tell(new SendResponse(submitted.Response));
         });
-        Receive<VoteToOpenMarket>(vote => consensus.Forward(new SubmitRequest(
-            new PricedRequest(new MarketVote(vote.BondPerTiB))
-                .ToRequest(genesis.Filter, 0, vote.FinalFrame + MarketHead.RequestFrames, identity.PublicKey)
+        Receive<SubmitOwn>(own => consensus.Forward(new SubmitRequest(
+            new PricedRequest(own.Body)
+                .ToRequest(genesis.Filter, 0, own.FinalFrame + MarketHead.RequestFrames, identity.PublicKey)
                 .Signed(identity.Seed))));
     }
 
@@ -121,6 +121,8 @@ sealed class MarketServer : ReceiveActor, IInspectable
                 return [(byte)MarketReply.Ok, .. Encoding.UTF8.GetBytes(new MarketFile(_genesis, []).ToJson())];
             case MarketQuery query:
                 return _final.Respond(query);
+            case TrailQuery trail:
+                return _final.Respond(trail);
             case Request when _submitting >= WaitingMax:
                 return Busy;
             case Request request when _final.Admits(request):
@@ -154,8 +156,8 @@ sealed class MarketServer : ReceiveActor, IInspectable
         if (proof.Certificate is not { } certificate || certificate.Source.Number <= known)
             return new FinalMarketRead(null);
         var light = await _consensus.Ask<LightRead>(new GetLight(Bytes32.Zero, certificate), AskTimeout);
-        return new FinalMarketRead(
-            light.Final is { } final ? new FinalMarket(certificate, final.Header, final.State, light.Trail) : null);
+        return new FinalMarketRead(light.Final is not { } final ? null
+            : new FinalMarket(certificate, final.Header, final.State, light.Trail) { SeatTrail = light.Seats });
     }
 
     void OnRead(FinalMarketRead read)

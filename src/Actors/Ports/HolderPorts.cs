@@ -37,4 +37,18 @@ sealed record HolderPorts(IHolderDisk Disk)
 /// <param name="Price">Units for one TiB and one term.</param>
 /// <param name="Addresses">Those of its offer. They are read at each poll, since they can change.</param>
 sealed record HolderSale(
-    MarketFile Market, MarketChecker Checker, IAccountDisks Disks, ulong Price, Func<IReadOnlyList<string>> Addresses);
+    MarketFile Market, MarketChecker Checker, IAccountDisks Disks, ulong Price, Func<IReadOnlyList<string>> Addresses)
+{
+    /// <summary>Null keeps the checkpoint in memory only.</summary>
+    public ICheckpointStore? Checkpoints { get; init; }
+}
+
+/// <summary>Where a holder keeps the checkpoint of a market with open consensus.</summary>
+interface ICheckpointStore
+{
+    /// <summary>The stored one, and that of the market's file, which the operator may have replaced.</summary>
+    IEnumerable<TrustedCheckpoint> Load();
+
+    /// <returns>Why it could not be stored; null if it was.</returns>
+    string? Save(TrustedCheckpoint checkpoint);
+}

@@ -51,7 +51,7 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
         if (view.IsOpen && view.BondUnits != bond)
             throw Conflict("the market is open with another bond, which cannot change", "see `quil market status`");
         if (!view.IsOpen && !view.Votes.Any(vote => vote.IsOwn && vote.BondUnits == bond)
-            && await AskAsync<object>(context.Actors.Market, new VoteToOpenMarket((ulong)bond, view.Frame))
+            && await AskAsync<object>(context.Actors.Market, new SubmitOwn(new MarketVote((ulong)bond), view.Frame))
                 is RequestRefused { Reason: var reason }
             && reason != MarketAdmission.Explain(RequestResult.NoChange))
             throw Conflict($"the vote was refused: {reason}", "only an Active member can vote; see `quil status`");

@@ -74,8 +74,10 @@ static class RestoreHost
         try
         {
             var net = system.ActorOf(PeerManager.Props(new NetSettings { Listen = [] }, transport, member), "net");
+            // The words authenticate a recovery point, so even an expired file may lead to the holders.
             var client = request.Market is not { } market ? null
-                : MarketClient.Over(system, net, market, MarketChecker.Real(market.Genesis));
+                : MarketClient.Over(
+                    system, net, market, MarketChecker.Real(market.Genesis) with { AcceptsExpired = true });
             var discovery = new AccountDiscovery(
                 new NetHolderLink(net).SendAsync, member, SignatureScheme.Ed25519, RandomNumberGenerator.GetBytes);
             var restore = await discovery.PrepareAsync(system, request, client).WaitAsync(cancel);

@@ -3,6 +3,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Market;
@@ -17,17 +18,48 @@ sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, Ch
 
     public ChainState State => state;
 
+    public SeatTrail SeatTrail { get; init; } = SeatTrail.None;
+
+    /// <summary>With the records of the validators that have a seat or have won one.</summary>
+    public SeatList Seats => new(new MarketHead(header.Number, header.Timestamp, state.Market.Summary),
+        state.Validators.Opening, state.Validators.Committee, [.. state.Validators.Needed]);
+
+    SeatProof Proof => field ??= SeatProof.Of(state);
+
+    /// <summary>The market's file with this checkpoint, and the addresses of its seats.</summary>
+    /// <param name="accepts">Which of the validators' addresses are listed.</param>
+    public MarketFile Renew(MarketFile file, Func<Multiaddr, bool> accepts)
+    {
+        if (!state.Validators.IsOpen)
+            return file;
+        var nodes = Seats.Nodes(file.Nodes, accepts);
+        return file with
+        {
+            Nodes = nodes is [] ? file.Nodes : nodes,
+            Checkpoint = TrustedCheckpoint.Of(new SeatLink(certificate, header, Proof)),
+        };
+    }
+
+    public byte[] Respond(TrailQuery query)
+        => [(byte)MarketReply.Ok, .. Canonical.ToArray(SeatTrail.Between(query.From, query.Keys, query.To))];
+
     /// <summary>The encoded response to a query.</summary>
     public byte[] Respond(MarketQuery query)
     {
         if (trail is null)
             return MarketWire.Encode(MarketReply.Unavailable, "it lacks the proof of the network's membership changes");
+        if (state.Validators.IsOpen && query.Validators is null)
+            return MarketWire.Encode(MarketReply.Opened, "the market has opened consensus; upgrade this program");
         var market = state.Market;
         var balance = new LightBalance(certificate, header, state.Coins.Root, state.RestRoot,
             [.. CoinsOf(query.CoinOwner).Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))]);
         return MarketWire.Encode(new MarketAnswer(balance, trail, state.LevelRoot, market.Summary,
             Prove(market.Escrows, query.Escrows), Prove(market.Offers, query.Offers),
-            Prove(market.Deals, query.Deals)));
+            Prove(market.Deals, query.Deals))
+        {
+            Seats = query.Validators is null || state.Validators.IsEmpty ? null : Proof,
+            Validators = Prove(state.Validators.Registry, query.Validators ?? []),
+        });
     }
 
     /// <summary>Whether a visitor may submit the request. Market requests get a trial run before they are pooled. Coin

@@ -31,7 +31,19 @@ sealed record MarketAnswer(
 {
     const int RangeBytesMin = 4 + 1 + 1;
 
+    /// <summary>Set if the query asked for validators, and a member has voted to open consensus.</summary>
+    public SeatProof? Seats { get; init; }
+
+    public IReadOnlyList<ProvedRange<Validator>> Validators { get; init; } = [];
+
+    /// <summary>Null until consensus is open.</summary>
+    public SeatLink? Link => Seats is { Committee.Seats.IsEmpty: false }
+        ? new SeatLink(Balance.Certificate, Balance.Header, Seats) : null;
+
     public MarketHead Head => new(Balance.Header.Number, Balance.Header.Timestamp, Summary);
+
+    public SeatList ToSeats() => new(Head, Seats?.Summary.Opening ?? Opening.None, Seats?.Committee ?? Committee.None,
+        [.. Validators.SelectMany(static range => range.Records)]);
 
     public OfferList ToOffers() => new(Head, [.. Offers.SelectMany(static range => range.Records)]);
 
@@ -55,11 +67,21 @@ sealed record MarketAnswer(
         Canonical.WriteList(writer, Escrows);
         Canonical.WriteList(writer, Offers);
         Canonical.WriteList(writer, Deals);
+        if (Seats is null)
+            return;
+        Seats.Write(writer);
+        Canonical.WriteList(writer, Validators);
     }
 
-    public static MarketAnswer Read(ref CanonicalReader reader) => new(
-        LightBalance.Read(ref reader), VoterTrail.Read(ref reader), reader.B32(), MarketSummary.Read(ref reader),
-        Canonical.ReadList<ProvedRange<Escrow>>(ref reader, MarketQuery.RangesMax, RangeBytesMin),
-        Canonical.ReadList<ProvedRange<StorageOffer>>(ref reader, MarketQuery.RangesMax, RangeBytesMin),
-        Canonical.ReadList<ProvedRange<ChainDeal>>(ref reader, MarketQuery.RangesMax, RangeBytesMin));
+    public static MarketAnswer Read(ref CanonicalReader reader)
+    {
+        var answer = new MarketAnswer(
+            LightBalance.Read(ref reader), VoterTrail.Read(ref reader), reader.B32(), MarketSummary.Read(ref reader),
+            ReadRanges<Escrow>(ref reader), ReadRanges<StorageOffer>(ref reader), ReadRanges<ChainDeal>(ref reader));
+        return reader.Remaining == 0 ? answer
+            : answer with { Seats = SeatProof.Read(ref reader), Validators = ReadRanges<Validator>(ref reader) };
+    }
+
+    static IReadOnlyList<ProvedRange<T>> ReadRanges<T>(ref CanonicalReader reader) where T : class, ICanonical<T>
+        => Canonical.ReadList<ProvedRange<T>>(ref reader, MarketQuery.RangesMax, RangeBytesMin);
 }

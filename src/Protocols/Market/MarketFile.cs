@@ -18,6 +18,9 @@ sealed record MarketFile(Genesis Genesis, IReadOnlyList<Multiaddr> Nodes)
 
     static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
+    /// <summary>Null until the market has opened consensus. The file expires with it.</summary>
+    public TrustedCheckpoint? Checkpoint { get; init; }
+
     public Bytes32 Filter => Genesis.Filter;
 
     public MarketTerms Terms => Genesis.Profile.Market;
@@ -32,6 +35,16 @@ sealed record MarketFile(Genesis Genesis, IReadOnlyList<Multiaddr> Nodes)
         };
         if (Genesis.Recovery is { } recovery)
             root["recovery"] = JsonNode.Parse(recovery.ToJson());
+        if (Checkpoint is { } checkpoint)
+        {
+            root["checkpoint"] = new JsonObject
+            {
+                ["frame"] = checkpoint.At.Number,
+                ["selector"] = checkpoint.At.Selector.ToString(),
+                ["time"] = new DateTime(checkpoint.Time.Ticks, DateTimeKind.Utc),
+                ["seats"] = new JsonArray([.. checkpoint.Keys.Select(static key => (JsonNode?)key.ToString())]),
+            };
+        }
         return root.ToJsonString(Indented) + "\n";
     }
 
@@ -69,7 +82,23 @@ sealed record MarketFile(Genesis Genesis, IReadOnlyList<Multiaddr> Nodes)
         var nodes = GenesisFile.Field(root, "nodes", JsonValueKind.Array);
         return nodes.GetArrayLength() > NodesMax
             ? throw new GenesisException($"nodes must list at most {NodesMax} addresses")
-            : new MarketFile(genesis, [.. nodes.EnumerateArray().Select(ReadNode)]);
+            : new MarketFile(genesis, [.. nodes.EnumerateArray().Select(ReadNode)])
+            { Checkpoint = root.TryGetProperty("checkpoint", out _) ? ReadCheckpoint(root, genesis.Filter) : null };
+    }
+
+    static TrustedCheckpoint ReadCheckpoint(JsonElement root, Bytes32 filter)
+    {
+        var item = GenesisFile.Field(root, "checkpoint", JsonValueKind.Object);
+        var seats = GenesisFile.Field(item, "seats", JsonValueKind.Array);
+        if (!GenesisFile.Field(item, "frame", JsonValueKind.Number).TryGetUInt64(out var frame)
+            || !GenesisFile.Field(item, "time", JsonValueKind.String).TryGetDateTimeOffset(out var time)
+            || seats.GetArrayLength() is 0 or > ValidatorTerms.SeatsMax)
+            throw new GenesisException($"checkpoint needs a frame, a time and 1 to {ValidatorTerms.SeatsMax} seats");
+        return new TrustedCheckpoint(filter, new(frame, Hex(GenesisFile.Field(item, "selector", JsonValueKind.String))),
+            new Instant(time.UtcTicks), [.. seats.EnumerateArray().Select(Hex)]);
+
+        static Bytes32 Hex(JsonElement text) => Bytes32.TryParse(text.ToString(), out var value) ? value
+            : throw new GenesisException("the checkpoint's selector and seats must have 64 hex digits each");
     }
 
     static Multiaddr ReadNode(JsonElement item, int index)

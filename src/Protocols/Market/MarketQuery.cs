@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
@@ -18,6 +19,13 @@ sealed record MarketQuery(
     public const int RecordsMax = 2_048;
 
     public const int CoinsMax = 16;
+
+    /// <summary>Ranges of the validators' registry. If set, the answer also has the seats. Nodes from before open
+    /// consensus refuse such a query.</summary>
+    public IReadOnlyList<MapKeys>? Validators { get; init; }
+
+    public static MarketQuery OfValidators(IEnumerable<Bytes32> owners)
+        => new([], [], []) { Validators = [.. owners.Distinct().Select(MapKeys.Only)] };
 
     public static MarketQuery OfAccount(Bytes32 key)
     {
@@ -40,20 +48,40 @@ sealed record MarketQuery(
     public void Write(CanonicalWriter writer)
     {
         foreach (var ranges in (IReadOnlyList<MapKeys>[])[Escrows, Offers, Deals])
-        {
-            writer.Count(ranges.Count);
-            foreach (var (from, to) in ranges)
-            {
-                writer.B32(from);
-                writer.B32(to);
-            }
-        }
+            WriteRanges(writer, ranges);
         writer.B32(CoinOwner);
+        if (Validators is not null)
+            WriteRanges(writer, Validators);
     }
 
     public static MarketQuery Read(ref CanonicalReader reader)
-        => new(ReadRanges(ref reader), ReadRanges(ref reader), ReadRanges(ref reader), reader.B32());
+        => new(ReadRanges(ref reader), ReadRanges(ref reader), ReadRanges(ref reader), reader.B32())
+        { Validators = reader.Remaining > 0 ? ReadRanges(ref reader) : null };
+
+    static void WriteRanges(CanonicalWriter writer, IReadOnlyList<MapKeys> ranges)
+    {
+        writer.Count(ranges.Count);
+        foreach (var (from, to) in ranges)
+        {
+            writer.B32(from);
+            writer.B32(to);
+        }
+    }
 
     static MapKeys[] ReadRanges(ref CanonicalReader reader)
         => reader.List(RangesMax, 2 * Bytes32.Length, static (ref r) => new MapKeys(r.B32(), r.B32()));
+}
+
+/// <summary>Asks for the <see cref="SeatTrail"/> from the seats that a client trusts to a later frame.</summary>
+sealed record TrailQuery(ulong From, IReadOnlyList<Bytes32> Keys, ulong To) : ICanonical<TrailQuery>
+{
+    public void Write(CanonicalWriter writer)
+    {
+        writer.U64(From);
+        Canonical.WriteHashes(writer, Keys);
+        writer.U64(To);
+    }
+
+    public static TrailQuery Read(ref CanonicalReader reader)
+        => new(reader.U64(), Canonical.ReadHashes(ref reader, ValidatorTerms.SeatsMax), reader.U64());
 }

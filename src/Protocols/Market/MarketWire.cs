@@ -9,6 +9,7 @@ enum MarketCall : byte
     Query = 1,
     Submit = 2,
     Genesis = 3,
+    Trail = 4,
 }
 
 /// <summary>The first byte of a response. Any but <see cref="Ok"/> is followed by a reason.</summary>
@@ -21,6 +22,9 @@ enum MarketReply : byte
 
     /// <summary>The request is malformed, or would fail on the chain.</summary>
     Refused,
+
+    /// <summary>Consensus is open, so a query must have <see cref="MarketQuery.Validators"/>.</summary>
+    Opened,
 }
 
 /// <summary>The framing of the protocol by which visitors read a market and submit requests to it.</summary>
@@ -34,18 +38,21 @@ static class MarketWire
 
     public static byte[] Encode(MarketQuery query) => [(byte)MarketCall.Query, .. Canonical.ToArray(query)];
 
+    public static byte[] Encode(TrailQuery query) => [(byte)MarketCall.Trail, .. Canonical.ToArray(query)];
+
     public static byte[] Encode(Request request) => [(byte)MarketCall.Submit, .. Canonical.ToArray(request)];
 
     public static byte[] Encode(MarketAnswer answer) => [(byte)MarketReply.Ok, .. Canonical.ToArray(answer)];
 
     public static byte[] Encode(MarketReply reply, string reason) => [(byte)reply, .. Encoding.ASCII.GetBytes(reason)];
 
-    /// <returns>A <see cref="MarketQuery"/>, a <see cref="Request"/> or <see cref="MarketCall.Genesis"/>; null if
-    /// malformed.</returns>
+    /// <returns>A <see cref="MarketQuery"/>, a <see cref="TrailQuery"/>, a <see cref="Request"/> or
+    /// <see cref="MarketCall.Genesis"/>; null if malformed.</returns>
     public static object? ReadCall(ReadOnlySpan<byte> bytes) => bytes switch
     {
         [(byte)MarketCall.Query, .. var body] when Canonical.TryRead<MarketQuery>(body, out var query) => query,
         [(byte)MarketCall.Submit, .. var body] when Canonical.TryRead<Request>(body, out var request) => request,
+        [(byte)MarketCall.Trail, .. var body] when Canonical.TryRead<TrailQuery>(body, out var trail) => trail,
         [(byte)MarketCall.Genesis] => MarketCall.Genesis,
         _ => null,
     };

@@ -58,7 +58,8 @@ public sealed class MarketClientTests : IDisposable
         var client = Client(Scripted, Honest);
         Assert.True(Read(client).IsOk);
         var old = _last;
-        Assert.IsType<RequestAccepted>(Node.Wait(() => _server.Ask<object>(new VoteToOpenMarket(7, 8), Second)));
+        Assert.IsType<RequestAccepted>(
+            Node.Wait(() => _server.Ask<object>(new SubmitOwn(new MarketVote(7), 8), Second)));
         _world.Run(40);
         Assert.True(Read(client).Value!.Head.Totals.IsOpen);
         var calls = 0;

@@ -25,6 +25,7 @@ sealed class HolderPoller(
     readonly Queue<Bytes32[]> _pages = new();
     readonly Queue<(IMarketRequest Request, MarketHead Head)> _outbox = new();
     HolderMarket? _market;
+    TrustedCheckpoint? _stored;
     Instant _nextPoll, _nextFullPoll;
     string? _failure, _refusal, _announced;
     PeerId _member;
@@ -78,6 +79,22 @@ sealed class HolderPoller(
         if (client.Genesis.Filter != Client?.Genesis.Filter)
             _market = new HolderMarket(accounts, client.Genesis, Submit, text => log.Warning("{0}", text));
         Client = client;
+        LoadCheckpoint();
+    }
+
+    void LoadCheckpoint()
+    {
+        foreach (var checkpoint in ports.Sale?.Checkpoints?.Load() ?? [])
+            Client!.Trust.Adopt(checkpoint, Clock.Now(system));
+    }
+
+    void StoreCheckpoint()
+    {
+        if (Client!.Trust.Checkpoint is not { } checkpoint || !checkpoint.Outdates(_stored, _market!.Profile))
+            return;
+        _stored = checkpoint;
+        if (ports.Sale?.Checkpoints?.Save(checkpoint) is { } failure)
+            log.Warning("cannot store the market's checkpoint, so a restart may need a new market.json: {0}", failure);
     }
 
     void Poll(Instant now, bool isFull)
@@ -108,6 +125,7 @@ sealed class HolderPoller(
     {
         if (answer.IsOk)
         {
+            StoreCheckpoint();
             _market!.Observe(answer.Value, page, Clock.Now(system)).ForEach(run);
             if (ports.Sale is { } sale)
                 Offer(sale);
@@ -119,6 +137,7 @@ sealed class HolderPoller(
             if (_failure is null && ports.Sale is not null)
                 log.Warning("cannot read the market, so no proofs are sent: {0}", answer.Failure);
             _pages.Clear();
+            LoadCheckpoint();
             Refresh();
         }
         _failure = answer.Failure;

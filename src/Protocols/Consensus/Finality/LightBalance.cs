@@ -50,12 +50,16 @@ public sealed record LightBalance(
         VoterTrail? trail = null)
     {
         trail ??= VoterTrail.None;
-        var source = Certificate.Source;
-        if ((trail.Fault(genesis, signatures, isProved) ?? VoterLink.FaultOf(
-            Certificate, Header, trail.Voters(genesis), genesis, signatures, isProved)) is { } fault)
-            return fault;
+        return trail.Fault(genesis, signatures, isProved)
+            ?? VoterLink.FaultOf(Certificate, Header, trail.Voters(genesis), genesis, signatures, isProved)
+            ?? CoinsFault(owner);
+    }
+
+    /// <summary>Why the roots and coins do not belong to the header; null if they do.</summary>
+    internal string? CoinsFault(Bytes32 owner)
+    {
         if (Header.StateRoot != ChainState.RootOf(LedgerRoot, ShardsRoot))
-            return $"the ledger root does not match frame {source.Number}";
+            return $"the ledger root does not match frame {Header.Number}";
         return Coins.Select(static proved => proved.Coin.Id).Distinct().Count() == Coins.Count
             && Coins.All(proved => proved.Coin.Owner == owner
                 && proved.Proof.RootOf(proved.Coin.Id, ChainHashes.Coin.Of(Canonical.ToArray(proved.Coin)))

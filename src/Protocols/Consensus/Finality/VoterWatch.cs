@@ -12,6 +12,8 @@ public sealed class VoterWatch(Genesis genesis, SignatureScheme signatures)
 
     public VoterTrail Trail { get; set; } = VoterTrail.None;
 
+    internal SeatTrail Seats { get; set; } = SeatTrail.None;
+
     /// <summary>A frame joined the head's branch.</summary>
     public void On(FrameNode node)
     {
@@ -21,25 +23,31 @@ public sealed class VoterWatch(Genesis genesis, SignatureScheme signatures)
             || one.Header.Number + ChainState.CheckpointsMax * frames < node.Number);
         foreach (var vote in node.Frame.Body.Votes)
             Count(vote);
-        if (node.Number % frames == 0 && (Trail.Links is [] || node.Number > Trail.Links[^1].Header.Number)
-            && IsNew(node.State.Ring))
-            _awaited.Add(new Awaited(new Checkpoint(node.Number, node.Selector), node.Header, node.State.Ring, []));
+        if (node.Number % frames == 0 && IsNew(node.Number, node.State))
+            _awaited.Add(new Awaited(new Checkpoint(node.Number, node.Selector), node.Header, node.State, []));
     }
 
-    bool IsNew(ProverRing ring) => !Voter.Of(ring).SequenceEqual(Trail.Voters(genesis));
+    bool IsNew(ulong frame, ChainState state) => state.Validators.IsOpen
+        ? Seats.Needs(frame, state.Validators.Committee)
+        : (Trail.Links is [] || frame > Trail.Links[^1].Header.Number)
+            && !state.Voters.SequenceEqual(Trail.Voters(genesis));
 
     void Count(Vote vote)
     {
-        if (_awaited.Find(one => one.At == vote.Source) is not var (at, header, ring, votes))
+        if (_awaited.Find(one => one.At == vote.Source) is not var (at, header, state, votes))
             return;
         votes.RemoveAll(known => known.Voter == vote.Voter || known.Target != vote.Target);
         votes.Add(vote);
-        if (new VoterSet(genesis, signatures, Voter.Of(ring)).Certify(votes) is not { } certificate
-            || Trail.To(new VoterLink(certificate, header, ring), genesis) is not { } next)
+        if (new VoterSet(genesis, signatures, state.Voters).Certify(votes) is not { } certificate)
             return;
-        Trail = next;
-        _awaited.RemoveAll(one => one.At.Number <= at.Number || !IsNew(one.Ring));
+        if (state.Validators.IsOpen)
+            Seats = Seats.With(new SeatLink(certificate, header, SeatProof.Of(state)), genesis.Profile);
+        else if (Trail.To(new VoterLink(certificate, header, state.Ring), genesis) is { } next)
+            Trail = next;
+        else
+            return;
+        _awaited.RemoveAll(one => one.At.Number <= at.Number || !IsNew(one.At.Number, one.State));
     }
 
-    sealed record Awaited(Checkpoint At, FrameHeader Header, ProverRing Ring, List<Vote> Votes);
+    sealed record Awaited(Checkpoint At, FrameHeader Header, ChainState State, List<Vote> Votes);
 }

@@ -51,6 +51,9 @@ sealed class Committee : ICanonical<Committee>
     /// <summary>Each signing key with the number of its seats, by ascending address.</summary>
     public ImmutableArray<Voter> Voters { get; }
 
+    /// <summary>The signing key of each seat.</summary>
+    public IReadOnlyList<Bytes32> Keys => field ??= [.. Seats.Select(static seat => seat.Key)];
+
     public int FounderSeats { get; }
 
     public Bytes32 Root { get; }

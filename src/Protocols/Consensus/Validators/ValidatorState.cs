@@ -44,6 +44,10 @@ sealed record ValidatorState : ICanonical<ValidatorState>
     /// <summary>Whether the seats lead and finalize the children of this state's frame.</summary>
     public bool IsOpen => !Committee.Seats.IsEmpty;
 
+    /// <summary>The validators that have a seat or have won one.</summary>
+    public IEnumerable<Validator> Needed => Committee.Seats.Where(static seat => !seat.IsFounder)
+        .Select(static seat => seat.Owner).Union(Rotation.Winners).Select(Registry.Find).OfType<Validator>();
+
     public ValidatorSummary Summary => new(Opening, Committee.Root, Registry.Root, RestTag.Of(output =>
     {
         var writer = new CanonicalWriter(output);

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Market;
@@ -12,6 +13,10 @@ namespace QuilActors.Protocols.Stripes;
 sealed record MarketChoice(string Json, UInt128 Budget)
 {
     const byte Version = 1;
+
+    /// <summary>The newest that a steward has stored. It has its own register, and may be of an earlier market.
+    /// </summary>
+    public TrustedCheckpoint? Checkpoint { get; init; }
 
     public MarketFile Parse() => MarketFile.Parse(Json);
 

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -15,7 +16,7 @@ static class StorageAtoms
 {
     static readonly Bytes32 Holders = Property("holders"), Retired = Property("retired"), Record = Property("holder"),
         Code = Property("code"), Completed = Property("completed"), Choice = Property("market"),
-        Fence = Property("fence"), Intent = Property("amendment"),
+        Fence = Property("fence"), Intent = Property("amendment"), Checkpoint = Property("checkpoint"),
         MarketAddress = new PrefixHash("QA/os/market/v1").Of(ReadOnlySpan<byte>.Empty);
 
     static readonly PrefixHash HolderAddress = new("QA/os/holder/v1"), IntentAddress = new("QA/os/amendment/v1");
@@ -64,6 +65,10 @@ static class StorageAtoms
     public static IReadOnlyList<OpBody> SetMarket(MarketChoice market)
         => [AddRoot, Add(MarketAddress, Vocabulary.StorageMarket, []), Set(MarketAddress, Choice, market.Write)];
 
+    /// <summary>Programs below chain level 5 ignore this register.</summary>
+    public static OpBody SetCheckpoint(TrustedCheckpoint checkpoint)
+        => Set(MarketAddress, Checkpoint, checkpoint.Write);
+
     /// <summary>Programs below chain level 5 ignore this register, and recovery points leave it out.</summary>
     /// <param name="fence">Null lifts it, and leaves an empty value.</param>
     public static OpBody SetFence(AccountFence? fence) => Set(Root.Id.Data, Fence, writer => fence?.Write(writer));
@@ -110,7 +115,8 @@ static class StorageAtoms
         => ErasureCode.TryParse(atom?.Get(Code)?.ToString(), out var code) ? code : null;
 
     public static MarketChoice? ReadMarket(AtomHistory? atom)
-        => atom is { IsAlive: true } ? Parse(BytesOf(atom, Choice), MarketChoice.Read) : null;
+        => atom is { IsAlive: true } && Parse(BytesOf(atom, Choice), MarketChoice.Read) is { } choice
+            ? choice with { Checkpoint = Parse(BytesOf(atom, Checkpoint), TrustedCheckpoint.Read) } : null;
 
     public static AccountFence? ReadFence(AtomHistory? root)
         => root is null ? null : Parse(BytesOf(root, Fence), AccountFence.Read);

@@ -72,6 +72,7 @@ sealed class SimRestore
             return link.SendAsync(holder, head, body, timeout);
         }, identity, signatures, context.RandomBytes.Invoke);
         _prepare = request => discovery.PrepareAsync(context.System, request, request.Market is not { } market ? null
-            : MarketClient.Over(context.System, net, market, MarketChecker.Trusting(signatures)));
+            : MarketClient.Over(
+                context.System, net, market, MarketChecker.Trusting(signatures) with { AcceptsExpired = true }));
     }
 }

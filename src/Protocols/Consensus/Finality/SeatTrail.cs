@@ -1,0 +1,60 @@
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Consensus;
+
+/// <summary>Continues the <see cref="VoterTrail"/> once consensus is open. A client starts from any recent checkpoint
+/// instead of the genesis, so a node keeps enough links for all of them, and sends each client those that it needs.
+/// </summary>
+/// <param name="Links">Oldest first.</param>
+/// <param name="InheritedUpTo">The frame of the node's snapshot, if it has fetched the links before it.</param>
+sealed record SeatTrail(IReadOnlyList<SeatLink> Links, ulong InheritedUpTo = 0) : ICanonical<SeatTrail>
+{
+    const int LinksMax = 200;
+
+    public static SeatTrail None { get; } = new([]);
+
+    /// <summary>Whether a sixth of the seats differ. With a link at each such step, any checkpoint differs from the
+    /// next link in at most a third, and so vouches for it whichever quorum has signed.</summary>
+    public static bool AreApart(IReadOnlyList<Bytes32> keys, IReadOnlyList<Bytes32> others)
+        => keys.Count != others.Count
+            || keys.Zip(others).Count(static pair => pair.First != pair.Second) >= Math.Max(1, keys.Count / 6);
+
+    public bool Needs(ulong frame, Committee committee)
+        => Links is not [.., var last] || (frame > last.Header.Number && AreApart(last.Keys, committee.Keys));
+
+    /// <summary>Appends a link, and drops those that no client trusts any more.</summary>
+    public SeatTrail With(SeatLink link, ConsensusProfile profile) => this with
+    {
+        Links = [.. Links.Append(link).TakeLast(LinksMax)
+            .Where(old => link.Header.Timestamp - old.Header.Timestamp <= TrustedCheckpoint.Lifetime(profile))],
+    };
+
+    /// <summary>Takes a peer's links up to the frame of a snapshot. Clients verify them, so this node need not.
+    /// </summary>
+    public SeatTrail Inherit(SeatTrail peer, ulong frame) => new(
+        [.. peer.Links.Where(link => link.Header.Number <= frame)
+            .Concat(Links.Where(link => link.Header.Number > frame)).TakeLast(LinksMax)], frame);
+
+    /// <summary>The links between two frames, each the newest for which the seats before it vouch.</summary>
+    public SeatTrail Between(ulong from, IReadOnlyList<Bytes32> trusted, ulong to)
+    {
+        var path = new List<SeatLink>();
+        while (Links.LastOrDefault(
+            link => link.Header.Number > from && link.Header.Number < to && link.IsVouchedBy(trusted)) is { } next)
+        {
+            path.Add(next);
+            (from, trusted) = (next.Header.Number, next.Keys);
+        }
+        return new SeatTrail(path);
+    }
+
+    public void Write(CanonicalWriter writer)
+    {
+        Canonical.WriteList(writer, Links);
+        writer.U64(InheritedUpTo);
+    }
+
+    public static SeatTrail Read(ref CanonicalReader reader)
+        => new(Canonical.ReadList<SeatLink>(ref reader, LinksMax, Bytes32.Length), reader.U64());
+}
