@@ -4,12 +4,14 @@ using Akka.Event;
 using QuilActors.Actors;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
+using QuilActors.Actors.Validating;
 using QuilActors.Gateways.Admin;
 using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Blobs;
@@ -18,7 +20,7 @@ using QuilActors.Storage.Pieces;
 
 namespace QuilActors.Host;
 
-/// <summary>The composition root of a standalone holder: a transport, two actors and an admin port.</summary>
+/// <summary>The composition root of a standalone holder: a transport, its actors and an admin port.</summary>
 static class HolderNode
 {
     /// <summary>Long enough to read a list of many millions of pieces from a slow disk.</summary>
@@ -76,8 +78,10 @@ static class HolderNode
         {
             Founders = settings.Holder is { Account: null, MarketFile: null }
                 ? GenesisSetup.Read(settings.Node.GenesisFile).MemberKeys : [],
-            Sale = accounts is null ? null : SaleSetup.Of(settings.Holder, accounts, Addresses),
+            Sale = accounts is null ? null : SaleSetup.Of(settings, accounts, Addresses),
         };
+        await using var ledger = ports.Sale is { Market: var market }
+            ? new LedgerHost(settings, market, transport.LocalAddresses, log) : null;
         var system = NodeSystem.CreateWithoutJournal("quil", SystemSettings.OfHolder(settings));
         try
         {
@@ -86,7 +90,9 @@ static class HolderNode
                 system.Log.Warning("cannot write {0}, so a start on the wrong disk may go unnoticed", store.MarkerFile);
             var holder = HolderSupervisor.Start(system, identity, transport, net, ports);
             var relay = NodeRelay.Start(settings, transport, system);
-            await ServeAdminAsync(settings, system, async question =>
+            var validator = ledger is null ? null : new ValidatorAccess(ports.Sale!.Market,
+                system.ActorOf(ValidatorActor.Props(identity, ports.Sale, ledger, holder), "validator"));
+            await ServeAdminAsync(settings, system, validator, async question =>
             {
                 var view = await Asking.Ask<HolderProcessView>(holder, question, ViewTimeout);
                 string[] addresses = [.. Addresses().Select(one => one.WithPeer(identity.PeerId).ToString())];
@@ -105,11 +111,11 @@ static class HolderNode
     }
 
     static async Task ServeAdminAsync(
-        NodeSettings settings, ActorSystem system, Func<GetHolderView, Task<HolderProcessView>> ask,
-        Func<Task<MarketWallet?>> findWallet, CancellationToken stop)
+        NodeSettings settings, ActorSystem system, ValidatorAccess? validator,
+        Func<GetHolderView, Task<HolderProcessView>> ask, Func<Task<MarketWallet?>> findWallet, CancellationToken stop)
     {
         var (first, admin) = (await ask(new GetHolderView()).WaitAsync(stop), settings.Admin);
-        var port = new HolderAdminPort(new HolderAdmin(ask, findWallet)
+        var port = new HolderAdminPort(new HolderAdmin(ask, findWallet, validator)
             .Handler(AdminAccess.Token(admin.TokenFile), !IPAddress.IsLoopback(admin.Listen.Address)));
         var tls = admin.TlsListen is null ? null : GatewayTls.At(admin.TlsListen, ServerCertificates.Of(settings));
         await port.ServeAsync(admin.PlainListen, tls, admin.Socket, async () =>

@@ -29,14 +29,17 @@ static class SaleSetup
     }
 
     /// <param name="addresses">The holder's own, in the order of preference.</param>
-    public static HolderSale Of(HolderSettings settings, AccountFolders folders, Func<IEnumerable<Multiaddr>> addresses)
+    public static HolderSale Of(NodeSettings settings, AccountFolders folders, Func<IEnumerable<Multiaddr>> addresses)
     {
-        var market = MarketSetup.Read(settings.MarketFile!);
-        var rule = OfferAddresses.Of(market);
-        // Accounts try direct addresses first.
-        return new HolderSale(market, MarketChecker.Real(market.Genesis), folders, settings.Price!.Value, () => [..
-            addresses().Where(one => rule.Accepts(one) && $"{one}".Length <= StorageOffer.AddressBytesMax)
-                .Take(StorageOffer.AddressesMax).OrderBy(static one => one.Relay is not null)
-                .Select(static one => $"{one}")]);
+        var market = MarketSetup.Read(settings.Holder.MarketFile!);
+        return new HolderSale(market, MarketChecker.Real(market.Genesis), folders, settings.Holder.Price!.Value,
+            () => Publishable(market, addresses()))
+        { Checkpoints = new CheckpointFile(settings.Node.KeyFile, settings.Holder.MarketFile!) };
     }
+
+    /// <summary>The addresses that the market's users dial and its chain has room for, direct ones first.</summary>
+    public static IReadOnlyList<string> Publishable(MarketFile market, IEnumerable<Multiaddr> addresses) => [..
+        addresses.Where(OfferAddresses.Of(market).Accepts)
+            .Where(static one => $"{one}".Length <= StorageOffer.AddressBytesMax).Take(StorageOffer.AddressesMax)
+            .OrderBy(static one => one.Relay is not null).Select(static one => $"{one}")];
 }

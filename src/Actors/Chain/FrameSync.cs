@@ -5,6 +5,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -20,6 +21,10 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
     /// <summary>The interval, in slots, at which peers are polled for their status.</summary>
     const int StatusSlots = 2;
 
+    /// <summary>What a request counts for in the quota of peers without a seat. Its response may be large.</summary>
+    const int QuotaBytes = 128 << 10;
+
+    readonly VisitorQuota _quota = new();
     readonly ActorSystem _system = Context.System;
     readonly ChainSettings _settings;
     readonly ChainSync _sync;
@@ -64,8 +69,11 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
                 Sender.Tell(new SendResponse(new StatusReply(_sync.Own).ToArray()));
                 _sync.OnStatus(request.From, status.Status);
             }
-            else
+            else if (_sync.IsCredible(request.From)
+                || _quota.TryAdmit(request.From, IsValidator(request.From), QuotaBytes, _sync.Now))
                 answers.Forward(request);
+            else
+                Sender.Tell(new RefuseRequest("too many requests without a seat"));
         });
         On<ResponseReceived>(response => _sync.OnReply(response.From, SyncMessage.TryRead(response.Payload.Span)));
         On<RangeAnswered>(_sync.OnRange);
@@ -93,6 +101,9 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         ["behind"] = $"{_sync.State.FramesBehind}",
     };
 
+    bool IsValidator(PeerId peer) => peer.Ed25519Key() is { } key
+        && _sync.Head.State.Validators.SignerAt(ChainHashes.AddressOf(key)) is { IsNeeded: true };
+
     void Begin(ReelReady ready)
     {
         Context.System.EventStream.Subscribe(Self, typeof(PeerConnected));
@@ -112,6 +123,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
     {
         var now = _sync.Now = Clock.Steady(Context.System);
         _sync.CalendarOffset = Clock.Now(Context.System) - now;
+        _sync.Trusted = _settings.Trusted();
         input(message);
         while (_sync.TryTake(out var effect))
             CarryOut(effect);

@@ -62,6 +62,11 @@ sealed class MemberDialer : ReceiveActor, IWithTimers
         _peers = list.Items.ToDictionary(static peer => peer.Id);
         var needsAll = _standing is not { Changed: 0, WaitsFor: null }
             || RollbackStatus.Of(Context.System).Verdict.Learners != StateParts.None;
+        if (_standing.Validators.IsOpen)
+        {
+            var scope = list.Advertised.Select(static own => own.Reach).DefaultIfEmpty(Reach.Everywhere).Max();
+            SeatDialer.Connect(_net, NodeChance.Of(Context.System).Random, _standing, list, new(scope, false), []);
+        }
         if (!IsMember(list.Self) || !(needsAll || _ports.Keys.View.LacksWitnesses))
             return;
         var random = NodeChance.Of(Context.System).Random;

@@ -14,6 +14,10 @@ namespace QuilActors.Actors.Chain;
 /// members until a majority offers the same snapshot, then downloads it.</summary>
 sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
 {
+    /// <summary>Beyond any snapshot's end, so the answer has only its digest and size. Seats are too many for each to
+    /// send a part.</summary>
+    const int ProbeOffset = int.MaxValue;
+
     static readonly TimeSpan AskPeriod = TimeSpan.FromSeconds(10);
     static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(8);
 
@@ -28,7 +32,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
     public SnapshotSyncActor(ChainSettings settings, IActorRef coordinator)
     {
         _settings = settings;
-        Receive<SeekStart>(seek => Seek(seek.Members));
+        Receive<SeekStart>(Seek);
         Receive<AskAll>(_ =>
         {
             if (_fetch?.HasAdvanced() == true)
@@ -36,8 +40,8 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
             if (_fetch is { From: var source })
                 _failedDownloads[source] = _failedDownloads.GetValueOrDefault(source) + 1;
             _fetch = null;
-            foreach (var member in _others)
-                Ask(member, 0);
+            foreach (var member in _others.Distinct())
+                Ask(member, AsksSeats ? ProbeOffset : 0);
         });
         Receive<ResponseReceived>(response =>
         {
@@ -60,14 +64,19 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         ["members alike"] = $"{_poll.Alike}",
     };
 
-    void Seek(ProverRing? members)
+    bool AsksSeats => _poll.Seats > 0;
+
+    void Seek(SeekStart seek)
     {
-        _members = members;
-        _others = [.. (members?.Active(Bytes32.Zero) ?? [])
-            .Where(member => member.Address != _settings.Identity.Address)
-            .Select(member => PeerId.FromEd25519(member.Member.PublicKey.ToArray()))];
-        _poll = new StartPoll(_others);
+        var members = _members = seek.Members;
+        var keys = seek.Seats ?? (members?.Active(Bytes32.Zero) ?? []).Select(static one => one.Member.PublicKey);
+        _others = [.. keys.Where(key => key != _settings.Identity.PublicKey)
+            .Select(static key => PeerId.FromEd25519(key.ToArray()))];
+        _poll = new StartPoll(_others) { Seats = seek.Seats?.Count ?? 0 };
         _parts.Clear();
+        // A change of the seats does not interrupt a download.
+        if (members is not null && Timers.IsTimerActive(nameof(AskAll)))
+            return;
         _failedDownloads.Clear();
         _fetch = null;
         if (members is null)
@@ -83,21 +92,24 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
     /// <returns>The agreed snapshot, once it is complete and verified.</returns>
     ChainStart? Take(PeerId from, StartPart part)
     {
-        if (part.Offset > 0)
+        if (part.Offset != (AsksSeats ? ProbeOffset : 0))
             return _fetch?.From == from ? AppendPart(_fetch, part) : null;
-        _parts[from] = part;
+        _parts[from] = AsksSeats ? part with { Bytes = default } : part;
         _poll.On(from, part.Number, part.Digest);
         ReportProgress();
         if (_fetch is not null || _poll.Agreed is not { } agreed)
             return null;
         // The poll does not cover the size. The median keeps a single member from prolonging the download.
-        uint[] sizes = [.. agreed.Givers.Select(giver => _parts[giver].BytesTotal).Order()];
+        uint[] sizes = [.. _others.Where(agreed.Givers.Contains).Select(giver => _parts[giver].BytesTotal).Order()];
         var size = sizes[(sizes.Length - 1) / 2];
         // A member can announce the right digest and send other bytes, so the next download tries another.
         var source = agreed.Givers.Where(giver => _parts[giver].BytesTotal == size)
             .MinBy(giver => _failedDownloads.GetValueOrDefault(giver))!;
         _fetch = new Fetch(source, agreed.Digest, size);
-        return AppendPart(_fetch, _parts[_fetch.From]);
+        if (!AsksSeats)
+            return AppendPart(_fetch, _parts[source]);
+        Ask(source, 0);
+        return null;
     }
 
     ChainStart? AppendPart(Fetch fetch, StartPart part)
@@ -113,7 +125,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         var bytes = fetch.Bytes.ToArray();
         return new Bytes32(SHA256.HashData(bytes)) == fetch.Digest
             && Canonical.TryRead<ChainStart>(bytes, out var start)
-            && start.IsSound(_settings.Genesis, _members!, _settings.Signatures) ? start : null;
+            && start.IsSound(_settings.Genesis, AsksSeats ? start.Root.State.Ring : _members!, _settings.Signatures) ? start : null;
     }
 
     void ReportProgress() => Context.Parent.Tell(new StartSought(_poll.Alike, _poll.Needed));

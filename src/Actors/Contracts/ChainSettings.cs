@@ -70,6 +70,9 @@ public sealed record ChainSettings
     /// <summary>The highest level that all machines of this node support.</summary>
     internal Func<int> SupportedLevel { get; init; } = static () => ChainLevel.Highest;
 
+    /// <summary>The unexpired checkpoint of a validator's light client; null at a member.</summary>
+    internal Func<TrustedCheckpoint?> Trusted { get; init; } = static () => null;
+
     /// <summary>What frames pay.</summary>
     public required IRewardPolicy Rewards { get; init; }
 }

@@ -45,6 +45,9 @@ public sealed record MemberStanding(
     /// <summary>The frame in which the active members last changed.</summary>
     internal ulong Changed { get; init; }
 
+    /// <summary>Those of the head.</summary>
+    internal ValidatorState Validators { get; init; } = ValidatorState.None;
+
     /// <summary>The level at the head.</summary>
     internal int Level { get; init; }
 

@@ -36,10 +36,12 @@ sealed class InboundStreams(NetState state, IPeerConnection connection, InboundL
     {
         if (state.IsForeign(connection.Remote) || !state.Settings.Allows(connection.Remote, protocol.Id))
             return null;
-        if (protocol.AllowsVisitors)
+        if (protocol.AllowsVisitors
+            || (!protocol.IsChannel && !limits.IsVisitor && state.IsUnreserved(connection.Remote)))
         {
             var lease = new VisitorRequestLease(limits, state.VisitorResponses);
-            return limits.TryTakeVisit() ? new RequestSink(stream, protocol, limits, session) { Lease = lease } : null;
+            return !limits.TryTakeVisit() ? null : new RequestSink(stream, protocol, limits, session)
+            { Lease = lease, Strangers = protocol.AllowsVisitors ? null : state.BudgetOf(connection.Remote) };
         }
         if (limits.IsVisitor)
             return null;

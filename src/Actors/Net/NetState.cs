@@ -30,6 +30,7 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
     volatile IdentifyInfo[] _identify = [];
     volatile ImmutableHashSet<PeerId> _trusted = [];
     volatile ImmutableDictionary<PeerId, ForeignPeer> _foreign = ImmutableDictionary<PeerId, ForeignPeer>.Empty;
+    volatile ImmutableHashSet<PeerId>? _reserved;
     readonly InboundLimits _strangers = new();
     ulong _recordSequence;
 
@@ -65,8 +66,15 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
     internal void Trust(PeerId peer, bool isTrusted)
         => _trusted = isTrusted ? _trusted.Add(peer) : _trusted.Remove(peer);
 
-    /// <summary>Whether this node is a visitor to which the peer has not authenticated.</summary>
-    internal bool IsStranger(PeerId peer) => Settings.IsVisitor && !_trusted.Contains(peer);
+    internal void Reserve(ImmutableHashSet<PeerId> peers) => _reserved = peers;
+
+    internal bool IsReserved(PeerId peer) => _reserved?.Contains(peer) == true;
+
+    /// <summary>Whether this node has open consensus, in which the peer has no part.</summary>
+    internal bool IsUnreserved(PeerId peer) => _reserved?.Contains(peer) == false;
+
+    /// <summary>Also true if this node is a visitor to which the peer has not authenticated.</summary>
+    internal bool IsStranger(PeerId peer) => IsUnreserved(peer) || (Settings.IsVisitor && !_trusted.Contains(peer));
 
     /// <summary>The request budget that the peer shares with other strangers, if it is one.</summary>
     internal InboundLimits? BudgetOf(PeerId peer) => IsStranger(peer) ? _strangers : null;

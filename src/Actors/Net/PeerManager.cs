@@ -64,6 +64,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Receive<SendVisitorRequest>(OnVisitorRequest);
         Receive<DialEnded>(OnVisitorDialEnded);
         Receive<TrustPeer>(trust => _state.Trust(trust.Peer, trust.IsTrusted));
+        Receive<ReserveFor>(reserve => _state.Reserve(reserve.Peers));
         Receive<OpenChannel>(OnOpenChannel);
         Receive<SendFrame>(OnSendFrame);
         Receive<CloseChannel>(close => SessionOf(close.Peer)?.Forward(close));
@@ -391,7 +392,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         var address = dial.Addresses[0];
         if (address.Peer is { } peer && (peer == _state.Identity.PeerId || _infos.ContainsKey(peer)))
             Sender.Tell(new DialEnded(address, null));
-        else if (PeerCount >= _state.Settings.PeersMax)
+        else if (PeerCount >= _state.Settings.PeersMax && !(address.Peer is { } seat && _state.IsReserved(seat)))
             Sender.Tell(new DialEnded(address, "too many peers"));
         else if (_state.Dials.AddOnce(dial, Sender, Clock.Steady(Context.System)) is { } fault)
             Sender.Tell(new DialEnded(address, fault));

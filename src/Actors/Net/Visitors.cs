@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
@@ -25,6 +26,10 @@ enum ForeignPeer
 /// <summary>To /user/net of a visitor: this peer has authenticated, so the limits for strangers do not apply.</summary>
 /// <param name="IsTrusted">False revokes it.</param>
 sealed record TrustPeer(PeerId Peer, bool IsTrusted = true);
+
+/// <summary>To /user/net of a node with open consensus: all peers but these are strangers, who share one memory budget
+/// and give way at the limit of peers.</summary>
+sealed record ReserveFor(ImmutableHashSet<PeerId> Peers);
 
 /// <summary>The peer manager's record of visitors: holders, and the nodes and clients of a market. They appear
 /// in no peer list or event, so they take no part in gossip, sync or clock agreement.</summary>

@@ -22,7 +22,7 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
 
     static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    readonly NodePorts _ports;
+    readonly GuardSettings _ports;
     readonly IActorRef _net, _consensus;
     readonly RollbackDetector _detector;
     readonly RollbackStatus _status = RollbackStatus.Of(Context.System);
@@ -30,18 +30,18 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
     StateMarker _marked;
     bool _isMarking, _hasMarkerFailed;
 
-    RollbackGuard(NodePorts ports, IActorRef net, IActorRef consensus)
+    RollbackGuard(GuardSettings ports, IActorRef net, IActorRef consensus)
     {
         (_ports, _net, _consensus) = (ports, net, consensus);
         var key = RollbackDetector.KeyOf(ports.Identity.Seed.Span, ports.Genesis.Filter);
         _detector = new RollbackDetector(ports.Identity.PublicKey, key, BitConverter.ToUInt64(ports.RandomBytes(8)),
-            ports.Net.Bootstrap.Count > 0);
+            ports.DialsPeers);
         var stored = StateHistory.Empty;
         Recover<HistorySaved>(saved => stored = saved.History);
         Recover<RecoveryCompleted>(_ => Start(stored));
         Command<ChainRecovered>(_ => consensus.Tell(GetMembers.Instance));
         Input<MemberStanding>(OnMembers);
-        Input<LearnerCaughtUp>(done => _detector.OnCaughtUp(done.Part, done.Episode));
+        Input<LearnerCaughtUp>(done => _detector.OnCaughtUp(ports.IsValidator ? default : done.Part, done.Episode));
         Input<Tick>(tick =>
         {
             if (tick.Advances)
@@ -63,7 +63,7 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
 
     public static string IdOf(Protocols.Consensus.Genesis genesis) => $"rollback/{genesis.ShortFilter}";
 
-    public static Props Props(NodePorts ports, IActorRef net, IActorRef consensus)
+    public static Props Props(GuardSettings ports, IActorRef net, IActorRef consensus)
         => NodeProps.Of(() => new RollbackGuard(ports, net, consensus));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
@@ -145,16 +145,16 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
 
     void OnMembers(MemberStanding standing)
     {
-        if (standing.Members.Count > 0)
+        if (_ports.IsValidator && standing.Validators.Committee.Keys.Distinct().ToArray() is [_, ..] seats)
+            _detector.OnMembers(new Membership(seats, seats, standing.Changed));
+        else if (standing.Members.Count > 0)
             _detector.OnMembers(new Membership(standing.ActiveKeys, standing.CurrentKeys, standing.Changed));
     }
 
     void Input<T>(Action<T> take) => Command<T>(message =>
     {
         take(message);
-        // Parts that this node does not run have nothing to catch up with.
-        _detector.OnCaughtUp((_ports.HasServices ? StateParts.None : StateParts.Table)
-            | (_ports.Vault is null ? StateParts.Chat : StateParts.None), _detector.History.Episode);
+        _detector.OnCaughtUp(_ports.Absent, _detector.History.Episode);
         if (!_detector.TakeUnsaved())
         {
             Act();

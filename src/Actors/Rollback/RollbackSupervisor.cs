@@ -12,7 +12,7 @@ sealed class RollbackSupervisor : Keeper
 {
     const string Guard = "guard";
 
-    RollbackSupervisor(NodePorts ports, IActorRef net, IActorRef consensus)
+    RollbackSupervisor(GuardSettings ports, IActorRef net, IActorRef consensus)
     {
         net.Tell(new RegisterProtocol(WitnessRequest.ProtocolId, Self, WitnessRequest.Bytes, WitnessReply.Bytes));
         Keep(Guard, () => RollbackGuard.Props(ports, net, consensus));
@@ -25,6 +25,6 @@ sealed class RollbackSupervisor : Keeper
         });
     }
 
-    public static Props Props(NodePorts ports, IActorRef net, IActorRef consensus)
+    public static Props Props(GuardSettings ports, IActorRef net, IActorRef consensus)
         => NodeProps.Of(() => new RollbackSupervisor(ports, net, consensus));
 }

@@ -54,7 +54,7 @@ public static class NodeSupervisor
         var consensus = system.ActorOf(ConsensusSupervisor.Props(Chain(ports, net, topics, verifiers)), "consensus");
         system.ActorOf(ClockActor.Props(net, consensus, ports.Identity.PeerId, ports.Genesis), "clock");
         var keys = system.ActorOf(KeysSupervisor.Props(ports, net, consensus), "keys");
-        system.ActorOf(RollbackSupervisor.Props(ports, net, consensus), "rollback");
+        system.ActorOf(RollbackSupervisor.Props(GuardSettings.Of(ports), net, consensus), "rollback");
         system.ActorOf(MemberDialer.Props(ports, net, consensus), "member-dialer");
         var shards = system.ActorOf(ShardRegion.Props(Shards(ports, net, consensus)), "shards");
         var files = OsSupervisor.Start(system, new FilesSettings

@@ -9,7 +9,9 @@ namespace QuilActors.Gateways.Admin;
 
 /// <summary>The routes of a standalone holder: probes, metrics, its state and its money.</summary>
 /// <param name="findWallet">Gives null while the holder knows no chain.</param>
-sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<Task<MarketWallet?>> findWallet)
+sealed class HolderAdmin(
+    Func<GetHolderView, Task<HolderProcessView>> ask, Func<Task<MarketWallet?>> findWallet,
+    ValidatorAccess? validator = null)
 {
     public IReadOnlyList<AdminHandler> Handlers =>
     [
@@ -24,6 +26,7 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
         HolderRoutes.RestoreTrash.Handle(http => OrderAsync(http, TrashOrder.Restore)),
         HolderRoutes.EmptyTrash.Handle(http => OrderAsync(http, TrashOrder.Empty)),
         .. new MarketTokenEndpoints(WalletAsync).Handlers,
+        .. new ValidatorEndpoints(validator, WalletAsync).Handlers,
     ];
 
     public RequestDelegate Handler(string token, bool isOpenToOthers)
@@ -82,7 +85,10 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
     {
         try
         {
-            return await ask(question);
+            var view = await ask(question);
+            return validator is not null && view.Market is { } market
+                && await validator.AskAsync(new(question.Refreshes)) is { View: { State: not ValidatorStates.Off } own }
+                ? view with { Market = market with { Validator = own } } : view;
         }
         catch (HolderDiskException e)
         {
@@ -103,6 +109,8 @@ sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<
             => "the market does not know one of its deals; see `quil holder status`",
         { Market: { Problem: not null, State: not OfferStates.Own } } => "the market is unreachable or refuses it",
         { Market.State: OfferStates.Unfunded or OfferStates.Unreachable } => "it cannot make its offer",
+        { Market.Validator: { Problem: not null } or { State: ValidatorStates.Slashed } }
+            => "its validator needs attention; see `quil validator status`",
         _ => null,
     };
 }

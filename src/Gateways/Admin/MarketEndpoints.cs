@@ -10,6 +10,8 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Validating;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
@@ -30,6 +32,8 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
         MarketRoutes.Get.Handle(_ => StatusAsync()),
         MarketRoutes.GetFile.Handle(_ => FileAsync()),
         MarketRoutes.Open.Handle(OpenAsync),
+        MarketRoutes.GetSeats.Handle(_ => SeatsAsync()),
+        MarketRoutes.OpenConsensus.Handle(OpenConsensusAsync),
         .. new MarketTokenEndpoints(WalletAsync).Handlers,
     ];
 
@@ -58,10 +62,44 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
         return view;
     }
 
+    async Task<SeatsView> SeatsAsync() => await JoinedAsync() is { Client: var client }
+        ? SeatViews.Of(MarketTokenEndpoints.Require(await client.SeatsAsync()), client.Genesis.Profile)
+        : SeatViews.Of(await OwnAsync(), Genesis.Profile, context.Feed.Status?.Address);
+
+    /// <inheritdoc cref="OpenAsync"/>
+    async Task<SeatsView> OpenConsensusAsync(HttpContext http)
+    {
+        if (await MarketRoutes.OpenConsensus.ReadAsync(http) is not var (target, bondMin)
+            || bondMin == 0 || bondMin > target)
+            throw AdminException.BadRequest("the least bond must be positive, and at most the target power");
+        var final = await OwnAsync();
+        var view = SeatViews.Of(final, Genesis.Profile, context.Feed.Status?.Address);
+        if (final.State.Level < ChainLevel.Safety)
+            throw Conflict($"open consensus needs level {ChainLevel.Safety}", "run `quil upgrade finish` first");
+        if (!final.State.Market.IsOpen)
+            throw Conflict("this network's market is not open", "run `quil market open` first");
+        if (view.State != SeatsView.Closed)
+        {
+            return (view.TargetUnits, view.BondMinUnits) == (target, bondMin) ? view
+                : throw Conflict("consensus opens on other terms, which cannot change", "see `quil market seats`");
+        }
+        if (await UsersData.FindAsync(context, http.RequestAborted) is { } data)
+        {
+            throw Conflict($"this network still has {data}, and its shards would lose their proofs and membership",
+                "move the data to a network of its own, and delete it here");
+        }
+        var vote = new SubmitOwn(new ConsensusVote(target, bondMin), view.Frame);
+        if (await AskAsync<object>(context.Actors.Market, vote) is RequestRefused { Reason: var reason }
+            && reason != MarketAdmission.Explain(RequestResult.NoChange))
+            throw Conflict($"the vote was refused: {reason}", "only an Active member can vote; see `quil status`");
+        return view;
+    }
+
     /// <summary>Lists this node and the connected members, by the addresses that reach furthest.</summary>
     async Task<MarketFileView> FileAsync()
     {
-        var ring = (await OwnAsync()).State.Ring;
+        var final = await OwnAsync();
+        var ring = final.State.Ring;
         var peers = await AskAsync<PeerList>(context.Actors.Net, new GetPeers());
         var widest = peers.Advertised.Concat(peers.Items
             .Where(peer => peer.Id.Ed25519Key() is { } key && ring.IsActive(Bytes32.Zero, ChainHashes.AddressOf(key)))
@@ -69,7 +107,7 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
             .GroupBy(static address => address.Reach).MaxBy(static group => group.Key)
             ?? throw Conflict("no member has an address that can be dialled", "set quil.p2p.announce");
         var file = new MarketFile(Genesis, [.. widest.Distinct().Take(MarketFile.NodesMax)]);
-        return new MarketFileView(file.ToJson());
+        return new MarketFileView(final.Renew(file, OfferAddresses.Of(file).Accepts).ToJson());
     }
 
     async Task<MarketWallet> WalletAsync() => await JoinedAsync() is { } joined

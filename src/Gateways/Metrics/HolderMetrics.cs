@@ -24,9 +24,20 @@ static class HolderMetrics
         OnChain("quil_holder_rent_units", now => (double)now.RentUnits, "Rent that it has earned in all.");
         OnChain("quil_holder_emission_units", now => (double)now.EmissionUnits, "Emission that it has earned in all.");
         OnChain("quil_holder_bond_units", now => (double)now.BondUnits, "Its bond.");
+        Validator("quil_validator_seats", now => now.Record?.Seats, "Its seats in open consensus.");
+        Validator("quil_validator_power_units", now => (double?)now.Record?.PowerUnits, "Its weight in the draws.");
+        Validator("quil_validator_votes", now => now.Record?.Votes.Count, "Votes of its seats in all.");
+        Validator("quil_validator_votes_missed", now => now.Record?.MissedVotes, "Votes that its seats missed in all.");
+        Validator("quil_validator_frames", now => now.Record?.Frames.Count, "Frames that it has led in all.");
+        Validator("quil_validator_head_frame", now => now.Ledger?.Head, "The head of its chain; 0 without one.");
+        Validator("quil_validator_peers", now => now.Ledger?.Peers, "Peers with which it follows the chain.");
+        Validator("quil_validator_problem", now => now.Problem is null ? 0 : 1, "1 if its status names a problem.");
 
         void Gauge(string name, Func<HolderProcessView, double> read, string description)
             => meter.CreateObservableGauge(name, () => read(view()), description: description);
+
+        void Validator(string name, Func<ValidatorProcessView, double?> read, string description)
+            => OnChain(name, now => now.Validator is { } validator ? read(validator) ?? 0 : 0, description);
 
         void OnChain(string name, Func<HolderMarketView, double> read, string description)
             => Gauge(name, now => now.Market is { } market ? read(market) : 0, description);

@@ -46,6 +46,8 @@ public sealed record NodeSettings(
 
     internal HolderSettings Holder { get; init; } = HolderSettings.Default;
 
+    internal ValidatorSettings Validator { get; init; } = new(null, [], false);
+
     internal TracingSettings? Tracing { get; init; }
 
     internal QueueQuotas Queues { get; init; } = QueueQuotas.Default;

@@ -69,6 +69,7 @@ public static class SettingsLoader
             Encryption = EncryptionSettings.Read(quil.Child("encryption")),
             Queues = QueuesReader.Read(quil.Child("queues")),
             Holder = HolderSettings.Read(quil.Child("holder")),
+            Validator = ValidatorSettings.Read(quil.Child("validator"), problems),
             Steward = StewardSettings.Read(quil.Child("storage")),
         };
         settings = settings with { Apps = AppsReader.Read(quil.Child("apps"), settings, problems) };

@@ -54,6 +54,9 @@ sealed record HolderMarketView(string State, string Address, ulong Frame)
     public ulong? BondUnlocksAt { get; init; }
 
     public IReadOnlyList<HolderDealView> Deals { get; init; } = [];
+
+    /// <summary>Null unless it has chosen to validate. Its pay is a part of the emission.</summary>
+    public ValidatorProcessView? Validator { get; init; }
 }
 
 /// <summary>One account at a holder.</summary>

@@ -77,6 +77,8 @@ sealed record MarketStepView(string Kind, Bytes32? Coin, ulong Expires, MarketBa
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     Converters = [typeof(HexConverter), typeof(UnitsConverter)])]
 [JsonSerializable(typeof(MarketView))]
+[JsonSerializable(typeof(SeatsView))]
+[JsonSerializable(typeof(OpenConsensusRequest))]
 [JsonSerializable(typeof(OpenMarketRequest))]
 [JsonSerializable(typeof(MarketFileView))]
 [JsonSerializable(typeof(MarketStepView))]

@@ -9,7 +9,7 @@ static class HolderRoutes
 
     public static readonly AdminRoute<HolderProcessView> GetStatus = new(
         "GET holder", "Get a holder's disk, deals and earnings", HolderProcessJson.Default)
-    { Commands = "quil holder status" };
+    { Commands = "quil holder status, quil validator status" };
 
     public static readonly AdminRoute<HolderProcessView> Leave = new(
         "PUT holder/leaving", "Start leaving the market", HolderProcessJson.Default)
@@ -18,6 +18,14 @@ static class HolderRoutes
     public static readonly AdminRoute<HolderProcessView> Stay = new(
         "DELETE holder/leaving", "Stop leaving the market", HolderProcessJson.Default)
     { Commands = "quil holder leave" };
+
+    public static readonly AdminRoute<ValidatorProcessView> Validate = new(
+        "PUT holder/validator", "Start validating the market's ledger", HolderProcessJson.Default)
+    { Commands = "quil validator init" };
+
+    public static readonly AdminRoute<ValidatorProcessView> StopValidating = new(
+        "DELETE holder/validator", "Give up the power and seats of a validator", HolderProcessJson.Default)
+    { Commands = "quil validator leave" };
 
     public static readonly AdminRoute<HolderProcessView> Prune = new(
         "POST holder/prune", "Move unlisted pieces and unknown deals to the trash", HolderProcessJson.Default)

@@ -17,6 +17,14 @@ static class MarketRoutes
         "POST market/open", "Vote to open the market; repeat until it counts", MarketJson.Default)
     { Commands = "quil market open", RequestBytesMax = 1 << 10 };
 
+    public static readonly AdminRoute<SeatsView> GetSeats = new(
+        "GET market/consensus", "Get the market's seats and validators", MarketJson.Default)
+    { Commands = "quil market seats", Right = AdminRight.Read };
+
+    public static readonly AdminRoute<OpenConsensusRequest, SeatsView> OpenConsensus = new(
+        "POST market/consensus", "Vote to open consensus; repeat until it counts", MarketJson.Default)
+    { Commands = "quil market open-consensus", RequestBytesMax = 1 << 10 };
+
     public static readonly AdminRoute<MarketBalanceView> GetBalance = new(
         "GET market/token", "Get the balance on the joined market", MarketJson.Default)
     { Commands = "quil token balance", Right = AdminRight.Read };

@@ -34,6 +34,10 @@ sealed class DealMaker(
         var market = access.Open(choice);
         if (_joined is not { } joined || !ReferenceEquals(joined.Market, market))
             _joined = joined = (market, new Purchaser(ports, market, scope.Ports.RandomBytes.Invoke, log));
+        // In the catalog, the checkpoint reaches the next steward and the recovery points.
+        if (demand.Catalog.Fence is null && market.Client.Trust.Checkpoint is { } checkpoint
+            && checkpoint.Outdates(choice.Checkpoint, market.File.Genesis.Profile))
+            await ports.WriteAsync([StorageAtoms.SetCheckpoint(checkpoint)]);
         return await joined.Purchaser.RunAsync(demand);
     }
 

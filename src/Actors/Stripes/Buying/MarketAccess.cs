@@ -37,8 +37,12 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
     volatile Tuple<string, JoinedMarket>? _open;
 
     public JoinedMarket Open(MarketChoice choice)
-        => _open is { } open && open.Item1 == choice.Json ? open.Item2
+    {
+        var market = _open is { } open && open.Item1 == choice.Json ? open.Item2
             : (_open = Tuple.Create(choice.Json, Connect(choice.Parse()))).Item2;
+        market.Client.Trust.Adopt(choice.Checkpoint, Clock.Now(system));
+        return market;
+    }
 
     public async Task<object> FindAsync()
     {
@@ -72,6 +76,7 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
         if (choice.Budget == 0 && StorageChangeRules.CheckLeaving(catalog) is { } reason)
             return Conflict(reason);
         var market = choice.Json == catalog.Market?.Json ? Open(choice) : Connect(choice.Parse());
+        market.Client.Trust.Adopt(catalog.Market?.Checkpoint, Clock.Now(system));
         if (catalog.Market is { } old && !IsSameChain(old.Parse(), market.File)
             && catalog.Holders.Any(static holder => holder.IsRented))
         {

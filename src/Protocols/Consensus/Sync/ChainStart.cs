@@ -34,13 +34,17 @@ public readonly record struct ProofTally(Bytes32 Prover, ulong Accepted, ulong M
 public sealed record ChainStart(FrameNode Root, MasterFrame Pulse, IReadOnlyList<ProofTally> Tallies)
     : ICanonical<ChainStart>
 {
-    /// <summary>Whether the parts are consistent and a known member signed the frame.</summary>
+    /// <summary>Whether the parts are consistent and a known member signed the frame. Once consensus is open its
+    /// leader may be anyone, and only those who offer the snapshot vouch for it.</summary>
     public bool IsSound(Genesis genesis, ProverRing members, SignatureScheme signatures)
         => Root.Header.Filter == genesis.Filter && Root.Number > 0 && Root.CheckRoots() == FrameReject.None
             && Pulse.Number == Root.Header.MasterNumber && Pulse.Difficulty == genesis.Profile.MasterDifficulty
             && Pulse.VdfOutput.Length == genesis.Profile.VdfOutputBytes
             && Pulse.Y.Span.SequenceEqual(Root.MasterOutputY.Span)
-            && members.Find(Bytes32.Zero, Root.Header.Prover) is { } prover
+            && (Root.State.Validators.IsOpen || IsSignedBy(members, signatures));
+
+    bool IsSignedBy(ProverRing members, SignatureScheme signatures)
+        => members.Find(Bytes32.Zero, Root.Header.Prover) is { } prover
             && signatures.Verify(prover.Member.PublicKey.ToArray(), Root.Header.HeaderHash().ToArray(),
                 Root.Header.Signature.Span);
 

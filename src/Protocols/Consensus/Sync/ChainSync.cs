@@ -27,6 +27,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     FrameNode? _head;
     SyncRun? _run;
     StartSought? _snapshotSearch;
+    IReadOnlyList<Bytes32>? _polledSeats;
 
     /// <summary>No peer still has the frames that this node needs next.</summary>
     bool _isStuck;
@@ -40,6 +41,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     /// <summary>Added to <see cref="Now"/>, which times the deadlines, to compare it with timestamps.</summary>
     internal TimeSpan CalendarOffset { get; set; }
+
+    /// <summary>What a validator's light client has verified; null at a member.</summary>
+    internal TrustedCheckpoint? Trusted { get; set; }
 
     /// <summary>When <see cref="OnDeadline"/> is due.</summary>
     public Instant? Deadline => _run?.Deadline;
@@ -55,7 +59,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         get
         {
             var asked = _peers.Values.Where(peer => !peer.IsForeign).ToArray();
-            var best = asked.Where(peer => !IsHeadKnown(peer.Status))
+            var best = Credible.Where(peer => !IsHeadKnown(peer.Status))
                 .Select(peer => peer.HeadToReach).DefaultIfEmpty().Max();
             var behind = _head is null || best <= _head.Number ? 0 : best - _head.Number;
             var hasAnswer = asked.Any(peer => peer.Status is not null);
@@ -67,6 +71,17 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
             return state with { HasAnswer = hasAnswer };
         }
     }
+
+    /// <summary>The newest seats that this node knows; null until consensus is open.</summary>
+    IReadOnlyList<Bytes32>? Seats => Trusted is { } trusted && trusted.At.Number > _head?.Number ? trusted.Keys
+        : _head is { State.Validators: { IsOpen: true } open } ? open.Committee.Keys : null;
+
+    IEnumerable<SyncPeer> Credible => _peers.Where(pair => IsCredible(pair.Key)).Select(static pair => pair.Value);
+
+    /// <summary>Anyone can connect to an open ledger and claim to be ahead. That must neither keep this node from
+    /// leading, nor from syncing with a seat.</summary>
+    internal bool IsCredible(PeerId peer)
+        => Seats is not { } seats || (peer.Ed25519Key() is { } key && seats.Contains(key));
 
     public bool TryTake(out SyncEffect effect) => _effects.TryDequeue(out effect!);
 
@@ -108,7 +123,8 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     public void OnParentMissing(PeerId? source)
     {
         if (CanStartRun && source is { } peer
-            && _peers.TryGetValue(peer, out var known) && known.IsUsable(Now) && HasNeededHistory(known))
+            && _peers.TryGetValue(peer, out var known) && known.IsUsable(Now)
+            && HasNeededHistory(known) && IsCredible(peer))
             Start(peer, known.Status!);
     }
 
@@ -161,8 +177,11 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     {
         if (!CanStartRun)
             return;
-        foreach (var (id, peer) in _peers.OrderByDescending(pair => pair.Value.Status?.HeadNumber ?? 0))
+        foreach (var (id, peer) in _peers.OrderByDescending(
+            pair => (IsCredible(pair.Key), pair.Value.Status?.HeadNumber ?? 0)))
         {
+            if (Trusted?.At.Number > _head!.Number && !IsCredible(id))
+                break;
             if (!peer.IsUsable(Now) || !HasNeededHistory(peer) || !HasMore(peer.Status!, peer.IsNew))
                 continue;
             Start(id, peer.Status!);
@@ -175,14 +194,16 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// two branches.</summary>
     void UpdateSnapshotSearch()
     {
-        var ahead = _peers.Values.Where(peer => peer.HeadToReach > _head!.Number + AheadMin).ToArray();
+        var ahead = Credible.Where(peer => peer.HeadToReach > _head!.Number + AheadMin).ToArray();
         _isStuck = ahead.Length > 0 && !ahead.Any(HasNeededHistory);
-        var isSought = _isStuck || _peers.Values.Any(peer => peer.IsOnUnverifiableFork);
-        if (isSought == _snapshotSearch is not null)
+        var isSought = _isStuck || Credible.Any(peer => peer.IsOnUnverifiableFork);
+        var seats = isSought ? Seats : null;
+        if (isSought == _snapshotSearch is not null && (seats ?? []).SequenceEqual(_polledSeats ?? []))
             return;
+        _polledSeats = seats;
         _snapshotSearch = isSought ? new StartSought(0, 0) : null;
-        Emit(new SeekStart(isSought ? _head!.State.Ring : null));
-        if (_isStuck)
+        Emit(new SeekStart(isSought ? _head!.State.Ring : null) { Seats = seats });
+        if (_isStuck && !PrefersSnapshot)
             Emit(new FramesGone(_head!.Number + 1, ahead.Min(peer => peer.FramesFrom)));
     }
 
@@ -197,7 +218,13 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     bool IsHeadKnown(SyncStatus? status) => status is not null && _known.Contains(status.HeadSelector);
 
     /// <summary>Whether the peer's retained history connects to this node's.</summary>
-    bool HasNeededHistory(SyncPeer peer) => peer.FramesFrom <= _head!.Number && peer.PulsesFrom <= line.Next;
+    bool HasNeededHistory(SyncPeer peer)
+        => !PrefersSnapshot && peer.FramesFrom <= _head!.Number && peer.PulsesFrom <= line.Next;
+
+    /// <summary>The seats have a snapshot well ahead of this validator. Unlike old frames, it cannot have been made up
+    /// by former validators.</summary>
+    bool PrefersSnapshot
+        => Trusted?.At.Number > _head!.Number + (ulong)(reelFrames + (2 * ConsensusLimits.SnapshotFrames));
 
     void Start(PeerId peer, SyncStatus target)
     {

@@ -5,16 +5,19 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Finds the snapshot (<see cref="ChainStart"/>) on which a majority of the other members agree. Fewer than
 /// half of the members are assumed to lie, so that majority includes an honest one.</summary>
-/// <param name="others">The members except this node.</param>
+/// <param name="others">The members except this node; a validator appears once for each seat.</param>
 public sealed class StartPoll(IReadOnlyCollection<PeerId> others)
 {
     readonly SortedDictionary<PeerId, (ulong Number, Bytes32 Digest)> _given = [];
 
     /// <summary>How many members must offer the same snapshot.</summary>
-    public int Needed => others.Count / 2 + 1;
+    public int Needed => Math.Max(others.Count / 2, Seats / 3) + 1;
+
+    /// <summary>All seats once consensus is open. A third of them may lie, however many this node has.</summary>
+    internal int Seats { get; init; }
 
     /// <summary>The largest number of members that currently agree.</summary>
-    public int Alike => _given.Values.GroupBy(given => given).Select(group => group.Count()).DefaultIfEmpty().Max();
+    public int Alike => _given.GroupBy(pair => pair.Value, pair => pair.Key).Select(WeightOf).DefaultIfEmpty().Max();
 
     /// <summary>Records a member's offer. Non-members are ignored.</summary>
     /// <param name="number">The snapshot's frame number.</param>
@@ -30,7 +33,9 @@ public sealed class StartPoll(IReadOnlyCollection<PeerId> others)
 
     /// <summary>The newest snapshot with enough offers, and who offers it; null if there is none.</summary>
     public (Bytes32 Digest, IReadOnlyList<PeerId> Givers)? Agreed
-        => _given.GroupBy(pair => pair.Value, pair => pair.Key).Where(group => group.Count() >= Needed)
+        => _given.GroupBy(pair => pair.Value, pair => pair.Key).Where(group => WeightOf(group) >= Needed)
             .OrderByDescending(group => group.Key.Number)
             .Select(group => ((Bytes32, IReadOnlyList<PeerId>)?)(group.Key.Digest, [.. group])).FirstOrDefault();
+
+    int WeightOf(IEnumerable<PeerId> peers) => others.Count(peers.Contains);
 }

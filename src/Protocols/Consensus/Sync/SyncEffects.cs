@@ -115,7 +115,11 @@ public sealed record StoreFrames(ulong Number) : SyncEffect;
 
 /// <summary>Look for a <see cref="ChainStart"/> until told otherwise. Answers: <see cref="StartSought"/>.</summary>
 /// <param name="Members">The members known to this node; null stops the search.</param>
-public sealed record SeekStart(ProverRing? Members) : SyncEffect;
+public sealed record SeekStart(ProverRing? Members) : SyncEffect
+{
+    /// <summary>The key of each seat, if these vouch for the snapshot instead of the members.</summary>
+    internal IReadOnlyList<Bytes32>? Seats { get; init; }
+}
 
 /// <summary>The progress of the search for a snapshot.</summary>
 /// <param name="Alike">Members that offer the same snapshot.</param>

@@ -1,0 +1,129 @@
+using Akka.Actor;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Market;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Rollback;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Stripes;
+
+namespace QuilActors.Actors.Validating;
+
+/// <summary>/user/seats of a ledger node: connects to the other seats, confirms the seats that this validator wins, and
+/// reports to its holder.</summary>
+sealed class SeatActor : ReceiveActor, IWithTimers
+{
+    const int SlotsPerRound = 2;
+
+    static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);
+
+    readonly ActorSystem _system = Context.System;
+    readonly ChainSettings _chain;
+    readonly OfferAddresses _rule;
+    readonly LedgerExchange _exchange;
+    readonly IActorRef _consensus, _market;
+    string? _failure;
+
+    SeatActor(ChainSettings chain, OfferAddresses rule, LedgerExchange exchange, IActorRef consensus, IActorRef market)
+    {
+        (_chain, _rule, _exchange, _consensus, _market) = (chain, rule, exchange, consensus, market);
+        Receive<RoundDue>(_ => Background.Pipe(ObserveAsync, Self));
+        Receive<Observed>(OnObserved);
+        Receive<Status.Failure>(_ => EndRound(exchange.Report with { Problem = "its chain does not answer" }));
+        Receive<ChainStopped>(stopped => _failure = $"the chain stopped: {stopped.Reason}");
+        // The next round repeats a confirmation until it has taken effect.
+        Receive<RequestAccepted>(_ => { });
+        Receive<RequestRefused>(_ => { });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    StateVerdict Verdict => RollbackStatus.Of(_system).Verdict;
+
+    public static Props Props(
+        ChainSettings chain, OfferAddresses rule, LedgerExchange exchange, IActorRef consensus, IActorRef market)
+        => NodeProps.Of(() => new SeatActor(chain, rule, exchange, consensus, market));
+
+    protected override void PreStart()
+    {
+        _system.EventStream.Subscribe(Self, typeof(ChainStopped));
+        Self.Tell(new RoundDue());
+    }
+
+    protected override void PostStop() => _system.EventStream.Unsubscribe(Self);
+
+    async Task<Observed> ObserveAsync()
+    {
+        var guide = _exchange.Guide;
+        return new Observed(guide,
+            await _consensus.Ask<ChainStatus>(GetChainStatus.Instance, AskTimeout),
+            await _consensus.Ask<MemberStanding>(GetMembers.Instance, AskTimeout),
+            await _chain.Net.Ask<PeerList>(new GetPeers(), AskTimeout),
+            (await _market.Ask<FinalMarketRead>(new GetFinalMarket(), AskTimeout)).Final,
+            guide.Trusted is { At: var at }
+                && await _consensus.Ask<object>(new GetFrame(at.Number), AskTimeout) is ChainFrame own
+                && own.Selector != at.Selector);
+    }
+
+    void OnObserved(Observed seen)
+    {
+        var (guide, status, standing, peers, final, isDiverged) = seen;
+        var isBehind = standing.Head < guide.Trusted?.At.Number;
+        SeatDialer.Connect(_chain.Net, NodeChance.Of(_system).Random, standing, peers, _rule, guide.Nodes, isBehind);
+        var isCurrent = !isBehind && !isDiverged && status.Phase is ChainPhase.Following or ChainPhase.Leading;
+        if (isCurrent && Verdict.IsTrusted(StateParts.Finality))
+            Confirm(standing.Validators, standing.Head);
+
+        var view = new LedgerView($"{(isBehind && status.Reason is "" ? ChainPhase.Syncing : status.Phase)}",
+            status.Reason, standing.Head, status.Finality?.Final.Number ?? 0, peers.Items.Count);
+        EndRound(new LedgerReport(view) { Final = isCurrent ? final : null, Problem = ProblemOf(seen, isCurrent) });
+    }
+
+    void Confirm(ValidatorState state, ulong head)
+    {
+        // Repetitions within a checkpoint are the same request.
+        var checkpoint = head - (head % (ulong)_chain.Genesis.Profile.CheckpointFrames);
+        foreach (var due in state.SignerAt(_chain.Identity.Address) is { } own ? state.ConfirmationsDue(own.Owner) : [])
+            _market.Tell(new SubmitOwn(due, checkpoint));
+    }
+
+    string? ProblemOf(Observed seen, bool isCurrent)
+    {
+        if (seen.IsDiverged)
+        {
+            return $"its chain differs from the market's at frame {seen.Guide.Trusted!.At.Number}; if that lasts, "
+                + "check market.json, and delete the folder `ledger` while the holder is stopped";
+        }
+        if (seen.Status.Phase == ChainPhase.Degraded)
+            return seen.Status.Reason;
+        var state = seen.Standing.Validators;
+        if (!isCurrent)
+            return seen.Guide.Trusted?.Keys.Contains(_chain.Identity.PublicKey) == true ? "it is catching up" : null;
+        if (seen.Status.Finality is { IsLate: true })
+            return "finality is late, because a third of the seats do not vote or cannot be reached";
+        return state.Committee.Keys.Zip(state.Rotation.Missed)
+            .Any(seat => seat.First == _chain.Identity.PublicKey && seat.Second > 1)
+            ? "the chain lacks its recent votes; check this machine's clock and network" : null;
+    }
+
+    void EndRound(LedgerReport report)
+    {
+        _exchange.Report = report with
+        {
+            Failure = _failure,
+            LostHistory = Verdict.IsLearner(StateParts.Finality) ? Verdict.Reason : null,
+        };
+        Timers.StartSingleTimer(nameof(RoundDue), new RoundDue(),
+            SlotsPerRound * TimeSpan.FromMilliseconds(_chain.Genesis.Profile.SlotMilliseconds));
+    }
+
+    sealed record RoundDue;
+
+    /// <param name="IsDiverged">Its branch has another frame in the place of the trusted checkpoint.</param>
+    sealed record Observed(
+        LedgerGuide Guide, ChainStatus Status, MemberStanding Standing, PeerList Peers, FinalMarket? Final,
+        bool IsDiverged);
+}

@@ -1,0 +1,124 @@
+using System.Net;
+using System.Security.Cryptography;
+using QuilActors.Actors;
+using QuilActors.Actors.Proving;
+using QuilActors.Actors.Root;
+using QuilActors.Actors.Systems;
+using QuilActors.Actors.Validating;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Validating;
+using QuilActors.Storage.Events;
+using QuilActors.Storage.Journal;
+using QuilActors.Storage.Placement;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Host;
+
+/// <summary>The composition root of a validator's ledger node, within its holder's process.</summary>
+/// <param name="interfaces">The machine's addresses.</param>
+sealed class LedgerHost(
+    NodeSettings settings, MarketFile market, Func<IReadOnlyList<IPAddress>> interfaces, TextWriter log)
+    : ILedgerHost, IAsyncDisposable
+{
+    readonly ValidatorFiles _files = new(settings.Node.KeyFile, settings.Node.Data);
+    readonly P2pSettings? _p2p = settings.Validator.Beside(settings.P2p);
+    readonly System.Collections.Concurrent.ConcurrentStack<Func<ValueTask>> _cleanups = new();
+
+    public ValidatorChoice Choice
+    {
+        get => Guard(() => _files.Choice);
+        set => Guard(() => _files.Choice = value);
+    }
+
+    public bool FollowsAlways => settings.Validator.FollowsAlways;
+
+    public bool HasRun => _files.HasRun;
+
+    public IReadOnlyList<string> Addresses => SaleSetup.Publishable(market,
+        OwnAddresses.For(Reach.Machine, P2p.Announce, Node.Net(P2p).Listen, interfaces(), [])
+            .OrderBy(static address => (address.IsLoopback, address.Kind)));
+
+    P2pSettings P2p => _p2p ?? throw new IOException("a validator needs an open port; set quil.validator.listen");
+
+    public NodeIdentity? ReadKey() => Guard(() => _files.ReadKey(settings.Node.Name));
+
+    public NodeIdentity ReplaceKey() => Guard(() => _files.ReplaceKey(settings.Node.Name));
+
+    public async Task StartAsync(NodeIdentity key, LedgerExchange exchange)
+    {
+        try
+        {
+            await BuildAsync(key, exchange);
+        }
+        catch (Exception e) when (Explain(e) is { } explained)
+        {
+            await StopAsync();
+            throw explained;
+        }
+    }
+
+    public async Task StopAsync()
+    {
+        while (_cleanups.TryPop(out var end))
+            await end();
+    }
+
+    public async ValueTask DisposeAsync() => await StopAsync();
+
+    async Task BuildAsync(NodeIdentity key, LedgerExchange exchange)
+    {
+        FreePort.Require(P2p.Listen.Address, P2p.Listen.Port, key.Name, "set quil.validator.listen to another port");
+        var vdf = VdfSetup.Arithmetics(settings.Vdf);
+        var store = SqliteStore.Open(_files.Journal);
+        _cleanups.Push(store.DisposeAsync);
+        var lease = await new SingleProcessPlacement(store, key.Name).Acquire(ShardId.Node, Background.Stopping);
+        store.Database.WriteUnder(lease.Epoch);
+        var transport = Node.Transport(settings, key);
+        _cleanups.Push(transport.DisposeAsync);
+        var ports = new LedgerPorts(key, market, transport, Node.Net(P2p))
+        {
+            Topics = settings.Gossip,
+            VdfProver = VdfProverActor.Props(vdf, new(settings.Vdf.Slice, settings.Vdf.ProofWorkers)),
+            VdfVerifiers = VdfVerifierPool.Props(vdf, VdfSetup.Verifiers(settings.Vdf.Verify, null)),
+            RandomBytes = RandomNumberGenerator.GetBytes,
+            StateMarker = new StateMarkerFile(settings.Node.KeyFile, _files.Folder),
+            Keep = settings.Journal.Keep,
+        };
+        // The new threads and timers must not inherit the calling actor's ownership of tasks.
+        Task starting;
+        using (ExecutionContext.SuppressFlow())
+            starting = Task.Run(() => StartActors(new EventStoresSetup(store.Database), ports, exchange));
+        await starting;
+    }
+
+    void StartActors(EventStoresSetup stores, LedgerPorts ports, LedgerExchange exchange)
+    {
+        var system = NodeSystem.Create("ledger", stores, settings: SystemSettings.Of(settings));
+        _cleanups.Push(async () =>
+        {
+            await system.Terminate();
+            await NodeTasks.StopAsync(system, new NodeLog(log).Info);
+        });
+        system.RegisterOnTermination(() => exchange.Report = exchange.Report with { Failure = "its actors stopped" });
+        system.LogTo(new NodeLog(log));
+        LedgerSupervisor.Start(system, ports, exchange);
+    }
+
+    static T Guard<T>(Func<T> call)
+    {
+        try
+        {
+            return call();
+        }
+        catch (Exception e) when (Explain(e) is { } explained)
+        {
+            throw explained;
+        }
+    }
+
+    static IOException? Explain(Exception fault) => (StartErrors.Explain(fault) ?? fault) is SetupException setup
+        ? new IOException($"{setup.Message}; {setup.Hint}", fault) : null;
+}
