@@ -139,7 +139,7 @@ static class CommandTree
                 AdminTokenCommand.Build(context), CertCommand.Build(context)]),
             ("storage",
                 [new StorageVerbs(context).Build(), AccountCommand.Build(context), HolderCommand.Build(context),
-                MarketCommand.Build(context), BackupCommand.Build(context),
+                MarketCommand.Build(context), ValidatorCommand.Build(context), BackupCommand.Build(context),
                 EncryptionCommand.Build(context), QuotaCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),

@@ -11,7 +11,6 @@ using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Blobs;

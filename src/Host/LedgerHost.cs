@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using QuilActors.Actors;
@@ -25,7 +26,7 @@ sealed class LedgerHost(
 {
     readonly ValidatorFiles _files = new(settings.Node.KeyFile, settings.Node.Data);
     readonly P2pSettings? _p2p = settings.Validator.Beside(settings.P2p);
-    readonly System.Collections.Concurrent.ConcurrentStack<Func<ValueTask>> _cleanups = new();
+    readonly ConcurrentStack<Func<ValueTask>> _cleanups = new();
 
     public ValidatorChoice Choice
     {

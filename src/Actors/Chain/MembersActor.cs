@@ -315,6 +315,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             Changed = head?.State.PendingChanges.Changed ?? 0,
             Level = head?.State.Level ?? 0,
             TargetLevel = head is null ? 0 : LevelVotes.Target(head.State),
+            Validators = head?.State.Validators ?? ValidatorState.None,
             WaitsFor = NeedsOperator ? "invitations are suspended; waiting until a member runs "
                 + $"`quil shard admit {_settings.Identity.PublicKey}`" : _barrier?.Obstacle,
             KeyHistory = KeyHistory,

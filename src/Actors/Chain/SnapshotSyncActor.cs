@@ -125,7 +125,8 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         var bytes = fetch.Bytes.ToArray();
         return new Bytes32(SHA256.HashData(bytes)) == fetch.Digest
             && Canonical.TryRead<ChainStart>(bytes, out var start)
-            && start.IsSound(_settings.Genesis, AsksSeats ? start.Root.State.Ring : _members!, _settings.Signatures) ? start : null;
+            && start.IsSound(_settings.Genesis, AsksSeats ? start.Root.State.Ring : _members!, _settings.Signatures)
+            ? start : null;
     }
 
     void ReportProgress() => Context.Parent.Tell(new StartSought(_poll.Alike, _poll.Needed));

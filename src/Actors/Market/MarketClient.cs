@@ -131,7 +131,7 @@ sealed class MarketClient(
         var position = answer.Value?.ToPosition(query.CoinOwner);
         // An invented epoch could use up all of a restored account's.
         if (position is not null && checker.AcceptsExpired && Trust.IsExpired(now()))
-            position = position with { Escrow = new Escrow(position.Escrow.Owner) };
+            position = position with { Escrow = position.Escrow with { Epoch = 0 } };
         return new(position, answer.Failure);
     }
 

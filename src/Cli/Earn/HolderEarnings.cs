@@ -24,21 +24,31 @@ static class HolderEarnings
 
     public static void Now(Printer print, HolderMarketView view) => print.One(
         view, HolderProcessJson.Default.HolderMarketView,
-        ("total", Units.FineQuil(view.RentUnits + view.EmissionUnits)),
-        ("rent", Units.FineQuil(view.RentUnits)),
-        ("emission", Units.FineQuil(view.EmissionUnits)),
-        ("to claim", Units.FineQuil(view.AvailableUnits)),
-        ("paid for", Units.Bytes(view.Deals.Sum(static deal => (double)deal.PaidBytes))),
-        ("frame", $"{view.Frame}  (final)"));
+        [
+            ("total", Units.FineQuil(view.RentUnits + view.EmissionUnits)),
+            ("rent", Units.FineQuil(view.RentUnits)),
+            ("emission", Units.FineQuil(view.EmissionUnits)),
+            .. ValidatorPay(view).Select(static part => ($"  for {part.Name}", Units.FineQuil(part.Pay.Units))),
+            ("to claim", Units.FineQuil(view.AvailableUnits)),
+            ("paid for", Units.Bytes(view.Deals.Sum(static deal => (double)deal.PaidBytes))),
+            ("frame", $"{view.Frame}  (final)"),
+        ]);
 
     public static void Explain(Printer print, HolderMarketView view)
     {
         print.One(view, HolderProcessJson.Default.HolderMarketView,
-            Line("  funded", view.FundedUnits), Line("+ rent", view.RentUnits), Line("+ emission", view.EmissionUnits),
-            Line("- fees", view.FeeUnits), Line("- claimed", view.ClaimedUnits), Line("- bond", view.BondUnits),
+        [
+            Line("  funded", view.FundedUnits),
+            Line("+ rent", view.RentUnits),
+            Line("+ emission", view.EmissionUnits),
+            Line("- fees", view.FeeUnits),
+            Line("- claimed", view.ClaimedUnits),
+            Line("- bond", view.BondUnits),
             Line("= to claim", view.AvailableUnits),
             ("rent", $"byte-frames x price / (2^40 bytes x {view.TermFrames} frames)"),
-            ("emission", "the score of all deals x unit reward, divided among them by bytes"));
+            ("emission", "the score of all deals x unit reward, divided among them by bytes"),
+            .. ValidatorLines(view),
+        ]);
         var periods = view.Deals.Where(static deal => deal.LastPeriod is not null)
             .Select(static deal => (Deal: deal, Last: deal.LastPeriod!)).ToList();
         if (!print.IsTable || periods.Count == 0)
@@ -55,6 +65,23 @@ static class HolderEarnings
 
         static (string, string) Line(string name, UInt128 units)
             => (name, $"{units,16} units  {Units.FineQuil(units)}");
+    }
+
+    static (string Name, ValidatorPayView Pay)[] ValidatorPay(HolderMarketView view)
+        => view.Validator?.Record is { } record ? [("votes", record.Votes), ("frames", record.Frames)] : [];
+
+    static IEnumerable<(string, string)> ValidatorLines(HolderMarketView view)
+    {
+        foreach (var (name, (count, score, units)) in ValidatorPay(view))
+        {
+            var reward = score > 0 ? (double)units / score : 0;
+            yield return ($"  + {name}", FormattableString.Invariant(
+                $"{count} with score {score:0.######} x mean unit reward {reward:0} = {units} units"));
+        }
+        if (view.Validator?.Record is { MissedVotes: > 0 and var missed })
+            yield return ("missed", $"{Units.Count((long)missed, "vote")}, whose pay was burned");
+        if (view.Validator?.Record is { SlashedUnits: var burned } && burned > 0)
+            yield return ("penalty", $"{burned} units; the burned part counts as fees, and the reporter's as claimed");
     }
 
     static async Task<HolderProcessView?> FindAsync(CliContext context, ParseResult parsed, CancellationToken cancel)

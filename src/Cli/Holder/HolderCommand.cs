@@ -69,7 +69,7 @@ static class HolderCommand
         => Call(context, name, description, async (parsed, admin, cancel) => show(context.Printer(parsed),
             await admin.CallAsync(HolderRoutes.GetStatus, cancel)));
 
-    static Command Call(
+    public static Command Call(
         CliContext context, string name, string description,
         Func<ParseResult, AdminClient, CancellationToken, Task> run, params Symbol[] parameters)
         => Verb.Plain(name, description, async (parsed, cancel) =>
@@ -89,7 +89,7 @@ static class HolderCommand
         }, parameters);
 
     /// <summary>The chosen node, or else the first running one in the home that has no member's name.</summary>
-    static AdminClient Connect(CliContext context, ParseResult parsed)
+    public static AdminClient Connect(CliContext context, ParseResult parsed)
     {
         var home = context.HomeOf(parsed);
         if (context.IsRemote(parsed)

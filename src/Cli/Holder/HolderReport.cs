@@ -68,6 +68,8 @@ static class HolderReport
             yield return ("earned", $"{Units.Quil(market.RentUnits + market.EmissionUnits)} by frame {market.Frame}");
         if (market.Deals.Sum(static deal => deal.RetainedBytes) is > 0 and var retained)
             yield return ("retained", $"{Units.Bytes(retained)} of dropped pieces, until their last proof");
+        if (market.Validator is { } validator)
+            yield return ("validator", $"{validator.State}; see `quil validator status`");
         if (market.Problem is { } problem)
             yield return ("problem", problem);
     }

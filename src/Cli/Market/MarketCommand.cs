@@ -1,4 +1,5 @@
 using QuilActors.Cli.Token;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 
@@ -15,7 +16,7 @@ static class MarketCommand
         "market", "Open or inspect a storage market (experimental)",
         Verb.Ask(context, "status", "Show the market that the account has joined, or else the network's own",
             async (_, admin, print, cancel) => Print(print, await ReadAsync(admin, cancel))),
-        Offers(context), Deals(context), Open(context),
+        Offers(context), Deals(context), Open(context), ConsensusVerbs.Open(context), ConsensusVerbs.Seats(context),
         Verb.Ask(context, "file", "Print the public file with which others join this network's market",
             async (parsed, admin, _, cancel)
                 => context.Print((await FileAsync(context, parsed, admin, cancel)).ToJson().TrimEnd())));
@@ -82,6 +83,11 @@ static class MarketCommand
         var file = MarketFile.Parse(view.Text);
         if (file.Nodes[0].Reach < Reach.Everywhere)
             context.Say(parsed, "the addresses are not public; for the internet, set quil.p2p.announce at the members");
+        if (file.Checkpoint is { Time: var time })
+        {
+            var expiry = Units.Time(time + TrustedCheckpoint.Lifetime(file.Genesis.Profile));
+            context.Say(parsed, $"newcomers can use this file until {expiry}");
+        }
         return file;
     }
 

@@ -1,16 +1,22 @@
 using System.Net;
 using System.Text;
+using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Validating;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Up;
 
 /// <summary>The first money of a holder or account, which has this public key.</summary>
-sealed record MarketGrant(NodeLayout Node, Bytes32 Key, UInt128 Units);
+sealed record MarketGrant(NodeLayout Node, Bytes32 Key, UInt128 Units)
+{
+    /// <summary>The bond of a holder that validates; else zero.</summary>
+    public UInt128 Stake { get; init; }
+}
 
 /// <summary>The files of <c>quil up --market</c>. The home's own network is the market. Each account is a network of
 /// one node with a home of its own, and shares no key with the others or the holders.</summary>
@@ -38,11 +44,15 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
 
     public IReadOnlyList<MarketGrant> Grants { get; init; } = [];
 
+    public IReadOnlyList<MarketGrant> Validators => [.. Grants.Where(static grant => grant.Stake > 0)];
+
     public static bool IsIn(string home) => Path.Exists(MarkerIn(home));
 
     /// <summary>Marks a new home as a market's. Opening cannot be undone, so an existing network is refused.</summary>
-    public static void Claim(DevnetLayout layout, int? holders)
+    public static void Claim(DevnetLayout layout, int? holders, int validators = 0)
     {
+        if (holders < validators)
+            throw new SetupException($"{validators} validators need as many holders", "leave out --holders");
         if (holders < HoldersMin)
             throw new SetupException($"a market needs at least {HoldersMin} holders", "leave out --holders");
         if (!IsIn(layout.Home) && Path.Exists(layout.GenesisFile))
@@ -56,7 +66,7 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
 
     /// <summary>Call it after <see cref="DevnetSetup.Prepare"/>.</summary>
     /// <param name="count">Of holders; null for those that the home has.</param>
-    public static LocalMarket Prepare(DevnetLayout layout, int? count, long? holderBytes)
+    public static LocalMarket Prepare(DevnetLayout layout, int? count, long? holderBytes, int validators = 0)
     {
         var file = new MarketFile(GenesisSetup.Read(layout.GenesisFile),
             [.. layout.Nodes.Where(static node => Path.Exists(node.KeyFile)).Select(static node
@@ -69,8 +79,9 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
             DevnetSetup.Prepare(account);
         }
         var all = HolderFiles.Local(layout.Home, layout.BasePort).Where(static one => IsNew(one) || IsOurs(one));
-        var holders = (count is null && all.Any(IsOurs) ? all.Where(IsOurs) : all.Take(count ?? DefaultHolders))
-            .Select(holder => PrepareHolder(holder, holderBytes, file)).ToList();
+        var holders = (count is null && all.Count(IsOurs) >= Math.Max(1, validators)
+                ? all.Where(IsOurs) : all.Take(count ?? Math.Max(DefaultHolders, validators)))
+            .Select((holder, i) => PrepareHolder(holder, holderBytes, file, validates: i < validators)).ToList();
         foreach (var folder in holders.Select(static holder => holder.Node.Folder).Append(layout.Home))
             SettingsFile.Write(Path.Combine(folder, MarketFile.Name), Encoding.UTF8.GetBytes(file.ToJson()));
         return new LocalMarket(file, accounts, [.. holders.Select(static holder => holder.Node)])
@@ -82,14 +93,20 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
 
     static NodeLayout NodeOf(DevnetLayout account) => account.Nodes[0] with { Name = Path.GetFileName(account.Home) };
 
-    static MarketGrant PrepareHolder(HolderFiles holder, long? bytes, MarketFile file)
+    static MarketGrant PrepareHolder(HolderFiles holder, long? bytes, MarketFile file, bool validates)
     {
-        foreach (var port in holder.Layout.Ports)
+        var files = new ValidatorFiles(holder.Layout.KeyFile, holder.Data);
+        validates |= files.Choice != ValidatorChoice.None;
+        foreach (var port in holder.Layout.Ports.Concat(
+            validates ? [holder.Listen.Port + ValidatorSettings.PortOffset] : []))
             FreePort.Require(IPAddress.Loopback, port, holder.Name, "choose others with --base-port N");
         var size = bytes ?? (IsNew(holder) ? null : LocalHolders.SizeOf(holder)) ?? DefaultHolderBytes;
-        (holder with { Heading = Heading, SizeBytes = size, Price = Price }).Write();
+        (holder with { Heading = Heading, SizeBytes = size, Price = Price, FollowsAlways = validates }).Write();
+        if (validates && files.Choice == ValidatorChoice.None)
+            files.Choice = ValidatorChoice.Validate;
         var key = NodeKeys.PublicKeyOf(holder.Layout.KeyFile);
-        return new MarketGrant(holder.Layout, key, file.Terms.OfferBond((ulong)size, Bond) + Funds);
+        var bond = file.Terms.OfferBond((ulong)size, Bond);
+        return new MarketGrant(holder.Layout, key, bond + Funds) { Stake = validates ? bond : 0 };
     }
 
     static bool IsNew(HolderFiles holder) => !Path.Exists(holder.Layout.ConfigFile);

@@ -4,6 +4,7 @@ using QuilActors.Cli.Stripes;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Market;
 
 namespace QuilActors.Cli.Up;
 
@@ -14,6 +15,8 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
     const ulong Budget = Emission.UnitsPerQuil;
 
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(5), Pause = TimeSpan.FromMilliseconds(500);
+
+    readonly LocalConsensus _consensus = new(devnet.Layout, market);
 
     NodeLayout Payer => devnet.Layout.Nodes[0];
 
@@ -30,6 +33,11 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
             else
                 await UntilAsync(node, BalanceAsync, static view => view.FundedUnits > 0);
         }
+        if (market.Validators.Count > 0 && await UntilAsync(Payer, SeatsAsync) is { Validators: [] })
+        {
+            await UntilAsync(market.AccountNodes[^1], admin => _consensus.StoreSampleAsync(admin, cancel));
+            say("the validators take the seats within a few minutes; `quil market seats` shows the handover");
+        }
     }
 
     static string MarkerOf(MarketGrant grant) => Path.Combine(grant.Node.Folder, "funded");
@@ -38,8 +46,14 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
     {
         await Task.WhenAll(devnet.Layout.Nodes.Select(
             node => UntilAsync(node, admin => MarketCommand.VoteAsync(admin, LocalMarket.Bond, cancel))));
+        var file = await UntilAsync(Payer, _ => _consensus.RenewFileAsync(cancel), static found => found is not null);
         foreach (var account in market.AccountNodes)
-            await UntilAsync(account, JoinAsync);
+            await UntilAsync(account, admin => JoinAsync(admin, file!));
+        if (market.Validators.Count > 0 && await UntilAsync(Payer, SeatsAsync) is { State: SeatsView.Closed })
+        {
+            await Task.WhenAll(devnet.Layout.Nodes.Select(
+                node => UntilAsync(node, admin => ConsensusVerbs.VoteAsync(admin, _consensus.Terms, cancel))));
+        }
     }
 
     async Task PayAsync(List<MarketGrant> grants)
@@ -76,12 +90,12 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
             throw new CliException(ExitCode.Failed, order.Phase, $"a {verb} failed: {order.Reason}");
     }
 
-    async Task<StorageStatusView> JoinAsync(AdminClient admin)
+    async Task<StorageStatusView> JoinAsync(AdminClient admin, MarketFile file)
     {
         var storage = new StorageClient(admin, cancel);
         var status = await storage.StatusAsync();
         // Repeated at each start, since the market's ports may have changed.
-        var request = new JoinMarketRequest(market.File.ToJson(), status.Market?.BudgetUnits ?? Budget);
+        var request = new JoinMarketRequest(file.ToJson(), status.Market?.BudgetUnits ?? Budget);
         await admin.CallAsync(AccountRoutes.JoinMarket, request, cancel);
         return status.Code is null && HolderRegistration.SuggestCode(market.Holders.Count) is { } code
             ? await storage.SetCodeAsync(code)
@@ -90,6 +104,8 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
 
     Task<MarketBalanceView> BalanceAsync(AdminClient admin)
         => admin.CallAsync(MarketRoutes.GetBalance, cancel);
+
+    Task<SeatsView> SeatsAsync(AdminClient admin) => admin.CallAsync(MarketRoutes.GetSeats, cancel);
 
     Task<HolderProcessView> HolderAsync(AdminClient admin)
         => admin.CallAsync(HolderRoutes.GetStatus, cancel);

@@ -16,6 +16,8 @@ static class UpCommand
         var holderSize = SizeOption.Create("--holder-size", "the most that each holder stores, such as 64MiB");
         var market = new Option<bool>("--market")
         { Description = "a funded storage market with 1 node, 2 accounts and 4 holders (experimental)" };
+        var validators = NumberOption.Of("--validators",
+            "holders of the market that take over its consensus (experimental)", 0, LocalConsensus.ValidatorsMax, 0);
         var ephemeral = new Option<bool>("--ephemeral") { Description = "a new folder, deleted at the end" };
         var duration = new Option<TimeSpan?>("--for")
         {
@@ -34,6 +36,9 @@ static class UpCommand
             if (isEphemeral && parsed.GetValue(context.Options.Home) is not null)
                 throw new CliException(ExitCode.Usage, "Usage", "--ephemeral and --home exclude each other",
                     "leave --home out for a folder that is deleted at the end");
+            if (parsed.GetValue(validators) > 0 && !parsed.GetValue(market)
+                && (isEphemeral || !LocalMarket.IsIn(context.HomeOf(parsed))))
+                throw new CliException(ExitCode.Usage, "Usage", "--validators needs a market", "add --market");
             var home = isEphemeral
                 ? Directory.CreateTempSubdirectory("quil-").FullName
                 : context.HomeOf(parsed);
@@ -51,6 +56,7 @@ static class UpCommand
                     Holders = parsed.GetResult(holders) is { Implicit: false } ? parsed.GetValue(holders) : null,
                     HolderBytes = HolderInitCommand.SizeOf(parsed, holderSize),
                     IsMarket = isMarket,
+                    Validators = parsed.GetValue(validators),
                 };
                 return await new UpSession(context, parsed, layout, options).RunAsync(cancel);
             }
@@ -59,7 +65,7 @@ static class UpCommand
                 if (isEphemeral)
                     Directory.Delete(home, recursive: true);
             }
-        }, nodes, holders, holderSize, market, ephemeral, duration, basePort, tls, allowWrite, sets);
+        }, nodes, holders, holderSize, market, validators, ephemeral, duration, basePort, tls, allowWrite, sets);
     }
 
     public static Option<int> NodesOption() => NumberOption.Of(

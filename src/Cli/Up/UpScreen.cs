@@ -49,12 +49,16 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         foreach (var node in market.AccountNodes)
             Row($"account {node.Name}", await LinkAsync(node, cancel));
         Row("holders", string.Join(' ', market.Holders.Select(static holder => holder.Name)));
+        if (market.Validators.Count > 0)
+            Row("validators", string.Join(' ', market.Validators.Select(static one => one.Node.Name)));
         Row("public file", Path.Combine(layout.Home, MarketFile.Name));
         Row("", "");
         Row("try", Quil("market offers", layout));
         foreach (var words in (string[])["fs mb docs", "fs cp FILE fs://docs/", "account status"])
             Row("", Quil(words, market.Accounts[0]));
         Row("", Quil("holder status --node h1", layout));
+        foreach (var words in market.Validators is [] ? [] : (string[])["market seats", "validator status --node h1"])
+            Row("", Quil(words, layout));
         ShowPanel(rows, "storage market (experimental)");
     }
 

@@ -29,9 +29,10 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         foreach (var node in layout.Nodes.Where(node => !FreePort.Is(System.Net.IPAddress.Loopback, node.AppsPort)))
             context.Complain($"quil: port {node.AppsPort} is in use, so {node.Name} does not serve apps over HTTP");
         if (options.IsMarket)
-            LocalMarket.Claim(layout, options.Holders);
+            LocalMarket.Claim(layout, options.Holders, options.Validators);
         DevnetSetup.Prepare(layout);
-        var market = options.IsMarket ? LocalMarket.Prepare(layout, options.Holders, options.HolderBytes) : null;
+        var market = options.IsMarket
+            ? LocalMarket.Prepare(layout, options.Holders, options.HolderBytes, options.Validators) : null;
         var holders = market is not null ? [.. market.AccountNodes, .. market.Holders] : LocalHolders.Prepare(
             layout, options.Holders, options.HolderBytes,
             skipped => context.Complain($"quil: {skipped.Message}\nhint: {skipped.Hint}"));
@@ -64,7 +65,8 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
                 await screen.ShowMarketAsync(layout, market, stop.Token);
             else if (!_jsonl)
                 await screen.ShowBoxAsync(layout, stop.Token);
-            var exit = await Watch(sampler, failures, stop.Token);
+            var consensus = market is null ? null : new LocalConsensus(layout, market);
+            var exit = await Watch(sampler, failures, consensus, stop.Token);
             // A script that runs the network for a set time learns from the exit code that a node failed.
             return !stop.IsCancellationRequested && devnet.FindCrashed() is { } failed ? throw failed.WhyEnded() : exit;
         }
@@ -134,7 +136,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         while (!wait.IsOver);
     }
 
-    async Task<int> Watch(NodeSampler sampler, NodeFailures failures, CancellationToken stop)
+    async Task<int> Watch(NodeSampler sampler, NodeFailures failures, LocalConsensus? consensus, CancellationToken stop)
     {
         var screen = new UpScreen(context, parsed);
         using var tick = new PeriodicTimer(Tick);
@@ -145,6 +147,8 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             {
                 await tick.WaitForNextTickAsync(stop);
                 failures.Report(screen.ClearLine);
+                if (consensus is { IsRenewalDue: true })
+                    await consensus.RenewFileAsync(stop);
                 var samples = await Take(sampler, stop);
                 var line = UpStatusLine.Of(samples);
                 if (_jsonl && line.Frame != shown)
@@ -219,4 +223,7 @@ sealed record UpOptions(TimeSpan? Duration, bool AllowWrite, IReadOnlyList<strin
     public long? HolderBytes { get; init; }
 
     public bool IsMarket { get; init; }
+
+    /// <summary>The first holders of a market that validate. A home keeps those that it has.</summary>
+    public int Validators { get; init; }
 }

@@ -1,7 +1,6 @@
 using QuilActors.Actors;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Host.Setup;
 

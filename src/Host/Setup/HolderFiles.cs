@@ -35,6 +35,9 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     /// <summary>In units. If set, the holder sells on the market whose file is in its folder.</summary>
     public ulong? Price { get; init; }
 
+    /// <summary>Whether it follows the chain before it is drawn, if it validates.</summary>
+    public bool FollowsAlways { get; init; }
+
     public string Data { get; init; } = "./data";
 
     public IReadOnlyList<Multiaddr> Peers { get; init; } = [];
@@ -57,7 +60,7 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
                 announce = [{{string.Join(", ", Announce.Select(Quote))}}]
                 bootstrap = [{{string.Join(", ", Peers.Select(Quote))}}] }
           admin { listen = "127.0.0.1:{{Layout.AdminPort}}", socket = "./quil.sock", token-file = "./admin.token" }
-        }
+        }{{(FollowsAlways ? "\nquil.validator.follow-always = on" : "")}}
 
         """;
 

@@ -48,6 +48,7 @@ static class BinaryFormats
         ["audit.batch"] = Of(bytes => Audit.Decrypt(new(2, bytes))?.Batch,
             batch => Audit.Encrypt(batch, length => new byte[length]).Row.Box),
         ["catalog.amendment"] = OfFields(AmendmentIntent.Read, intent => intent.Write),
+        ["catalog.checkpoint"] = OfFields(TrustedCheckpoint.Read, checkpoint => checkpoint.Write),
         ["catalog.fence"] = OfFields(AccountFence.Read, fence => fence.Write),
         ["catalog.holder"] = OfFields(HolderRecord.Read, holder => holder.Write),
         ["catalog.market"] = OfFields(MarketChoice.Read, market => market.Write),

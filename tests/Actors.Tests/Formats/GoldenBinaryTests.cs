@@ -1,3 +1,7 @@
+using System.Net;
+using QuilActors.Actors.Chain;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
@@ -15,6 +19,14 @@ public sealed class GoldenBinaryTests
     static readonly (string Format, object Value)[] Additions =
     [
         ("catalog.amendment", new AmendmentIntent(Bytes32.Zero, Bytes32.Zero, 1, 2, default) { IsProvisional = true }),
+        ("catalog.checkpoint", new TrustedCheckpoint(default, new(8, default), new(2), [Bytes32.Zero])
+        { Origin = new(1), Nodes = [Multiaddr.Tcp(IPAddress.Loopback, 1, PeerId.FromEd25519(new byte[32]))] }),
+        ("1001:qa.voters.seats/1", new OpenTrail(VoterTrail.None, new([new(
+            new(default, new(8, default), new(16, default), new byte[] { 0x80 }, [new byte[64]]),
+            new(default, 8, default, 1, 2, 3, default, default, default, default, default, default, default,
+                new byte[132], new byte[64]),
+            new(new([new Seat(default, default, false)]), new(new(4, 5, 6), default, default, default),
+                default, default, default))], 7))),
         ("catalog.fence", AccountFence.OfMarket),
         ("database.round", new DatabaseRound(new("shop", 1, 2), new(
             new(3, 4, new(512, 5, 6)), 1, PageChunk.Encode([2], [7, .. new byte[511]]), new("db/", 8, 9))).Encode()),

@@ -20,6 +20,7 @@ import { Query } from "./query";
 import { Services } from "./services";
 import { Shards } from "./shards";
 import { Storage } from "./storage";
+import { Validators } from "./validators";
 
 class App {
   private readonly node = new NodePage();
@@ -61,6 +62,7 @@ class App {
     this.menu.add("Operate", "/shards", "Shards", new Shards());
     this.menu.add("Earn", "/earnings", "Earnings", this.earnings);
     this.menu.add("Earn", "/market", "Market", new Market());
+    this.menu.add("Earn", "/validators", "Validators", new Validators());
     this.menu.add("Inspect", "/node", "Node", this.node);
     this.menu.add("Inspect", "/consensus", "Consensus", this.consensus);
     this.menu.add("Inspect", "/mesh", "Mesh", this.mesh);

@@ -5,6 +5,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Keys;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
+using QuilActors.Actors.Root;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
@@ -97,12 +98,12 @@ public sealed class HouseNetwork
         Rewind(0);
     }
 
-    internal SimHolder StartHolder(SaleTerms? sale = null)
+    internal SimHolder StartHolder(SaleTerms? sale = null, SimValidator? validator = null)
     {
         var account = new AccountKey(_clusterKey, Signatures);
         _signatures.Register(account);
         AddIdentity($"h{_holders.Count + 1}");
-        _holders.Add(new SimHolder(_world, _identities[^1], account, sale));
+        _holders.Add(new SimHolder(_world, _identities[^1], account, sale, validator));
         return _holders[^1];
     }
 
@@ -156,6 +157,46 @@ public sealed class HouseNetwork
     bool IsReal => _settings.Crypto == CryptoMode.Real;
 
     VdfArithmetics Arithmetics => _arithmetics ??= VdfArithmetics.Auto();
+
+    Props VdfProver
+        => IsReal ? VdfProverActor.Props(Arithmetics) : SimVdfProver.Props(_vdfSecret, _settings.SquaringTime);
+
+    Props VdfVerifiers => IsReal ? VdfVerifierPool.Props(Arithmetics)
+        : SimVdfVerifiers.Props(_vdfSecret, _settings.SquaringTime * _settings.CheckSquarings);
+
+    TopicsSettings Topics => new()
+    {
+        Verifiers = 1,
+        ScoresInterval = _settings.AdminTurn,
+        Router = _settings.Mesh with
+        {
+            HeartbeatInterval = _settings.Heartbeat,
+            Score = new PeerScoreSettings
+            {
+                DecayInterval = TimeSpan.FromMilliseconds(_settings.Chain.SlotMilliseconds),
+            },
+        },
+    };
+
+    internal NodeIdentity NewSigningKey(string name)
+    {
+        var seed = _world.Stream("signing-keys").Bytes(KeyBytes);
+        var key = new NodeIdentity(name, seed, new OpSigner(seed).PublicKey);
+        _signatures.Register(key.PublicKey, seed);
+        return key;
+    }
+
+    internal LedgerPorts LedgerPortsOf(SimNodeContext context, NodeIdentity key, MarketFile market) => new(
+        key, market, context.Transport(key.PeerId),
+        new NetSettings { Listen = [SimNetwork.AddressOf(context.Node)], Signatures = Signatures })
+    {
+        Topics = Topics,
+        VdfProver = VdfProver,
+        VdfVerifiers = VdfVerifiers,
+        RandomBytes = context.RandomBytes,
+        StateMarker = context.Node.StateMarker,
+        Keep = Keep,
+    };
 
     void AddIdentity(string? name = null)
     {
@@ -212,27 +253,12 @@ public sealed class HouseNetwork
                 ? new(new SnapshotKeySlots(context.System.Events().Snapshots!),
                     identity.Seed, context.RandomBytes.Invoke)
                 : null,
-            VdfProver = IsReal
-                ? VdfProverActor.Props(Arithmetics)
-                : SimVdfProver.Props(_vdfSecret, _settings.SquaringTime),
-            VdfVerifiers = IsReal ? VdfVerifierPool.Props(Arithmetics) : SimVdfVerifiers.Props(
-                _vdfSecret, _settings.SquaringTime * _settings.CheckSquarings),
+            VdfProver = VdfProver,
+            VdfVerifiers = VdfVerifiers,
             Signatures = Signatures,
             Feed = new AdminFeed(),
             Admin = new AdminSettings { Identity = identity, Version = "sim", Turn = _settings.AdminTurn },
-            Topics = new TopicsSettings
-            {
-                Verifiers = 1,
-                ScoresInterval = _settings.AdminTurn,
-                Router = _settings.Mesh with
-                {
-                    HeartbeatInterval = _settings.Heartbeat,
-                    Score = new PeerScoreSettings
-                    {
-                        DecayInterval = TimeSpan.FromMilliseconds(_settings.Chain.SlotMilliseconds),
-                    },
-                },
-            },
+            Topics = Topics,
             Net = new NetSettings
             {
                 Listen = [SimNetwork.AddressOf(context.Node)],

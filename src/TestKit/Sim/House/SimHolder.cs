@@ -1,5 +1,6 @@
 using QuilActors.Actors;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Validating;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -18,25 +19,36 @@ sealed class SimHolder
     readonly MemoryStoreMarks _marks = new();
     (MemoryAccountDisks Accounts, Bytes32? Identity)? _unmounted;
 
-    public SimHolder(World world, NodeIdentity identity, AccountKey account, SaleTerms? sale = null)
+    public SimHolder(
+        World world, NodeIdentity identity, AccountKey account, SaleTerms? sale = null, SimValidator? validator = null)
     {
         (Identity, _account, _sells) = (identity, account.PublicKey, sale is not null);
-        Node = world.AddHolder(context => HolderSupervisor.Start(
-            context.System, identity, context.Transport(identity.PeerId),
-            new NetSettings { Listen = [SimNetwork.AddressOf(context.Node)], Signatures = account.Signatures },
-            new HolderPorts(Disk)
+        Validator = validator;
+        Node = world.AddHolder(context =>
+        {
+            var address = SimNetwork.AddressOf(context.Node);
+            var ports = new HolderPorts(Disk)
             {
                 Account = _sells ? null : _account,
                 SizeBytes = SizeBytes,
                 Marks = _marks,
-                Sale = sale?.Invoke(Accounts, $"{SimNetwork.AddressOf(context.Node)}"),
-            }), identity.Name);
+                Sale = sale is null ? null : sale(Accounts, $"{address}") with { Checkpoints = Checkpoints },
+            };
+            var holder = HolderSupervisor.Start(context.System, identity, context.Transport(identity.PeerId),
+                new NetSettings { Listen = [address], Signatures = account.Signatures }, ports);
+            if (validator is not null)
+                context.System.ActorOf(ValidatorActor.Props(identity, ports.Sale!, validator, holder), "validator");
+        }, identity.Name);
         Node.Disk.OnWipe += () => Accounts = new MemoryAccountDisks();
     }
 
     public SimNode Node { get; }
 
     public NodeIdentity Identity { get; }
+
+    public SimValidator? Validator { get; }
+
+    public SimCheckpoints Checkpoints { get; } = new();
 
     public MemoryAccountDisks Accounts { get; private set; } = new();
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Chain;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Os;
@@ -34,22 +35,20 @@ sealed class SimMarket
         (_world, _network) = (world, network);
         (Node, var genesis, _) = network.StartForeign("market");
         File = new MarketFile(genesis, [SimNetwork.AddressOf(Node).WithPeer(network.IdentityOf(Node).PeerId)]);
-        Node.ForeignObserver += message =>
-        {
-            if (message is not FinalMarketRead { Final: { } final })
-                return;
-            State = final.State.Market;
-            if (MarketChecks.SupplyFault(final.State) is { } fault)
-                world.Break(Invariant, $"frame {final.Header.Number} of the market {fault}");
-        };
+        Node.ForeignObserver += Observe;
     }
 
     public SimNode Node { get; }
 
     public MarketFile File { get; }
 
-    /// <summary>The final state that it last served to a visitor.</summary>
-    public MarketState State { get; private set; } = MarketState.None;
+    /// <summary>The newest final frame that its member or a validator has read for visitors.</summary>
+    public FinalMarket? Final { get; private set; }
+
+    public MarketState State => Final?.State.Market ?? MarketState.None;
+
+    /// <summary>That of each seller.</summary>
+    public UInt128 Bond => File.Terms.OfferBond(SimHolder.SizeBytes, BondPerTiB);
 
     NodeActors Actors => ((HouseView)Node.View!).Actors;
 
@@ -68,12 +67,21 @@ sealed class SimMarket
         await RepeatAsync(() => TryOrderAsync(new ClaimOrder()));
     }
 
+    /// <summary>Votes to hand the ledger over once this many sellers validate and have proved a deal.</summary>
+    public Task OpenConsensusAsync(uint validators) => RepeatAsync(async () =>
+        await Actors.Market.Ask<FinalMarketRead>(new GetFinalMarket(), Patience) is { Final.Header.Number: var frame }
+        && await Actors.Market.Ask<object>(
+            new SubmitOwn(new ConsensusVote(validators * Bond / 2, Bond), frame), Patience) is RequestAccepted);
+
     /// <summary>Starts a holder and sends it its bond, with which it makes an offer.</summary>
-    public async Task AddSellerAsync()
+    public Task AddSellerAsync() => PayAsync(StartSeller(File).Identity.PublicKey, Bond);
+
+    public SimHolder StartSeller(MarketFile file, bool validates = false)
     {
-        var holder = _network.StartHolder((disks, address)
-            => new HolderSale(File, Checker, disks, RentPerMiB << 20, () => [address]));
-        await PayAsync(holder.Identity.PublicKey, File.Terms.OfferBond(SimHolder.SizeBytes, BondPerTiB));
+        var validator = validates ? new SimValidator(_world, _network, file) : null;
+        validator?.Node.ForeignObserver += Observe;
+        return _network.StartHolder(
+            (disks, address) => new HolderSale(file, Checker, disks, RentPerMiB << 20, () => [address]), validator);
     }
 
     public Task PayAsync(Bytes32 key, UInt128 units)
@@ -100,6 +108,15 @@ sealed class SimMarket
     /// <summary>A term's rent if all of the account's holders were filled to their limits.</summary>
     public UInt128 RentOfLimits(Bytes32 account) => State.Deals.Where(deal => deal.Account == account)
         .Aggregate(UInt128.Zero, (sum, deal) => sum + File.Terms.RentPerTerm(deal.LimitBytes, deal.Price));
+
+    void Observe(object message)
+    {
+        if (message is not FinalMarketRead { Final: { } final } || final.Header.Number <= Final?.Header.Number)
+            return;
+        Final = final;
+        if (MarketChecks.SupplyFault(final.State) is { } fault)
+            _world.Break(Invariant, $"frame {final.Header.Number} of the market {fault}");
+    }
 
     MarketClient NewClient()
         => MarketClient.Via(Node.System!, Actors.Net, File.Genesis, () => [_network.IdentityOf(Node).PeerId], Checker);

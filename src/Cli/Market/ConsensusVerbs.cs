@@ -1,0 +1,89 @@
+using QuilActors.Cli.Token;
+
+namespace QuilActors.Cli.Market;
+
+/// <summary><c>quil market open-consensus</c> and <c>quil market seats</c>.</summary>
+static class ConsensusVerbs
+{
+    /// <summary>The default for the least bond is the target divided by this.</summary>
+    const uint BondDivisor = 1_000;
+
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
+    public static Command Seats(CliContext context) => Verb.Ask(
+        context, "seats", "Show who has the seats of the market's consensus, with their power and missed votes",
+        async (_, admin, print, cancel) => Print(print, await admin.CallAsync(MarketRoutes.GetSeats, cancel)));
+
+    public static Command Open(CliContext context)
+    {
+        var target = new Option<string>("--target")
+        { Description = "the validators' power at which the members keep no seat", HelpName = "QUIL", Required = true };
+        var bond = new Option<string?>("--min-bond")
+        { Description = "the least bond of a validator; default: a thousandth of the target", HelpName = "QUIL" };
+        const string what = "Vote to hand this market's ledger over to bonded validators; it cannot be undone";
+        return Verb.Ask(context, "open-consensus", what, async (parsed, admin, print, cancel) =>
+        {
+            var power = TokenCommand.Amount(parsed.GetValue(target)!);
+            var least = parsed.GetValue(bond) is { } text ? TokenCommand.Amount(text)
+                : UInt128.Max(1, power / BondDivisor);
+            context.Say(parsed, "voting, and waiting until the vote is final ...");
+            var view = await VoteAsync(admin, new OpenConsensusRequest(power, least), cancel);
+            Print(print, view);
+            context.Say(parsed, view.State == SeatsView.Closed
+                ? "the notice begins once more than two thirds of the Active members have voted for the same terms"
+                : "tell all holders and accounts to upgrade: earlier releases cannot read the market from frame "
+                    + $"{view.OpensAt}; from then on, publish `quil market file` regularly, because it expires");
+        }, target, bond);
+    }
+
+    /// <summary>Returns once this member's vote is final.</summary>
+    public static async Task<SeatsView> VoteAsync(
+        AdminClient admin, OpenConsensusRequest terms, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var view = await admin.CallAsync(MarketRoutes.OpenConsensus, terms, cancel);
+            if (view.State != SeatsView.Closed || view.Votes.Any(
+                vote => vote.IsOwn && terms == new OpenConsensusRequest(vote.TargetUnits, vote.BondMinUnits)))
+                return view;
+            await Task.Delay(PollInterval, cancel);
+        }
+    }
+
+    static void Print(Printer print, SeatsView view)
+    {
+        print.One(view, MarketJson.Default.SeatsView, [.. Lines(view)]);
+        if (!print.IsTable || view.Validators is [])
+            return;
+        print.Table(view.Validators,
+            new("VALIDATOR", one => one.Owner.ToShortString()),
+            new("SEATS", one => $"{one.Seats}", Right: true),
+            new("DRAWN", one => $"{one.Draws}", Right: true),
+            new("POWER", one => Units.FineQuil(one.PowerUnits), Right: true),
+            new("VOTES", one => $"{one.Votes.Count}", Right: true),
+            new("MISSED", one => $"{one.MissedVotes}", Right: true),
+            new("FRAMES", one => $"{one.Frames.Count}", Right: true),
+            new("ADDRESSES", one => string.Join(' ', one.Addresses), WideOnly: true));
+    }
+
+    static IEnumerable<(string, string)> Lines(SeatsView view)
+    {
+        var notice = TimeSpan.FromMilliseconds(view.SlotMilliseconds) * Math.Max(0, (double)view.OpensAt - view.Frame);
+        yield return ("consensus", "(experimental) " + view.State switch
+        {
+            SeatsView.Closed => "closed: only the members vote",
+            SeatsView.Scheduled => $"opens at frame {view.OpensAt}, in {Units.Duration(notice)}",
+            _ => $"open; the founders have {view.FounderSeats} of {view.Seats.Count} seats",
+        });
+        foreach (var vote in view.Votes)
+            yield return ("vote", $"{vote.Member.ToShortString()} for {Terms(vote.TargetUnits, vote.BondMinUnits)}");
+        if (view.State != SeatsView.Closed)
+            yield return ("terms", Terms(view.TargetUnits, view.BondMinUnits));
+        if (view is { State: SeatsView.Open, PowerUnits: { } power })
+            yield return ("power", Units.FineQuil(power));
+        yield return ("frame", $"{view.Frame}, final");
+
+        static string Terms(UInt128 target, UInt128 bond)
+            => $"a target of {Units.FineQuil(target)}, and bonds from {Units.FineQuil(bond)}";
+    }
+}

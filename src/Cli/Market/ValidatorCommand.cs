@@ -1,0 +1,96 @@
+using QuilActors.Cli.Holder;
+using QuilActors.Cli.Node;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Validating;
+
+namespace QuilActors.Cli.Market;
+
+/// <summary><c>quil validator</c>: a holder's part in its market's open consensus.</summary>
+static class ValidatorCommand
+{
+    public static Command Build(CliContext context) => Verb.Group(
+        "validator", "Take part in a market's consensus with a holder's bond (experimental)",
+        Choose(context, "init", "Make a holder a validator; signing conflicting votes burns its bond",
+            ValidatorChoice.Validate, "the holder registers a signing key, and follows the chain once it is drawn; "
+                + "never run two copies of it, and see `quil validator status`"),
+        HolderCommand.Call(context, "status", "Show a validator's state, seats, power and missed votes",
+            async (parsed, admin, cancel) =>
+            {
+                var market = (await admin.CallAsync(HolderRoutes.GetStatus, cancel)).Market;
+                Print(context.Printer(parsed), market?.Validator ?? new(ValidatorStates.Off, market?.Frame ?? 0));
+            }),
+        Choose(context, "leave", "Give up a validator's seats; it stays a holder", ValidatorChoice.Leave,
+            "keep the holder running until `quil validator status` says that it has left; "
+                + "its bond stays locked for a term after its last seat"));
+
+    /// <summary>Tells a running holder, or else leaves the choice in its folder for its next start.</summary>
+    static Command Choose(CliContext context, string name, string description, ValidatorChoice choice, string advice)
+    {
+        var config = new ConfigOptions();
+        var route = choice == ValidatorChoice.Validate ? HolderRoutes.Validate : HolderRoutes.StopValidating;
+        return HolderCommand.Call(context, name, description, async (parsed, chosen, cancel) =>
+        {
+            var named = config.HasFiles(parsed) ? SettingsLoader.Read(config.LoadTree(context, parsed)) : null;
+            using var own = named is null ? null : AdminClient.ForSocket(named.Admin.Socket, context.TimeoutOf(parsed));
+            var view = new ValidatorProcessView(ValidatorStates.Connecting, 0);
+            try
+            {
+                view = await (own ?? chosen).CallAsync(route, cancel);
+            }
+            catch (CliException e) when (e.Code == "NoNode" && !context.IsRemote(parsed))
+            {
+                Store(named ?? SettingsInHome(context, parsed), choice);
+                context.Say(parsed, "the holder is not running; this takes effect at its next start");
+            }
+            if (context.Printer(parsed) is { IsTable: false } print)
+                Print(print, view);
+            context.Say(parsed, advice);
+        }, config.All);
+    }
+
+    static NodeSettings? SettingsInHome(CliContext context, ParseResult parsed)
+        => Path.Combine(context.HomeOf(parsed), parsed.GetValue(context.Options.Node) ?? "h1", "node.conf") is var file
+            && File.Exists(file) ? SettingsLoader.Read(SettingsLoader.LoadTree([file], [])) : null;
+
+    static void Store(NodeSettings? settings, ValidatorChoice choice)
+    {
+        if (settings?.Holder.MarketFile is null)
+        {
+            throw new CliException(ExitCode.Usage, "Usage", "a validator needs a holder that sells storage on a market",
+                "run `quil holder init --market market.json --size 2TiB --price 3`, or name one with --node NAME");
+        }
+        new ValidatorFiles(settings.Node.KeyFile, settings.Node.Data).Choice = choice;
+    }
+
+    static void Print(Printer print, ValidatorProcessView view)
+        => print.One(view, HolderProcessJson.Default.ValidatorProcessView, [.. Lines(view)]);
+
+    static IEnumerable<(string, string)> Lines(ValidatorProcessView view)
+    {
+        yield return ("validator", $"{view.State} (experimental): {SeatViews.Describe(view.State)}");
+        if (view.Record is { } record)
+        {
+            yield return ("owner", $"{record.Owner}");
+            yield return ("signing key", $"{record.Key}");
+            yield return ("address", string.Join(' ', record.Addresses));
+            yield return ("seats", record.Draws > 0 ? $"{record.Seats}, and {record.Draws} drawn" : $"{record.Seats}");
+            yield return ("power", $"{Units.FineQuil(record.PowerUnits)}, from a bond of "
+                + $"{Units.FineQuil(record.BondUnits)} and {Units.Bytes(record.ProvedBytes)} proved");
+            yield return ("work", $"{record.Votes.Count} votes, {record.MissedVotes} missed; "
+                + $"{record.Frames.Count} frames led");
+            yield return ("earned", $"{Units.Quil(record.Votes.Units + record.Frames.Units)} by frame {view.Frame}");
+            if (record.SlashedUnits > 0)
+                yield return ("burned", Units.FineQuil(record.SlashedUnits));
+            else if (record.Seats == 0 && record.LockedUntil > view.Frame)
+                yield return ("bond", $"locked until frame {record.LockedUntil}");
+        }
+        yield return ("chain", view.Ledger is not { } chain ? "not followed; it is a light client"
+            : $"{chain.Phase} at frame {chain.Head}, final {chain.Final}, {Units.Count(chain.Peers, "peer")}"
+                + (chain.Reason is "" ? "" : $"; {chain.Reason}"));
+        if (view.TrustedUntil is { } until)
+            yield return ("checkpoint", $"expires at {Units.Time(until)}, unless it reads the market before");
+        if (view.Problem is { } problem)
+            yield return ("problem", problem);
+    }
+}

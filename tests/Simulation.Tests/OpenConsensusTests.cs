@@ -1,0 +1,212 @@
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Market;
+using QuilActors.Actors.Stripes;
+using QuilActors.Actors.Validating;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Validating;
+using QuilActors.Protocols.Wire;
+using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.House;
+using Xunit.Abstractions;
+
+namespace QuilActors.Simulation.Tests;
+
+/// <summary>Whole nodes: a founder, an account, and holders that validate. No validator has a cluster key.</summary>
+[Trait("speed", "slow")]
+public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
+{
+    const uint Validators = 4;
+
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
+
+    readonly RecoveryWorld _sim = new(intervalSeconds: 120, holders: 0);
+
+    SimMarket Market => field ??= new SimMarket(_sim.World, _sim.Network);
+
+    ValidatorState State => Market.Final!.State.Validators;
+
+    ulong Frame => Market.Final?.Header.Number ?? 0;
+
+    MarketFile CurrentFile => MarketFile.Parse(Market.Final!.Renew(Market.File, static _ => true).ToJson());
+
+    StorageStatusView Storage => ((HouseView)_sim.Member.View!).Feed!.Storage;
+
+    public void Dispose() => _sim.Dispose();
+
+    /// <summary>One history, because a snapshot needs a chain of more than a thousand frames.</summary>
+    [Fact]
+    public void A_market_outlives_its_founder_and_the_disks_of_its_validators()
+    {
+        HandOver();
+        Market.Node.Remove();
+        var early = CurrentFile;
+        var newcomer = PayStoreAndJoin();
+        newcomer.Node.Crash(CrashMode.KeepJournal);
+        RestartAll();
+        RestoreBackup();
+        Until("the seats have a snapshot", () => Frame > ConsensusLimits.ReelFrames + 300);
+        WipeAndStartFromSnapshot();
+        ReturnAfterExpiry(newcomer);
+        Leave();
+
+        _sim.Backup();
+        _sim.KillMembers();
+        _sim.Restore(market: early);
+        Assert.Equal(("before", "after"), (_sim.Get("a"), _sim.Get("b")));
+        Assert.All(State.Registry, one => Assert.Equal(Market.Bond, Market.State.EscrowAt(one.Owner).Bond));
+    }
+
+    void HandOver()
+    {
+        Await(Market.OpenAsync);
+        Await(() => Market.OpenConsensusAsync(Validators));
+        for (var i = 0; i < Validators; i++)
+        {
+            var holder = Market.StartSeller(Market.File, validates: true);
+            Await(() => Market.PayAsync(holder.Identity.PublicKey, Market.Bond));
+        }
+        Await(() => Market.PayAsync(new AccountKey(_sim.Network.ClusterKey.Span).PublicKey, 1_000_000));
+        Until("all have registered", () => State.Registry.Count == Validators);
+        Assert.All(_sim.Holders, holder => Assert.False(holder.Validator!.Node.IsUp));
+        _sim.Storage<PurchaseView>(new JoinMarket(Market.File.ToJson(), 40 * SimMarket.RentPerMiB));
+        _sim.Storage<StorageStatusView>(new SetStorageCode("2/4"));
+        _sim.Put("a", "before");
+        Until("the founder has no seat", () => State is { IsOpen: true, Committee.FounderSeats: 0 });
+    }
+
+    SimHolder PayStoreAndJoin()
+    {
+        var (payer, newcomer) = (_sim.Holders.MaxBy(one => RecordOf(one).Pay.Units)!, Market.StartSeller(CurrentFile));
+        var client = ClientOf(payer);
+        _sim.Put("b", "after");
+        for (var isSent = false; !isSent; _sim.Run(40))
+        {
+            var position = _sim.World.Await(() => client.HolderAsync(payer.Identity.PublicKey, []), Patience).Value!;
+            var step = new EscrowPayment(position, client.Genesis.Profile, 0)
+                .Next(newcomer.Identity.Address, Market.Bond)!.Body;
+            Assert.Null(_sim.World.Await(() => client.SubmitAsync(
+                step, position.Head, payer.Identity.PublicKey, one => one.Signed(payer.Identity.Seed)), Patience));
+            isSent = step is Transfer;
+        }
+        Until("the newcomer has an offer", () => Market.State.OfferOf(newcomer.Identity.PublicKey) is not null);
+        Until("the object is on the holders", () => Storage.UnstripedBytes == 0);
+        Assert.Equal("after", _sim.Get("b"));
+        return newcomer;
+    }
+
+    /// <summary>Their files name only the founder, so they need their stored checkpoints and addresses.</summary>
+    void RestartAll()
+    {
+        var (keys, frame, paid) = (State.Keys.Count, Frame, Storage.Market!.PaidUnits);
+        _sim.Member.Crash(CrashMode.LoseUnsynced);
+        foreach (var holder in _sim.Holders.SkipLast(1))
+            Restart(holder, static _ => { });
+        _sim.Member.Start();
+        Until("finality and rent resume", () => Frame > frame + 100 && Storage.Market?.PaidUnits > paid);
+        Assert.Equal(keys, State.Keys.Count);
+    }
+
+    void RestoreBackup()
+    {
+        var backups = _sim.Holders.SkipLast(1).ToDictionary(one => one, one => one.Validator!.Node.Backup());
+        _sim.Run(30);
+        var holder = Minor();
+        ExpectNewKey(holder, validator => validator.Node.ReplaceDisk(backups[holder]));
+    }
+
+    void WipeAndStartFromSnapshot()
+    {
+        var (holder, snapshot, inherited) = (Minor(), 0UL, 0UL);
+        holder.Validator!.Node.ForeignObserver += message =>
+        {
+            snapshot = (message as InstallChainStart)?.Start.Root.Number ?? snapshot;
+            inherited = (message as FinalMarketRead)?.Final?.SeatTrail.InheritedUpTo ?? inherited;
+        };
+        ExpectNewKey(holder, static validator => validator.Key = null);
+        Assert.NotEqual(0UL, snapshot);
+        Assert.Equal(snapshot, inherited);
+    }
+
+    void ExpectNewKey(SimHolder holder, Action<SimValidator> changeDisk)
+    {
+        var (old, signers) = (holder.Validator!.Key!.Address, new HashSet<Bytes32>());
+        holder.Validator.Node.ForeignObserver += message =>
+        {
+            if (message is StoreProposal proposal)
+                signers.Add(proposal.Frame.Header.Prover);
+        };
+        Restart(holder, changeDisk);
+        Until("it leads with a new key", () => signers.Count > 0 && State.Committee.Find(old) is null);
+        Assert.Equal([holder.Validator.Key!.Address], signers);
+        Assert.NotEqual(old, holder.Validator.Key.Address);
+    }
+
+    void ReturnAfterExpiry(SimHolder holder)
+    {
+        holder.Node.Start();
+        _sim.Run(10);
+        Assert.Contains("get a current market.json", Problem(), StringComparison.Ordinal);
+        holder.Checkpoints.NewFile = CurrentFile;
+        Until("the new file is used", () => Problem() is null);
+
+        string? Problem() => Ask<HolderProcessView>(holder, "holder", new GetHolderView()).Market!.Problem;
+    }
+
+    void Leave()
+    {
+        var holder = Minor();
+        Ask<ValidatorStatusRead>(holder, "validator", new GetValidatorStatus(Choice: ValidatorChoice.Leave));
+        Until("it has stopped following", () => !holder.Validator!.Node.IsUp);
+        Assert.Equal((ValidatorStatus.Left, 0), (RecordOf(holder).Status, RecordOf(holder).Seats));
+    }
+
+    /// <summary>A seated validator without which the others keep a quorum.</summary>
+    SimHolder Minor()
+    {
+        SimHolder? found = null;
+        Until("a validator is dispensable", () => (found = _sim.Holders.SkipLast(1)
+            .FirstOrDefault(one => RecordOf(one) is { Seats: 1 or 2, Draws: 0 })) is not null);
+        return found!;
+    }
+
+    static void Restart(SimHolder holder, Action<SimValidator> changeDisk)
+    {
+        holder.Node.Crash(CrashMode.LoseUnsynced);
+        holder.Validator!.Node.Crash(CrashMode.LoseUnsynced);
+        changeDisk(holder.Validator);
+        holder.Node.Start();
+    }
+
+    Validator RecordOf(SimHolder holder) => State.Registry.Find(holder.Identity.Address)!;
+
+    IMarketClient ClientOf(SimHolder holder) => Ask<HolderChain>(holder, "holder", new GetHolderChain()).Client!;
+
+    T Ask<T>(SimHolder holder, string actor, object question) => _sim.World.Await(
+        () => holder.Node.System!.ActorSelection($"/user/{actor}").Ask<T>(question, Patience), Patience);
+
+    void Await(Func<Task> work) => _sim.World.Await(async () =>
+    {
+        await work();
+        return true;
+    }, Patience);
+
+    void Until(string what, Func<bool> holds)
+    {
+        for (var end = _sim.World.Now + Patience; !holds(); _sim.Run(2))
+        {
+            if (_sim.World.Now > end)
+            {
+                var validators = _sim.Holders.Where(static one => one.Validator is not null)
+                    .Select(one => Ask<ValidatorStatusRead>(one, "validator", new GetValidatorStatus()).View);
+                Assert.Fail(string.Join<object>('\n', [what, .. validators, Storage, .. _sim.World.ToldLines]));
+            }
+        }
+        output.WriteLine($"frame {Frame}: {what}");
+    }
+}
