@@ -159,6 +159,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} stopped an app for its database: {{ $labels.cause }}"
+      - alert: QuilValidatorProblem
+        expr: quil_validator_problem > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} may lose its seats; see `quil validator status`"
       - alert: QuilHolderDamaged
         expr: quil_holder_pieces_damaged > 0 or quil_holder_deals_unprovable > 0
         for: 30m
