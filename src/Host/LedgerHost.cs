@@ -10,7 +10,7 @@ using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
-using QuilActors.Protocols.Validating;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Placement;

@@ -9,7 +9,6 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Validating;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;

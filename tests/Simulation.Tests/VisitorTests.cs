@@ -77,6 +77,21 @@ public sealed class VisitorTests : IDisposable
     }
 
     [Fact]
+    public void A_node_that_is_full_of_strangers_still_dials_a_seat_and_keeps_it()
+    {
+        var (node, seat) = (Start(new() { PeersMax = 2 }), Start(new()));
+        node.Net.Tell(new ReserveFor([seat.Identity.PeerId]));
+        for (var i = 0; i < 6; i++)
+        {
+            Connect(Start(new()), node);
+            if (i == 2)
+                node.Net.Tell(new DialOnce(SimNetwork.AddressOf(seat.Node).WithPeer(seat.Identity.PeerId), default));
+        }
+        Assert.Equal(2, PeersOf(node).Count);
+        Assert.Contains(PeersOf(node), peer => peer.Id == seat.Identity.PeerId);
+    }
+
+    [Fact]
     public void Members_of_different_networks_share_only_the_protocols_that_allow_visitors()
     {
         var (account, market) = (Start(new()), Start(new()));

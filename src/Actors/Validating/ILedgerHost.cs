@@ -2,7 +2,7 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
-using QuilActors.Protocols.Validating;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Actors.Validating;
 

@@ -4,7 +4,7 @@ using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Market;
-using QuilActors.Protocols.Validating;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Actors.Validating;
 

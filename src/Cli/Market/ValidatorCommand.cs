@@ -2,7 +2,7 @@ using QuilActors.Cli.Holder;
 using QuilActors.Cli.Node;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Validating;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Cli.Market;
 

@@ -6,7 +6,6 @@ using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Validating;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Up;

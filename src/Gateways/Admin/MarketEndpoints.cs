@@ -11,7 +11,6 @@ using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Validating;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;

@@ -3,7 +3,6 @@ using QuilActors.Actors.Validating;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Validating;
 
 namespace QuilActors.Gateways.Admin;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using QuilActors.Actors;
 using QuilActors.Crypto.Files;
-using QuilActors.Protocols.Validating;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Host.Setup;
 

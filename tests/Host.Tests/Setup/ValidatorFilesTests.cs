@@ -1,5 +1,5 @@
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Validating;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Host.Tests.Setup;
 

@@ -3,7 +3,7 @@ using QuilActors.Actors.Root;
 using QuilActors.Actors.Validating;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
-using QuilActors.Protocols.Validating;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.TestKit.Sim.House;
 

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Validating;
+namespace QuilActors.Protocols.Stripes;
 
 /// <summary>Turns the seats and validators into their JSON.</summary>
 static class SeatViews

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 
-namespace QuilActors.Protocols.Validating;
+namespace QuilActors.Protocols.Stripes;
 
 /// <summary>The operator's durable decision.</summary>
 enum ValidatorChoice
