@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -31,6 +32,9 @@ sealed record HolderPorts(IHolderDisk Disk)
 
     /// <summary>The genesis, if this node is also a member.</summary>
     public Genesis? MemberOf { get; init; }
+
+    /// <summary>For a member: that of its own current key.</summary>
+    public Func<KeyCertificate?> Certificate { get; init; } = static () => null;
 }
 
 /// <summary>What a holder needs to offer <see cref="HolderPorts.SizeBytes"/> on a market.</summary>

@@ -78,7 +78,12 @@ public static class NodeSupervisor
         if (ports.Holder is { } holder)
         {
             var account = new AccountKey(ports.ClusterKey.Span).PublicKey;
-            var own = holder with { Account = account, MemberOf = ports.Genesis };
+            var own = holder with
+            {
+                Account = account,
+                MemberOf = ports.Genesis,
+                Certificate = () => ports.Keys.Current.History.LastRotation?.Certificate,
+            };
             system.ActorOf(HolderActor.Props(ports.Identity, ports.Signatures, own, net), "holder");
         }
         var actors = new NodeActors(net, topics, consensus, shards, files)

@@ -39,12 +39,16 @@ public sealed class AccountRotateTests(AccountRotateTests.OneNode network) : ICl
         await ExpectAsync(ExitCode.Usage, first, Rotate);
         await ExpectAsync(ExitCode.Usage, first, [.. Rotate, "--member", "n9"]);
         Assert.Equal(ExitCode.Failed, (await ConverseAsync(_ => first)).Exit);
-        Assert.Matches("thief could rotate first", (await network.RunAsync("", "doctor")).Output);
+        await Eventually.ReadAsync(async () => (await network.RunAsync("", "doctor")).Output,
+            static text => text.Contains("thief could rotate first", StringComparison.Ordinal));
 
         var (exit, words) = await ConverseAsync(shown => shown);
         Assert.Equal(ExitCode.Ok, exit);
         await ExpectAsync(ExitCode.Conflict, "", "account", "phrase");
         await ExpectAsync(ExitCode.Denied, first, Rotate);
+        var asHolder = $"/ip4/127.0.0.1/tcp/{Node.P2pPort}/p2p/{NodeKeys.PeerOf(Node.KeyFile)}";
+        Assert.Matches("not that of the account",
+            (await network.RunAsync(first, "account", "restore", "--dry-run", "--holder", asHolder)).Error);
         return words;
     }
 

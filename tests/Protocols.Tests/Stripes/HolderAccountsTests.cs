@@ -74,9 +74,12 @@ public sealed class HolderAccountsTests
         Assert.False(accounts.TryTrust(account.Key, deal));
         var trusted = _holder.Store(account, 8).Append(account.Key).Where(key => accounts.TryTrust(key, deal)).ToList();
         Assert.Equal(HolderAccounts.TrustedPerAccountMax, trusted.Count);
+        trusted.ForEach(node => _holder.Send(node, _holder.Encode(account, new HolderRequest.GetHeader(), node)));
         Assert.Empty(accounts.RevokeTrust());
+        _holder.Send(account.Key, _holder.Encode(account, new HolderRequest.SetKeys(null, [trusted[0]], default)));
+        Assert.Equal(trusted[..1], accounts.RevokeTrust());
         accounts.Remove(account.Key);
-        Assert.Equal(trusted, accounts.RevokeTrust());
+        Assert.Equal(trusted[1..], accounts.RevokeTrust());
     }
 
     [Fact]

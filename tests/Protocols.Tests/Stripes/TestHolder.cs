@@ -113,15 +113,16 @@ sealed class TestHolder
     public HolderFault Send(Bytes32 from, byte[] request)
         => (HolderFault)Accounts.Begin(from, request, default, out _).RunToEnd().Response.Span[0];
 
-    public byte[] Encode(TestParty account, HolderRequest request)
-        => [.. request.Encode(CredentialOf(account)), .. request.Body.Span];
+    public byte[] Encode(TestParty account, HolderRequest request, Bytes32? member = null)
+        => [.. request.Encode(CredentialOf(account, member)), .. request.Body.Span];
 
-    /// <summary>The account is its own member, at epoch 0.</summary>
-    HolderCredential CredentialOf(TestParty account)
+    /// <summary>At epoch 0. By default the account is its own member.</summary>
+    HolderCredential CredentialOf(TestParty account, Bytes32? member = null)
     {
-        byte[] fields = [.. account.Key.ToArray(), .. account.Key.ToArray(), .. Party.Key.ToArray(), 0, 0, 0, 0];
+        var node = member ?? account.Key;
+        byte[] fields = [.. account.Key.ToArray(), .. node.ToArray(), .. Party.Key.ToArray(), 0, 0, 0, 0];
         return new HolderCredential(
-            account.Key, account.Key, Party.Key, 0, Ed25519.Sign(account.Seed, CredentialTag.Of(fields).ToArray()));
+            account.Key, node, Party.Key, 0, Ed25519.Sign(account.Seed, CredentialTag.Of(fields).ToArray()));
     }
 
     void Poll()

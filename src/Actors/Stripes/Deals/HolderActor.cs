@@ -158,13 +158,17 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     {
         if (request.From.Ed25519Key() is not { } from)
             return HolderFault.Unauthorized;
-        var step = Open().Begin(from, request.Payload, Now, out var caller);
+        var accounts = Open();
+        // No steward tells a member that holds nothing yet.
+        if (_ports.Certificate() is { } certificate)
+            accounts.Own?.Core.Access.Offer(certificate);
+        var step = accounts.Begin(from, request.Payload, Now, out var caller);
         if (caller is null)
             return step;
         StartTicking();
         _lastRequest = Clock.Now(Context.System);
         _poller.Value.OnCalled(request.From);
-        if (_accounts.Value.TryTrust(from, caller))
+        if (accounts.TryTrust(from, caller))
             _net.Tell(new TrustPeer(request.From));
         return step;
     }
