@@ -23,6 +23,8 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
     const int EventsKept = 8, TickMilliseconds = 400;
     const string Subject = "keys";
 
+    static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(15);
+
     readonly NodePorts _ports;
     readonly IActorRef _net, _consensus;
     readonly KeyAgreement _core;
@@ -141,7 +143,10 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
             _inFlight.Remove(KeyOf(response.From));
             if (Canonical.TryRead<KeyState>(response.Payload.Span, out var reply) || response.Payload.IsEmpty)
                 _core.OnReply(KeyOf(response.From), reply);
+            if (response.Payload.IsEmpty)
+                Timers.StartSingleTimer(nameof(RetryRefusals), new RetryRefusals(), RefusalPause);
         });
+        Input<RetryRefusals>(_ => _core.Peers.RetryRefusals());
         Input<RequestFailed>(failed => _inFlight.Remove(KeyOf(failed.To)));
     }
 
@@ -298,4 +303,6 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
     sealed record Tick;
 
     sealed record GiveUp;
+
+    sealed record RetryRefusals;
 }

@@ -9,6 +9,9 @@ namespace QuilActors.Protocols.Keys;
 sealed class KeyAcceptor(
     Bytes32 self, ReadOnlyMemory<byte> seed, Bytes32 network, SignatureScheme signatures, KeyRing ring)
 {
+    /// <summary>A promise rises by at most this much, so that a thief cannot use up the rounds.</summary>
+    const ulong RoundStepMax = 1 << 20;
+
     public Bytes32 Self => self;
 
     public KeyRing Ring { get; private set; } = ring;
@@ -28,6 +31,15 @@ sealed class KeyAcceptor(
     public bool IsVoter(Bytes32 node) => Voters.Contains(node) && !History.Excludes(node);
 
     public bool IsMajority(IEnumerable<Bytes32> nodes) => nodes.Distinct().Count(IsVoter) > Voters.Count / 2;
+
+    /// <summary>Why no member should accept the change; null if it is valid and leaves a majority.</summary>
+    public string? ObstacleTo(KeyChange change)
+    {
+        var left = Voters.Count - Voters.Count(History.With(change).Excludes);
+        return History.ObstacleTo(change) ?? (left > Voters.Count / 2 ? null
+            : $"only {left} of the {Voters.Count} active members would remain, which is no majority; add a member, "
+                + "or wait until `quil shard members` shows no revoked one as Active");
+    }
 
     /// <summary>Adopts a longer history that the votes prove, or collects endorsements of the present one.</summary>
     public void Learn(KeyHistory offered, IEnumerable<KeyVote> votes)
@@ -51,10 +63,12 @@ sealed class KeyAcceptor(
     /// <summary>Promises the ballot, and accepts the change if there is one.</summary>
     public void Consider(Ballot ballot, KeyChange? change)
     {
-        if (ballot.IsAbove(State.Promised))
+        if (ballot.Round > State.Promised.Round + RoundStepMax)
+            State = State with { Promised = new(State.Promised.Round + RoundStepMax, Bytes32.Zero) };
+        else if (ballot.IsAbove(State.Promised))
             State = State with { Promised = ballot };
         if (change is null || ballot != State.Promised || ballot == State.Accepted?.Vote.Ballot
-            || History.ObstacleTo(change) is not null)
+            || ObstacleTo(change) is not null)
             return;
         var next = History.With(change);
         if (Ring.Follow(next, self, seed.Span) is not null)

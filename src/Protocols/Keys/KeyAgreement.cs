@@ -35,12 +35,8 @@ sealed class KeyAgreement(KeyAcceptor own)
             return "members of an earlier release would ignore this; run `quil upgrade finish` first";
         if (!own.IsVoter(own.Self) || Peers.Review().IsExcluded)
             return "this node is not an active member; ask one with --node";
-        var next = History.With(change);
-        var left = own.Voters.Count(voter => !next.Excludes(voter));
-        return History.ObstacleTo(change) ?? (left <= own.Voters.Count / 2
-            ? $"only {left} of the {own.Voters.Count} active members would remain, which is no majority; add a member, "
-                + "or wait until `quil shard members` shows no revoked one as Active"
-            : next.Excludes(own.Self) ? "a node cannot exclude itself; ask another member with --node" : null);
+        return own.ObstacleTo(change) ?? (History.With(change).Excludes(own.Self)
+            ? "a node cannot exclude itself; ask another member with --node" : null);
     }
 
     public void Propose(KeyChange change)
@@ -95,7 +91,7 @@ sealed class KeyAgreement(KeyAcceptor own)
 
     void BeginRound(KeyChange change)
     {
-        if (change.IsIn(History) || History.ObstacleTo(change) is not null || !own.IsVoter(own.Self))
+        if (change.IsIn(History) || own.ObstacleTo(change) is not null || !own.IsVoter(own.Self))
             return;
         _round = new KeyRound(own, new Ballot(own.State.Promised.Round + 1, own.Self), change);
         _round.Begin();

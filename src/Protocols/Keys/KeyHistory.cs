@@ -12,6 +12,10 @@ sealed class KeyHistory : ICanonical<KeyHistory>
 
     public const int NodesMax = FrameLimits.RewardedMax;
 
+    /// <summary>Revocations and admissions need no owner, so a thief could otherwise fill the history with them.
+    /// </summary>
+    public const int ChangesPerEpochMax = 256;
+
     static readonly TaggedHash Tag = new("qa/keys/history");
 
     /// <summary>The key of the current epoch, for each node that has it.</summary>
@@ -52,6 +56,9 @@ sealed class KeyHistory : ICanonical<KeyHistory>
     /// <summary>Only while it is empty does the cluster key alone admit a node.</summary>
     public bool IsEmpty => Changes.Count == 0;
 
+    bool IsEpochFull => Changes.TakeLast(ChangesPerEpochMax)
+        .Count(static one => one is not KeyChange.Rotation) == ChangesPerEpochMax;
+
     /// <summary>Whether the node was confirmed or admitted in this epoch, and is not revoked.</summary>
     public bool Admits(Bytes32 node) => _sealed.ContainsKey(node) && !Revoked.Contains(node);
 
@@ -68,6 +75,9 @@ sealed class KeyHistory : ICanonical<KeyHistory>
     /// <summary>Why the change cannot come next; null if it can.</summary>
     public string? ObstacleTo(KeyChange change) => Bytes + Canonical.ToArray(change).Length > BytesMax
         ? $"the key history has reached its limit of {BytesMax} bytes; move the data to a new network"
+        : change is not KeyChange.Rotation && IsEpochFull
+            ? $"this key epoch has had {ChangesPerEpochMax} revocations and admissions; run `quil account rotate`, "
+                + "which also shuts out the nodes that --member does not name"
         : change.ObstacleIn(this);
 
     /// <summary>Whether it adds only valid changes to the other history.</summary>

@@ -11,7 +11,7 @@ sealed class KeyPeers(KeyAcceptor own)
     /// Up to seven members, the rule never needs more.</summary>
     const int WitnessesMax = 2;
 
-    readonly SortedSet<Bytes32> _connected = [], _cleared = [], _refusing = [];
+    readonly SortedSet<Bytes32> _connected = [], _cleared = [], _refusing = [], _justRefused = [];
     readonly SortedDictionary<Bytes32, KeyHistory> _histories = [];
 
     public IReadOnlyCollection<Bytes32> Connected => _connected;
@@ -46,6 +46,7 @@ sealed class KeyPeers(KeyAcceptor own)
     {
         _histories.Remove(peer);
         _refusing.Remove(peer);
+        _justRefused.Remove(peer);
     }
 
     /// <param name="history">Null if the peer excludes this node.</param>
@@ -54,15 +55,20 @@ sealed class KeyPeers(KeyAcceptor own)
         Forget(peer);
         if (!_connected.Contains(peer) || !Matters(peer))
             return;
-        if (history is null)
-            _refusing.Add(peer);
-        else
+        if (history is not null)
+        {
             _histories[peer] = history;
+            return;
+        }
+        _refusing.Add(peer);
+        _justRefused.Add(peer);
     }
 
-    /// <summary>A peer that refuses is not asked again: it calls once it admits this node.</summary>
+    /// <summary>A peer may have refused because its chain was too far behind to check this node's admission.</summary>
+    public void RetryRefusals() => _justRefused.Clear();
+
     public bool NeedsComparing(Bytes32 peer)
-        => Matters(peer) && !_refusing.Contains(peer) && HistoryOf(peer)?.Hash != History.Hash;
+        => Matters(peer) && !_justRefused.Contains(peer) && HistoryOf(peer)?.Hash != History.Hash;
 
     /// <summary>Clears the peers that can be cleared now.</summary>
     public TrustView Review()

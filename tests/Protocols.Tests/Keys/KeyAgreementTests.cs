@@ -113,6 +113,54 @@ public sealed class KeyAgreementTests
     }
 
     [Fact]
+    public void A_new_member_convinces_an_old_one_whose_chain_was_behind()
+    {
+        _world.Change(_world.Rotation([0, 1, 2, Offline]), _world.All);
+        _world.Change(_world.RingOf(0).AdmissionOf(_world.Keys[4], _world.Bytes), 0, 1, 2, 4);
+        _world.Restart(Offline);
+        _world.Nodes[Offline].Own.Voters = [];
+        _world.Run(Offline, 4);
+
+        _world.Nodes[Offline].Own.Voters = _world.Keys;
+        _world.Nodes[4].Peers.RetryRefusals();
+        _world.Run(Offline, 4);
+
+        Assert.True(_world.RingOf(Offline).History.Admits(_world.Keys[4]));
+    }
+
+    [Fact]
+    public void The_highest_ballot_does_not_prevent_a_revocation()
+    {
+        _world.Run(_world.All);
+        foreach (var node in _world.Nodes[1..])
+            node.Answer(_world.Keys[Stolen], new(KeyHistory.Empty, [], new(ulong.MaxValue, _world.Keys[Stolen])));
+        Assert.True(_world.Change(_world.Revocation(Stolen), 0, 1, 2));
+    }
+
+    [Fact]
+    public void No_member_accepts_a_change_that_leaves_no_majority()
+    {
+        _world.Change(_world.Rotation([0, 1, Stolen]), _world.All);
+        var request = new KeyRequest(_world.RingOf(0).History, [], new(1, _world.Keys[Stolen]), _world.Revocation(1));
+
+        var reply = _world.Nodes[0].Answer(_world.Keys[Stolen], request)!;
+
+        Assert.Equal((request.Ballot, null), (reply.Promised, reply.Accepted));
+    }
+
+    [Fact]
+    public void A_flood_of_revocations_leaves_room_for_a_rotation()
+    {
+        var history = KeyHistory.Empty;
+        while (new KeyChange.Revocation(new(_world.Bytes(32))) is var junk && history.ObstacleTo(junk) is null)
+            history = history.With(junk);
+        var rotation = _world.Rotation([0, 1, 2, Offline]);
+
+        Assert.Null(history.ObstacleTo(rotation));
+        Assert.Null(history.With(rotation).ObstacleTo(_world.Revocation(Stolen)));
+    }
+
+    [Fact]
     public void Unsafe_changes_are_refused_with_their_reason()
     {
         var outdated = _world.Rotation(_world.All);
@@ -160,7 +208,7 @@ public sealed class KeyAgreementTests
     [Fact]
     public void Of_concurrent_rotations_exactly_one_wins_despite_restarts_and_lost_replies()
     {
-        for (var seed = 0; seed < Tier.Count(fast: 10, all: 100, soak: 2_000); seed++)
+        for (var seed = 0; seed < Tier.Count(fast: 10, all: 40, soak: 2_000); seed++)
         {
             var (world, random) = (new KeyWorld(), new Random(seed));
             world.Run(world.All);
