@@ -43,7 +43,7 @@ sealed class KeyIncidents
     {
         var nodes = _random.Shuffle(_cluster.Nodes);
         _cluster.RecordFault($"rotate to key epoch {_longest.Epoch + 1}");
-        var rotation = _owner.Rotate(_longest.Epoch + 1, nodes.Select(KeyOf));
+        var rotation = _owner.Rotate(_longest.Epoch + 1, nodes.Select(KeyOf), isCompromised: _random.Chance(0.5));
         await ChangeAsync(new RotateKey(rotation), nodes, spare: (nodes.Length - 1) / 2);
         _cluster.World.Hit(Rotated);
     }

@@ -138,8 +138,9 @@ sealed class ServiceWorkloads(Cluster cluster)
     async Task<Operation> ReadKeyAsync(SimNode node, (string Id, string Material) key)
     {
         var read = cluster.Begin(key.Id, OperationKind.Read, node);
+        // A rotation after a theft adds a version, and must keep the first.
         var answer = await cluster.CallAsync(node, Call.Inner, KeyService.Lend,
-            new() { ["KeyId"] = key.Id, ["For"] = "Encrypt", ["Context"] = new JsonObject() });
+            new() { ["KeyId"] = key.Id, ["Version"] = 1, ["For"] = "Encrypt", ["Context"] = new JsonObject() });
         if (cluster.Finish(read, answer))
         {
             read.Value = (string)answer.Open()["Material"]!;
