@@ -14,7 +14,7 @@ public sealed class MemberDialerTests
     [Fact]
     public void A_learner_finds_the_members_that_its_settings_do_not_name()
     {
-        const int Members = 7;
+        const int Members = 8;
         using var world = World.Create(1);
         HouseNetwork.Build(world, Members, HouseSettings.Devnet with { Dials = 1, ShardBits = 0 });
         var learner = world.Nodes[0];

@@ -4,6 +4,7 @@ using Akka.Actor;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Frames;
@@ -17,7 +18,7 @@ using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Pieces;
-
+using QuilActors.TestKit;
 using static QuilActors.Actors.Tests.Formats.BinaryFormat;
 using Canonical = QuilActors.Protocols.Frames.Canonical;
 
@@ -61,6 +62,9 @@ static class BinaryFormats
         ["deal.state"] = Of(bytes => DealState.Decode(bytes), state => state.Encode()),
         ["market.escrow"] = OfFields(Escrow.Read, escrow => escrow.Write),
         ["recovery.keys"] = Of(bytes => SealedKeys.Open(new OwnerKey(ClusterKey), bytes)?.All),
+        ["keys.object"] = Of(bytes => ObjectKeys.Of(SampleKeys.Rotate(), Bytes32.Zero, bytes).ToList()),
+        ["keys.ring"] = Of(bytes => KeyRing.Import(bytes) is { History: var history }
+            ? new { SampleKeys.Open(history).All, IsValid = history.Continues(KeyHistory.Empty) } : null),
         ["recovery.header"] = Of(bytes => Cipher.DecryptHeader(bytes), Cipher.Encrypt),
         ["recovery.segment"] = Of(bytes => Cipher.DecryptSegment(bytes), Cipher.Encrypt, isExact: false),
         ["stripe.pieces"] = Of(

@@ -257,6 +257,22 @@ public sealed class MemberRulesTests
     }
 
     [Fact]
+    public void From_its_level_more_than_two_thirds_of_the_others_can_kick_a_member_that_still_votes()
+    {
+        Assert.False(_chain.Rules.Members.IsValid(Revoke(0), _head));
+        Until(() => _head.State.Level == ChainLevel.Safety, [.. _chain.Genesis.MemberKeys.Select(
+            key => _chain.Wish(MemberWish.Level, key, _head.Number, ChainLevel.Encode(ChainLevel.Safety)))]);
+        Assert.False(_chain.Rules.Members.IsValid(Revoke(3), _head));
+
+        Run(60, Revoke(0), Revoke(1));
+        Assert.Equal(4, Active);
+        Until(() => StateOf(Key(3)) == MemberState.Kicked, Revoke(2));
+        Assert.Empty(_head.State.PendingChanges.Admitted);
+
+        MemberOp Revoke(int voter) => _chain.Wish(MemberWish.Revoke, Key(voter), _head.Number, Key(3));
+    }
+
+    [Fact]
     public void An_old_wish_never_counts_again()
     {
         var pause = Ask(MemberWish.Pause, Key(0));

@@ -1,0 +1,39 @@
+using Microsoft.AspNetCore.Http;
+using QuilActors.Gateways.Http;
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.TestKit;
+
+namespace QuilActors.Gateways.Tests;
+
+public sealed class SupersededAppKeyTests
+{
+    [Fact]
+    public async Task After_a_rotation_even_a_cached_key_works_only_from_a_sandbox()
+    {
+        var account = new Account(default, SampleKeys.First.Newest);
+        var found = Answer.Of(Signer.Write(new Principal("app-shop", "id", 1), "secret"));
+        var client = new ServicesClient((_, _) => Task.FromResult(found), account, TimeProvider.System);
+        var old = new AppKeyId(1, 1).Encode(account);
+        Assert.NotNull(await client.FindAsync(old, default));
+
+        account.Keys.Publish(SampleKeys.Rotate(), TrustView.Unknown);
+
+        Assert.NotNull(await client.FindAsync(old, default, isInSandbox: true));
+        Assert.Null(await client.FindAsync(old, default));
+        Assert.NotNull(await client.FindAsync(new AppKeyId(1, 1, Epoch: 1).Encode(account), default));
+    }
+
+    [Fact]
+    public void A_client_without_an_address_is_not_a_sandbox()
+    {
+        var http = new DefaultHttpContext();
+        http.Features.Set(ClientContext.Sandbox with { });
+        Assert.False(ClientContext.IsSandbox(http));
+        http.Features.Set(ClientContext.Sandbox);
+        Assert.True(ClientContext.IsSandbox(http));
+    }
+}
