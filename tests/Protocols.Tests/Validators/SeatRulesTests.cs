@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Tests.Consensus;
+using QuilActors.Protocols.Tests.Economics;
 
 namespace QuilActors.Protocols.Tests.Validators;
 
@@ -70,6 +71,21 @@ public sealed class SeatRulesTests
         Assert.Null(open.State.LiableKey(old.Address, open.Head.Number + TestMarket.Seats.LockFrames));
         open.Report(old);
         Assert.Equal(ValidatorStatus.Slashed, open.Of(holder).Status);
+    }
+
+    [Fact]
+    public void Replacing_a_key_again_and_again_does_not_starve_another_replacement()
+    {
+        Validator[] all = [.. Enumerable.Range(1, 3).Select(i => TestChain.Fill((byte)i))
+            .Select(name => new Validator(name, name, []))];
+        var wanted = TestChain.Fill(9);
+        var state = SeatModel.HandedOver(all, new([.. all.Select(Seat.Of)])).With(all[2] with { Key = wanted });
+        for (byte frame = 10; frame < 14; frame++)
+        {
+            state = state.With(all[1] with { Key = TestChain.Fill(frame) });
+            state = new SeatChanges(frame, TestMarket.Seats).Advance(state, final: frame);
+        }
+        Assert.Equal(wanted, state.Committee.Seats[2].Key);
     }
 
     [Fact]

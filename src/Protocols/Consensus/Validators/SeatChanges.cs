@@ -11,6 +11,7 @@ readonly struct SeatChanges(ulong frame, ValidatorTerms terms)
     /// <summary>Applies the announced change if it is final, and announces the next.</summary>
     public ValidatorState Advance(ValidatorState state, ulong final)
     {
+        var last = state.Rotation.Next?.Index ?? 0;
         if (state.Rotation.Next is { } next)
         {
             if (next.Frame > final)
@@ -18,8 +19,10 @@ readonly struct SeatChanges(ulong frame, ValidatorTerms terms)
             state = Replace(state with { Rotation = state.Rotation with { Next = null } }, next.Index, next.Seat);
         }
         state = AnnounceWinner(state);
-        for (var index = 0; index < state.Committee.Seats.Length && state.Rotation.Next is null; index++)
+        // Round robin, so that a validator that keeps replacing its key cannot starve the others.
+        for (var step = 1; step <= state.Committee.Seats.Length && state.Rotation.Next is null; step++)
         {
+            var index = (last + step) % state.Committee.Seats.Length;
             if (Successor(state, state.Committee.Seats[index]) is { } successor)
                 state = Announce(state, index, successor);
         }
