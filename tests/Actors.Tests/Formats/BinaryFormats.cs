@@ -57,6 +57,7 @@ static class BinaryFormats
         ["chain.roots"] = Of(bytes => Canonical.TryRead<FrameNode>(bytes, out var frame)
             ? new { frame.State.StateRoot, MarketRoot = frame.State.Market.Summary.Root, Check = frame.CheckRoots() }
             : null),
+        ["chain.validators"] = OfFields(ValidatorState.Read, state => state.Write),
         ["database.round"] = Of(ReadDatabaseRound, read => read.Round.Encode()),
         ["deal.log"] = Of(ReadDealLog),
         ["deal.state"] = Of(bytes => DealState.Decode(bytes), state => state.Encode()),
