@@ -18,6 +18,7 @@ using QuilActors.Bench.S3;
 using QuilActors.Bench.Sim;
 using QuilActors.Bench.Stripes;
 using QuilActors.Bench.Trust;
+using QuilActors.Bench.Validators;
 using QuilActors.Bench.Vdf;
 
 // Modes of the gossip suite's own processes; not for people.
@@ -37,7 +38,7 @@ IBenchSuite[] suites =
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
     new HypergraphSuite(), new OsSuite(), new MqttSuite(), new AppsSuite(), new StorageSuite(),
     new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000), new MemorySuite(), new BacklogSuite(),
-    new ProcessesSuite(), new TrustSuite(),
+    new ProcessesSuite(), new TrustSuite(), new ValidatorsSuite(),
     .. MarketSuite.All,
 ];
 var json = args is [.., "-o", "json"];

@@ -15,7 +15,7 @@ sealed class MarketSuite(string name, params Func<Action<string>, IEnumerable<Be
     public string Name => name;
 
     /// <summary>A deal of 200 GiB.</summary>
-    static GeneratedPieces Pieces => field ??= new GeneratedPieces(200 * 1_024);
+    public static GeneratedPieces Pieces => field ??= new GeneratedPieces(200 * 1_024);
 
     public IReadOnlyList<BenchResult> Run(Action<string> note) => [.. parts.SelectMany(part => part(note))];
 

@@ -18,7 +18,7 @@ static class ScaleRows
 
     public static List<BenchResult> Of(int holders, GeneratedPieces pieces)
     {
-        var chain = new MarketChain(Populate(holders, pieces.Content));
+        var chain = new MarketChain(Populate(holders, pieces.Content, Terms.PeriodFrames));
         Run(chain, pieces, MarketChain.SettleFrames);
         var start = chain.Head;
         var frames = Run(chain, pieces, Frames);
@@ -40,7 +40,8 @@ static class ScaleRows
         ];
     }
 
-    static MarketPopulation Populate(int holders, DealContent content)
+    /// <summary>The first turns of the deals are spread over this many frames.</summary>
+    public static MarketPopulation Populate(int holders, DealContent content, ulong frames)
     {
         var population = new MarketPopulation(Terms, content);
         var deals = holders * DealsPerHolder;
@@ -49,13 +50,14 @@ static class ScaleRows
         for (var i = 0; i < deals; i++)
         {
             var (round, holder) = Math.DivRem(i, holders);
-            var due = 1 + ((ulong)i * Terms.PeriodFrames / (ulong)deals);
+            var due = 1 + ((ulong)i * frames / (ulong)deals);
             population.AddDeal(accounts[(holder + round) % accounts.Length], sellers[holder], due);
         }
         return population;
     }
 
-    static List<(FrameNode Node, int Bytes, double Seconds)> Run(MarketChain chain, GeneratedPieces pieces, int count)
+    public static List<(FrameNode Node, int Bytes, double Seconds)> Run(
+        MarketChain chain, GeneratedPieces pieces, int count)
     {
         var frames = new List<(FrameNode Node, int Bytes, double Seconds)>();
         while (frames.Count < count)
@@ -70,7 +72,7 @@ static class ScaleRows
     }
 
     /// <summary>Sizes are before compression, which would flatter deals with equal content.</summary>
-    static BenchResult[] Snapshots(FrameNode start, FrameNode head)
+    public static BenchResult[] Snapshots(FrameNode start, FrameNode head)
     {
         var (full, changes) = (Pages(null, start.State), Pages(start.State, head.State));
         var rest = StateAssembler.WithoutRecords(head);

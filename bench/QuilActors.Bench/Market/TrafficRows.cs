@@ -16,13 +16,13 @@ static class TrafficRows
     const int QueriesPerProof = 4;
 
     static readonly ConsensusProfile Profile = ConsensusProfile.Mainnet;
-    static readonly double DayFrames = (double)TimeSpan.MillisecondsPerDay / Profile.SlotMilliseconds;
+
+    public static readonly double DayFrames = (double)TimeSpan.MillisecondsPerDay / Profile.SlotMilliseconds;
 
     /// <param name="period">Frames between the challenges of a deal.</param>
     public static BenchResult[] Of(MarketChain chain, double period, double frameBytes, double proofBytes)
     {
-        var (market, head) = (chain.State, chain.Head);
-        var server = new FinalMarket(chain.Certificate!, head.Header, head.State, VoterTrail.None);
+        var market = chain.State;
         var sample = market.Offers.Take(SampledHolders).Select(static offer => offer.Holder).ToHashSet();
         var holders = market.Deals.Where(deal => sample.Contains(deal.Holder))
             .ToLookup(static deal => deal.Holder, static deal => deal.Account);
@@ -43,6 +43,15 @@ static class TrafficRows
             new("member-traffic", (gossip + (holder * market.Offers.Count / MarketChain.Members)) / 1e6, "MB/day"),
         ];
 
-        int BytesOf(MarketQuery query) => MarketWire.Encode(query).Length + server.Respond(query).Length;
+        int BytesOf(MarketQuery query) => Exchange(chain, query);
+    }
+
+    /// <summary>The bytes of a query and its answer.</summary>
+    public static int Exchange(MarketChain chain, MarketQuery query)
+    {
+        var server = new FinalMarket(chain.Certificate!, chain.Head.Header, chain.Head.State, VoterTrail.None);
+        if (server.State.Validators.IsOpen)
+            query = query with { Validators = query.Validators ?? [] };
+        return MarketWire.Encode(query).Length + server.Respond(query).Length;
     }
 }
