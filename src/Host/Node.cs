@@ -110,6 +110,9 @@ public sealed class Node : IAsyncDisposable
         var disk = cluster?.Disk ?? OwnDisk(settings.Node.Data);
         if (store.Actors.Database!.Appender is { } appender)
             await disk.RecoverAsync(appender.Blobs);
+        // Only the leading machine of a cluster learns the level, so their disks keep the earlier formats.
+        var ownDisk = cluster is null ? disk : null;
+        ownDisk?.OnLevel(genesis.Level);
         if (!DataFolder.TryRestrict(settings.Node.Data))
             output.Info($"cannot restrict the permissions of {settings.Node.Data}: other users may read its contents");
 
@@ -151,8 +154,7 @@ public sealed class Node : IAsyncDisposable
             RequireLevel = async level =>
             {
                 await store.Actors.Database!.RequireLevel(level);
-                if (cluster is null)
-                    disk.OnLevel(level);
+                ownDisk?.OnLevel(level);
             },
             ClusterKey = keys.Current.KeyOf(0),
             Keys = keys,

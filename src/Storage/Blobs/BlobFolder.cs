@@ -68,8 +68,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         return _staging.RecoverAsync();
     }
 
-    /// <summary>Starts to write the formats of a chain level, once earlier programs refuse the node's journal.
-    /// </summary>
+    /// <summary>Starts to write the formats of a chain level, once earlier programs refuse the node's data.</summary>
     internal void OnLevel(int level)
     {
         if (level >= ChainLevel.Safety)
