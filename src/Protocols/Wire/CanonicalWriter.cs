@@ -61,7 +61,12 @@ public readonly ref struct CanonicalWriter(IBufferWriter<byte> output)
     }
 
     /// <summary>u32 length, then UTF-8.</summary>
-    public void Text(string value) => Bytes(Encoding.UTF8.GetBytes(value));
+    public void Text(string value)
+    {
+        var length = Encoding.UTF8.GetByteCount(value);
+        U32((uint)length);
+        _output.Advance(Encoding.UTF8.GetBytes(value, _output.GetSpan(length)));
+    }
 
     /// <summary>u32 count; the caller writes the items.</summary>
     public void Count(int count) => U32((uint)count);

@@ -14,6 +14,10 @@ public static class Packing
     const int HalfMax = 15;
     const int TriesMax = 32;
     const int HashBits = 12;
+
+    /// <summary>For data that fills the window, whose chains would be long and mostly collisions.</summary>
+    const int LargeTriesMax = 8, LargeHashBits = 15;
+
     const int Window = 1 << 16;
 
     /// <param name="data">The data to compress.</param>
@@ -119,7 +123,8 @@ public static class Packing
     readonly ref struct HashChains(ReadOnlySpan<byte> all)
     {
         readonly ReadOnlySpan<byte> _all = all;
-        readonly int[] _newest = NoPlaces();
+        readonly int[] _newest = NoPlaces(all.Length < Window ? HashBits : LargeHashBits);
+        readonly int _triesMax = all.Length < Window ? TriesMax : LargeTriesMax;
         readonly int[] _before = new int[Math.Min(all.Length, Window)];
 
         public void Add(int place)
@@ -138,7 +143,7 @@ public static class Packing
             if (place + MatchMin > _all.Length)
                 return best;
             var from = _newest[HashOf(place)];
-            for (var tries = 0; tries < TriesMax && from >= 0 && place - from < Window; tries++)
+            for (var tries = 0; tries < _triesMax && from >= 0 && place - from < Window; tries++)
             {
                 // A longer match must also match the byte just after the best match so far.
                 if (place + best.Length < _all.Length && _all[from + best.Length] == _all[place + best.Length]
@@ -150,11 +155,11 @@ public static class Packing
         }
 
         int HashOf(int place)
-            => (int)(BinaryPrimitives.ReadUInt32LittleEndian(_all[place..]) * 2654435761u >> (32 - HashBits));
+            => (int)(BinaryPrimitives.ReadUInt32LittleEndian(_all[place..]) * 2654435761u * (long)_newest.Length >> 32);
 
-        static int[] NoPlaces()
+        static int[] NoPlaces(int bits)
         {
-            var places = new int[1 << HashBits];
+            var places = new int[1 << bits];
             Array.Fill(places, -1);
             return places;
         }

@@ -62,16 +62,17 @@ static class PackedOps
     public static Op[] Read(ReadOnlySpan<byte> packed, AtomKey key, AtomDictionary words)
     {
         var reader = new CanonicalReader(packed);
-        Op? first = null;
-        List<Op>? more = null;
+        // A statement has two ops, and most other atoms have one or two.
+        var (ops, count) = (new Op[2], 0);
         while (reader.Remaining > 0)
         {
-            var op = Read(ref reader, key, words);
-            if (first is null) first = op;
-            else (more ??= [first]).Add(op);
+            if (count == ops.Length)
+                Array.Resize(ref ops, 2 * count);
+            ops[count++] = Read(ref reader, key, words);
         }
-        Invariant.Require(reader.Complete && first is not null, "packed ops are what was written");
-        return more is null ? [first!] : [.. more];
+        Invariant.Require(reader.Complete && count > 0, "packed ops are what was written");
+        Array.Resize(ref ops, count);
+        return ops;
     }
 
     /// <summary>The type and the body of a record that is the first op, without the rest of it.</summary>

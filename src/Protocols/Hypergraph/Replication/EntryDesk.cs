@@ -34,6 +34,10 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// <summary>The most that a large shard adds to the time between proposals.</summary>
     public const ulong LargeFramesMax = 60;
 
+    /// <summary>Replaces <see cref="StatementsPerFrame"/> while the shard is being written. A bulk load changes every
+    /// key range, and waits while they are hashed.</summary>
+    const int BusyStatementsPerFrame = 8 * 1024;
+
     readonly SortedDictionary<Bytes32, ReadOnlyMemory<byte>> _signatures = [];
     Bytes32[] _members = [];
     VersionVector _seen = VersionVector.Empty;
@@ -97,7 +101,8 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
         // A cut that does not extend the last proposal is proposed only after that one has timed out.
         if (!own.Covers(_seen) || _seen.Equals(own))
             return frame >= _seenFrame + RepeatFrames;
-        var large = Math.Min((ulong)(blobs / BlobsPerFrame + statements / StatementsPerFrame), LargeFramesMax);
+        var forStatements = statements / (quiet ? StatementsPerFrame : BusyStatementsPerFrame);
+        var large = Math.Min((ulong)(blobs / BlobsPerFrame + forStatements), LargeFramesMax);
         return frame >= _seenFrame + large + (quiet ? 0 : BusyFrames);
     }
 

@@ -66,6 +66,17 @@ public sealed class EntryDeskTests
             .First(head => desk.OnHead(head, Of(2), blobs)));
     }
 
+    [Theory]
+    [InlineData(false, 39)]
+    [InlineData(true, 54)]
+    public void A_bulk_load_postpones_the_proposal(bool isLoading, ulong frame)
+    {
+        var desk = Desk(Members[0]);
+        desk.OnSeen(Of(1), 35);
+        Assert.Equal(frame, Enumerable.Range(12, 40).Select(i => 3 * (ulong)i).First(
+            head => desk.OnHead(head, Of(isLoading ? head : 2), statements: 2 * EntryDesk.StatementsPerFrame)));
+    }
+
     [Fact]
     public void An_entry_in_the_first_form_is_proposed_again()
     {
