@@ -45,7 +45,7 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
         if (cluster is not null)
             await cluster.WaitFor(static state => state.MayLead, cancel);
         var taking = TakeNodeAsync(leases, cluster, cancel);
-        if (await Task.WhenAny(taking, Task.Delay(StandbyNoticeDelay, cancel)) != taking)
+        if (leases is PostgresPlacement && await Task.WhenAny(taking, Task.Delay(StandbyNoticeDelay, cancel)) != taking)
             say($"{identity.Name} runs on another machine; this one stands by and takes over when that one ends");
         var node = await taking;
         database.WriteUnder(node.Epoch);
