@@ -234,7 +234,9 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
         var status = StatusNow();
         _feed.Vitals = _probes?.OnTick(status, _shards, _clock) ?? NodeVitals.None;
         _feed.Status = status = HealthModel.Apply(status, _feed.Vitals.Facts);
-        Emit(AdminEvents.Overview, status, AdminJson.Default.NodeStatus);
+        // Without readers, the event only has to be recent enough for the next one to start with.
+        if (_feed.Events.Readers > 0 || _turn % TicksPerSecond == 0)
+            Emit(AdminEvents.Overview, status, AdminJson.Default.NodeStatus);
     }
 
     NodeStatus StatusNow()

@@ -115,7 +115,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
     public void LogTick(IReadOnlyList<NodeSample> samples)
     {
         var (frame, states) = (UpStatusLine.Of(samples).Frame, UpText.States(samples));
-        if (states != _printed.States || (frame % 10 == 0 && frame != _printed.Frame))
+        if (states != _printed.States || frame / 10 != _printed.Frame / 10)
             context.Print(UpText.Line(samples));
         _printed = (frame, states);
     }

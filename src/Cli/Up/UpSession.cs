@@ -9,6 +9,10 @@ namespace QuilActors.Cli.Up;
 sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layout, UpOptions options)
 {
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The status line is refreshed this often until all nodes are up, and afterwards.</summary>
+    static readonly TimeSpan EagerTick = TimeSpan.FromMilliseconds(200), CalmTick = TimeSpan.FromSeconds(1);
+
     /// <summary>Heads differ while a frame propagates; the summary waits this long for them to converge.</summary>
     static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(5);
 
@@ -139,7 +143,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
     async Task<int> Watch(NodeSampler sampler, NodeFailures failures, LocalConsensus? consensus, CancellationToken stop)
     {
         var screen = new UpScreen(context, parsed);
-        using var tick = new PeriodicTimer(Tick);
+        using var tick = new PeriodicTimer(_jsonl ? Tick : EagerTick);
         ulong? shown = null;
         try
         {
@@ -156,6 +160,8 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
                 else if (!_jsonl)
                     screen.ShowTick(samples);
                 shown = line.Frame;
+                if (tick.Period == EagerTick && UpText.States(samples) == UpText.AllUp)
+                    tick.Period = CalmTick;
             }
         }
         catch (OperationCanceledException)

@@ -3,6 +3,8 @@ namespace QuilActors.Cli.Up;
 /// <summary>Formats the status line and the summary of <c>quil up</c>.</summary>
 static class UpText
 {
+    public const string AllUp = "all up";
+
     const string Gap = "  ";
 
     /// <summary>The status line. The least important parts are dropped if it is too long.</summary>
@@ -58,7 +60,7 @@ static class UpText
     {
         var words = samples.Select(s => (s.Name, Word: WordOf(s))).Where(s => s.Word.Length > 0)
             .GroupBy(s => s.Word, s => s.Name).Select(group => $"{string.Join(' ', group)} {group.Key}").ToArray();
-        return words.Length == 0 ? "all up" : string.Join(", ", words);
+        return words.Length == 0 ? AllUp : string.Join(", ", words);
     }
 
     /// <summary>Empty for a healthy node.</summary>
