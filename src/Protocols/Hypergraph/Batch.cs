@@ -12,6 +12,9 @@ namespace QuilActors.Protocols.Hypergraph;
 /// Version 4 has the same layout, for ops from the losing branch of a forked log.</summary>
 public sealed class Batch
 {
+    /// <summary>A batch with this many ops is retained in its encoded form.</summary>
+    internal const int ManyOps = 256;
+
     const byte Version = 2;
     const byte SignedOpsVersion = 1;
     const byte CarryVersion = 3;
@@ -19,6 +22,7 @@ public sealed class Batch
     const int SignatureBytes = 64;
 
     readonly byte _version;
+    ReadOnlyMemory<byte> _encoded;
 
     Batch(byte version, ShardName shard, Bytes32 author, ulong sequence, Bytes32 previous, Op[] ops, BlobRef[] blobs,
         byte[] signature, Bytes32 hash, int length)
@@ -65,11 +69,13 @@ public sealed class Batch
     /// <summary>The length of the canonical encoding.</summary>
     public int Length { get; }
 
-    /// <summary>The canonical encoding. It is not cached, which would double the memory of retained batches.</summary>
+    /// <summary>The canonical encoding. Small batches do not cache it, which would double their memory.</summary>
     public ReadOnlyMemory<byte> Bytes
     {
         get
         {
+            if (!_encoded.IsEmpty)
+                return _encoded;
             var output = new ArrayBufferWriter<byte>(Length);
             WriteSigned(output);
             output.Write(Signature.Span);
@@ -95,8 +101,11 @@ public sealed class Batch
         var output = new ArrayBufferWriter<byte>(1024 + (int)all.Sum(static op => op.Body.Size));
         unsigned.WriteSigned(output);
         var hash = Hashes.Batch.Of(output.WrittenSpan);
-        return new Batch(version, shard, signer.PublicKey, sequence, previous, all, sorted, signer.Sign(hash),
-            hash, output.WrittenCount + SignatureBytes);
+        var signature = signer.Sign(hash);
+        output.Write(signature);
+        return new Batch(
+            version, shard, signer.PublicKey, sequence, previous, all, sorted, signature, hash, output.WrittenCount)
+        { _encoded = all.Length >= ManyOps ? output.WrittenSpan.ToArray() : default };
     }
 
     /// <summary>Reads a batch from exactly these bytes. Signatures are not checked.</summary>

@@ -80,7 +80,8 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
             if (placement.ShardOf(key.Id.Data) == shard)
                 changed.Add(key);
         }
-        AtomKey[] touched = [.. changed.Order()];
+        AtomKey[] touched = [.. changed];
+        Array.Sort(touched);
         foreach (var key in touched)
         {
             foreach (var watcher in WatchersOf(key))

@@ -1,3 +1,4 @@
+using System.Buffers;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
@@ -6,8 +7,9 @@ namespace QuilActors.Protocols.Hypergraph;
 /// atom would be larger than its data. LSM tombstones are entries but do not count as atoms.</summary>
 sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode(counts)
 {
-    /// <summary>A bucket in a trie is split when it has more entries.</summary>
-    public const int Max = 24;
+    /// <summary>A bucket in a trie is split when it has more entries. Each edit copies its bucket, and the copy
+    /// lives long enough to burden the garbage collector.</summary>
+    public const int Max = 8;
 
     public static AtomBucket Empty { get; } = new([], 0, default);
 
@@ -65,8 +67,20 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
     /// <summary>Splits the atoms by one bit of their trie keys.</summary>
     public AtomBranch Split(int bit, AtomDictionary words)
     {
-        var sides = Atoms(words).ToLookup(atom => AtomMap.PlaceOf(atom.Key).Bit(bit));
-        return new AtomBranch(Of(sides[false]), Of(sides[true]), bit);
+        var (low, high) = (Scratch.Rent(), Scratch.Rent());
+        var (highEntries, highCounts) = (0, default(AtomCounts));
+        foreach (var atom in Atoms(words))
+        {
+            var isHigh = AtomMap.PlaceOf(atom.Key).Bit(bit);
+            (isHigh ? high : low).Write(atom.Entry.Span);
+            if (isHigh)
+                (highEntries, highCounts) = (highEntries + 1, highCounts + AtomCounts.Of(atom.Traits));
+        }
+        return new AtomBranch(Side(Scratch.Finish(low), entries - highEntries, Counts - highCounts),
+            Side(Scratch.Finish(high), highEntries, highCounts), bit);
+
+        static AtomBucket Side(byte[] packed, int count, AtomCounts counts)
+            => count == 0 ? Empty : new(packed, count, counts);
     }
 
     /// <summary>Merges two buckets.</summary>

@@ -18,8 +18,9 @@ public sealed class AtomHistory
                 || (op.Incarnation == Record.Incarnation && op.Hash < Record.Hash)))
                 Record = op;
         }
-        IsAlive = Record is { Incarnation: var newest }
-            && !Array.Exists(ops, op => op.Body is RemoveAtom && op.Incarnation == newest);
+        IsAlive = Record is not null;
+        foreach (var op in ops)
+            IsAlive &= op.Body is not RemoveAtom || op.Incarnation != Record?.Incarnation;
     }
 
     public IReadOnlyList<Op> Ops => _ops;
@@ -74,9 +75,16 @@ public sealed class AtomHistory
 
     internal AtomHistory With(Op op)
     {
-        if (Array.Exists(_ops, known => IsSame(known, op) || Replaces(known, op)))
-            return this;
-        Op[] ops = [.. _ops.Where(known => !Replaces(op, known)), op];
+        var (ops, count) = (new Op[_ops.Length + 1], 0);
+        foreach (var known in _ops)
+        {
+            if (IsSame(known, op) || Replaces(known, op))
+                return this;
+            if (!Replaces(op, known))
+                ops[count++] = known;
+        }
+        ops[count] = op;
+        Array.Resize(ref ops, count + 1);
         Array.Sort(ops, Compare);
         return new AtomHistory(ops);
     }

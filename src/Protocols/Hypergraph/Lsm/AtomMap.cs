@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using QuilActors.Protocols.Hypergraph.Lsm;
 using QuilActors.Protocols.Wire;
 
@@ -104,11 +105,26 @@ public sealed class AtomMap
 
     /// <summary>A copy with many distinct atoms replaced or purged.</summary>
     internal AtomMap With(IEnumerable<KeyValuePair<AtomKey, AtomHistory?>> atoms)
-        => atoms.Select(atom => EditOf(atom.Key, atom.Value)).Chunk(AtOnce).Aggregate(this, static (map, edits) =>
+    {
+        var (map, edits) = (this, new List<AtomEdit>(
+            atoms.TryGetNonEnumeratedCount(out var count) ? Math.Min(count, AtOnce) : 0));
+        foreach (var (key, history) in atoms)
         {
-            Array.Sort(edits, static (one, other) => one.Place.CompareTo(other.Place));
-            return map.With(edits.AsSpan());
-        });
+            if (edits.Count == AtOnce)
+                Flush();
+            edits.Add(EditOf(key, history));
+        }
+        if (edits.Count > 0)
+            Flush();
+        return map;
+
+        void Flush()
+        {
+            edits.Sort(static (one, other) => one.Place.CompareTo(other.Place));
+            map = map.With(CollectionsMarshal.AsSpan(edits));
+            edits.Clear();
+        }
+    }
 
     static AtomBranch Sides(AtomNode node, int bit, AtomDictionary words)
         => node as AtomBranch ?? (node as AtomBucket ?? AtomBucket.Of(node.Atoms(words))).Split(bit, words);

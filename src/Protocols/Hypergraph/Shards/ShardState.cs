@@ -69,7 +69,7 @@ public sealed class ShardState
     /// the trie together.</summary>
     internal void ApplyAll(IReadOnlyList<Op> ops)
     {
-        var added = new Dictionary<AtomKey, AtomHistory?>();
+        var added = new Dictionary<AtomKey, AtomHistory?>(ops.Count / 2);
         foreach (var op in ops)
         {
             var key = op.Key;
