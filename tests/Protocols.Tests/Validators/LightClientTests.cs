@@ -22,6 +22,9 @@ public sealed class LightClientTests
 
     static Instant Now => Open.Head.Header.Timestamp;
 
+    static TrustedCheckpoint[] Unexpired
+        => [.. Trail.Links.Select(TrustedCheckpoint.Of).Where(static one => !one.IsExpired(Genesis.Profile, Now))];
+
     [Fact]
     public void The_trail_leads_from_the_genesis_or_any_checkpoint_and_skips_ahead()
     {
@@ -29,7 +32,7 @@ public sealed class LightClientTests
 
         Assert.Contains("too few", Checker.Fault(Genesis, Query, answer, Now), StringComparison.Ordinal);
         Assert.InRange(PathTo(answer, null).Links.Count, 1, Trail.Links.Count / 2);
-        Assert.All(Trail.Links.Select(TrustedCheckpoint.Of).Append(null),
+        Assert.All(Unexpired.Append(null),
             trusted => Assert.Null(Checker.Fault(Genesis, Query, answer, Now, trusted, PathTo(answer, trusted))));
         Assert.Equal(Open.Of(Open.Holders[0]).Key, Assert.Single(answer.ToSeats().Validators).Key);
     }
@@ -95,7 +98,7 @@ public sealed class LightClientTests
     [Fact]
     public void A_newer_file_overrules_a_learned_checkpoint_and_an_older_one_does_not()
     {
-        var (first, second) = (TrustedCheckpoint.Of(Trail.Links[0]), TrustedCheckpoint.Of(Trail.Links[1]));
+        var (first, second) = (Unexpired[0], Unexpired[1]);
         var trust = new MarketTrust(new MarketFile(Genesis, []), static _ => true);
         Assert.False(trust.IsExpired(Now + (1_000 * Lifetime)));
 
