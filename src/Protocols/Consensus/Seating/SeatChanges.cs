@@ -38,7 +38,7 @@ readonly struct SeatChanges(ulong frame, ValidatorTerms terms)
             if (state.Keys.Find(address) is { } key)
                 survivors.Add(new Seat(key.Owner, key.PublicKey, IsFounder: false));
             else if (founders.Find(Bytes32.Zero, address) is { } founder)
-                survivors.Add(Seat.Of(founder));
+                survivors.Add(Seat.Of(founder.Member));
         }
         if (survivors.Count == 0)
             return state;
