@@ -65,7 +65,16 @@ public sealed class StoppedJournal : IJournalAccess
             if (!File.Exists(settings.Node.KeyFile))
                 return Open(file);
             var owner = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile);
-            return await OpenAsync(file, journal => journal.UseKeyAsync(owner, settings, toWrite));
+            return await OpenAsync(file, async journal =>
+            {
+                await journal.UseKeyAsync(owner, settings, toWrite);
+                // An export has only events, so blocks that a power loss left in the journal go back to their pack.
+                if (journal._database?.Appender?.Blobs is { Position: > 0 } log)
+                {
+                    using var blobs = DataFolder.OpenBlobs(settings.Node.Data);
+                    await blobs.RecoverAsync(log);
+                }
+            });
         }
         var ends = new Stack<Func<ValueTask>>();
         try

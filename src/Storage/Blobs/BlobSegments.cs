@@ -187,9 +187,8 @@ sealed class BlobSegments : IDisposable
             var entries = file.ReadTable();
             // A damaged entry counts too, so that its bytes are never deleted.
             _usedSlots[segment] = entries.Count;
-            if (entries.Exists(static entry => !entry.IsSynced))
-                _disk.Sync(file.Handle, PathOf(segment));
-            foreach (var (slot, header, isSynced) in entries)
+            // Synced blocks come first, since they need no write that could fail.
+            foreach (var (slot, header, isSynced) in entries.OrderBy(static entry => !entry.IsSynced))
             {
                 if (header is not { } block)
                     continue;
@@ -198,6 +197,8 @@ sealed class BlobSegments : IDisposable
                     FreeLater(new Place(segment, slot));
                     continue;
                 }
+                if (!isSynced)
+                    _disk.Sync(file.Handle, PathOf(segment));
                 found.Add((block, new Place(segment, slot)));
                 if (!isSynced)
                     file.MarkSynced(slot);

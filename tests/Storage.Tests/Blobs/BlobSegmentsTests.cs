@@ -138,6 +138,21 @@ public sealed class BlobSegmentsTests : IDisposable
         Assert.Empty(Segments);
     }
 
+    [Fact]
+    public async Task A_disk_that_cannot_sync_refuses_new_blocks_and_still_serves_the_others()
+    {
+        var failing = Unsynced with { Sync = static (_, _) => throw new IOException("input/output error") };
+        using (var store = Open(_root, Unsynced))
+            await PutAsync(store, Block(0), Block(1));
+        using (var file = SegmentFile.Open(Segments[0]))
+            await RandomAccess.WriteAsync(file.Handle, new byte[1], BlobHeader.Bytes);
+        using var again = Open(_root, failing);
+
+        await Assert.ThrowsAsync<BlobStoreException>(() => PutAsync(again, Block(2)));
+        Assert.Null(await again.GetAsync(Block(2).Hash));
+        Assert.NotNull(await again.GetAsync(Block(1).Hash));
+    }
+
     [TmpfsFact]
     public async Task On_a_full_disk_deleting_one_block_makes_room_for_another()
     {
