@@ -46,9 +46,8 @@ public static class Packing
             output.Add((byte)((at - from) >> 8));
             output.Add((byte)(at - from));
             WriteRest(output, matched - MatchMin);
-            for (var end = at + matched; at < end; at++)
-                places.Add(at);
-            literals = at;
+            places.AddMatch(at, matched);
+            literals = at += matched;
         }
         if (literals < all.Length)
             Write(output, all.AsSpan(literals..), 0);
@@ -134,6 +133,17 @@ public static class Packing
             ref var newest = ref _newest[HashOf(place)];
             _before[place % Window] = newest;
             newest = place;
+        }
+
+        /// <summary>Large data indexes only the ends of a match, whose middle has occurred before.</summary>
+        public void AddMatch(int place, int length)
+        {
+            for (var i = 0; i < length; i++)
+            {
+                if (i == MatchMin && _all.Length >= Window)
+                    i = Math.Max(i, length - MatchMin);
+                Add(place + i);
+            }
         }
 
         /// <summary>The longest earlier match for the bytes at this position.</summary>
