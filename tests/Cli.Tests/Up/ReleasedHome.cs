@@ -34,9 +34,9 @@ sealed class ReleasedHome : IDisposable
         return new ReleasedHome(archive);
     }
 
-    public static ReleasedHome Third()
+    public static ReleasedHome Third(string name = "account")
     {
-        using var packed = File.OpenRead(Checkout.PathOf("tests/Samples/ThirdRelease/account.tar.gz"));
+        using var packed = File.OpenRead(Checkout.PathOf($"tests/Samples/ThirdRelease/{name}.tar.gz"));
         using var archive = new GZipStream(packed, CompressionMode.Decompress);
         return new ReleasedHome(archive);
     }
