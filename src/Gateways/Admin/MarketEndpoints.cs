@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
+using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
@@ -49,8 +50,8 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
             throw AdminException.BadRequest($"the bond must be 1 to {ulong.MaxValue} units");
         var final = await OwnAsync();
         var view = ViewOf(final);
-        if (final.State.Level < ChainLevel.Market)
-            throw Conflict($"a market needs level {ChainLevel.Market}", "run `quil upgrade finish` first");
+        if (!await IsLevelFinalAsync(final, ChainLevel.Market, "a market"))
+            return view;
         if (view.IsOpen && view.BondUnits != bond)
             throw Conflict("the market is open with another bond, which cannot change", "see `quil market status`");
         if (!view.IsOpen && !view.Votes.Any(vote => vote.IsOwn && vote.BondUnits == bond)
@@ -73,8 +74,8 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
             throw AdminException.BadRequest("the least bond must be positive, and at most the target power");
         var final = await OwnAsync();
         var view = SeatViews.Of(final, Genesis.Profile, context.Feed.Status?.Address);
-        if (final.State.Level < ChainLevel.Safety)
-            throw Conflict($"open consensus needs level {ChainLevel.Safety}", "run `quil upgrade finish` first");
+        if (!await IsLevelFinalAsync(final, ChainLevel.Safety, "open consensus"))
+            return view;
         if (!final.State.Market.IsOpen)
             throw Conflict("this network's market is not open", "run `quil market open` first");
         if (view.State != SeatsView.Closed)
@@ -121,6 +122,16 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
         return answer is StorageRefused { Kind: StorageRefusal.Unavailable, Message: var message }
             ? throw new AdminException(503, AdminErrors.Unavailable, message, "see `quil status`")
             : answer as JoinedMarket;
+    }
+
+    /// <summary>False just after <c>quil upgrade finish</c>, when only the head has the level.</summary>
+    async Task<bool> IsLevelFinalAsync(FinalMarket final, int level, string feature)
+    {
+        if (final.State.Level >= level)
+            return true;
+        if ((await AskAsync<UpgradeView>(context.Actors.Upgrade, new GetUpgrade())).Level < level)
+            throw Conflict($"{feature} needs level {level}", "run `quil upgrade finish` first");
+        return false;
     }
 
     async Task<FinalMarket> OwnAsync()
