@@ -3,14 +3,15 @@ using System.Text;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Apps;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
+using QuilActors.Simulation.Tests.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
@@ -48,6 +49,23 @@ public sealed class RotationTests
         Assert.Equal(blocks, stolen.Blobs.Hashes);
         Assert.Equal((0u, true), (RingOf(stolen).Current.Epoch, RingOf(stolen).View.IsExcluded));
         Assert.Equal(KeyResult.Refused, Try(sim, new AdmitNode(KeyOf(sim, stolen))).Result);
+    }
+
+    [Fact]
+    public void A_member_that_may_have_missed_a_revocation_takes_no_streams_of_apps()
+    {
+        using var net = new AppNetwork(nodes: 4);
+        SimNode[] nodes = [.. net.World.Nodes];
+        nodes[0].Crash(CrashMode.KeepJournal);
+        var heal = net.World.Net.Partition(nodes[..2], nodes[2..]);
+        nodes[0].Start();
+        net.Run(5);
+        var directory = net.Ask<AppRuntime>(new GetAppRuntime(HasApp: true)).MemberDirectory;
+        var peer = net.House.IdentityOf(nodes[1]).PublicKey;
+
+        Assert.Null(directory.Find(peer));
+        heal();
+        Assert.True(net.World.RunUntil(() => directory.Find(peer) is not null, TimeSpan.FromMinutes(1)));
     }
 
     [Fact]

@@ -25,7 +25,8 @@ sealed class AppPeerChannel(
     public IReadOnlyList<Bytes32> InReach => members.All.Where(static one => one.IsActive && one.RunsApps)
         .Select(static one => one.Key).DefaultIfEmpty(members.Self).ToArray();
 
-    public AppMember? Find(Bytes32 key) => members.All.FirstOrDefault(one => one.Key == key && one.IsCurrent);
+    public AppMember? Find(Bytes32 key)
+        => members.All.FirstOrDefault(one => one.Key == key && one.IsCurrent && node.Ports.Keys.Trusts(key));
 
     public async Task<bool> AskToDialAsync(Bytes32 member, TimeSpan timeout)
         => await AskAsync(member, new AppPeerMessage { DialBack = true }, timeout) is not null;

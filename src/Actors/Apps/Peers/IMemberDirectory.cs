@@ -5,7 +5,7 @@ namespace QuilActors.Actors.Apps;
 /// <summary>What the streams between members need from the peer network. Thread-safe.</summary>
 interface IMemberDirectory
 {
-    /// <summary>Null unless it is a current member.</summary>
+    /// <summary>Null unless it is a current member that the key ring trusts.</summary>
     AppMember? Find(Bytes32 key);
 
     /// <summary>Asks a member to open a connection for streams to this node.</summary>
