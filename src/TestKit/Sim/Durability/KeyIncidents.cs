@@ -57,6 +57,11 @@ sealed class KeyIncidents
             return;
         }
         var nodes = _random.Shuffle(_cluster.Nodes);
+        // A removed member counts for finality until a checkpoint without it is final, and two of five would stop it.
+        var settling = 4 * (ulong)_network.Genesis.Profile.CheckpointFrames;
+        while (await Convergence.StandingAsync(_cluster, nodes[0]) is { Changed: > 0 } standing
+            && standing.Head < standing.Changed + settling)
+            await _cluster.SleepAsync(1);
         _cluster.RecordFault($"revoke {nodes[0]}");
         await ChangeAsync(new RevokeNode(KeyOf(nodes[0])), nodes[1..], spare: (nodes.Length - 3) / 2);
         _cluster.World.Hit(Revoked);
