@@ -35,7 +35,8 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
         (_ports, _net, _consensus) = (ports, net, consensus);
         var key = RollbackDetector.KeyOf(ports.Identity.Seed.Span, ports.Genesis.Filter);
         _detector = new RollbackDetector(ports.Identity.PublicKey, key, BitConverter.ToUInt64(ports.RandomBytes(8)),
-            ports.DialsPeers);
+            ports.DialsPeers)
+        { NeedsWitness = ports.IsValidator };
         var stored = StateHistory.Empty;
         Recover<HistorySaved>(saved => stored = saved.History);
         Recover<RecoveryCompleted>(_ => Start(stored));
@@ -145,7 +146,10 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
 
     void OnMembers(MemberStanding standing)
     {
-        if (_ports.IsValidator && standing.Validators.Committee.Keys.Distinct().ToArray() is [_, ..] seats)
+        // The seats that a pending recovery has declared lost will never answer.
+        var seats = _ports.Genesis.Recovery is { } recovery && standing.Head < recovery.From ? recovery.MemberKeys
+            : [.. standing.Validators.Committee.Keys.Distinct()];
+        if (_ports.IsValidator && standing.Validators.IsOpen)
             _detector.OnMembers(new Membership(seats, seats, standing.Changed));
         else if (standing.Members.Count > 0)
             _detector.OnMembers(new Membership(standing.ActiveKeys, standing.CurrentKeys, standing.Changed));

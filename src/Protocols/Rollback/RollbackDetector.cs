@@ -46,6 +46,10 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
 
     public StateMarker Marker => new(Stamp, _hadPeers);
 
+    /// <summary>For a validator, whose bond is at stake and whose peers may be anyone: the check stays pending until
+    /// an active member has answered.</summary>
+    public bool NeedsWitness { get; init; }
+
     public bool KnowsMembers => _members is not null;
 
     /// <summary>A peer knows of a membership change that this node's chain has not reached, so a learner does not know
@@ -117,7 +121,8 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     {
         var isNews = _replies.GetValueOrDefault(peer).Stamp != reply.Stamp;
         _replies[peer] = reply;
-        _firstReplyAt ??= now;
+        if (!NeedsWitness)
+            _firstReplyAt ??= now;
         _isBlank &= !IsAuthentic(reply.Stamp);
         if (ProvesLoss(reply.Stamp))
             OnLoss(reply.Stamp.Counter, $"member {peer.ToShortString()} remembers newer data than it has");
@@ -154,9 +159,11 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
 
     public StateVerdict Judge(TimeSpan now)
     {
+        if (NeedsWitness && _members?.Active.Any(HasHeard) == true)
+            _firstReplyAt ??= now;
         _isConfirmed = _members is not null && !AwaitsChain && !_isBlank && (_isConfirmed || HasHeardEnough(now));
         var check = _isConfirmed ? StateCheck.Confirmed
-            : _members is null || IsOnlyMember ? StateCheck.Pending
+            : _members is null || IsOnlyMember || NeedsWitness ? StateCheck.Pending
             : StateCheck.Local;
         var reason = _isBlank && _replies.Count > 0 ? AllMissing : History.Reason;
         return new StateVerdict(check, History.Learners, History.Episode, reason);

@@ -29,6 +29,19 @@ public sealed class RollbackDetectorTests
     }
 
     [Fact]
+    public void A_validator_signs_nothing_until_a_seat_has_been_its_witness()
+    {
+        var node = new RollbackDetector(Keys[0], Keys[0].ToArray(), ++_runs, dialsPeers: true) { NeedsWitness = true };
+        node.Start(StateHistory.Empty, default, 0, default);
+        node.OnMembers(Three);
+        node.OnReply(Samples.Bytes(9), default, default);
+
+        Assert.Equal(StateCheck.Pending, node.Judge(default).Check);
+        Assert.Equal(StateCheck.Pending, node.Judge(10 * RollbackDetector.Grace).Check);
+        Assert.Equal(StateVerdict.Intact, Exchange(node, 1));
+    }
+
+    [Fact]
     public void The_marker_and_the_folder_reveal_a_loss_without_any_peer()
     {
         var node = Start();
