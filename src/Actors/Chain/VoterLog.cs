@@ -23,6 +23,7 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
 
     readonly Genesis _genesis;
     readonly IActorRef _net;
+    readonly SignatureScheme _signatures;
     readonly VoterWatch _watch;
     VoterTrail _stored = VoterTrail.None;
     SeatTrail _storedSeats = SeatTrail.None;
@@ -31,12 +32,13 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
 
     /// <summary>The frame of the snapshot from which the chain started; 0 if it has all frames.</summary>
     ulong _startFrame;
+    int _sources;
     bool _isServing, _isAsking;
 
     public VoterLog(ChainSettings settings)
     {
         (_genesis, _watch) = (settings.Genesis, new VoterWatch(settings.Genesis, settings.Signatures));
-        _net = settings.Net;
+        (_net, _signatures) = (settings.Net, settings.Signatures);
         Recover<VoterTrail>(trail => _watch.Trail = _stored = trail);
         Recover<OpenTrail>(trail => (_watch.Trail, _watch.Seats) = (_stored, _storedSeats) = trail);
         // The chain's journal may have been ahead of this one.
@@ -68,7 +70,7 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
     public void WriteState(IBufferWriter<byte> to)
     {
         _stored.Write(new CanonicalWriter(to));
-        if (_storedSeats != SeatTrail.None)
+        if (!_storedSeats.IsEmpty)
             _storedSeats.Write(new CanonicalWriter(to));
     }
 
@@ -89,7 +91,7 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
         Store();
     }
 
-    /// <summary>A snapshot has no trail, so a node that starts from one asks a seat for the links before it.</summary>
+    /// <summary>A snapshot has no trail, so a node that starts from one asks seats for the links before it.</summary>
     void Exchange(IReadOnlyList<Bytes32> seats)
     {
         if (!_isServing)
@@ -107,7 +109,12 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
         _isAsking = false;
         if (!Canonical.TryRead<OpenTrail>(response.Payload.Span, out var peer))
             return;
-        (_watch.Trail, _watch.Seats) = (peer.Founders, _watch.Seats.Inherit(peer.Seats, _startFrame));
+        if (peer.Founders.Links is [.., var last] && _stored.Links.All(own => own.Header.Number < last.Header.Number)
+            && peer.Founders.Fault(_genesis, _signatures, static _ => true) is null)
+            _watch.Trail = peer.Founders;
+        _watch.Seats = _watch.Seats.Inherit(peer.Seats, _startFrame, _genesis, _signatures);
+        if (++_sources >= SeatTrail.Sources)
+            _watch.Seats = _watch.Seats with { InheritedUpTo = _startFrame };
         Store();
     }
 
@@ -116,7 +123,7 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
         var next = new OpenTrail(_watch.Trail, _watch.Seats);
         if (next.Founders.Links.SequenceEqual(_stored.Links) && next.Seats == _storedSeats)
             return;
-        Persist<object>(next.Seats == SeatTrail.None ? next.Founders : next, _ =>
+        Persist<object>(next.Seats.IsEmpty ? next.Founders : next, _ =>
         {
             (_stored, _storedSeats, _encoded) = (next.Founders, next.Seats, null);
             DeleteMessages(LastSequenceNr - 1);

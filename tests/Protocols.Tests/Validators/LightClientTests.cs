@@ -91,6 +91,18 @@ public sealed class LightClientTests
     }
 
     [Fact]
+    public void An_empty_or_unsigned_trail_does_not_displace_an_inherited_one()
+    {
+        var unsigned = Trail.Links.Select(link => link with { Certificate = Trail.Links[0].Certificate });
+        SeatTrail[] sources = [new([.. unsigned]), Trail, SeatTrail.None];
+
+        var merged = sources.Aggregate(
+            SeatTrail.None, (own, peer) => own.Inherit(peer, Open.Head.Number, Genesis, SignatureScheme.Ed25519));
+
+        Assert.Equal(Trail.Links, merged.Links);
+    }
+
+    [Fact]
     public void An_earlier_release_is_told_to_upgrade()
         => Assert.Contains("upgrade", MarketWire.ReasonOf(
             FinalAt(Open.Head.Header, Open.Head.State).Respond(MarketQuery.OfOffers([]))), StringComparison.Ordinal);

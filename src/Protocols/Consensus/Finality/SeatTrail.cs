@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
@@ -10,9 +11,14 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="InheritedUpTo">The frame of the node's snapshot, if it has fetched the links before it.</param>
 sealed record SeatTrail(IReadOnlyList<SeatLink> Links, ulong InheritedUpTo = 0) : ICanonical<SeatTrail>
 {
-    const int LinksMax = 200;
+    /// <summary>A node that starts from a snapshot merges the trails of this many seats, drawn at random.</summary>
+    public const int Sources = 3;
+
+    const int LinksMax = 240;
 
     public static SeatTrail None { get; } = new([]);
+
+    internal bool IsEmpty => Links.Count == 0 && InheritedUpTo == 0;
 
     /// <summary>Whether a sixth of the seats differ. With a link at each such step, any checkpoint differs from the
     /// next link in at most a third, and so vouches for it whichever quorum has signed.</summary>
@@ -30,11 +36,15 @@ sealed record SeatTrail(IReadOnlyList<SeatLink> Links, ulong InheritedUpTo = 0) 
             .Where(old => link.Header.Timestamp - old.Header.Timestamp <= TrustedCheckpoint.Lifetime(profile))],
     };
 
-    /// <summary>Takes a peer's links up to the frame of a snapshot. Clients verify them, so this node need not.
-    /// </summary>
-    public SeatTrail Inherit(SeatTrail peer, ulong frame) => new(
-        [.. peer.Links.Where(link => link.Header.Number <= frame)
-            .Concat(Links.Where(link => link.Header.Number > frame)).TakeLast(LinksMax)], frame);
+    /// <summary>Adds a peer's links up to the frame of a snapshot, if their seats have signed them. Invented seats lie
+    /// on no client's path, and can fill only their source's share of the room.</summary>
+    public SeatTrail Inherit(SeatTrail peer, ulong frame, Genesis genesis, SignatureScheme signatures)
+    {
+        var added = peer.Links.Where(link => link.Header.Number <= frame)
+            .ExceptBy(Links.Select(static link => link.Header.HeaderHash()), static link => link.Header.HeaderHash())
+            .TakeLast(LinksMax / Sources).Where(link => link.Fault(genesis, signatures, static _ => true) is null);
+        return this with { Links = [.. Links.Concat(added).OrderBy(link => link.Header.Number).TakeLast(LinksMax)] };
+    }
 
     /// <summary>The links between two frames, each the newest for which the seats before it vouch.</summary>
     public SeatTrail Between(ulong from, IReadOnlyList<Bytes32> trusted, ulong to)
