@@ -44,7 +44,7 @@ store() { # name, the number of objects so far
   wait_for "$1 to be striped" get account storage/status ".unstripedBytes == 0 and .stripedBytes >= $2 * 1048576"
 }
 
-has_no_copies() { [ -z "$(find "$(folder_of account)/data/blobs" -type f -size +500k)" ]; }
+has_no_copies() { [ "$(du -sk "$(folder_of account)/data/blobs" | cut -f1)" -lt 1024 ]; }
 
 books() {
   get founder market '[.offers, [.deals[] | [.account, .holder]]]'

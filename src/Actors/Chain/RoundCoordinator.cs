@@ -337,6 +337,9 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             var hash = submit.Request.RequestHash();
             if (_round.Head is not { } head)
                 Sender.Tell(new RequestRefused(hash, "the chain is recovering"));
+            else if (head.State.Validators.IsOpen
+                && (RequestKind)submit.Request.Kind is RequestKind.ShardUpdate or RequestKind.Reshard)
+                Sender.Tell(new RequestRefused(hash, RequestRefused.NoShards));
             else if (_rules.CheckRequest(submit.Request, head) != FrameReject.None)
                 Sender.Tell(new RequestRefused(hash, $"the request is not valid for frame {head.Number + 1}"));
             else if (_round.Requests.Has(hash))

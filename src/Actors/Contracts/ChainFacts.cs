@@ -59,7 +59,10 @@ public sealed record SubmitRequest(Request Request);
 
 public sealed record RequestAccepted(Bytes32 RequestHash);
 
-public sealed record RequestRefused(Bytes32 RequestHash, string Reason);
+public sealed record RequestRefused(Bytes32 RequestHash, string Reason)
+{
+    internal const string NoShards = "a chain with open consensus has no shards";
+}
 
 /// <summary>To /user/consensus: verify this work proof and add it to the pool.</summary>
 public sealed record SubmitWork(WorkProof Proof);

@@ -568,6 +568,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Command<BlobsUnheld>(_entries.OnUnheld);
         Command<EntryAnswered>(_entries.OnAnswered);
         Command<RequestAccepted>(_ => { });
+        Command<RequestRefused>(_ => { }, static message => message.Reason == RequestRefused.NoShards);
         Command<RequestRefused>(message => ShardLog.UpdateRefused(Context, _name, message.Reason));
         Command<ProveStorage>(message => _entries.Prove(message, Sender));
     }
