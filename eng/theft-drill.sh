@@ -68,8 +68,10 @@ compare() { # home, node
 }
 
 open_market() {
-  wait_for "the market" at market/n1 fs mb seed
+  wait_for "the market" http "http://127.0.0.1:$((port + 101))/readyz"
+  at market/n1 fs mb seed
   at market/n1 fs cp README.md fs://seed/
+  wait_for "a final frame" api market/n1 market
   at market/n1 market open --bond 10/TiB
   wait_for "the market's earnings" at market/n1 token claim --wait
   at market/n1 market file >"$work/market.json"
@@ -79,6 +81,7 @@ set_up() {
   local n
   within market init --nodes 1 --base-port $((port + 100))
   start market/n1
+  open_market
   within all init --nodes 5 --base-port "$port"
   for n in 1 2 3 4 5; do
     mkdir -m 700 "$work/n$n"
@@ -86,7 +89,6 @@ set_up() {
     start n$n
   done
   rm -r "$work/all"
-  open_market
   ready n1 n2 n3 n4 n5
   for n in 1 2 3; do
     within h$n holder init --name h$n --account "$(api n1 account/keys | jq -r .account)" --listen 127.0.0.1:$((port + 60 + 10 * n))
@@ -122,8 +124,8 @@ upload &
 uploader=$!
 more_uploads
 
-say "backing up three members, and copying the home of n5"
-for n in n1 n2 n3; do at $n backup create "$work/backup-$n" >/dev/null; done
+say "backing up the members, and copying the home of n5"
+for n in n{1..5}; do at $n backup create "$work/backup-$n" >/dev/null; done
 kill -STOP "${pids[n5]}"
 cp -a "$work/n5" "$work/copy"
 kill -CONT "${pids[n5]}"
@@ -164,20 +166,21 @@ for n in n1 n2 n3 n4; do compare $n $n; done
 at n1 account backup
 stop n1 n2 n3 n4
 
-# One copy has no majority, so it asks nothing of holders or markets. Three earlier backups do, with the same keys.
+# One copy has no majority, so it asks nothing of holders or markets. The earlier backups do, with the same keys.
 say "starting the earlier backups"
-for n in n1 n2 n3; do
+for n in n{1..5}; do
   within old-$n backup restore "$work/backup-$n" >/dev/null
   start old-$n/$n
 done
 revision=$(api h1 holder | jq .revision)
-wait_for "the backups" at old-n1/n1 kms decrypt "$work/cipher" --out "$work/plain"
+wait_for "the backups" s3 "$(root_of copy)" n1 ""
+wait_for "their service table" at old-n1/n1 kms decrypt "$work/cipher" --out "$work/plain"
 cmp "$work/plain" LICENSE
 refused "a withdrawal with the stolen key" 'these members lack' at old-n1/n1 token claim --market
 refused "a recovery point with the stolen key" 'reaches only 0' at old-n1/n1 account backup --force
 at old-n1/n1 storage prune --yes >/dev/null 2>&1 || true
 [ "$(api h1 holder | jq .revision)" = "$revision" ] || fail "the stolen key changed a piece list"
-stop old-n1/n1 old-n2/n2 old-n3/n3
+for n in n{1..5}; do stop old-$n/$n; done
 
 say "restoring from the owner's words"
 within restored account restore --holder "$holder" --phrase-file "$work/words"

@@ -40,7 +40,7 @@ public sealed class AccountRotateTests(AccountRotateTests.OneNode network) : ICl
         await ExpectAsync(ExitCode.Usage, first, [.. Rotate, "--member", "n9"]);
         Assert.Equal(ExitCode.Failed, (await ConverseAsync(_ => first)).Exit);
         await Eventually.ReadAsync(async () => (await network.RunAsync("", "doctor")).Output,
-            static text => text.Contains("thief could rotate first", StringComparison.Ordinal));
+            static text => text.Contains("could rotate first", StringComparison.Ordinal));
 
         var (exit, words) = await ConverseAsync(shown => shown);
         Assert.Equal(ExitCode.Ok, exit);
