@@ -102,6 +102,23 @@ public sealed class OwnerTests
         }
     }
 
+    [Fact]
+    public void A_key_that_a_gateway_still_caches_cannot_create_its_successor()
+    {
+        const string Policy = """{"Statement":{"Effect":"Allow","Action":"iam:*","Resource":"*"}}""";
+        using var sim = new RecoveryWorld(holders: 0);
+        AddUser(sim, "ann");
+        sim.Serve(
+            "iam", "PutUserPolicy", new() { ["UserName"] = "ann", ["PolicyName"] = "p", ["PolicyDocument"] = Policy });
+        var create = Call.Of("iam", "CreateAccessKey", new() { ["UserName"] = "ann" }) with { User = "ann" };
+        sim.Rotate(new SimOwner(sim.Network, sim.World.Stream("owner")), isCompromised: true, sim.Member);
+        sim.Run(3);
+        Assert.Equal("Inactive", StatusOf(sim, "ann"));
+        Assert.Equal(Refusal.Unavailable, Assert.Throws<Refusal>(() => sim.Serve(create)).Code);
+        sim.Run(15);
+        Assert.NotNull(sim.Serve(create)["AccessKey"]);
+    }
+
     static JsonNode AssumeRole(RecoveryWorld sim)
     {
         const string Trust = """{"Statement":{"Principal":{"AWS":"*"},"Effect":"Allow","Action":"sts:AssumeRole"}}""";

@@ -101,8 +101,10 @@ sealed class RecoveryWorld : IDisposable
             Ask(static actors => actors.Files, new ReadBlock(Expect<ObjectInfo>(head), 0))).Plaintext.Span);
     }
 
-    public JsonObject Serve(string service, string action, JsonObject input) => Expect<CallAnswered>(
-        Ask(static actors => actors.Files, new MakeCall(Call.Of(service, action, input)))).Answer.Open();
+    public JsonObject Serve(string service, string action, JsonObject input) => Serve(Call.Of(service, action, input));
+
+    public JsonObject Serve(Call call)
+        => Expect<CallAnswered>(Ask(static actors => actors.Files, new MakeCall(call))).Answer.Open();
 
     /// <summary>Objects and services refuse writes with this reason, and the health check has it as a fault.</summary>
     public void AssertReadOnly(string reason)

@@ -20,7 +20,7 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
     /// <inheritdoc cref="AdmitAsync"/>
     public Task AdmitSecretAsync(HttpContext http, string secret) => AdminToken.WasIssued(services.Account, secret)
         ? AdmitAsync(http, AdminToken.HashOf(secret))
-        : throw NotValid("the token is mistyped, or belongs to another network");
+        : throw NotValid("the token is mistyped, ended with a key rotation, or belongs to another network");
 
     /// <summary>Sets the request's <see cref="AdminCaller"/>.</summary>
     /// <exception cref="AdminException">The token is not valid, or its scope lacks the route.</exception>

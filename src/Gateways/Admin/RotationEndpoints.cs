@@ -95,7 +95,7 @@ sealed class RotationEndpoints(AdminContext context)
         if (Ports.RefreshCredentials() is { } unwritten)
             problems.Add(unwritten);
         var status = await StatusAsync();
-        // An admin token works for a few seconds after it is revoked.
+        // A request with a stolen token may have been under way.
         problems.AddRange(status.History.Changes.OfType<KeyChange.Admission>().Where(one => one.Epoch == order.Epoch)
             .Select(static one => $"the node {one.Key.Node} was given the new key; unless you did that, rotate again"));
         return new(order.Epoch, order.Certificate.Owner, ViewOf(status).Members, secrets, problems);

@@ -60,10 +60,7 @@ sealed class ServiceGateway(
         audit.Describe($"{service}:{target}", kind: AuditKinds.Data);
         try
         {
-            var signer = rootKeys.Secret(claim.AccessKeyId) is { } secret ? Signer.Root(secret)
-                : await services.FindAsync(claim.AccessKeyId, request.Aborted, ClientContext.IsSandbox(http))
-                    ?? throw RefusalOf(KeySecret.Unknown(claim.AccessKeyId));
-            signer = signer.From(http, services.Account, time);
+            var signer = (await FindSignerAsync(http, claim.AccessKeyId)).From(http, services.Account, time);
             var route = service == "lambda" ? LambdaRoute.Of(request) : null;
             using var pass = await AdmissionOf(http.Request, route)
                 .EnterAsync(signer.RoleId ?? claim.AccessKeyId, request.Aborted)
@@ -71,7 +68,10 @@ sealed class ServiceGateway(
             var body = route is null ? await ReadAsync(http.Request, request.Aborted)
                 : await TryReadAsync(http.Request, route.BodyBytesMax, request.Aborted) ?? throw new Refusal(
                     LambdaRequest.TooLarge, $"a request for {route.Action} must be at most {route.BodyBytesMax} bytes");
-            if (Authenticator.CheckWhole(request.Signed, request.Query, claim, KeySecret.Of(signer),
+            // A slow body must not carry a stolen key past its replacement.
+            var key = services.Account.Keys.Current.Epoch == 0 ? signer
+                : await FindSignerAsync(http, claim.AccessKeyId);
+            if (Authenticator.CheckWhole(request.Signed, request.Query, claim, KeySecret.Of(key),
                 Convert.ToHexStringLower(SHA256.HashData(body)), new Instant(time.GetUtcNow().UtcTicks)) is { } wrong)
                 throw RefusalOf(wrong);
             audit.User = signer.User;
@@ -128,4 +128,9 @@ sealed class ServiceGateway(
         var bytes = Math.Min(declared, route?.BodyBytesMax ?? Call.InputBytesMax);
         return bytes <= SmallBytesMax ? _small : route is null ? _large : bytes > LargeBytesMax ? _code : _payloads;
     }
+
+    async ValueTask<Signer> FindSignerAsync(HttpContext http, string keyId)
+        => rootKeys.Secret(keyId) is { } secret ? Signer.Root(secret)
+            : await services.FindAsync(keyId, http.RequestAborted, ClientContext.IsSandbox(http))
+                ?? throw RefusalOf(KeySecret.Unknown(keyId));
 }

@@ -33,6 +33,8 @@ static class ServiceDispatcher
         // Gateways cache access keys, and a long poll can outlive its user.
         if (call.UserSerial is { } serial && !Users.Exists(tx, call.User, serial))
             throw new Refusal(Refusal.Denied, $"the {Principal.Describe(call.User)} was deleted");
+        if (call.Service is "iam" or "sts")
+            CompromiseService.RequireSettled(tx);
         var input = Input.Parse(call.Input);
         return (call.Service, call.Action) switch
         {

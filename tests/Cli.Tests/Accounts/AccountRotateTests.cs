@@ -62,12 +62,12 @@ public sealed class AccountRotateTests(AccountRotateTests.OneNode network) : ICl
 
         var report = await ExpectAsync(ExitCode.Ok, words, [.. Rotate, "--compromised"]);
         Assert.Matches("(?s)1 access key, 1 admin token.* 1 KMS key.*app secret site/API_KEY.*KMS key ", report);
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusWithAsync(issued));
         var renewed = AccessKey.Read(network.Layout.AccessKeyFile);
         Assert.Equal("text", await GetAsync(renewed));
         Assert.Null(await GetAsync(renewed, "old.pem"));
         Assert.Null(await GetAsync(root));
         await Eventually.ReadAsync(() => GetAsync(user), static body => body is null);
-        await Eventually.ReadAsync(() => StatusWithAsync(issued), static code => code == HttpStatusCode.Unauthorized);
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusWithAsync(token));
         Assert.Equal(HttpStatusCode.OK, await StatusWithAsync(await ReadTokenAsync()));
         Assert.Matches("(?i)\"version\": ?2", await network.MustAsync("kms", "ls", "-o", "json"));

@@ -22,7 +22,7 @@ sealed record AdminToken(string Name, string Hash, string Scope, long Created, l
     public bool HasValidScope => Scope is ReadOnly or All || (App is { } app && AppNames.IsValid(app));
 
     public static string NewSecret(Account account, Entropy entropy)
-        => SecretPrefix + Convert.ToHexStringLower(account.WithMac(MacPurpose, entropy(RandomBytes), MacBytes));
+        => SecretPrefix + Convert.ToHexStringLower(Issuer(account).WithMac(MacPurpose, entropy(RandomBytes), MacBytes));
 
     public static bool IsWellFormed(string secret)
         => secret.Length == SecretPrefix.Length + (2 * (RandomBytes + MacBytes))
@@ -31,8 +31,11 @@ sealed record AdminToken(string Name, string Hash, string Scope, long Created, l
 
     /// <summary>Needs no lookup, so guessed secrets put no load on the service table.</summary>
     public static bool WasIssued(Account account, string secret) => IsWellFormed(secret)
-        && account.HasValidMac(MacPurpose, Convert.FromHexString(secret[SecretPrefix.Length..]), MacBytes);
+        && Issuer(account).HasValidMac(MacPurpose, Convert.FromHexString(secret[SecretPrefix.Length..]), MacBytes);
 
     public static string HashOf(string secret)
         => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));
+
+    /// <summary>A theft ends earlier tokens as soon as a node learns of it, whatever the node has cached.</summary>
+    static Account Issuer(Account account) => account.InEpoch(account.Keys.Current.History.CompromisedEpoch);
 }

@@ -12,10 +12,24 @@ namespace QuilActors.Protocols.Services.Compromise;
 /// any member can continue, and each rotation replaces a secret exactly once.</summary>
 sealed class CompromiseService(TableTransaction tx, Input input)
 {
-    const string PositionKey = "secrets-replaced";
+    const string PositionKey = "secrets-replaced", TimeKey = "secrets-replaced-at";
     const int PageRows = 64;
 
+    /// <summary>Longer than a gateway caches an access key and a call then waits for a leader.</summary>
+    const long CachedKeysMs = 15_000;
+
     static readonly SecretKind[] Kinds = Enum.GetValues<SecretKind>();
+
+    /// <summary>Keeps users out of IAM and STS while a stolen key could still activate itself, or get a successor.
+    /// </summary>
+    public static void RequireSettled(TableTransaction tx)
+    {
+        if (tx.User == Call.Root || tx.Account.Keys.Current.History.CompromisedEpoch is not (> 0 and var theft))
+            return;
+        if (tx.Get<ReplacedSecrets>(PositionKey) is not { Kind: null } done || done.KeyEpoch < theft
+            || Math.Abs(tx.Now - tx.Get<long>(TimeKey)) < CachedKeysMs)
+            throw new Refusal(Refusal.Unavailable, "credentials are being replaced after a theft; try again shortly");
+    }
 
     public JsonObject Run(string action) => action switch
     {
@@ -39,6 +53,7 @@ sealed class CompromiseService(TableTransaction tx, Input input)
         at.Counts[(int)kind] += count;
         at = at with { Kind = next is not null ? kind : kind < Kinds[^1] ? kind + 1 : null, Next = next };
         tx.Put(PositionKey, at);
+        tx.Put(TimeKey, tx.Now);
         return at;
     }
 
