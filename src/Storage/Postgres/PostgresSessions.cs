@@ -86,14 +86,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
     internal override async Task<int> RequiredLevel()
         => await Run(static connection => connection.Scalar("SELECT max(level) FROM chain_level")) as int? ?? 0;
 
-    // ANALYZE replaces the sample values in the planner's statistics.
-    internal override Task Vacuum(CancellationToken cancel) => Run(async connection =>
-    {
-        await connection.Execute("SET statement_timeout = 0");
-        await using var vacuum = Command(connection, "VACUUM (FULL, ANALYZE) journal, snapshot");
-        vacuum.CommandTimeout = 0;
-        return await vacuum.ExecuteNonQueryAsync(cancel);
-    });
+    internal override Task Vacuum(CancellationToken cancel) => PostgresVacuum.RunAsync(this, cancel);
 
     void Guard(string setting, string value)
     {
