@@ -103,7 +103,7 @@ set_up() {
   at n1 storage code 2/3
   at n1 fs mb drill
   at n1 kms create vault
-  at n1 kms encrypt vault LICENSE --out "$work/cipher"
+  at n1 kms encrypt vault "$work/address" --out "$work/cipher"
   at n1 access create reader --allow s3:GetObject -o json >"$work/reader.json"
   at n1 admin-token create laptop --scope all >"$work/token"
   wait_for "the account's money" shows n1 market/token '.escrowUnits | tonumber > 0'
@@ -129,6 +129,7 @@ for n in n{1..5}; do at $n backup create "$work/backup-$n" >/dev/null; done
 kill -STOP "${pids[n5]}"
 cp -a "$work/n5" "$work/copy"
 kill -CONT "${pids[n5]}"
+stolen=$(api n1 account/keys | jq -r '.members[] | select(.name == "n5").key')
 first=$(head -1 "$work/acknowledged")
 for key in "$(root_of copy)" "$(key_in "$work/reader.json")"; do s3 "$key" n1 "$first" -o /dev/null; done
 with_token "$(cat "$work/token")" n1 >/dev/null
@@ -149,20 +150,22 @@ start n4 copy/n5
 wait_for "n4 to get the key" shows n4 account/keys '.keyEpoch == 2'
 ready n4
 wait_for "the copy" api copy/n5 account/keys
+at copy/n5 shard join --no-wait >/dev/null 2>&1 || true
 for n in n1 n4; do
   refused "the copy's root key at $n" 403 s3 "$(root_of copy)" $n "$later"
   refused "an earlier access key at $n" 403 s3 "$(key_in "$work/reader.json")" $n "$later"
   refused "an earlier admin token at $n" 401 with_token "$(cat "$work/token")" $n
 done
 refused "a later object at the copy" '40[34]|503' s3 "$(root_of copy)" n5 "$later"
-refused "admitting the copy" revoked at n1 shard admit "$(api copy/n5 account/keys | jq -r '.members[] | select(.name == "n5").key')"
+refused "admitting the copy" revoked at n1 shard admit "$stolen"
 refused "the phrase of the copy" 'has an owner' within copy account phrase
 refused "a rotation with its cluster key" "not the owner's" at n1 account rotate --yes --phrase-file "$work/first-words"
 refused "a restore with its cluster key" 'not that of the account' \
   within none account restore --holder "$holder" --phrase-file "$work/first-words"
-shows copy/n5 account/keys '.keyEpoch == 1' >/dev/null 2>&1 || fail "the copy has the new key"
-stop copy/n5
 for n in n1 n2 n3 n4; do compare $n $n; done
+shows copy/n5 account/keys '.keyEpoch == 1' >/dev/null 2>&1 || fail "the copy has the new key"
+shows n1 account/keys '[.members[] | select(.isExcluded | not)] | length == 4' >/dev/null 2>&1 || fail "the copy has rejoined"
+stop copy/n5
 at n1 account backup
 stop n1 n2 n3 n4
 
@@ -175,7 +178,7 @@ done
 revision=$(api h1 holder | jq .revision)
 wait_for "the backups" s3 "$(root_of copy)" n1 ""
 wait_for "their service table" at old-n1/n1 kms decrypt "$work/cipher" --out "$work/plain"
-cmp "$work/plain" LICENSE
+cmp "$work/plain" "$work/address"
 refused "a withdrawal with the stolen key" 'these members lack' at old-n1/n1 token claim --market
 refused "a recovery point with the stolen key" 'reaches only 0' at old-n1/n1 account backup --force
 at old-n1/n1 storage prune --yes >/dev/null 2>&1 || true
