@@ -49,6 +49,12 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         }, name, key, address, frames);
     }
 
+    /// <summary>A revoked member that was just kicked counts for finality until that frame is final.</summary>
+    public static Bytes32[] VotersOf(MembersView members, ulong final) => [.. members.Items
+        .Where(one => one.State == Active
+            || (one is { IsRevoked: true, State: nameof(MemberState.Kicked) } && one.Since > final))
+        .Select(static one => one.PublicKey)];
+
     async Task RunAsync(string? key, IPAddress? host, int? frames, CancellationToken cancel)
     {
         ReplacementSetup.RequireLost(node);
@@ -62,7 +68,7 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         Bytes32[] revoked = [.. members.Items.Where(static one => one.IsRevoked).Select(static one => one.PublicKey)];
         if (!isManaged && !revoked.Contains(lost))
             await RequireSilentAsync(witness, lost, cancel);
-        Bytes32[] active = [.. members.Items.Where(one => one.State == Active).Select(one => one.PublicKey)];
+        Bytes32[] active = VotersOf(members, await AskFinalAsync(witness, cancel));
         var issues = await AskIssuesAsync(answers.Select(static one => one.Node), cancel);
         var plan = ReplacementPlan.Of(active, [lost, .. revoked, .. _roster.Replaced.Select(static one => one.Key),
             .. KeysOf(layout.Nodes.Where(one => isManaged && !File.Exists(one.KeyFile)))],
@@ -145,6 +151,12 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
             issues.AddRange((status.Health?.Issues ?? []).Select(issue => (issue.Check, other)));
         }
         return issues.ToLookup(static one => one.Check, static one => one.Node);
+    }
+
+    async Task<ulong> AskFinalAsync(NodeLayout witness, CancellationToken cancel)
+    {
+        using var admin = AdminOf(witness);
+        return (await admin.CallAsync(NodeRoutes.GetStatus, cancel)).Final?.Number ?? 0;
     }
 
     Bytes32 LostKey(string? text, MembersView members)
