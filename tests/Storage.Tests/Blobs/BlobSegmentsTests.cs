@@ -103,7 +103,7 @@ public sealed class BlobSegmentsTests : IDisposable
             var bytes = await File.ReadAllBytesAsync(Path.Combine(_root, "segments", "00000001.seg"));
             Assert.Equal([16, 0, 16, 0], bytes[68..72]);
             Assert.Equal([.. hash.ToArray(), 1], bytes[80..113]);
-            Assert.True(data.SequenceEqual(bytes[(16_384 + 1_052_672)..]));
+            Assert.True(data.SequenceEqual(bytes.AsSpan(16_384 + 1_052_672)));
             bytes[^1] ^= 1;
             await File.WriteAllBytesAsync(Segments[0], bytes);
 
