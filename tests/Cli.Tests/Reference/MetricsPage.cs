@@ -57,6 +57,7 @@ static partial class MetricsPage
         var topics = await node.Actors.Topics.Ask<TopicList>(new GetTopics(), Hang.Limit);
         NodeMetrics.Register(meter, text, new AdminFeed { Topics = topics });
         HolderMetrics.Register(meter, () => new("h1", default, null, 0, 0, 0, 0, 0, 0, 0, null, null));
+        CostMetrics.Register(meter, node.System);
         _ = new GatewayMetrics(meter);
         _ = new VdfMetrics(meter);
         _ = new MixMetrics(meter);
