@@ -113,9 +113,10 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
         Input<PeerList>(list =>
         {
             foreach (var peer in list.Items)
-                OnPeer(peer.Id, peer.Protocols);
+                _core.Peers.OnConnected(KeyOf(peer.Id));
         });
-        Input<PeerIdentified>(fact => OnPeer(fact.Peer, fact.Protocols));
+        // The level says that members speak the protocol. One that is starting may not list it yet.
+        Input<PeerIdentified>(fact => _core.Peers.OnConnected(KeyOf(fact.Peer)));
         Input<PeerDisconnected>(fact =>
         {
             _core.Peers.OnDisconnected(KeyOf(fact.Peer));
@@ -148,12 +149,6 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
         });
         Input<RetryRefusals>(_ => _core.Peers.RetryRefusals());
         Input<RequestFailed>(failed => _inFlight.Remove(KeyOf(failed.To)));
-    }
-
-    void OnPeer(PeerId peer, IReadOnlyList<string> protocols)
-    {
-        if (protocols.Contains(KeyRequest.ProtocolId))
-            _core.Peers.OnConnected(KeyOf(peer));
     }
 
     void OnMembers(MemberStanding standing)

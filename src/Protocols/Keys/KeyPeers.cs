@@ -68,7 +68,7 @@ sealed class KeyPeers(KeyAcceptor own)
     public void RetryRefusals() => _justRefused.Clear();
 
     public bool NeedsComparing(Bytes32 peer)
-        => Matters(peer) && !_justRefused.Contains(peer) && HistoryOf(peer)?.Hash != History.Hash;
+        => AreChangesAllowed && Matters(peer) && !_justRefused.Contains(peer) && HistoryOf(peer)?.Hash != History.Hash;
 
     /// <summary>Clears the peers that can be cleared now.</summary>
     public TrustView Review()

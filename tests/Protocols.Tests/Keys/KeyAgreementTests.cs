@@ -161,6 +161,18 @@ public sealed class KeyAgreementTests
     }
 
     [Fact]
+    public void Members_begin_to_compare_when_the_level_rises_and_stay_trusted_meanwhile()
+    {
+        _world.Nodes[0].Peers.AreChangesAllowed = false;
+        Assert.False(_world.Exchange(0, 1));
+        Assert.True(_world.Trusts(0, _world.Keys[1]));
+
+        _world.Nodes[0].Peers.AreChangesAllowed = true;
+        Assert.True(_world.Trusts(0, _world.Keys[1]));
+        Assert.True(_world.Exchange(0, 1));
+    }
+
+    [Fact]
     public void Unsafe_changes_are_refused_with_their_reason()
     {
         var outdated = _world.Rotation(_world.All);
