@@ -328,7 +328,9 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 : _round.Head is not { } head || request!.Expires <= head.Number ? Verdict.Ignore
                 // The sender's head may have reached the level already.
                 : IMarketRequest.IsKind(request.Kind) && head.State.Level < ChainLevel.Market ? Verdict.Ignore
-                : _rules.CheckRequest(request, head) != FrameReject.None ? Verdict.Reject
+                // At an old head, an honest peer's request expires too late.
+                : _rules.CheckRequest(request, head) != FrameReject.None
+                    ? _round.Phase.Phase == ChainPhase.Syncing ? Verdict.Ignore : Verdict.Reject
                 : _rules.IsPaidFor(request, head) && _round.Requests.Add(request) ? Verdict.Accept : Verdict.Ignore;
             Sender.Tell(new Validated(candidate.Ticket, verdict));
         });
