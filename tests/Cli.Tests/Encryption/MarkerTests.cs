@@ -59,8 +59,8 @@ public sealed class MarkerTests
             await Task.WhenAll(network.Devnet.Nodes.Select(node => network.Devnet.RestartAsync(node, default)));
             await Eventually.ReadAsync(() => network.RunAsync("", "queue", "ls"), run => run.Exit == 0);
             await StoreAsync(network, root, "new");
-            await ReadAsync(network, "old");
-            await ReadAsync(network, "new");
+            await ReadAsync(network, root, "old");
+            await ReadAsync(network, root, "new");
             Assert.All(await SearchAsync(network, server), file => Assert.Matches("data/apps/databases/", file));
             await Task.WhenAll(network.Devnet.Nodes.Select(node => node.StopAsync(Hang.Limit, Hang.Limit)));
             Assert.Empty(await SearchAsync(network, server));
@@ -108,12 +108,12 @@ public sealed class MarkerTests
         Assert.Equal(text, await (await NotesApp.DeployAsync(network, $"notes-{round}")).GetAsync($"/{text}"));
     }
 
-    static async Task ReadAsync(RunningNetwork network, string round)
+    static async Task ReadAsync(RunningNetwork network, AccessKey root, string round)
     {
         var text = Marker + round;
         string[][] commands =
         [
-            ["fs", "cat", $"{text}/{text}"], ["queue", "peek", text], ["kms", "ls"], ["audit", "-o", "json"],
+            ["queue", "peek", text], ["kms", "ls"], ["audit", "--resource", text, "-o", "json"],
             ["hg", "query", $"SELECT ?o {{ <urn:{round}> ?p ?o }}"],
             ["app", "db", "shell", $"notes-{round}", "select * from notes"],
         ];
@@ -121,9 +121,10 @@ public sealed class MarkerTests
         {
             foreach (var command in commands)
                 Assert.Contains(text, await network.MustAsync([.. command, "--node", node.Name]));
+            Assert.Equal(text, await S3Curl.RunAsync([], root, $"{node.GatewayUrl}/{text}/{text}"));
             await network.MustAsync("journal", "verify", "--node", node.Name);
         }
-        await network.MustAsync("audit", "verify");
+        Assert.Matches(@"n2\s+\w+\s+intact\s+[1-9]", await network.MustAsync("audit", "verify"));
     }
 
     /// <summary>Searches the home with its logs, a new backup, and the database's dump and tables.</summary>
