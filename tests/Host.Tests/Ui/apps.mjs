@@ -16,6 +16,10 @@ await withBrowser(async newPage => {
   const row = card("Apps").locator("tr", { hasText: "page-shop" });
 
   await page.goto(address);
+  await see("Apps", / up$/);
+  await see("Last recovery point", /None|ago/);
+  if (pictures) await page.screenshot({ path: `${pictures}/overview.png` });
+  await page.click("nav a[href='/node']");
   await page.waitForSelector(".page[data-state=ready]");
   assert.doesNotMatch(await card("Objects").innerText(), /quil-apps/);
   await page.click("nav a[href='/apps']");
