@@ -98,8 +98,8 @@ sealed class SimDatabaseFiles(Dictionary<string, SimPages> folders, SimNode node
         public Task<IPageReader?> ReadChangesAsync(CheckpointMode checkpoint)
         {
             (var before, _seen) = (_seen, [.. file.Pages]);
-            return file.Failure is { } failure ? throw failure
-                : Task.FromResult<IPageReader?>(before.SequenceEqual(_seen) ? null : Compare(_hashes, before, _seen));
+            return Task.FromResult<IPageReader?>(before.SequenceEqual(_seen) ? null
+                : file.Failure is { } failure ? throw failure : Compare(_hashes, before, _seen));
         }
 
         public IPageReader ReadSnapshot() => Compare(new(), [], _seen);

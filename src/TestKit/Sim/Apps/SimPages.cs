@@ -15,7 +15,7 @@ sealed class SimPages
     /// <summary>Separated by spaces, in the order of their commits.</summary>
     public string Records => Pages is [var first, ..] ? Encoding.UTF8.GetString(first.AsSpan().TrimEnd((byte)0)) : "";
 
-    /// <summary>If set, following this file fails with it.</summary>
+    /// <summary>If set, reading the next commit fails with it.</summary>
     public Exception? Failure { get; set; }
 
     public void Append(string record) => Write(0, Encoding.UTF8.GetBytes($"{Records} {record}".TrimStart()));
