@@ -45,6 +45,7 @@ pack_nuget() {
 publish() { # platform, folder
   dotnet publish src/Cli "${options[@]}" -r "$1" -o "$2/lib" -p:SelfContained=true -p:PublishReadyToRun=true
   rm "$2"/lib/*.xml
+  python3 eng/release/bundle_sandbox.py "$2/lib"
   ln -s lib/quil "$2/quil"
   cp -r LICENSE README.md CHANGELOG.md docs samples "$2"
   python3 eng/release/dependencies.py "$2"
