@@ -61,7 +61,7 @@ for node in ${REPLACE:-n1 n2 n3}; do
 done
 
 rotate --compromised
-store last n1
+store rotated n1
 q shard members
 compare n1 n2 n3
 
