@@ -127,8 +127,8 @@ public sealed class NodeTlsTests : IAsyncLifetime
 
     NodeSettings Load(string[] sets) => SettingsLoader.Read(SettingsLoader.LoadTree([],
     [
-        $"quil.node.cluster-key-file=\"{_folder}/cluster.key\"", $"quil.apps.listen=\"{Pebble.FreeAddress()}\"",
-        $"quil.apps.tls-listen=\"{Pebble.FreeAddress()}\"", .. sets.Select(static set => $"quil.{set}"),
+        $"quil.node.cluster-key-file=\"{_folder}/cluster.key\"", $"quil.apps.listen=\"{TestPorts.Address()}\"",
+        $"quil.apps.tls-listen=\"{TestPorts.Address()}\"", .. sets.Select(static set => $"quil.{set}"),
     ], static _ => null));
 
     async Task<(NodeTls Tls, AppsPorts Ports)> StartAsync(params string[] sets)

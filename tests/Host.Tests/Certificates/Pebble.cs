@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using QuilActors.Host.Settings;
@@ -20,19 +19,12 @@ sealed class Pebble(string folder) : IDisposable
     public const string Program = "/usr/bin/pebble";
 
     readonly List<Process> _processes = [];
-    readonly string _acme = FreeAddress(), _management = FreeAddress(), _dns = FreeAddress();
+    readonly string _acme = TestPorts.Address(), _management = TestPorts.Address(), _dns = TestPorts.Address();
 
     public string Directory => $"https://{_acme}/dir";
 
     /// <summary>Where it sends challenges.</summary>
-    public string ChallengeAddress { get; } = FreeAddress();
-
-    public static string FreeAddress()
-    {
-        using var socket = new TcpListener(IPAddress.Loopback, 0);
-        socket.Start();
-        return $"{socket.LocalEndpoint}";
-    }
+    public string ChallengeAddress { get; } = TestPorts.Address();
 
     /// <returns>The root of the certificates that it issues, as PEM.</returns>
     public async Task<string> StartAsync()
@@ -51,8 +43,8 @@ sealed class Pebble(string folder) : IDisposable
             certificateValidityPeriod = 90 * 86_400,
         };
         await File.WriteAllTextAsync(config, JsonSerializer.Serialize(new { pebble }));
-        Run($"{Program}-challtestsrv",
-            $"-dns01={_dns}", $"-management={FreeAddress()}", "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=");
+        Run($"{Program}-challtestsrv", $"-dns01={_dns}", $"-management={TestPorts.Address()}",
+            "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=");
         Run(Program, "-strict", $"-config={config}", $"-dnsserver={_dns}");
         return await Eventually.ReadAsync(TryReadRootAsync, static root => root.Length > 0);
     }

@@ -255,7 +255,7 @@ public sealed class MachineGatewayTests : IAsyncLifetime
 
         public static async Task<One> StartAsync(string name, BlobFolder disk, ClusterCertificate certificate)
         {
-            var (clients, machines) = (FreePort(), FreePort());
+            var (clients, machines) = (TestPorts.Next(), TestPorts.Next());
             var view = new ClusterView();
             var settings = new ClusterSettings(
                 new IPEndPoint(IPAddress.Loopback, machines - 1), null, [], MachineDiscovery.Seeds, name,
@@ -275,13 +275,6 @@ public sealed class MachineGatewayTests : IAsyncLifetime
             await Gateway.DisposeAsync();
             Disk.Dispose();
             Certificate.Dispose();
-        }
-
-        static int FreePort()
-        {
-            using var socket = new TcpListener(IPAddress.Loopback, 0);
-            socket.Start();
-            return ((IPEndPoint)socket.LocalEndpoint).Port;
         }
     }
 }

@@ -311,12 +311,7 @@ public sealed class TcpTransportTests
         return made.Task.WaitAsync(Hang.Limit);
     }
 
-    static Protocols.Peers.Multiaddr Free()
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return TransportEnd.Address($"/ip4/127.0.0.1/tcp/{((IPEndPoint)socket.LocalEndPoint!).Port}");
-    }
+    static Protocols.Peers.Multiaddr Free() => TransportEnd.Address($"/ip4/127.0.0.1/tcp/{TestPorts.Next()}");
 
     sealed class NeverClosing(IPeerStream inner) : IPeerStream
     {
