@@ -19,6 +19,7 @@ sealed class StateMarkerFile : IStateMarkerStore
 
     readonly string _path;
     volatile Func<Task>? _settleRestore;
+    bool _isCreated;
 
     /// <param name="data">Null if the journal is not in the data folder.</param>
     public StateMarkerFile(string keyFile, string? data)
@@ -66,8 +67,22 @@ sealed class StateMarkerFile : IStateMarkerStore
             if (_settleRestore is { } settle)
                 await settle();
             _settleRestore = null;
-            SecretFile.Write(_path, output.WrittenSpan);
+            Store(output.WrittenSpan);
         });
+    }
+
+    // A write within one sector is atomic, and changes far fewer blocks than a new file and a rename.
+    void Store(ReadOnlySpan<byte> bytes)
+    {
+        if (!_isCreated || new FileInfo(_path) is not { Exists: true, Length: MarkerBytes })
+        {
+            SecretFile.Write(_path, bytes);
+            _isCreated = true;
+            return;
+        }
+        using var file = File.OpenHandle(_path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        RandomAccess.Write(file, bytes, 0);
+        DiskSyncs.Sync(file);
     }
 
     static ulong IdentityOf(string seal)

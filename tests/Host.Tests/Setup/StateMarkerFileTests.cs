@@ -20,6 +20,20 @@ public sealed class StateMarkerFileTests : IDisposable
     }
 
     [Fact]
+    public async Task Later_markers_replace_the_first_even_if_its_file_was_deleted()
+    {
+        var file = Open("data");
+        for (var counter = 1ul; counter <= 4; counter++)
+        {
+            if (counter == 3)
+                File.Delete(At(StateMarkerFile.MarkerName));
+            var marker = new StateMarker(new StateStamp(1, counter, default), HasPeers: true);
+            await file.WriteAsync(marker);
+            Assert.Equal(marker, Open("data").Marker);
+        }
+    }
+
+    [Fact]
     public void A_renamed_folder_keeps_its_identity_and_a_copy_does_not()
     {
         var identity = Open("data").FolderIdentity;
