@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using QuilActors.Crypto.Memory;
 using QuilActors.Protocols.Wire;
 
@@ -11,12 +12,16 @@ public sealed class SpareMemory : IDisposable
     /// that budget cannot be set in the program's configuration files.</summary>
     const long Gen1BytesMax = 12 << 20;
 
+    /// <summary>Early collections of generation 2 take at most a fiftieth of the time, unless it grows by this much.
+    /// </summary>
+    const long OldGrowthBytesMax = 40 << 20, PausesApart = 50;
+
     static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
 
     readonly Timer _timer;
     long _allocated;
     long _kept;
-    long _oldLeast;
+    long _oldLeast, _oldNotBefore;
     long _lent;
     volatile bool _isDisposed;
 
@@ -72,9 +77,12 @@ public sealed class SpareMemory : IDisposable
         // Skip while large buffers are being rented: the memory would be needed again at once.
         var isLending = LentBytes.Total > _lent;
         _lent = LentBytes.Total;
-        if (!isLending && IsOldDue(OldBytes(last), _oldLeast))
+        var isAffordable = Stopwatch.GetTimestamp() >= _oldNotBefore || OldBytes(last) - _oldLeast > OldGrowthBytesMax;
+        if (!isLending && isAffordable && IsOldDue(OldBytes(last), _oldLeast))
         {
+            var start = Stopwatch.GetTimestamp();
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            _oldNotBefore = start + (PausesApart * (Stopwatch.GetTimestamp() - start));
             _oldLeast = OldBytes(GC.GetGCMemoryInfo());
         }
         else if (last.GenerationInfo[1].SizeAfterBytes > Gen1BytesMax)

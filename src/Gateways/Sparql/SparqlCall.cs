@@ -58,7 +58,7 @@ sealed class SparqlCall
     {
         if (_http.Request.ContentLength > bytesMax)
             return null;
-        var (body, buffer) = (new MemoryStream(), new byte[16 << 10]);
+        var (body, buffer) = (new MemoryStream((int)(_http.Request.ContentLength ?? 0)), new byte[16 << 10]);
         while (await _http.Request.Body.ReadAsync(buffer, _http.RequestAborted) is > 0 and var count)
         {
             if (body.Length + count > bytesMax)

@@ -57,12 +57,13 @@ sealed class GraphWriter(IShardAtoms shards)
     public async Task<Stored> WriteBatchesAsync(Changes changes, GraphView view)
     {
         var (inserts, deletes) = (new List<OpBody>(), new List<OpBody>());
-        var bytes = 0L;
+        var (bytes, writing) = (0L, Task.CompletedTask);
         try
         {
             var stored = new Stored(await GatherAsync(changes.Inserted.Select(view.Insert), inserts),
                 await GatherAsync(changes.Deleted.Select(view.Delete), deletes));
-            await WriteRoundAsync();
+            await BeginRoundAsync();
+            await writing;
             return stored;
         }
         catch (Exception fault) when (fault is GraphException || GraphIndex.IsDamage(fault))
@@ -71,6 +72,10 @@ sealed class GraphWriter(IShardAtoms shards)
             throw new GraphException((fault as GraphException)?.Fault ?? GraphFault.Unavailable,
                 $"the update was interrupted: {fault.Message}",
                 "all or part of it may be stored; check, or send it again when `quil status` shows the other nodes");
+        }
+        finally
+        {
+            await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         async Task<long> GatherAsync(IEnumerable<OpBody[]> statements, List<OpBody> round)
@@ -81,19 +86,26 @@ sealed class GraphWriter(IShardAtoms shards)
                 count++;
                 round.AddRange(ops);
                 if ((bytes += ops.Sum(static op => op.Size)) >= RoundBytesMax)
-                    await WriteRoundAsync();
+                    await BeginRoundAsync();
             }
             return count;
         }
 
-        async Task WriteRoundAsync()
+        // The next round is gathered while this one is written.
+        async Task BeginRoundAsync()
         {
-            using var unseen = await _writing.EnterAsync(CancellationToken.None);
-            await shards.WriteAsync(inserts);
-            await shards.WriteAsync(deletes);
+            await writing;
+            writing = WriteRoundAsync([.. inserts], [.. deletes]);
             inserts.Clear();
             deletes.Clear();
             bytes = 0;
         }
+    }
+
+    async Task WriteRoundAsync(OpBody[] inserts, OpBody[] deletes)
+    {
+        using var unseen = await _writing.EnterAsync(CancellationToken.None);
+        await shards.WriteAsync(inserts);
+        await shards.WriteAsync(deletes);
     }
 }

@@ -135,14 +135,26 @@ public sealed class AtomMap
     AtomMap With(ReadOnlySpan<AtomEdit> edits)
         => Top.With(edits, 0, Words) is var top && ReferenceEquals(top, Top) ? this : new AtomMap(top, Words);
 
+    static List<AtomKey> DifferingKeys(AtomNode then, AtomNode now, AtomDictionary words)
+    {
+        var gone = then.Atoms(words).ToDictionary(static atom => atom.Key, static atom => atom.Entry);
+        var keys = new List<AtomKey>();
+        foreach (var atom in now.Atoms(words))
+        {
+            if (!gone.Remove(atom.Key, out var old) || !old.Span.SequenceEqual(atom.Entry.Span))
+                keys.Add(atom.Key);
+        }
+        keys.AddRange(gone.Keys);
+        return keys;
+    }
+
     // Packed bytes are comparable only if both maps use the same dictionary.
     IEnumerable<AtomChange> Between(AtomNode then, AtomDictionary words, AtomNode now)
     {
         var (before, after) = (then.Atoms(words), now.Atoms(Words));
         if (then is AtomRange was && now is AtomRange shelf && ReferenceEquals(was.Runs, shelf.Runs))
         {
-            AtomKey[] keys = [.. was.Memtable.Atoms(words).Concat(shelf.Memtable.Atoms(words))
-                .Select(static atom => atom.Key).Distinct()];
+            var keys = DifferingKeys(was.Memtable, shelf.Memtable, words);
             (before, after) = (Of(was), Of(shelf));
 
             IEnumerable<PackedAtom> Of(AtomRange one)

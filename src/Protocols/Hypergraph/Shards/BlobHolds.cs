@@ -66,7 +66,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
         {
             if (op.Body is AddAtom add && rules.BlobOf(add.Content) is { } named)
                 _names.Add(named.Hash, op.Key);
-            if (op.Body is AddAtom or RemoveAtom || StripedMark.IsSetBy(op.Body))
+            if (op.Body is AddAtom { Content.TypeIri: not Rdf.Statements.Type } or RemoveAtom
+                || StripedMark.IsSetBy(op.Body))
                 LeaveIfUnneeded(op.Key, versions);
         }
     }
