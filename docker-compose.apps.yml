@@ -12,7 +12,7 @@ services:
   init:
     build:
       args:
-        PACKAGES: bubblewrap nodejs python3
+        PACKAGES: bubblewrap nodejs npm python3
 
   n1: *sandboxes
   n2: *sandboxes

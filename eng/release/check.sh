@@ -14,9 +14,6 @@ first_minute() {
   until_ok grep 'all up' up.log
   curl() { command curl -sS --fail --retry 30 --retry-delay 1 "$@"; }
   eval "$(sed -n '/^## The first minute/,/^## /s/^    //p' README.md)"
-  ./quil app new script --from js
-  ./quil app deploy script --public
-  curl http://script.localhost:8626
   curl http://127.0.0.1:8621/ | grep assets/
   ./quil stop
   wait
@@ -57,7 +54,7 @@ fi
 root=$(mktemp -d)
 trap 'rm -rf --one-file-system "$root"' EXIT
 chmod 755 "$root"
-debootstrap --variant=minbase --include=bubblewrap,ca-certificates,curl,nodejs bookworm "$root" >/dev/null
+debootstrap --variant=minbase --include=ca-certificates,curl bookworm "$root" >/dev/null
 install -D -m 644 -t "$root/release" "$1"/quil-*-linux-x64.tar.gz "$1"/quil_*_amd64.deb
 install "$0" "$root/check.sh"
 env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin unshare --mount --net --pid --kill-child "$root/check.sh" --step enter "$root"

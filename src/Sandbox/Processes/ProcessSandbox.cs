@@ -9,7 +9,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     : IProcessSandbox, IAsyncDisposable
 {
     const string NamespaceRemedy = "it needs user namespaces: on Ubuntu, run `sysctl "
-        + "kernel.apparmor_restrict_unprivileged_userns=0`; in Docker, use --privileged; or set "
+        + "kernel.apparmor_restrict_unprivileged_userns=0`; in Docker, add docker-compose.apps.yml; or set "
         + "quil.apps.sandbox = off to run apps with all the rights of the node";
 
     static readonly TimeSpan EvictionInterval = TimeSpan.FromMinutes(10), StopTimeMax = TimeSpan.FromSeconds(5);

@@ -31,14 +31,14 @@ public sealed class TutorialTests
     {
         var readme = await File.ReadAllLinesAsync(Checkout.PathOf("README.md"));
         var commands = readme.SkipWhile(line => line != "## The first minute").Skip(1)
-            .TakeWhile(line => !line.StartsWith('#')).Where(line => line.StartsWith("    ", StringComparison.Ordinal));
+            .TakeWhile(line => line != "## Limits").Where(line => line.StartsWith("    ", StringComparison.Ordinal));
         var steps = commands.Select(line => new TutorialStep(Start, line, line.TrimStart().Split(' ') switch
         {
             ["curl", ..] => "... Hello, world! ...",
             ["./quil", "fs", "cat", ..] => $"{readme[0]} ... {readme[^1]}",
             _ => "...",
         })).ToList();
-        Assert.Equal(3, steps.Count(step => step.Output != "..."));
+        Assert.Equal(4, steps.Count(step => step.Output != "..."));
         await FollowAsync([.. steps, new(Stop, "./quil stop", "")]);
     }
 
