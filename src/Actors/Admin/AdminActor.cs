@@ -54,7 +54,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     UInt128 _emitted, _minted;
     ulong? _lastEmittedFrame;
     ulong _headSeen;
-    long _turn;
+    long _turn, _memoryBytes;
 
     AdminActor(AdminSettings settings, NodeActors actors, AdminFeed feed)
     {
@@ -231,6 +231,9 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     void Publish()
     {
         _feed.DeadLetters = _deadLetters.ToList();
+        // It costs more than the rest of the status.
+        if (_turn % TicksPerSecond == 0)
+            _memoryBytes = _settings.MemoryBytes();
         var status = StatusNow();
         _feed.Vitals = _probes?.OnTick(status, _shards, _clock) ?? NodeVitals.None;
         _feed.Status = status = HealthModel.Apply(status, _feed.Vitals.Facts);
@@ -274,7 +277,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
                 .Where(total => total.Key is "drop_own" or "drop_forward").Sum(total => total.Value) ?? 0),
             Shards = _shards.Count,
             Vdf = _chain is null ? null : _views.VdfOf(_chain),
-            MemoryBytes = _settings.MemoryBytes(),
+            MemoryBytes = _memoryBytes,
             UptimeSeconds = Context.System.Uptime.TotalSeconds,
             Objects = _files.Objects,
             ProofsAccepted = earnings?.ProofsAccepted ?? 0,

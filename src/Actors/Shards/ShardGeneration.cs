@@ -90,7 +90,8 @@ sealed class ShardGeneration : IDisposable
     /// <summary>A log of the shard ended with this batch a moment ago, so a read need not ask the shard about it.
     /// </summary>
     public bool HeldLately(uint shard, LogEnd end)
-        => _recent[Placement.IndexOf(shard)].Any(tips => tips.Ends.Contains(end));
+        => _held[Placement.IndexOf(shard)]?.Ends.Contains(end) == true
+            || _recent[Placement.IndexOf(shard)].Any(tips => tips.Ends.Contains(end));
 
     /// <returns>False if the peer has reported the same before, and the shard holds all of it.</returns>
     public bool TakeNews(uint shard, PeerVersions told)

@@ -11,7 +11,11 @@ static class SystemSettings
     public static Config Of(NodeSettings settings) => ConfigurationFactory.ParseString($$"""
         akka.loglevel = {{Level(settings.Node.LogLevel)}}
         akka.scheduler.implementation = "{{typeof(TicklessScheduler).AssemblyQualifiedName}}"
-        quil.dispatchers.prover.dedicated-thread-pool.thread-count = {{settings.Vdf.Threads}}
+        quil.dispatchers {
+          prover.type = "{{typeof(WorkerDispatchers).AssemblyQualifiedName}}"
+          prover.shared-threads = {{settings.Vdf.Threads}}
+          pinned.type = "{{typeof(WorkerDispatchers).AssemblyQualifiedName}}"
+        }
         """);
 
     /// <summary>A holder has no short timers, so they can share few wake-ups. It

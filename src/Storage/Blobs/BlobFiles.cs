@@ -21,7 +21,7 @@ sealed class BlobFiles
     readonly string _temporary;
     readonly Func<long, Exception?> _lackOfRoom;
     readonly Action<SafeFileHandle> _forget;
-    readonly DiskThreads _writers = new(WritersMax);
+    readonly WorkerThreads _writers = new("disk", WritersMax);
     long _temporaries;
 
     /// <param name="root">The folder; created if missing.</param>

@@ -16,7 +16,7 @@ sealed class BlobSegments : IDisposable
     readonly string _folder;
     readonly BlobDisk _disk;
     readonly Func<long, Exception?> _lackOfRoom;
-    readonly DiskThreads _thread = new(1);
+    readonly WorkerThreads _thread = new("disk", 1);
     readonly BackgroundWork _work = new();
     readonly Task _loaded;
 
@@ -266,7 +266,7 @@ sealed class BlobSegments : IDisposable
         try
         {
             foreach (var (block, slot) in group)
-                file.Write(slot, block.Header, block.Data.Span);
+                file.Write(slot, block.Header, block.Data.Span, block.IsReadSoon);
             _disk.Sync(file.Handle, PathOf(_newest));
             foreach (var (_, slot) in group)
                 file.MarkSynced(slot);

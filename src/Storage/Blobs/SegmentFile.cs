@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using QuilActors.Crypto.Files;
 
 namespace QuilActors.Storage.Blobs;
 
@@ -43,9 +44,11 @@ sealed class SegmentFile(SafeFileHandle file) : IDisposable
         return data;
     }
 
-    public void Write(int slot, BlobHeader header, ReadOnlySpan<byte> data)
+    /// <param name="isReadSoon">If not, it bypasses the page cache, whose pages cost more than the write.</param>
+    public void Write(int slot, BlobHeader header, ReadOnlySpan<byte> data, bool isReadSoon)
     {
-        RandomAccess.Write(file, data, OffsetOf(slot));
+        if (isReadSoon || !DirectIo.TryWrite(file, data, OffsetOf(slot)))
+            RandomAccess.Write(file, data, OffsetOf(slot));
         WriteEntry(slot, 0, header.ToArray());
     }
 

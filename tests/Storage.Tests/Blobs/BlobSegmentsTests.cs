@@ -212,8 +212,10 @@ public sealed class BlobSegmentsTests : IDisposable
         return store;
     }
 
+    /// <summary>Every other block is a replica's copy, which is written with direct I/O.</summary>
     static Task PutAsync(BlobFolder store, params (Bytes32 Hash, byte[] Data)[] blocks)
-        => Task.WhenAll(blocks.Select(block => store.PutOwnAsync(block.Hash, block.Data).AsTask()));
+        => Task.WhenAll(blocks.Select(block => block.Data[0] % 2 == 0
+            ? store.PutOwnAsync(block.Hash, block.Data).AsTask() : store.PutAsync(block.Hash, block.Data).AsTask()));
 
     static (Bytes32 Hash, byte[] Data) Block(int number)
     {

@@ -1,0 +1,66 @@
+namespace QuilActors.Storage.Ports;
+
+/// <summary>Threads for work that waits for a disk or computes for long. On the thread pool it would stall a small
+/// machine's other work. They start on demand, wait without spinning, and end when they have been idle for a while.
+/// </summary>
+/// <param name="countMax">With 1, work runs in the order of the calls.</param>
+sealed class WorkerThreads(string name, int countMax)
+{
+    static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(20);
+
+    readonly Queue<Action> _queue = new();
+    int _count, _idle;
+
+    public Task RunAsync(Action work)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(() =>
+        {
+            try
+            {
+                work();
+                done.SetResult();
+            }
+            catch (Exception e)
+            {
+                done.SetException(e);
+            }
+        });
+        return done.Task;
+    }
+
+    /// <param name="work">Must not throw.</param>
+    public void Post(Action work)
+    {
+        lock (_queue)
+        {
+            _queue.Enqueue(work);
+            Monitor.Pulse(_queue);
+            if (_count < countMax && _idle < _queue.Count)
+            {
+                new Thread(Loop) { IsBackground = true, Name = name }.UnsafeStart();
+                _count++;
+            }
+        }
+    }
+
+    void Loop()
+    {
+        while (Take() is { } work)
+            work();
+    }
+
+    Action? Take()
+    {
+        lock (_queue)
+        {
+            _idle++;
+            for (var isInTime = true; isInTime && _queue.Count == 0;)
+                isInTime = Monitor.Wait(_queue, IdleMax);
+            _idle--;
+            if (!_queue.TryDequeue(out var work))
+                _count--;
+            return work;
+        }
+    }
+}
