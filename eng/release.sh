@@ -61,7 +61,7 @@ pack_debian() { # architecture, folder
   install -m 644 LICENSE "$root/usr/share/doc/quil/copyright"
   install -D -m 644 -t "$root/lib/systemd/system" eng/release/quil@.service
   install -D -m 644 -t "$root/etc/quil" eng/release/site.conf
-  install -t "$root/DEBIAN" eng/release/{postinst,prerm}
+  install -t "$root/DEBIAN" eng/release/{postinst,prerm,postrm}
   echo /etc/quil/site.conf >"$root/DEBIAN/conffiles"
   sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$1/; s/@SIZE@/$(du -sk "$root" | cut -f1)/" eng/release/control \
     >"$root/DEBIAN/control"
