@@ -37,11 +37,24 @@ sealed class WorkerThreads(string name, int countMax)
             _queue.Enqueue(work);
             Monitor.Pulse(_queue);
             if (_count < countMax && _idle < _queue.Count)
-            {
-                new Thread(Loop) { IsBackground = true, Name = name }.UnsafeStart();
-                _count++;
-            }
+                AddThread();
         }
+    }
+
+    void AddThread()
+    {
+        try
+        {
+            new Thread(Loop) { IsBackground = true, Name = name }.UnsafeStart();
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process is at its limit of threads, but the queued work must still run.
+            if (_count > 0)
+                return;
+            ThreadPool.UnsafeQueueUserWorkItem(_ => Loop(), null);
+        }
+        _count++;
     }
 
     void Loop()
