@@ -108,8 +108,8 @@ public sealed class Node : IAsyncDisposable
         var transport = Transport(settings, identity);
         _cleanups.Push(transport.DisposeAsync);
         var disk = cluster?.Disk ?? OwnDisk(settings.Node.Data);
-        if (store.Actors.Database!.Appender is { } appender)
-            await disk.RecoverAsync(appender.Blobs);
+        if (store.Actors.Database!.Appender is { } appender && !await disk.RecoverAsync(appender.Blobs))
+            output.Info("cannot restore the newest blocks from the journal; free or repair the disk, and restart");
         // Only the leading machine of a cluster learns the level, so their disks keep the earlier formats.
         var ownDisk = cluster is null ? disk : null;
         ownDisk?.OnLevel(genesis.Level);

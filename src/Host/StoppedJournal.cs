@@ -72,7 +72,11 @@ public sealed class StoppedJournal : IJournalAccess
                 if (journal._database?.Appender?.Blobs is { Position: > 0 } log)
                 {
                     using var blobs = DataFolder.OpenBlobs(settings.Node.Data);
-                    await blobs.RecoverAsync(log);
+                    if (!await blobs.RecoverAsync(log))
+                    {
+                        throw new SetupException($"cannot restore the newest blocks from {file}",
+                            "keep that file, and free space or check the disk");
+                    }
                 }
             });
         }

@@ -61,11 +61,13 @@ public sealed class BlobFolder : IBlobStore, IDisposable
 
     /// <summary>Restores the blobs that only the journal has kept. Call it before any other use.</summary>
     /// <param name="time">Schedules the checkpoints.</param>
-    internal Task RecoverAsync(IBlobLog log, TimeProvider? time = null)
+    /// <returns>False if the disk refused them, so that they remain only in the journal.</returns>
+    internal async Task<bool> RecoverAsync(IBlobLog log, TimeProvider? time = null)
     {
         _staging?.Dispose();
         _staging = new BlobStaging(_packs, log, time ?? TimeProvider.System);
-        return _staging.RecoverAsync();
+        await _staging.RecoverAsync();
+        return !_staging.HasFailed;
     }
 
     /// <summary>Starts to write the formats of a chain level, once earlier programs refuse the node's data.</summary>

@@ -58,6 +58,18 @@ public sealed class BlobStagingTests : IDisposable
     }
 
     [Fact]
+    public async Task A_recovery_that_the_disk_refuses_is_reported()
+    {
+        using var node = await Node.StartAsync(_root, 1);
+        await node.Staging.StageAsync([Blob(1)]);
+        await node.CommitAsync();
+        var image = node.LosePower();
+        using var journal = new SqliteFile(Path.Combine(image, "journal.db"), 0);
+        using var store = new BlobFolder(image, new BlobDisk { Sync = static (_, _) => throw new IOException() });
+        Assert.False(await store.RecoverAsync(journal.Appender.Blobs));
+    }
+
+    [Fact]
     public async Task Staging_needs_the_level_and_may_take_half_of_the_reserve()
     {
         using var journal = new SqliteFile(Path.Combine(_root, "journal.db"), 0);
@@ -118,7 +130,7 @@ public sealed class BlobStagingTests : IDisposable
     {
         using var journal = new SqliteFile(Path.Combine(image, "journal.db"), 0);
         using var store = new BlobFolder(image, new BlobDisk { Sync = static (_, _) => { } });
-        await store.RecoverAsync(journal.Appender.Blobs);
+        Assert.True(await store.RecoverAsync(journal.Appender.Blobs));
         foreach (var number in blobs)
             Assert.True(await store.GetAsync(Blob(number).Hash) is not null, $"{image} lacks blob {number}");
     }
