@@ -9,6 +9,12 @@ from xml.etree import ElementTree
 
 NPM_PROJECTS = (Path("src/Host/ui"), Path("src/Sandbox/js"))
 NOTICE = re.compile(r"licen[cs]e|copying|notice", re.IGNORECASE)
+# Libraries that are compiled into a package, whose metadata does not name them.
+EMBEDDED = (("QuickJS-NG", "quickjs-wasi", "MIT", "Fabrice Bellard, Charlie Gordon and contributors"),
+            ("Ada", "quickjs-wasi", "MIT", "Yagiz Nizipli and Daniel Lemire"),
+            ("Mbed TLS", "quickjs-wasi", "Apache-2.0", "The Mbed TLS Contributors"),
+            ("LMDB", "LightningDB", "OLDAP-2.8", "Howard Chu, Symas Corp."),
+            ("SQLite", "SQLite3MC.PCLRaw.lib", "public domain", "The SQLite authors"))
 
 
 def read_json(path):
@@ -42,6 +48,7 @@ def npm_packages():
 
 def main(release):
     lines = ["# Dependencies", "", "The folder `licences` in each archive has the notices that these packages contain.",
+             "The text of each licence is at https://spdx.org/licenses.",
              "", "| Package | Version | Licence | Copyright or authors |", "|---|---|---|---|"]
     for name, version, licence, owner, folder in [*sorted(nuget_packages(release)), *sorted(npm_packages())]:
         if not licence:
@@ -50,6 +57,7 @@ def main(release):
         for notice in (path for path in folder.iterdir() if path.is_file() and NOTICE.search(path.name)):
             (target := release / "licences" / name).mkdir(parents=True, exist_ok=True)
             shutil.copyfile(notice, target / notice.name)
+    lines += [f"| {name} | in {package} | {licence} | {owner} |" for name, package, licence, owner in EMBEDDED]
     (release / "DEPENDENCIES.md").write_text("\n".join(lines) + "\n")
 
 
