@@ -29,6 +29,9 @@ sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSi
 
     public VolumeSlot Volume { get; } = new(serial, changes);
 
+    /// <summary>Null unless this node runs the app's services.</summary>
+    public IRunningStack? Stack { get; set; }
+
     public ImmutableArray<LocalInstance> Instances => _instances;
 
     /// <summary>The requests that wait for an instance.</summary>

@@ -20,6 +20,9 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
     /// <summary>Null until the client has sent it. It is never stored, since it may contain secrets.</summary>
     public IReadOnlyList<string>? Command { get; private set; }
 
+    /// <inheritdoc cref="InstanceRequest.Service"/>
+    public string? Service { get; private set; }
+
     /// <summary>Null until the command has ended and its commits are replicated, or it has failed.</summary>
     public ProcessExit? Exit { get; set; }
 
@@ -59,6 +62,7 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
         switch (request.Operation)
         {
             case InstanceOperation.Begin:
+                Service ??= request.Service;
                 Command ??= request.Command;
                 changes.Notify();
                 return new();

@@ -45,7 +45,7 @@ sealed class AppDeployer(
         Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, Func<Task> storeArchives,
         CancellationToken cancel) => GuardAsync(async () =>
         {
-            if (manifest.Process is { Archives: [] })
+            if (manifest.Process?.IsBuilt() == false)
                 throw new Refusal(Refusal.Invalid, "a process app needs a build; deploy it with `quil app deploy`");
             await CheckAsync(user, manifest, options, cancel);
             // Archives stream at the client's pace, which must not hold up other deploys.
@@ -74,6 +74,8 @@ sealed class AppDeployer(
             await services.RequireLevelAsync(ChainLevel.Safety, "a process app", cancel);
         if (manifest.Limits.HistoryBytes is not null)
             await services.RequireLevelAsync(ChainLevel.Resilience, "limits.history", cancel);
+        if (StackRules.NewFeatureOf(manifest) is { } feature)
+            await services.RequireLevelAsync(ChainLevel.Resilience, feature, cancel);
         AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));
     }
 
@@ -236,7 +238,7 @@ sealed class AppDeployer(
         string? Note)
     {
         /// <summary>These are looked up under the upload lease, so they may come from any version or app.</summary>
-        public IReadOnlyList<AppFile> Archives => Manifest.Process?.Archives ?? [];
+        public IReadOnlyList<AppFile> Archives => Manifest.Process?.AllArchives() ?? [];
 
         /// <summary>Any other file that is not uploaded must belong to the live version. That version must stay live
         /// until the switch, or the file could be deleted in between.</summary>

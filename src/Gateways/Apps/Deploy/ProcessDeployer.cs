@@ -21,6 +21,12 @@ sealed class ProcessDeployer(
     public async Task<AppManifest> ResolveAsync(ProcessBuild build, CancellationToken cancel)
     {
         CheckArchives(build.Process.Archives);
+        foreach (var service in build.Process.Stack?.Services ?? [])
+        {
+            CheckArchives(service.Archives);
+            foreach (var archive in service.AllArchives())
+                CheckArchives([archive]);
+        }
         var manifest = build.Resolve(await FindLiveAsync(build.Name, cancel), parseConf);
         if (VolumeRules.IsUsedBy(manifest))
             await RequireVolumesAsync(cancel);
@@ -31,7 +37,7 @@ sealed class ProcessDeployer(
     public async Task<List<AppFile>> CheckAsync(Signer user, AppManifest manifest, CancellationToken cancel)
     {
         await deployer.CheckAsync(user, manifest, new(), cancel);
-        var missing = await files.MissingAsync(manifest.Process!.Archives, cancel);
+        var missing = await files.MissingAsync(manifest.Process!.AllArchives(), cancel);
         return [.. missing.Union(await UnprovenAsync(user, manifest, cancel))];
     }
 
@@ -50,7 +56,7 @@ sealed class ProcessDeployer(
             var unproven = await UnprovenAsync(user, manifest, cancel);
             while (await next() is { } part)
             {
-                var archive = manifest.Process!.Archives.FirstOrDefault(one => one.Sha256 == part.Name)
+                var archive = manifest.Process!.AllArchives().FirstOrDefault(one => one.Sha256 == part.Name)
                     ?? throw Input.Wrong($"the part {AppPaths.Quote(part.Name)}", "named by an archive's SHA-256");
                 await files.ReceiveAsync(archive, part.Content, cancel);
                 unproven.RemoveAll(one => one.Sha256 == archive.Sha256);
@@ -80,8 +86,8 @@ sealed class ProcessDeployer(
     /// <summary>The archives that the holder of a deploy token must upload even if they are stored. Otherwise a hash
     /// would be enough to read another app's code.</summary>
     async Task<List<AppFile>> UnprovenAsync(Signer user, AppManifest manifest, CancellationToken cancel)
-        => user.OnlyApp is null ? []
-            : [.. manifest.Process!.Archives.Except((await FindLiveAsync(manifest.Name, cancel))?.Files() ?? [])];
+        => user.OnlyApp is null ? [] : [.. manifest.Process!.AllArchives()
+            .Except((await FindLiveAsync(manifest.Name, cancel))?.Files() ?? [])];
 
     static void CheckArchives(IReadOnlyList<AppFile> archives)
     {

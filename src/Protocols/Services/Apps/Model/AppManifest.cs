@@ -63,8 +63,8 @@ sealed record AppManifest
         ?? (IsJavaScript ? "quickjs" : IsWasm ? "wasi" : Process is null ? null : "process");
 
     /// <summary>The stored files that it refers to, without those that the site's index lists.</summary>
-    public IEnumerable<AppFile> Files()
-        => Code.Concat(Process?.Archives ?? []).Concat(new[] { Site?.Index, Function?.Archive }.OfType<AppFile>());
+    public IEnumerable<AppFile> Files() => Code.Concat(Process?.AllArchives() ?? [])
+        .Concat(new[] { Site?.Index, Function?.Archive }.OfType<AppFile>());
 
     public IEnumerable<string> QueueNames() => NamesOf(BindingKind.Queue, TriggerKind.Queue);
 
@@ -125,6 +125,12 @@ sealed record AppTrigger(TriggerKind Kind, string Source, string Prefix = "", in
 
     /// <summary>The URL path to which a process app's events are posted.</summary>
     public string? Path { get; init; }
+
+    /// <summary>A line for <c>/bin/sh -c</c> that a schedule runs instead of posting to a path.</summary>
+    public string? Command { get; init; }
+
+    /// <summary>The service that runs the command; null for the app's own code, or else the web service.</summary>
+    public string? Service { get; init; }
 }
 
 /// <summary>The resources that one call may use.</summary>

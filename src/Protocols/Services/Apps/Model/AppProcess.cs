@@ -7,6 +7,10 @@ sealed record AppProcess
     /// <summary>The process types that are not workers.</summary>
     public const string WebType = "web", ReleaseType = "release", RunType = "run";
 
+    /// <summary>The type of the one instance of a stack that has neither a web service nor processes of its own.
+    /// </summary>
+    public const string StackType = "stack";
+
     public const int DefaultPort = 8080;
 
     /// <summary>The default and the highest <c>limits.memory</c> of an instance.</summary>
@@ -53,9 +57,18 @@ sealed record AppProcess
     /// </summary>
     public bool? PublicFlag { get; init; }
 
-    public bool HasWeb => Web is not null || Image is not null;
+    /// <summary>The services of a Compose file, or those beside the app's own processes; null for none.</summary>
+    public AppStack? Stack { get; init; }
 
-    public bool HasVolumes => Volumes is [_, ..];
+    /// <summary>Null for none.</summary>
+    public IReadOnlyList<PublishedPort>? Tcp { get; init; }
+
+    /// <summary>False if it consists only of services.</summary>
+    public bool HasOwnCode => Stack is null || Web is not null || Image is not null || Workers.Count > 0;
+
+    public bool HasWeb => Web is not null || Image is not null || Stack?.Web is not null;
+
+    public bool HasVolumes => Volumes is [_, ..] || Stack is not null;
 
     /// <summary>Whether it has replicated data, so that one primary runs all its processes.</summary>
     public bool IsStateful => HasDatabase || HasVolumes;
@@ -65,9 +78,18 @@ sealed record AppProcess
 
     public string MainType => MainWorker ?? WebType;
 
-    public int Port => Image?.Port ?? DefaultPort;
+    public int Port => Stack?.Web?.Port ?? Image?.Port ?? DefaultPort;
 
     /// <summary>The web type comes first.</summary>
-    public IEnumerable<string> Types()
-        => Enumerable.Repeat(WebType, HasWeb ? 1 : 0).Concat(Workers.Keys.Order(StringComparer.Ordinal));
+    public IEnumerable<string> Types() => !HasOwnCode && !HasWeb ? [StackType]
+        : Enumerable.Repeat(WebType, HasWeb ? 1 : 0).Concat(Workers.Keys.Order(StringComparer.Ordinal));
+
+    /// <summary>Its own archives and those of its services, each once.</summary>
+    public IReadOnlyList<AppFile> AllArchives()
+        => [.. Archives.Union(Stack?.Services.SelectMany(service => service.AllArchives()) ?? [])];
+
+    /// <summary>Whether it has all its files, unlike the draft that a client has checked before a build.</summary>
+    public bool IsBuilt() => (Archives is [_, ..] || !HasOwnCode) && (Stack?.Services ?? []).All(service
+        => service is { Image: not null, Archives: [_, ..] }
+            && !service.Mounts.Any(mount => mount is { Kind: MountKind.Project, Archive: null }));
 }

@@ -13,9 +13,9 @@ sealed record ProcessBuild(string Name, AppProcess Process)
         && HasNoNull([.. Process.Workers.Values, .. Process.Defaults.Values, .. Process.Volumes ?? []])
         && Process.Runtimes.All(static one => one is { Packages: { } packages }
             && HasNoNull([one.Name, one.Version, .. packages]))
-        && (Process.Image is not { } image || image is { Entrypoint: { } entry, Cmd: { } cmd, Environment: { } env }
-            && HasNoNull([image.Platform, image.WorkingDirectory, .. entry, .. cmd, .. env.Values])
-            && HasNoNull([.. image.Volumes ?? []]));
+        && IsComplete(Process.Image) && (Process.Tcp ?? []).All(static one => one is { Target.Service: not null })
+        && Process.Stack is null or { Services: not null, Web: null or { Service: not null } }
+        && (Process.Stack?.Services ?? []).All(IsComplete);
 
     /// <summary>Combines the build, its app.conf and the flags of earlier deploys.</summary>
     /// <param name="live">Null for a new app.</param>
@@ -39,6 +39,19 @@ sealed record ProcessBuild(string Name, AppProcess Process)
         var isPublic = Process.PublicFlag ?? (flag != false && manifest.Http.IsPublic);
         return manifest with { Name = Name, Http = manifest.Http with { IsPublic = isPublic } };
     }
+
+    static bool IsComplete(ImageConfig? image) => image is null
+        || (image is { Entrypoint: { } entry, Cmd: { } cmd, Environment: { } env }
+            && HasNoNull([image.Platform, image.WorkingDirectory, .. entry, .. cmd, .. env.Values])
+            && HasNoNull([.. image.Volumes ?? [], .. image.Health?.Command ?? []]));
+
+    static bool IsComplete(StackService? service) => service is not null && IsComplete(service.Image)
+        && HasNoNull([service.Name, service.Reference, .. service.Aliases, .. service.DroppedCapabilities])
+        && HasNoNull([.. service.Entrypoint ?? [], .. service.Command ?? [], .. service.Health?.Command ?? []])
+        && HasNoNull([.. service.Environment.Values, .. service.Exports.Values, .. service.ExtraHosts.Values])
+        && service.Mounts.All(static one => one is { Path: not null })
+        && service.Files.All(static one => one is { Path: not null, Content: not null })
+        && service.DependsOn.All(static one => one is { Service: not null });
 
     static bool HasNoNull(string?[] values) => Array.TrueForAll(values, static value => value is not null);
 }

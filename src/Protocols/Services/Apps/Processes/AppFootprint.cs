@@ -13,7 +13,7 @@ static class AppFootprint
         var sizes = (
             from app in apps
             where app.Manifest.Process is not null
-            let code = UnpackFactor * app.Manifest.Process!.Archives.Sum(static one => one.Size)
+            let code = UnpackFactor * app.Manifest.Process!.AllArchives().Sum(static one => one.Size)
             select (app.Plan, Bytes: code + dataBytes(app.Name))).ToList();
         var byMember =
             from one in sizes

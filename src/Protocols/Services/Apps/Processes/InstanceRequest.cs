@@ -11,6 +11,9 @@ sealed record InstanceRequest(long Id, InstanceOperation Operation)
 
     public IReadOnlyList<string>? Command { get; init; }
 
+    /// <summary>The service in which the command runs; null for the app's own code, or else the web service.</summary>
+    public string? Service { get; init; }
+
     public byte[]? Data { get; init; }
 }
 

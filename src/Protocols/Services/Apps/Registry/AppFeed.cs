@@ -64,7 +64,7 @@ static class AppFeed
         // A leader of an earlier release lets IAM delete the user. One such app must not stop the whole feed.
         var name = AppNames.User(app.Name);
         var user = Users.Find(tx, name) ?? new UserRow(name, name, 0, [], []);
-        var manifest = JsonNode.Parse(tx.Rows[AppRows.ManifestKey(version.ManifestId)])!;
+        var manifest = JsonNode.Parse(tx.Rows[AppRows.WholeManifestKey(tx, version.ManifestId)])!;
         var principal = Principals.OfApp(user, version.Policy);
         if (version.Role is { } role)
             principal = ExecutionRoles.Limit(tx, principal, role);

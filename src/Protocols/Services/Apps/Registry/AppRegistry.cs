@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services.Access;
@@ -82,6 +83,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         DeployTokenRules.Check(input.Text("OnlyApp"), old is null ? null : AppRows.Manifest(tx, old), manifest);
         if (VolumeRules.IsUsedBy(manifest))
             VolumeRules.RequireLevel(tx);
+        if (StackRules.NewFeatureOf(manifest) is { } feature)
+            tx.RequireLevel(ChainLevel.Resilience, feature);
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)
@@ -96,7 +99,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Previous = app.Version,
             Lease = lease,
         };
-        tx.Put(AppRows.ManifestKey(version.ManifestId), manifest);
+        manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
         return new ProcessRollouts(tx, app.Serial)
             .Activate(app with { LastVersion = version.Number }, version, manifest, options);
     }

@@ -123,11 +123,12 @@ static class ManifestRules
         ];
         if (Array.Find(wasmOnly, one => one.IsSet).Key is { } key)
             throw new Refusal(Refusal.Invalid, $"{key} is for Wasm apps, and this is a process app; remove it");
-        if (!process.HasWeb && (process.Workers.Count == 0 || manifest.Triggers.Count > 0))
+        if (!process.HasWeb && (!process.Types().Any() || manifest.Triggers.Any(one => one.Command is null)))
             throw new Refusal(Refusal.Invalid, "this app needs a web process, such as `web: npm start` in a Procfile");
         if (process is { HasWeb: false, HasDatabase: true, HasVolumes: false })
             throw new Refusal(Refusal.Invalid, "a database needs a web process or a volume; add `volume = \"/data\"`");
         CheckCommands(process);
+        StackRules.Check(manifest, process);
         Require(process.Health is null || IsUrlPath(process.Health),
             "process.health", $"{process.Health}", "a path such as \"/up\"");
         Require(process.Idle is null or { TotalSeconds: >= 1 },
@@ -167,11 +168,12 @@ static class ManifestRules
                 type, "up to 32 letters, digits, underscores and hyphens, and not web, release or run");
         }
         foreach (var command in new[] { process.Web, process.Release }.OfType<string>().Concat(process.Workers.Values))
-        {
-            Require(!string.IsNullOrWhiteSpace(command) && !command.Contains('\0', StringComparison.Ordinal),
-                "a command", command, "a line for /bin/sh, such as \"node server.js\"");
-        }
+            CheckCommand(command);
     }
+
+    static void CheckCommand(string command)
+        => Require(!string.IsNullOrWhiteSpace(command) && !command.Contains('\0', StringComparison.Ordinal),
+            "a command", command, "a line for /bin/sh, such as \"node server.js\"");
 
     static void CheckSite(AppSite site, string? main)
     {
@@ -262,6 +264,14 @@ static class ManifestRules
     /// <summary>Schedule expressions are checked by <see cref="TriggerSetup"/>, which needs the time.</summary>
     static void CheckTrigger(AppTrigger trigger, bool isProcess)
     {
+        if (trigger.Command is { } command)
+        {
+            Require(isProcess && trigger is { Kind: TriggerKind.Schedule, Path: null },
+                "a trigger's command", command, "set only for a schedule of a process app, instead of a path");
+            CheckCommand(command);
+            return;
+        }
+        Require(trigger.Service is null, "a trigger's service", $"{trigger.Service}", "set only with a command");
         Require(isProcess ? IsUrlPath(trigger.Path ?? "") : trigger.Path is null, "a trigger's path",
             trigger.Path ?? "", isProcess ? "the path to which events are posted, such as \"/events\""
                 : "absent, because only process apps receive events by HTTP");
@@ -316,7 +326,7 @@ static class ManifestRules
     static void CheckPath(string key, string path) => Require(AppPaths.Normalize(path) == path && path.Length > 0,
         key, path, "a relative path with forward slashes, without . or ..");
 
-    static void Require(bool holds, string key, string value, string rule)
+    public static void Require(bool holds, string key, string value, string rule)
     {
         if (!holds)
             throw new Refusal(Refusal.Invalid, $"{key} is {AppPaths.Quote(value)}, but must be {rule}");

@@ -153,7 +153,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         if (number != App.Version && AppRows.Version(tx, serial, number).ManifestId == id)
         {
             tx.Remove(AppRows.VersionKey(serial, number));
-            tx.Remove(AppRows.ManifestKey(id));
+            AppRows.RemoveManifest(tx, id);
         }
         ProcessRows.AddOutcome(tx, serial, new(id, number, Step: null) { Error = error, Output = output ?? [] });
         Plan = Plan with { Rollout = null };

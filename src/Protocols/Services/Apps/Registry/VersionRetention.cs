@@ -53,7 +53,7 @@ static class VersionRetention
                 || IsPending(version.Retired + (version.HasReceipts ? ReceiptMs : DrainMs)))
                 continue;
             tx.Remove(AppRows.VersionKey(app.Serial, version.Number));
-            tx.Remove(AppRows.ManifestKey(version.ManifestId));
+            AppRows.RemoveManifest(tx, version.ManifestId);
         }
         Users.SaveManaged(tx, AppNames.User(app.Name), policies.ToDictionary(one => one.Value, one => one.Key));
         AppRows.ScheduleRetention(tx, app.Serial, deadlines.Min());

@@ -49,7 +49,7 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
         ReleaseHosts();
         Users.DeleteManaged(tx, AppNames.User(app.Name));
         foreach (var version in AppRows.Versions(tx, app.Serial))
-            tx.Remove(AppRows.ManifestKey(version.ManifestId));
+            AppRows.RemoveManifest(tx, version.ManifestId);
         AppRows.ScheduleRetention(tx, app.Serial, null);
         tx.Remove(AppRows.NameKey(app.Serial));
         tx.Discard(AppRows.RegistryPrefix(app.Serial));

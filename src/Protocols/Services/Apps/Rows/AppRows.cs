@@ -33,6 +33,29 @@ static class AppRows
     public static AppManifest Manifest(TableTransaction tx, long serial, int version)
         => tx.Get<AppManifest>(ManifestKey(Version(tx, serial, version).ManifestId))!;
 
+    /// <summary>The secrets of a stack get a row of their own, which only nodes read.</summary>
+    /// <returns>The manifest without them.</returns>
+    public static AppManifest PutManifest(TableTransaction tx, long id, AppManifest manifest)
+    {
+        if (manifest.Process is { Stack: { } stack } process)
+        {
+            tx.Put(SecretManifestKey(id), manifest);
+            manifest = manifest with { Process = process with { Stack = stack.WithoutSecrets() } };
+        }
+        tx.Put(ManifestKey(id), manifest);
+        return manifest;
+    }
+
+    public static void RemoveManifest(TableTransaction tx, long id)
+    {
+        tx.Remove(ManifestKey(id));
+        tx.Remove(SecretManifestKey(id));
+    }
+
+    /// <summary>The key of a manifest that includes the secrets of its stack.</summary>
+    public static string WholeManifestKey(TableTransaction tx, long id)
+        => tx.Rows[SecretManifestKey(id)] is null ? ManifestKey(id) : SecretManifestKey(id);
+
     public static AppVersionRow Version(TableTransaction tx, long serial, int version)
         => tx.Get<AppVersionRow>(VersionKey(serial, version)) ?? throw new Refusal(NoSuchVersion,
             $"the app has no version {version}; `quil app show` lists the versions that are kept");
@@ -91,6 +114,8 @@ static class AppRows
         => VersionPrefix(serial) + TableTransaction.Sorted(version);
 
     public static string ManifestKey(long id) => ManifestPrefix + TableTransaction.Sorted(id);
+
+    static string SecretManifestKey(long id) => "app-stack/" + TableTransaction.Sorted(id);
 
     static string PinPrefix(long serial, int version)
         => $"{RegistryPrefix(serial)}pin/{TableTransaction.Sorted(version)}/";
