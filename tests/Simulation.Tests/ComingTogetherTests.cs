@@ -12,7 +12,8 @@ public sealed class ComingTogetherTests
     [InlineData("restart.conf", 6)]
     [InlineData("votes.conf", 3)]
     [InlineData("coins.conf", 2)]
-    public void Nodes_come_together_again(string file, int seeds) => AssertPasses(file, seeds);
+    public void Nodes_come_together_again(string file, int seeds)
+        => AssertPasses(file, seeds, Tier.Count(fast: 1, all: seeds));
 
     [Theory]
     [InlineData("files.conf", 1)]
@@ -25,7 +26,8 @@ public sealed class ComingTogetherTests
     [InlineData("members.conf", 3)]
     [InlineData("halves.conf", 1)]
     [Trait("speed", "slow")]
-    public void Nodes_come_together_again_in_long_scenarios(string file, int seeds) => AssertPasses(file, seeds);
+    public void Nodes_come_together_again_in_long_scenarios(string file, int seeds)
+        => AssertPasses(file, seeds, Tier.Count(fast: 1, all: 1, soak: seeds));
 
     /// <summary>The first forty minutes of the day.</summary>
     [Fact]
@@ -46,11 +48,10 @@ public sealed class ComingTogetherTests
             Assert.InRange(events, 0, id.StartsWith("branch/", StringComparison.Ordinal) ? 4 : 2_200);
     }
 
-    static void AssertPasses(string file, int seeds)
+    static void AssertPasses(string file, int seeds, int count)
     {
         var catalog = new SimCatalog();
         var scenario = ScenarioReader.File(Path.Combine(AppContext.BaseDirectory, "sim", file), catalog);
-        var count = Tier.Count(fast: 1, all: seeds);
         var result = new Campaign(scenario, catalog) { Double = 0 }.Run(1, (ulong)count);
         Assert.All(result.Runs, run => Assert.True(run.Failure is null, run.Failure?.Report));
         // Coverage needs all seeds.

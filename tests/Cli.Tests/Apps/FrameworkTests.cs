@@ -11,9 +11,10 @@ namespace QuilActors.Cli.Tests.Apps;
 public sealed class FrameworkTests
 {
     [ProcessFact("npx", "curl", "/usr/bin/python3 -c 'import django, ensurepip, flask, gunicorn'")]
-    public async Task Express_Flask_and_Django_deploy_unchanged_and_serve_through_every_node()
+    public async Task Frameworks_deploy_unchanged_and_serve_through_every_node()
     {
-        var script = new ProcessStartInfo(Checkout.PathOf("eng/frameworks.sh"), ["express", "flask", "django"]);
+        string[] projects = Tier.IsSoak ? ["express", "flask", "django"] : ["django"];
+        var script = new ProcessStartInfo(Checkout.PathOf("eng/frameworks.sh"), projects);
         script.Environment["QUIL"] = $"dotnet {Path.Combine(AppContext.BaseDirectory, "quil.dll")}";
         script.Environment["BASE_PORT"] = $"{RealNodes.FreeLayout(Path.GetTempPath(), 3).BasePort}";
         script.Environment["PATH"] = $"/usr/bin:{script.Environment["PATH"]}";
