@@ -24,6 +24,13 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
 
     public string LinkTarget { get; init; } = "";
 
+    public int Uid { get; init; }
+
+    public int Gid { get; init; }
+
+    /// <summary>The set-user-id, set-group-id and sticky bits.</summary>
+    public UnixFileMode SpecialMode { get; init; }
+
     public long Length { get; init; }
 
     /// <summary>Can be read until the next entry is.</summary>
@@ -61,6 +68,9 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
             yield return new(Normalize(entry.Name), kind, entry.Mode & Permissions, entry.ModificationTime)
             {
                 LinkTarget = kind == EntryKind.HardLink ? Normalize(entry.LinkName) : entry.LinkName,
+                Uid = entry.Uid,
+                Gid = entry.Gid,
+                SpecialMode = entry.Mode & (UnixFileMode.SetUser | UnixFileMode.SetGroup | UnixFileMode.StickyBit),
                 Length = entry.Length,
                 Content = entry.DataStream ?? Stream.Null,
             };

@@ -8,8 +8,10 @@ namespace QuilActors.Sandbox;
 /// <summary>The files of an image's folder or archive. Its streams can seek, and are closed with it.</summary>
 sealed class ImageFiles(string source) : IDisposable
 {
-    const int JsonBytesMax = 4 << 20, LinksMax = 8;
-    const long ExpandedBytesMax = 8 * IProcessSandbox.BytesMax;
+    public const int JsonBytesMax = 4 << 20;
+    public const long ExpandedBytesMax = 8 * IProcessSandbox.BytesMax;
+
+    const int LinksMax = 8, TarEndBytes = 3 * 512;
 
     readonly List<Stream> _open = [];
     long _expandedBytes;
@@ -47,27 +49,43 @@ sealed class ImageFiles(string source) : IDisposable
         }
     }
 
-    /// <summary>Decompresses to a temporary file, if the content is compressed.</summary>
-    public Stream Expand(Stream content) => ArchiveEntry.Magic(content) switch
+    /// <summary>An uncompressed tar archive.</summary>
+    public Stream OpenLayer(string path, string digest)
     {
-        [0x1F, 0x8B, ..] => Spool(new GZipStream(content, CompressionMode.Decompress, leaveOpen: true)),
-        [0x28, 0xB5, 0x2F, 0xFD] => ExpandWith("zstd", content),
-        [0xFD, 0x37, 0x7A, 0x58] => ExpandWith("xz", content),
-        _ => content,
-    };
+        var layer = Expand(Open(path));
+        Verify(layer, digest, path);
+        // Some builders omit the zeros that end an archive, which Docker accepts.
+        if (layer.CanWrite)
+            layer.SetLength(layer.Length + TarEndBytes);
+        return layer;
+    }
 
-    public static void Verify(Stream content, string digest, string name)
+    public static bool Matches(Stream content, string digest)
     {
         content.Position = 0;
         var actual = digest.StartsWith("sha512:", StringComparison.Ordinal)
             ? "sha512:" + Convert.ToHexStringLower(SHA512.HashData(content))
             : "sha256:" + Convert.ToHexStringLower(SHA256.HashData(content));
-        if (actual != digest)
-            throw new InvalidDataException($"{name} does not match its digest; save the image again");
         content.Position = 0;
+        return actual == digest;
     }
 
     public void Dispose() => _open.ForEach(stream => stream.Dispose());
+
+    static void Verify(Stream content, string digest, string name)
+    {
+        if (!Matches(content, digest))
+            throw new InvalidDataException($"{name} does not match its digest; save the image again");
+    }
+
+    /// <summary>Decompresses to a temporary file, if the content is compressed.</summary>
+    Stream Expand(Stream content) => ArchiveEntry.Magic(content) switch
+    {
+        [0x1F, 0x8B, ..] => Spool(new GZipStream(content, CompressionMode.Decompress, leaveOpen: true)),
+        [0x28, 0xB5, 0x2F, 0xFD] or [>= 0x50 and <= 0x5F, 0x2A, 0x4D, 0x18] => ExpandWith("zstd", content),
+        [0xFD, 0x37, 0x7A, 0x58] => ExpandWith("xz", content),
+        _ => content,
+    };
 
     Stream Find(string path, int linksLeft)
     {
@@ -84,7 +102,7 @@ sealed class ImageFiles(string source) : IDisposable
     {
         var program = Programs.Find(name, Programs.SearchPath).FirstOrDefault()
             ?? throw new InvalidDataException($"it is compressed with {name}; install that program, or use gzip");
-        var input = CreateTemporary();
+        using var input = CreateTemporary();
         content.CopyTo(input);
         input.Flush();
         using var process = Process.Start(

@@ -13,7 +13,10 @@ static class ImageJson
         RespectRequiredConstructorParameters = true,
     };
 
-    public sealed record Descriptor(string Digest)
+    public static T[] Items<T>(T[]? list) => list is null ? [] : list.All(item => item is not null) ? list
+        : throw new InvalidDataException("a list in its manifest or configuration contains null");
+
+    public sealed record Descriptor(string Digest, long Size = 0, ImagePlatform? Platform = null)
     {
         public string Path => "blobs/" + Digest.Replace(':', '/');
     }
@@ -28,13 +31,21 @@ static class ImageJson
     public sealed record Configuration(
         string Os = "unknown", string Architecture = "", Execution? Config = null, RootFs? RootFs = null)
     {
-        public string Platform => $"{Os}-{Architecture switch { "amd64" => "x64", "386" => "x86", var same => same }}";
+        public string Platform => new ImagePlatform(Os, Architecture).Name;
+
+        public Execution Run => Config ?? new();
     }
 
     public sealed record Execution(
         string[]? Entrypoint = null, string[]? Cmd = null, string[]? Env = null, string? WorkingDir = null,
         Dictionary<string, JsonElement>? ExposedPorts = null, string? User = null,
-        Dictionary<string, JsonElement>? Volumes = null);
+        Dictionary<string, JsonElement>? Volumes = null, Health? Healthcheck = null, string[]? Shell = null,
+        string? StopSignal = null);
+
+    /// <summary>Its times are in nanoseconds.</summary>
+    public sealed record Health(
+        string[]? Test = null, long Interval = 0, long Timeout = 0, long StartPeriod = 0, long StartInterval = 0,
+        int Retries = 0);
 
     /// <param name="Digests">Of the uncompressed layers.</param>
     public sealed record RootFs([property: JsonPropertyName("diff_ids")] string[]? Digests = null);

@@ -7,7 +7,7 @@ namespace QuilActors.Sandbox;
 sealed class ImageTree
 {
     const string Whiteout = ".wh.", OpaqueWhiteout = ".wh..wh..opq";
-    const int LinksMax = 40, TextBytesMax = 1 << 20;
+    const int LinksMax = 40, TextBytesMax = 1 << 20, Nobody = 65_534;
 
     static readonly ArchiveEntry ImpliedDirectory
         = new("", EntryKind.Directory, ArchiveEntry.Executable, DateTimeOffset.UnixEpoch);
@@ -51,7 +51,7 @@ sealed class ImageTree
     }
 
     /// <summary>The same tree always gives the same bytes.</summary>
-    public void WriteTo(Stream tar, CancellationToken cancel)
+    public void WriteTo(Stream tar, bool keepsOwners, CancellationToken cancel)
     {
         using var writer = new TarWriter(tar, leaveOpen: true);
         var firstPaths = new Dictionary<ArchiveEntry, string>(ReferenceEqualityComparer.Instance);
@@ -74,12 +74,20 @@ sealed class ImageTree
                     _ => new(TarEntryType.HardLink, path) { LinkName = firstPaths[entry] },
                 };
                 (written.Mode, written.ModificationTime) = (entry.Mode, entry.Modified);
+                if (keepsOwners)
+                {
+                    (written.Uid, written.Gid) = (Mapped(entry.Uid), Mapped(entry.Gid));
+                    written.Mode |= entry.SpecialMode;
+                }
                 ArchiveEntry.RequireWithinLimits(++files, bytes += written.Length);
                 writer.WriteEntry(written);
                 Write(node, path + "/");
             }
         }
     }
+
+    /// <summary>Packages that a build unpacks can bring their authors' ids, which a container does not have.</summary>
+    static int Mapped(int id) => id is >= 0 and < ServiceRules.IdCount ? id : Nobody;
 
     static (string Folder, string Name) Split(string path)
         => (path[..(path.LastIndexOf('/') + 1)], path[(path.LastIndexOf('/') + 1)..]);

@@ -20,7 +20,12 @@ static class Programs
         .Select(folder => Path.Combine(folder, OperatingSystem.IsWindows() ? name + ".exe" : name)).Where(File.Exists);
 
     /// <summary>The lines of a program's output; null if it fails.</summary>
-    public static async Task<string[]?> QueryAsync(string program, string[] arguments, CancellationToken cancel)
+    public static Task<string[]?> QueryAsync(string program, string[] arguments, CancellationToken cancel)
+        => QueryAsync(program, arguments, "", cancel);
+
+    /// <param name="input">A short text for its standard input.</param>
+    public static async Task<string[]?> QueryAsync(
+        string program, string[] arguments, string input, CancellationToken cancel)
     {
         try
         {
@@ -28,12 +33,15 @@ static class Programs
             {
                 // Version managers choose by the working directory.
                 WorkingDirectory = Path.GetPathRoot(program),
+                RedirectStandardInput = true,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             })!;
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             using var kill = limit.Token.Register(() => process.Kill(entireProcessTree: true));
             limit.CancelAfter(QueryTimeMax);
+            await using (var writer = process.StandardInput)
+                await writer.WriteAsync(input);
             using StreamReader output = process.StandardOutput, errors = process.StandardError;
             var texts = await Task.WhenAll(
                 output.ReadToEndAsync(CancellationToken.None), errors.ReadToEndAsync(CancellationToken.None));
@@ -41,7 +49,7 @@ static class Programs
             cancel.ThrowIfCancellationRequested();
             return process.ExitCode == 0 ? texts[0].Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries) : null;
         }
-        catch (Win32Exception)
+        catch (Exception fault) when (fault is Win32Exception or IOException)
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using System.Text.Json;
 using QuilActors.Cli.Tests.Os;
 using QuilActors.Tests.Shared;
@@ -41,6 +42,37 @@ public sealed class ImageReaderTests : IDisposable
     {
         WriteIndex(Image("amd64", Tar("etc/passwd=bin:x:1:1::/bin:\nroot:x:0:0::/root:/bin/sh\n")));
         Assert.Equal("/root", Flatten(_folder).Config.Environment["HOME"]);
+    }
+
+    [Fact]
+    public void Owners_and_special_modes_are_kept_unless_one_user_runs_the_image()
+    {
+        var layer = new MemoryStream();
+        using (var writer = new TarWriter(layer))
+        {
+            KeyValuePair<string, string>[] capability = [new("SCHILY.xattr.security.capability", "\u0001\0\0\u0002")];
+            writer.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, "a", capability)
+            { Uid = 999, Gid = 3_000_000, Mode = UnixFileMode.SetUser });
+            writer.WriteEntry(new PaxTarEntry(TarEntryType.CharacterDevice, "null"));
+            writer.WriteEntry(new PaxTarEntry(TarEntryType.Directory, "tmp") { Mode = UnixFileMode.StickyBit });
+        }
+        WriteIndex(Image("amd64", new(layer.ToArray()), new([])));
+        var tar = new MemoryStream();
+
+        Assert.True(ImageReader.Flatten(new(_folder), tar, default).HasOwners);
+
+        Assert.Equal(["a 999 65534 SetUser", "tmp 0 0 StickyBit"], Owners(tar.ToArray()));
+        Assert.Equal(["a 0 0 None", "tmp 0 0 None"], Owners(Flatten(_folder).Files.Bytes));
+
+        static IEnumerable<string> Owners(byte[] archive) => ArchiveEntry.ReadTar(new MemoryStream(archive))
+            .Select(one => $"{one.Path} {one.Uid} {one.Gid} {one.SpecialMode}");
+    }
+
+    [Fact]
+    public void A_layer_may_end_with_its_last_file()
+    {
+        WriteIndex(Image("amd64", new TestArchive(Tar("a=1").Bytes[..513])));
+        Assert.Equal(["a=1"], Flatten(_folder).Files.List());
     }
 
     [Fact]
