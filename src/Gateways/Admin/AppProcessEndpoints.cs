@@ -45,11 +45,12 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     {
         var manifest = await ReadBuildAsync(http, apps, http.Request.Body);
         var missing = await apps.ProcessDeployer.CheckAsync(http.Deployer(), manifest, http.RequestAborted);
-        var problem = apps.Sandbox is not { } sandbox ? null
-            : RuntimeMatch.Problem(manifest.Process!, await sandbox.SupportAsync(http.RequestAborted));
+        var support = apps.Sandbox is { } sandbox ? await sandbox.SupportAsync(http.RequestAborted) : null;
+        var problem = support is null ? null : RuntimeMatch.Problem(manifest.Process!, support);
         return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase, problem)
         {
             HasVolume = manifest.Process.HasVolumes,
+            Platform = support?.Platform,
             Warnings = await AppProcessViews.WarningsAsync(apps, manifest),
         };
     }

@@ -38,6 +38,9 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     /// <summary>Whether the new version would keep folders in a volume.</summary>
     public bool HasVolume { get; init; }
 
+    /// <summary>This node's system and processor, as in <c>linux-x64</c>, for which images are pulled.</summary>
+    public string? Platform { get; init; }
+
     /// <summary>The folders whose files a process app loses, and how to keep them; absent if there are none.</summary>
     public IReadOnlyList<string>? Warnings { get; init; }
 }

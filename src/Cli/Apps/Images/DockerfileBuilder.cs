@@ -1,0 +1,76 @@
+using System.Text.Json;
+using QuilActors.Host.Setup;
+using QuilActors.Sandbox;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Builds a Dockerfile with the user's docker, podman or buildah, which keep their caches of layers.</summary>
+sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cache, Action<string> say)
+{
+    public const string Variable = "QUIL_BUILDER";
+
+    const string Docker = "docker", Podman = "podman", Buildah = "buildah";
+
+    static readonly string[] Tools = [Docker, Podman, Buildah];
+
+    /// <param name="archive">Gets the image, as from <c>docker save</c>.</param>
+    public async Task BuildAsync(ImageSource.Build build, string platform, string archive, CancellationToken cancel)
+    {
+        if (!Directory.Exists(build.Context))
+            throw new CliException(ExitCode.NotFound, "NoFile", $"there is no folder {build.Context} to build");
+        using var inline = cache.NewFile();
+        if (build.Inline is not null)
+            await File.WriteAllTextAsync(inline.Path, build.Inline, cancel);
+        var file = build.Inline is not null ? inline.Path : NamedFile.Require(
+            Path.Combine(build.Context, build.Dockerfile ?? ImageSource.DockerfileIn(build.Context) ?? "Dockerfile"),
+            "a build needs a Dockerfile");
+        var (tool, program) = await FindToolAsync(cancel);
+        var shell = new BuildShell(build.Context, say);
+        // The default format of podman and buildah drops HEALTHCHECK. Variables also reach a podman named docker.
+        (shell.Variables["BUILDAH_FORMAT"], shell.Variables["BUILDAH_LAYERS"]) = (Docker, "true");
+        var tag = $"localhost/quil-build:{ImageCache.KeyOf(JsonSerializer.Serialize(build) + platform)[..16]}";
+        List<string> words = [program, "build", "--platform", ImagePlatform.ForDocker(platform), "-t", tag, "-f", file];
+        if (build.Target is { } target)
+            words.AddRange("--target", target);
+        if (build.Network is { } network)
+            words.AddRange("--network", network);
+        await shell.RunAsync($"{Line(words)} {HiddenArguments(build, shell)}.", cancel);
+        await shell.RunAsync(Line(tool == Buildah
+            ? [program, "push", "--quiet", tag, $"docker-archive:{archive}"]
+            : [program, "save", "-o", archive, tag]), cancel);
+    }
+
+    static string Line(IEnumerable<string> words) => string.Join(
+        ' ', words.Select(static word => OperatingSystem.IsWindows() ? $"\"{word}\"" : ShellWord.Quote(word)));
+
+    /// <summary>The command is logged, and its arguments may be secrets, so they are passed in variables.</summary>
+    static string HiddenArguments(ImageSource.Build build, BuildShell shell)
+    {
+        var options = new List<string>();
+        foreach (var (name, value) in build.Args)
+        {
+            var variable = $"QUIL_ARG_{options.Count}";
+            shell.Variables[variable] = $"{name}={value}";
+            options.Add($"--build-arg \"{(OperatingSystem.IsWindows() ? $"%{variable}%" : $"${variable}")}\" ");
+        }
+        return string.Concat(options);
+    }
+
+    async Task<(string Tool, string Program)> FindToolAsync(CancellationToken cancel)
+    {
+        var wanted = environment(Variable)?.Trim().ToLowerInvariant() is { Length: > 0 } chosen ? [chosen] : Tools;
+        if (!Tools.Contains(wanted[0]))
+            throw new CliException(ExitCode.Usage, "Usage", $"{Variable} must be one of {string.Join(", ", Tools)}");
+        var found = wanted.SelectMany(
+            tool => Programs.Find(tool, environment("PATH") ?? "").Take(1), (tool, path) => (tool, path)).ToList();
+        foreach (var candidate in found)
+        {
+            // A client can lack its engine. The last one is used anyway, so that the user sees its own message.
+            if (candidate == found[^1] || await Programs.QueryAsync(candidate.path, ["info"], cancel) is not null)
+                return candidate;
+        }
+        throw new CliException(ExitCode.NotFound, BuildShell.Failed,
+            $"a Dockerfile needs {string.Join(" or ", wanted)} on your PATH",
+            "install it, or build elsewhere and name the result with --image");
+    }
+}

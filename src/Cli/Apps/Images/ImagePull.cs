@@ -1,0 +1,109 @@
+using System.Security.Cryptography;
+using QuilActors.Sandbox;
+using static QuilActors.Sandbox.ImageJson;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Brings the parts of one image into the cache, and verifies each against its digest.</summary>
+sealed class ImagePull(ImageName name, RegistryClient registry, ImageCache cache, Action<string> say)
+{
+    public const string Failed = "PullFailed";
+
+    const int IndexDepthMax = 4, DownloadsMax = 2;
+
+    /// <returns>The digest that the name stands for now.</returns>
+    public async Task<string> PinAsync(CancellationToken cancel)
+    {
+        if (name.Digest is { } pinned)
+            return pinned;
+        var key = $"tag {name} at {registry.Host}";
+        var earlier = cache.Recall<string>(key);
+        try
+        {
+            var digest = await registry.ResolveAsync(cancel) ?? await FetchTagAsync(cancel);
+            if (earlier is not null && earlier != digest)
+                say($"{name} has changed since your last pull, which got {earlier}");
+            cache.Remember(key, digest);
+            return digest;
+        }
+        catch (CliException e) when (e.ExitCode == ExitCode.Unavailable && earlier is not null)
+        {
+            say($"warning: {e.Message}; using the image of your last pull");
+            return earlier;
+        }
+    }
+
+    /// <summary>Fetches the manifest and the configuration for a platform.</summary>
+    public async Task<(Descriptor Manifest, Descriptor[] Layers)> DescribeAsync(
+        string digest, string platform, CancellationToken cancel)
+    {
+        using var files = new ImageFiles(cache.Root);
+        var next = new Descriptor(digest);
+        for (var depth = 0; depth < IndexDepthMax; depth++)
+        {
+            await FetchAsync("manifests", next.Digest, ImageFiles.JsonBytesMax, show: null, cancel);
+            var manifest = files.ReadJson<Manifest>(next.Path);
+            if (manifest.Config is { } config)
+            {
+                await FetchAsync("blobs", config.Digest, ImageFiles.JsonBytesMax, show: null, cancel);
+                return (next, Items(manifest.Layers));
+            }
+            next = Choose(Items(manifest.Manifests), platform);
+        }
+        throw new InvalidDataException($"its indexes are nested more than {IndexDepthMax} deep");
+    }
+
+    /// <param name="show">Gets the bytes so far, and the total.</param>
+    public async Task FetchLayersAsync(Descriptor[] layers, Action<long, long> show, CancellationToken cancel)
+    {
+        var (done, total) = (0L, layers.Sum(static one => Math.Clamp(one.Size, 0, ImageFiles.ExpandedBytesMax)));
+        if (total >= ImageFiles.ExpandedBytesMax)
+            throw new InvalidDataException($"its layers have more than {Units.Bytes(ImageFiles.ExpandedBytesMax)}");
+        say($"pulling {name}, {Units.Bytes(total)}");
+        foreach (var layer in layers)
+        {
+            await FetchAsync("blobs", layer.Digest, layer.Size, bytes => show(done + bytes, total), cancel);
+            done += Math.Max(layer.Size, 0);
+        }
+    }
+
+    /// <summary>Of several variants of a processor, the oldest runs everywhere.</summary>
+    static Descriptor Choose(Descriptor[] listed, string platform)
+    {
+        if (listed is [])
+            throw new InvalidDataException("its manifest is neither OCI's nor Docker's version 2; push it again");
+        var offered = listed.Select(static one => one.Platform).OfType<ImagePlatform>()
+            .Where(static one => one.Os != "unknown").Select(static one => one.Name).Distinct();
+        return listed.Where(one => one.Platform?.Name == platform)
+            .MinBy(static one => one.Platform!.Variant ?? "", StringComparer.Ordinal)
+            ?? Array.Find(listed, static one => one.Platform is null)
+            ?? throw new InvalidDataException($"it exists for {string.Join(", ", offered)}, but not for {platform}");
+    }
+
+    async Task<string> FetchTagAsync(CancellationToken cancel)
+    {
+        using var content = new MemoryStream();
+        await registry.DownloadAsync($"manifests/{name.Tag}", content, ImageFiles.JsonBytesMax, show: null, cancel);
+        return $"sha256:{Convert.ToHexStringLower(SHA256.HashData(content.ToArray()))}";
+    }
+
+    async Task FetchAsync(string kind, string digest, long bytesMax, Action<long>? show, CancellationToken cancel)
+    {
+        if (!ImageName.IsDigest(digest))
+            throw new InvalidDataException("its manifest has an invalid digest");
+        for (var downloads = 0; !cache.Has(digest); downloads++)
+        {
+            if (downloads == DownloadsMax)
+            {
+                File.Delete(cache.PathOf(digest));
+                throw new CliException(ExitCode.Integrity, Failed,
+                    $"cannot pull {name}: the registry's copy of {digest} does not match that digest",
+                    "push the image again, or use another mirror");
+            }
+            using var scratch = cache.NewFile();
+            await using (var file = File.Create(scratch.Path))
+                await registry.DownloadAsync($"{kind}/{digest}", file, bytesMax, show, cancel);
+            scratch.MoveTo(cache.PathOf(digest));
+        }
+    }
+}

@@ -1,0 +1,152 @@
+using Microsoft.AspNetCore.Http;
+using QuilActors.Cli.Apps;
+using QuilActors.Cli.Shell;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+public sealed class ImagePullTests : IAsyncLifetime, IDisposable
+{
+    readonly FakeRegistry _registry = new();
+    readonly ImageUser _user = new();
+    string _layer = "";
+
+    public async Task InitializeAsync()
+    {
+        await _registry.StartAsync();
+        _user.Variables[RegistryAddress.MirrorVariable] = $"http://{_registry.Host}";
+        _layer = _registry.Push("first");
+    }
+
+    public async Task DisposeAsync() => await _registry.DisposeAsync();
+
+    public void Dispose() => _user.Dispose();
+
+    [Theory]
+    [InlineData(" redis ", null, "https://registry-1.docker.io/v2/library/redis/latest")]
+    [InlineData("index.docker.io/a/b:1.2-RC", "m.test/hub/", "https://m.test/v2/hub/a/b/1.2-RC")]
+    [InlineData("r.test:5000/a", "m.test", "https://r.test:5000/v2/a/latest")]
+    [InlineData("R.test/a:1", "m.test, r.test = http://n.test/v2/", "http://n.test/v2/a/1")]
+    public void A_name_gets_the_defaults_of_Docker_and_its_own_mirror(string text, string? mirrors, string url)
+    {
+        var name = ImageName.TryParse(text)!;
+        Assert.Equal(url, $"{RegistryAddress.Of(name.Registry, mirrors).Resolve(name.Repository, name.Tag)}");
+    }
+
+    [Fact]
+    public void A_mistyped_path_is_not_sent_to_a_registry() => Assert.All(
+        ["shop.tar", "out/shop.tar.gz", "./shop", "../shop", "/shop", "Shop", "", "shop:", "shop@sha256:1"],
+        text => Assert.Equal("NoFile", Assert.Throws<CliException>(() => ImageSource.Of(text)).Code));
+
+    [Fact]
+    public async Task An_unchanged_image_costs_one_HEAD_and_a_pinned_one_no_request()
+    {
+        var first = await _user.PullAsync("shop");
+        _registry.Requests.Clear();
+
+        Assert.Equal(first.Archive, (await _user.PullAsync("shop")).Archive);
+        Assert.DoesNotContain("merging", _user.Log);
+        _registry.Push("second");
+        Assert.Equal(first.Archive, (await _user.PullAsync(first.Pinned!)).Archive);
+
+        Assert.Equal(["HEAD /v2/library/shop/manifests/latest"], _registry.Requests);
+        await AssertPullsAsync("second");
+        Assert.Contains("has changed", _user.Log);
+    }
+
+    [Fact]
+    public async Task The_platform_is_that_of_the_members()
+    {
+        foreach (var platform in (string[])["linux-arm64", "linux-x64"])
+            Assert.Equal(platform, (await _user.PullAsync($"{_registry.Host}/shop", platform)).Config.Platform);
+        await _user.AssertRefusedAsync("shop", ExitCode.Usage, "exists for linux-arm64, linux-x64", "linux-s390x");
+    }
+
+    [Fact]
+    public async Task Damage_is_refused_in_the_registry_and_repaired_in_the_cache()
+    {
+        _registry.Content[_layer][^1] ^= 1;
+        await _user.AssertRefusedAsync("shop", ExitCode.Integrity, _layer);
+        _registry.Content[_layer][^1] ^= 1;
+        await AssertPullsAsync("first");
+        foreach (var part in (string[])["blobs/sha256", "notes"])
+        {
+            foreach (var file in Directory.GetFiles($"{_user.Home}/.cache/quil/images/{part}"))
+                await File.WriteAllTextAsync(file, "damaged");
+            await AssertPullsAsync("first");
+        }
+    }
+
+    [Fact]
+    public async Task A_broken_download_continues_where_it_stopped()
+    {
+        _registry.Intercept = http => IsLayer(http) && http.Request.Headers.Range.Count == 0 ? BreakAsync(http) : null;
+
+        await AssertPullsAsync("first");
+
+        Assert.EndsWith("bytes=700-", _registry.Requests.Last());
+
+        async Task BreakAsync(HttpContext http)
+        {
+            http.Response.ContentLength = _registry.Content[_layer].Length;
+            await http.Response.Body.WriteAsync(_registry.Content[_layer].AsMemory(0, 700));
+        }
+    }
+
+    [Fact]
+    public async Task A_rate_limit_is_retried_and_explained_and_spares_an_image_that_was_pulled_before()
+    {
+        var refusals = 2;
+        _registry.Intercept = http => refusals-- > 0 ? Results.StatusCode(429).ExecuteAsync(http) : null;
+        await AssertPullsAsync("first");
+        await _user.AssertRefusedAsync("shop:typo", ExitCode.NotFound, "does not have it");
+        refusals = int.MaxValue;
+        await _user.AssertRefusedAsync("other", ExitCode.Unavailable, "limits the rate");
+        await AssertPullsAsync("first");
+        Assert.Contains("using the image of your last pull", _user.Log);
+    }
+
+    [Fact]
+    public async Task Tokens_and_blobs_may_come_from_another_host_which_does_not_get_the_token()
+    {
+        await using var other = new FakeRegistry();
+        await other.StartAsync();
+        other.Intercept = http => http.Request.Headers.Authorization.Count > 0 ? null
+            : IsLayer(http) ? _registry.ServeAsync(http) : http.Response.WriteAsJsonAsync(new { token = "t" });
+        _registry.Intercept = http =>
+        {
+            http.Response.Headers.WWWAuthenticate = $"Bearer realm=\"http://{other.Host}/token\",service=\"hub\"";
+            return http.Request.Headers.Authorization != "Bearer t" ? Results.Unauthorized().ExecuteAsync(http)
+                : IsLayer(http) ? Results.Redirect($"http://{other.Host}/{_layer}").ExecuteAsync(http) : null;
+        };
+
+        await AssertPullsAsync("first");
+
+        Assert.Equal(["GET /token", $"GET /{_layer}"], other.Requests);
+    }
+
+    [Fact]
+    public async Task The_login_of_Docker_Hub_is_for_its_API_and_not_for_a_mirror()
+    {
+        _user.LogIn("https://index.docker.io/v1/", "a:é");
+        var logins = new RegistryLogins(_user.Variables.GetValueOrDefault, Assert.Fail);
+        Assert.Equal("a:é", (await logins.ResolveCredentialAsync(ImageName.DockerHubApi)).Password);
+        Assert.Null((await logins.ResolveCredentialAsync(_registry.Host)).Password);
+    }
+
+    [Fact]
+    public void A_full_cache_loses_what_was_used_least_recently()
+    {
+        var files = Enumerable.Range(1, 3).Select(age => _user.Write($"cache/{age}", new('x', 40_000))).ToList();
+        foreach (var (age, file) in files.Index())
+            File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch.AddDays(9 - age));
+
+        new ImageCache($"{_user.Home}/cache") { BytesMax = 100_000 }.Dispose();
+
+        Assert.Equal([true, true, false], files.Select(File.Exists));
+    }
+
+    bool IsLayer(HttpContext http) => Path.GetFileName(http.Request.Path.Value) == _layer;
+
+    async Task AssertPullsAsync(string file)
+        => Assert.Equal(file, Assert.Single(ImageUser.FilesOf(await _user.PullAsync("shop"))).Path);
+}
