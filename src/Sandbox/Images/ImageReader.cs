@@ -27,13 +27,13 @@ static class ImageReader
     /// <summary>Verifies the image, and writes its file system as one reproducible tar archive, with owners.</summary>
     /// <exception cref="Refusal">The image is missing, damaged, ambiguous or too large.</exception>
     public static ImageConfig Flatten(ImageLocation location, Stream tar, CancellationToken cancel)
-        => Flatten(location, tar, (image, _) => ImageSettings.WithOwners(image), cancel);
+        => Flatten(location, tar, (image, _) => ImageSettings.Of(image), cancel);
 
-    /// <summary>The same without owners, for a sandbox that has one user.</summary>
+    /// <summary>The same for an app's own image, which gets a port and a HOME.</summary>
     /// <param name="choosePort">Gets the exposed TCP ports.</param>
     public static ImageConfig Flatten(string source, Stream tar, Func<int[], int?> choosePort, CancellationToken cancel)
         => Flatten(new ImageLocation(source), tar,
-            (image, tree) => ImageSettings.ForOneUser(image, tree.ReadText("etc/passwd"), choosePort), cancel);
+            (image, tree) => ImageSettings.ForApp(image, tree.ReadText("etc/passwd"), choosePort), cancel);
 
     /// <summary>A text that is equal for images with the same files and settings. It needs no layer.</summary>
     public static string Identify(ImageLocation location)
@@ -54,7 +54,7 @@ static class ImageReader
             }
             var config = configure(image, tree);
             tree.AddDirectory(config.WorkingDirectory);
-            tree.WriteTo(tar, keepsOwners: config.HasOwners == true, cancel);
+            tree.WriteTo(tar, cancel);
             return config;
         });
 

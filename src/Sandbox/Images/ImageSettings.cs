@@ -5,23 +5,13 @@ namespace QuilActors.Sandbox;
 /// <summary>Turns an image's configuration into that of a manifest.</summary>
 static class ImageSettings
 {
-    /// <summary>For an image that runs as under Docker.</summary>
-    public static ImageConfig WithOwners(Configuration image) => Common(image) with
-    {
-        HasOwners = true,
-        User = image.Run.User is "" ? null : image.Run.User,
-        Ports = PortsOf(image.Run) is [_, ..] ports ? ports : null,
-        Health = image.Run.Healthcheck is { } check ? HealthOf(check, image.Run.Shell) : null,
-        StopSignal = image.Run.StopSignal is "" ? null : image.Run.StopSignal,
-    };
-
-    /// <summary>For an image that one user runs and owns.</summary>
+    /// <summary>For an app's own image, which a node without subordinate ids runs with one user.</summary>
     /// <param name="users">Its <c>/etc/passwd</c>.</param>
-    public static ImageConfig ForOneUser(Configuration image, string users, Func<int[], int?> choosePort)
+    public static ImageConfig ForApp(Configuration image, string users, Func<int[], int?> choosePort)
     {
-        var config = Common(image);
+        var config = Of(image);
         var environment = config.Environment.ToDictionary();
-        // The image runs as another user than it names, but may have installed packages in that one's home.
+        // The image may run as another user than it names, but have installed packages in that one's home.
         var user = image.Run.User?.Split(':')[0] is { Length: > 0 } named ? named : "0";
         foreach (var line in users.Split('\n'))
         {
@@ -31,7 +21,7 @@ static class ImageSettings
         return config with { Environment = environment, Port = choosePort(PortsOf(image.Run)) };
     }
 
-    static ImageConfig Common(Configuration image)
+    public static ImageConfig Of(Configuration image)
     {
         var (run, environment) = (image.Run, new Dictionary<string, string>());
         foreach (var pair in Items(run.Env))
@@ -42,6 +32,11 @@ static class ImageSettings
         return new(
             Items(run.Entrypoint), Items(run.Cmd), environment, "/" + run.WorkingDir?.Trim('/'), null, image.Platform)
         {
+            HasOwners = true,
+            User = run.User is "" ? null : run.User,
+            Ports = PortsOf(run) is [_, ..] ports ? ports : null,
+            Health = run.Healthcheck is { } check ? HealthOf(check, run.Shell) : null,
+            StopSignal = run.StopSignal is "" ? null : run.StopSignal,
             Volumes = run.Volumes is { Count: > 0 } volumes
                 ? [.. volumes.Keys.Select(path => "/" + path.Trim('/')).Order(StringComparer.Ordinal)] : null,
         };

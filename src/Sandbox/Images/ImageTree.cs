@@ -51,7 +51,7 @@ sealed class ImageTree
     }
 
     /// <summary>The same tree always gives the same bytes.</summary>
-    public void WriteTo(Stream tar, bool keepsOwners, CancellationToken cancel)
+    public void WriteTo(Stream tar, CancellationToken cancel)
     {
         using var writer = new TarWriter(tar, leaveOpen: true);
         var firstPaths = new Dictionary<ArchiveEntry, string>(ReferenceEqualityComparer.Instance);
@@ -73,12 +73,8 @@ sealed class ImageTree
                         => new(TarEntryType.RegularFile, path) { DataStream = entry.Content },
                     _ => new(TarEntryType.HardLink, path) { LinkName = firstPaths[entry] },
                 };
-                (written.Mode, written.ModificationTime) = (entry.Mode, entry.Modified);
-                if (keepsOwners)
-                {
-                    (written.Uid, written.Gid) = (Mapped(entry.Uid), Mapped(entry.Gid));
-                    written.Mode |= entry.SpecialMode;
-                }
+                (written.Mode, written.ModificationTime) = (entry.Mode | entry.SpecialMode, entry.Modified);
+                (written.Uid, written.Gid) = (Mapped(entry.Uid), Mapped(entry.Gid));
                 ArchiveEntry.RequireWithinLimits(++files, bytes += written.Length);
                 writer.WriteEntry(written);
                 Write(node, path + "/");

@@ -45,7 +45,7 @@ public sealed class ImageReaderTests : IDisposable
     }
 
     [Fact]
-    public void Owners_and_special_modes_are_kept_unless_one_user_runs_the_image()
+    public void Owners_and_special_modes_are_kept_and_devices_are_not()
     {
         var layer = new MemoryStream();
         using (var writer = new TarWriter(layer))
@@ -57,15 +57,11 @@ public sealed class ImageReaderTests : IDisposable
             writer.WriteEntry(new PaxTarEntry(TarEntryType.Directory, "tmp") { Mode = UnixFileMode.StickyBit });
         }
         WriteIndex(Image("amd64", new(layer.ToArray()), new([])));
-        var tar = new MemoryStream();
 
-        Assert.True(ImageReader.Flatten(new(_folder), tar, default).HasOwners);
+        var files = ArchiveEntry.ReadTar(new MemoryStream(Flatten(_folder).Files.Bytes));
 
-        Assert.Equal(["a 999 65534 SetUser", "tmp 0 0 StickyBit"], Owners(tar.ToArray()));
-        Assert.Equal(["a 0 0 None", "tmp 0 0 None"], Owners(Flatten(_folder).Files.Bytes));
-
-        static IEnumerable<string> Owners(byte[] archive) => ArchiveEntry.ReadTar(new MemoryStream(archive))
-            .Select(one => $"{one.Path} {one.Uid} {one.Gid} {one.SpecialMode}");
+        Assert.Equal(["a 999 65534 SetUser", "tmp 0 0 StickyBit"],
+            files.Select(one => $"{one.Path} {one.Uid} {one.Gid} {one.SpecialMode}"));
     }
 
     [Fact]
