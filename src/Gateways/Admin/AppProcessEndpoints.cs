@@ -52,6 +52,8 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             HasVolume = manifest.Process.HasVolumes,
             Platform = support?.Platform,
             Warnings = await AppProcessViews.WarningsAsync(apps, manifest),
+            AddOns = [.. AddOns.In(manifest.Process)
+                .Select(static one => new AppAddOnView(one.Name, one.Reference, one.Image is not null))],
         };
     }
 

@@ -47,8 +47,12 @@ static class AppProcessViews
 
     /// <summary>The data that the app does not keep with these settings; null if there is none.</summary>
     public static async Task<IReadOnlyList<string>?> WarningsAsync(AppPlatform apps, AppManifest manifest)
-        => DiscardedFiles.Warnings(manifest.Process!, await FindWrittenAsync(apps, manifest.Name)) is [_, ..] warnings
-            ? warnings : null;
+    {
+        var warnings = DiscardedFiles.Warnings(manifest.Process!, await FindWrittenAsync(apps, manifest.Name));
+        var live = apps.Client.Directory.Find(manifest.Name)?.Manifest.Process?.Stack;
+        warnings.AddRange(StackRules.Dropped(live, manifest.Process!));
+        return warnings is [] ? null : warnings;
+    }
 
     public static async Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(AppPlatform apps, string name)
         => apps.Client.Directory.Find(name) is { Plan: not null } app

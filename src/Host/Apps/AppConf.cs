@@ -45,6 +45,10 @@ static class AppConf
     public static string? NameIn(byte[] bytes, string source)
         => Peek(bytes, source).TextOrNull("name")?.Trim().ToLowerInvariant();
 
+    /// <summary>A text setting as it is written; null if there is none.</summary>
+    public static string? TextIn(byte[] bytes, string source, string section, string key)
+        => Peek(bytes, source).ChildOrEmpty(section).TextOrNull(key)?.Trim();
+
     static HoconReader Peek(byte[] bytes, string source) => new(Load(bytes, source), new SettingsProblems());
 
     static HoconObject Load(byte[] bytes, string source)

@@ -105,7 +105,10 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
         {
             if (!at.Has(key))
                 return;
-            if (_app.Process is { } process)
+            if (defaults?.Process is { IsCompose: true }
+                && key is "web" or "release" or "database" or "volume" or "with")
+                at.Reject("does not apply to a Compose file, which has the commands, services and volumes", key);
+            else if (_app.Process is { } process)
                 Set(at, key, _app with { Process = change(process) });
             else
                 at.Reject("is for process apps, which have no `main` and are built by `quil app deploy`", key);
@@ -121,6 +124,21 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             process => process with { Idle = UnlessOff("idle") is null ? null : section.DurationOrNull("idle") });
         Change(root, "database", process => process with { HasDatabase = root.Bool("database") });
         Change(root, "volume", process => process with { Volumes = ReadVolumes() });
+        Change(root, "with", ReadAddOns);
+    }
+
+    AppProcess ReadAddOns(AppProcess process)
+    {
+        var names = Entries("with", key => root.TextListOrNull(key) ?? []);
+        try
+        {
+            return AddOns.Select(process, names is ["off" or "false" or "no"] ? [] : names);
+        }
+        catch (Refusal unknown)
+        {
+            root.Reject(unknown.Message, "with");
+            return process;
+        }
     }
 
     IReadOnlyList<string>? ReadVolumes()
@@ -139,6 +157,9 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             SetHttp("hosts", _app.Http with { Hosts = [.. hosts.Select(host => host.ToLowerInvariant()).Distinct()] });
         if (section.TextListOrNull("routes") is { } routes)
             SetHttp("routes", _app.Http with { Routes = routes });
+        // The client applies it, since only that knows the ports of the Compose file.
+        if (section.TextOrNull("service") is not null && _app.Process is not { IsCompose: true })
+            section.Reject("names the web service of a Compose file, but this deploy uses none", "service");
     }
 
     void ReadLimits(HoconReader section)

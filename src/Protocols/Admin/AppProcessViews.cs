@@ -43,7 +43,14 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
 
     /// <summary>The folders whose files a process app loses, and how to keep them; absent if there are none.</summary>
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>The services that `--with` has given the app, in this deploy or an earlier one.</summary>
+    public IReadOnlyList<AppAddOnView>? AddOns { get; init; }
 }
+
+/// <param name="Image">Its name in a registry. The major version stays as it was when the service was added.</param>
+/// <param name="IsStored">Whether the build or the live version has that image.</param>
+sealed record AppAddOnView(string Name, string Image, bool IsStored);
 
 /// <summary>The progress of a change that replaces an app's instances.</summary>
 /// <param name="Step">preparing, stopping, releasing or starting; absent once it has ended.</param>

@@ -66,6 +66,8 @@ sealed record AppProcess
     /// <summary>False if it consists only of services.</summary>
     public bool HasOwnCode => Stack is null || Web is not null || Image is not null || Workers.Count > 0;
 
+    public bool IsCompose => !HasOwnCode && !Stack!.Services.Any(service => service.IsApp);
+
     public bool HasWeb => Web is not null || Image is not null || Stack?.Web is not null;
 
     public bool HasVolumes => Volumes is [_, ..] || Stack is not null;

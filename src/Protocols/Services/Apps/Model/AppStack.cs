@@ -10,10 +10,17 @@ sealed record AppStack(IReadOnlyList<StackService> Services)
 
     public const int ServicesMax = 32;
 
+    /// <summary>The default <c>limits.memory</c> of a Compose file, which applies to each service.</summary>
+    public const long DefaultMemoryBytes = 2L << 30;
+
     /// <summary>Where the app's URL leads; null if nowhere, or to the app's own web process.</summary>
     public ServicePort? Web { get; init; }
 
     public StackService? Find(string name) => Services.FirstOrDefault(service => service.Name == name);
+
+    /// <summary>The paths in the app's volume that its services mount.</summary>
+    public IEnumerable<string> KeptPaths()
+        => Services.SelectMany(ServiceRules.MountsOf).Select(mount => mount.Source).OfType<string>().Distinct();
 
     /// <summary>What remains in the manifest's row. The whole stack is stored like the app's secrets.</summary>
     public AppStack WithoutSecrets() => this with { Services = [.. Services.Select(one => one.WithoutSecrets())] };
@@ -34,6 +41,9 @@ sealed record StackService(string Name, string Reference)
 {
     /// <summary>The registry's digest of the image, as in <c>sha256:..</c>; null for a local one.</summary>
     public string? Digest { get; init; }
+
+    /// <summary>Whether it is the app's own image, which gets all exports, vars and secrets.</summary>
+    public bool IsApp { get; init; }
 
     /// <summary>Null only before the image is pulled.</summary>
     public ImageConfig? Image { get; init; }

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Os.Services;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>A process app as a client has built it.</summary>
@@ -7,6 +9,9 @@ sealed record ProcessBuild(string Name, AppProcess Process)
 {
     /// <summary>The content of app.conf, if there is one.</summary>
     public byte[]? Conf { get; init; }
+
+    /// <summary>The name of the process's image, if that is to run as a service, as under Docker.</summary>
+    public string? ImageReference { get; init; }
 
     /// <summary>False if a client's JSON has left out a field, or has a null in a list.</summary>
     public bool IsComplete() => this is { Name: not null, Process: not null }
@@ -23,18 +28,20 @@ sealed record ProcessBuild(string Name, AppProcess Process)
     public AppManifest Resolve(AppManifest? live, Func<byte[], AppManifest, AppManifest> parse)
     {
         var flag = Process.PublicFlag ?? live?.Process?.PublicFlag;
+        var memory = Process.IsCompose ? AppStack.DefaultMemoryBytes : AppProcess.DefaultMemoryBytes;
         var manifest = parse(Conf ?? [], new()
         {
             Name = Name,
             Http = AppHttp.Private with { IsPublic = flag ?? false },
-            Limits = AppLimits.Default with { MemoryBytes = AppProcess.DefaultMemoryBytes },
-            Process = Process with
-            {
-                PublicFlag = flag,
-                HasDatabase = Process.HasDatabase || live?.Process?.HasDatabase == true,
-                Volumes = VolumeFolders.Normalize([.. Process.Volumes ?? [], .. live?.Process?.Volumes ?? []]),
-            },
+            Limits = AppLimits.Default with { MemoryBytes = memory },
+            Outbound = Process.IsCompose ? ["*"] : [],
+            Process = (Process.IsCompose ? Process : Inheriting(live?.Process)) with { PublicFlag = flag },
         });
+        if (!Process.IsCompose)
+        {
+            var process = AddOns.Complete(manifest.Process!, manifest.Limits);
+            manifest = manifest with { Process = ImageReference is { } name ? ImageStack.Of(process, name) : process };
+        }
         // Where an earlier flag and app.conf disagree, the app is private.
         var isPublic = Process.PublicFlag ?? (flag != false && manifest.Http.IsPublic);
         return manifest with { Name = Name, Http = manifest.Http with { IsPublic = isPublic } };
@@ -54,4 +61,15 @@ sealed record ProcessBuild(string Name, AppProcess Process)
         && service.DependsOn.All(static one => one is { Service: not null });
 
     static bool HasNoNull(string?[] values) => Array.TrueForAll(values, static value => value is not null);
+
+    /// <summary>A deploy that does not repeat a flag keeps the data that the flag gave the app.</summary>
+    AppProcess Inheriting(AppProcess? live) => live is { IsCompose: true }
+        ? throw new Refusal(Refusal.Invalid, $"'{Name}' runs from a Compose file, and this deploy would drop its "
+            + $"services; deploy that file, or first run `quil app rm {Name}`, which keeps the volume")
+        : Process with
+        {
+            HasDatabase = Process.HasDatabase || live?.HasDatabase == true,
+            Volumes = VolumeFolders.Normalize([.. Process.Volumes ?? [], .. ImageStack.VolumesOf(live)]),
+            Stack = AddOns.StackOf([.. AddOns.In(Process), .. AddOns.In(live)]),
+        };
 }

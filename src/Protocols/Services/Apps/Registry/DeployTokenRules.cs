@@ -34,6 +34,8 @@ static class DeployTokenRules
             (next.Triggers.Any(one => one.Kind != TriggerKind.Schedule && !live.Triggers.Any(had => Covers(had, one))),
                 "triggers"),
             (RunsProcesses(next) && !RunsProcesses(live), "process"),
+            (next.Process is { HasOwnCode: true } && live.Process is { HasOwnCode: false }, "process"),
+            (next.Process?.Tcp?.Except(live.Process?.Tcp ?? []).Any() == true, "tcp"),
             (next.Process?.HasDatabase == true && live.Process?.HasDatabase != true, "database"),
             (next.Process?.Volumes?.Any(path => !VolumeFolders.Covers(live.Process?.Volumes, path)) == true, "volume"),
             (VolumeRules.LimitOf(next) > VolumeRules.LimitOf(live), "limits.volume"),
@@ -42,7 +44,25 @@ static class DeployTokenRules
         ];
         return next.Bindings.Where(one => one.Kind != BindingKind.Actor && !live.Bindings.Any(had => Covers(had, one)))
             .Select(static one => $"bindings.{one.Name}")
-            .Concat(settings.Where(static one => one.IsGained).Select(static one => one.Setting));
+            .Concat(settings.Where(static one => one.IsGained).Select(static one => one.Setting))
+            .Concat(next.Process?.Stack is { } stack ? Gains(live.Process?.Stack ?? new([]), stack) : []);
+    }
+
+    static IEnumerable<string> Gains(AppStack live, AppStack next)
+    {
+        foreach (var service in next.Services)
+        {
+            if (live.Find(service.Name) is not { } had || had.IsApp != service.IsApp)
+                yield return $"services.{service.Name}";
+            else if (had.DroppedCapabilities.Except(service.DroppedCapabilities).Any())
+                yield return $"services.{service.Name}.cap_drop";
+        }
+        foreach (var path in next.KeptPaths().Except(live.KeptPaths()))
+            yield return $"the volume {path}";
+        // The port of the app's own image is a part of its code.
+        var isOwnImage = next.Web?.Service == live.Web?.Service && live.Find($"{live.Web?.Service}") is { IsApp: true };
+        if (next.Web is not null && next.Web != live.Web && !isOwnImage)
+            yield return "the web service";
     }
 
     static bool RunsProcesses(AppManifest manifest) => manifest.Process is not null || manifest.IsProcessFunction;

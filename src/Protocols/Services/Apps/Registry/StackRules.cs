@@ -61,6 +61,19 @@ static class StackRules
             $"{key}.stop_grace_period", $"{service.StopGrace}", $"at most {StopGraceMax.TotalMinutes} minutes");
     }
 
+    /// <summary>Warnings about what the live stack has and the next version lacks.</summary>
+    public static IEnumerable<string> Dropped(AppStack? live, AppProcess next)
+    {
+        foreach (var service in live?.Services.Where(one => !one.IsApp && next.Stack?.Find(one.Name) is null) ?? [])
+            yield return $"this version has no service {service.Name}, which therefore stops";
+        // A draft lacks the VOLUME paths of its images.
+        if (live is null || !next.IsBuilt())
+            yield break;
+        List<string> kept = [.. next.Stack?.KeptPaths() ?? [], .. next.Volumes?.Select(path => path[1..]) ?? []];
+        foreach (var path in live.KeptPaths().Where(path => !VolumeFolders.Covers(kept, path)))
+            yield return $"this version does not mount {path}; its files stay in the volume for a version that does";
+    }
+
     static void CheckStack(AppStack stack, AppProcess process)
     {
         Require(stack.Services.Count is > 0 and <= AppStack.ServicesMax,
@@ -82,7 +95,7 @@ static class StackRules
         CheckPort("the web port", web.Port);
     }
 
-    static void CheckDependencies(AppStack stack)
+    public static void CheckDependencies(AppStack stack)
     {
         foreach (var service in stack.Services)
         {
