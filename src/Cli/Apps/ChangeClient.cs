@@ -22,18 +22,19 @@ static class ChangeClient
         return result with { Notes = [.. change.Notes, .. result.Notes] };
     }
 
+    /// <param name="hasUrl">False for a stack that answers no requests.</param>
     public static async Task ReportVersionAsync(
         CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel,
-        bool isDeploy = false)
+        bool isDeploy = false, bool hasUrl = true)
     {
         var remedy = change.Rollout is null ? "app.conf has `http.public = true`" : "you deploy with --public";
         change = await FollowAsync(context, parsed, admin, change, cancel, isDeploy);
-        Report(context, parsed, change, $"{change.Name}, version {change.Version},", change.Url);
+        Report(context, parsed, change, $"{change.Name}, version {change.Version},", hasUrl ? change.Url : null);
         if (change.IsDisabled)
             context.Say(parsed, $"the app is disabled; resume it with `quil app enable {change.Name}`");
-        else if (change.Url is null)
+        else if (hasUrl && change.Url is null)
             context.Say(parsed, "this node has no HTTP port for apps; see the setting quil.apps.listen");
-        else if (!change.IsPublic)
+        else if (hasUrl && !change.IsPublic)
             context.Say(parsed, $"HTTP requests must be signed, unless {remedy}");
     }
 

@@ -6,7 +6,7 @@ namespace QuilActors.Cli.Apps;
 static class DeployVerb
 {
     public static Argument<string> FolderArgument()
-        => new("folder") { Description = "the app's folder", DefaultValueFactory = _ => "." };
+        => new("folder") { Description = "the app's folder or Compose file", DefaultValueFactory = _ => "." };
 
     public static Option<bool> DatabaseOption()
         => new("--database") { Description = "give it a replicated SQLite file" };
@@ -30,49 +30,69 @@ static class DeployVerb
     public static Command Build(CliContext context)
     {
         var (folder, name, database) = (FolderArgument(), NameOption(), DatabaseOption());
-        var volumes = VolumeOption();
+        var (volumes, stack) = (VolumeOption(), new StackOptions());
         var isPublic = new Option<bool>("--public") { Description = "let anyone send requests" };
         var isPrivate = new Option<bool>("--private") { Description = "require signed requests again" };
         var image = new Option<string?>("--image")
-        { Description = "an OCI layout or `docker save` archive", HelpName = "file" };
+        { Description = "a registry's image, a Dockerfile, or an archive", HelpName = "image" };
         var noBuild = new Option<bool>("--no-build") { Description = "deploy the folder without building it" };
-        return Verb.Ask(context, "deploy", "Build an app and make it the live version",
-            async (parsed, admin, _, cancel) =>
+        var pull = new Option<bool>("--pull") { Description = "update the images of --with" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "only show what would run; needs no node" };
+        var showSecrets = new Option<bool>("--show-secrets") { Description = "with --dry-run: show variables' values" };
+        Symbol[] all =
+        [
+            folder, name, isPublic, isPrivate, database, volumes, image, noBuild, .. stack.All, pull, dryRun,
+            showSecrets,
+        ];
+        return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
+        {
+            bool? access = (parsed.GetValue(isPublic), parsed.GetValue(isPrivate)) switch
             {
-                bool? access = (parsed.GetValue(isPublic), parsed.GetValue(isPrivate)) switch
-                {
-                    (true, true) => throw new CliException(ExitCode.Usage, "Usage", "--private contradicts --public"),
-                    (false, false) => null,
-                    var (open, _) => open,
-                };
-                var flags = new DeployFlags(parsed.GetValue(name), access, parsed.GetValue(database),
-                    parsed.GetValue(image), parsed.GetValue(noBuild), parsed.GetValue(volumes));
-                if (flags.Image is { } file && !Directory.Exists(file))
-                    NamedFile.Require(file, "images are not pulled; write one to a file with `docker save -o FILE`");
-                await RunAsync(context, parsed, admin, parsed.GetValue(folder)!, flags, cancel);
-            }, folder, name, isPublic, isPrivate, database, volumes, image, noBuild);
+                (true, true) => throw new CliException(ExitCode.Usage, "Usage", "--private contradicts --public"),
+                (false, false) => null,
+                var (open, _) => open,
+            };
+            var flags = new DeployFlags(parsed.GetValue(name), access, parsed.GetValue(database),
+                parsed.GetValue(image), parsed.GetValue(noBuild), parsed.GetValue(volumes))
+            {
+                With = stack.AddOnsOf(parsed),
+                Pulls = parsed.GetValue(pull),
+                IsDryRun = parsed.GetValue(dryRun),
+            };
+            if (parsed.GetValue(showSecrets) && !flags.IsDryRun)
+                throw new CliException(ExitCode.Usage, "Usage", "--show-secrets needs --dry-run");
+            var path = parsed.GetValue(folder)!;
+            if (DeployPlan.Load(path, flags, stack.FlagsOf(parsed), context.Environment) is not { } plan)
+                await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, cancel);
+            else if (flags.IsDryRun)
+                new PlanPrinter(context, parsed).PrintDryRun(plan, parsed.GetValue(showSecrets));
+            else
+                await DeployProcessAsync(context, parsed, plan, cancel);
+            return ExitCode.Ok;
+        }, all);
     }
 
-    static async Task RunAsync(
-        CliContext context, ParseResult parsed, AdminClient admin, string path, DeployFlags flags,
-        CancellationToken cancel)
+    static async Task DeployProcessAsync(
+        CliContext context, ParseResult parsed, DeployPlan plan, CancellationToken cancel)
     {
-        var change = ProcessProject.Load(path, flags) is { } process
-            ? await DeployProcessAsync(process) : await DeployWasmAsync(AppProject.Load(path).Accepting(flags));
+        using var admin = context.Admin(parsed);
+        var deploy = new ProcessDeploy(context, parsed, admin, plan);
+        AppChangeView change;
+        using (var folder = new BuildFolder(plan.Project.Draft.Name))
+            change = await deploy.BeginAsync(folder, cancel);
+        var hasUrl = plan.Compose is not { Web: null } || plan.Project.Manifest.Site is not null;
+        await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true, hasUrl);
+        new PlanPrinter(context, parsed).SayNextSteps(change.Name, deploy.Services);
+    }
+
+    static async Task DeployWasmAsync(
+        CliContext context, ParseResult parsed, AppProject project, DeployFlags flags, CancellationToken cancel)
+    {
+        using var admin = context.Admin(parsed);
+        if (!flags.SkipsBuild)
+            await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
+        await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
+        var change = await ChangeClient.DeployAsync(admin, zip, cancel);
         await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true);
-
-        async Task<AppChangeView> DeployProcessAsync(ProcessProject project)
-        {
-            using var folder = new BuildFolder(project.Draft.Name);
-            return await new ProcessDeploy(context, parsed, admin, project).BeginAsync(folder, cancel);
-        }
-
-        async Task<AppChangeView> DeployWasmAsync(AppProject project)
-        {
-            if (!flags.SkipsBuild)
-                await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
-            await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
-            return await ChangeClient.DeployAsync(admin, zip, cancel);
-        }
     }
 }

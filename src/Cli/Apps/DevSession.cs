@@ -3,15 +3,22 @@ using QuilActors.Cli.Up;
 
 namespace QuilActors.Cli.Apps;
 
+/// <param name="Path">The app's folder, its app.conf, or a Compose file.</param>
+sealed record DevApp(string Path, DeployFlags Flags, ComposeFlags Compose)
+{
+    /// <summary>It is public, because the node listens only on loopback, and a browser cannot sign its requests.
+    /// </summary>
+    public DeployPlan? Load(CliContext context)
+        => DeployPlan.Load(Path, Flags with { IsPublic = true }, Compose, context.Environment);
+}
+
 /// <summary>Deploys an app after each edit and prints its log. A failed deploy is reported, and the session continues.
 /// </summary>
-/// <param name="path">The app's folder, or its app.conf.</param>
-sealed class DevSession(
-    CliContext context, ParseResult parsed, ChildNode node, AdminClient admin, string path, DeployFlags flags)
+sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, AdminClient admin, DevApp app)
 {
     static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    readonly ProjectWatcher _watcher = new(ProcessProject.FolderOf(path));
+    readonly ProjectWatcher _watcher = new(DeployPlan.FolderOf(app.Path, app.Compose));
     AppLogReader? _log;
 
     /// <summary>The hash of the last zip file, if its deploy succeeded.</summary>
@@ -56,15 +63,14 @@ sealed class DevSession(
     {
         try
         {
-            // The node listens only on loopback, and a browser cannot sign its requests.
-            if (ProcessProject.Load(path, flags with { IsPublic = true }) is { } process)
+            if (app.Load(context) is { } plan)
             {
-                (_deployed, _watcher.Ignored) = ([], process.Ignored());
-                var change = await new ProcessDeploy(context, parsed, admin, process).BeginAsync(folder, cancel);
+                (_deployed, _watcher.Ignored) = ([], plan.Project.Ignored());
+                var change = await new ProcessDeploy(context, parsed, admin, plan).BeginAsync(folder, cancel);
                 await ReportAsync(change, cancel);
                 return;
             }
-            var project = AppProject.Load(path).Accepting(flags);
+            var project = AppProject.Load(app.Path).Accepting(app.Flags);
             (_watcher.Manifest, _watcher.Ignored) = (project.Manifest, null);
             if (project.Build is not null)
                 await BuildAsync(project, cancel);

@@ -17,13 +17,15 @@ static class DevVerb
         var (database, volumes) = (DeployVerb.DatabaseOption(), DeployVerb.VolumeOption());
         var basePort = NumberOption.Of(
             "--base-port", "gateway port of the node; apps use this plus 6", 1_300, 65_000, DefaultBasePort);
+        var stack = new StackOptions();
         var sets = ConfigOptions.SetOption("one setting of the node");
         return Verb.Plain("dev", "Run an app on a temporary node; redeploy on change", async (parsed, cancel) =>
         {
             var path = parsed.GetValue(folder)!;
             var flags = new DeployFlags(
                 parsed.GetValue(name), HasDatabase: parsed.GetValue(database), Volumes: parsed.GetValue(volumes));
-            RequireApp(path, flags);
+            var app = new DevApp(path, flags with { With = stack.AddOnsOf(parsed) }, stack.FlagsOf(parsed));
+            RequireApp(context, app);
             var attempts = parsed.GetResult(basePort) is { Implicit: false } ? 1 : PortAttempts;
             var home = Directory.CreateTempSubdirectory("quil-").FullName;
             try
@@ -34,21 +36,21 @@ static class DevVerb
                     layout.Nodes[0], allowWrite: false, Devnet.WithProcesses(parsed.GetValue(sets)));
                 context.Say(parsed, "starting a temporary node; Ctrl-C stops it and deletes its data\n"
                     + $"other commands reach it with --home {ShellWord.Quote(home)}");
-                await RunAsync(context, parsed, node, path, flags, cancel);
+                await RunAsync(context, parsed, node, app, cancel);
                 return ExitCode.Ok;
             }
             finally
             {
                 Directory.Delete(home, recursive: true);
             }
-        }, folder, name, database, volumes, basePort, sets);
+        }, [folder, name, database, volumes, .. stack.All, basePort, sets]);
     }
 
-    static void RequireApp(string path, DeployFlags flags)
+    static void RequireApp(CliContext context, DevApp app)
     {
         try
         {
-            ProcessProject.Load(path, flags);
+            app.Load(context);
         }
         catch (CliException e) when (e.Code == "Settings")
         {
@@ -64,8 +66,7 @@ static class DevVerb
                 "choose others with --base-port N");
 
     static async Task RunAsync(
-        CliContext context, ParseResult parsed, ChildNode node, string path, DeployFlags flags,
-        CancellationToken cancel)
+        CliContext context, ParseResult parsed, ChildNode node, DevApp app, CancellationToken cancel)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
@@ -78,7 +79,7 @@ static class DevVerb
         node.TryStart();
         try
         {
-            await new DevSession(context, parsed, node, admin, path, flags).RunAsync(stop.Token);
+            await new DevSession(context, parsed, node, admin, app).RunAsync(stop.Token);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

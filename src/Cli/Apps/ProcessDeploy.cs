@@ -4,31 +4,74 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Builds a process app, uploads the archives that the network lacks, and begins the rollout.</summary>
-sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient admin, ProcessProject project)
+sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient admin, DeployPlan plan)
 {
     const int LinesKept = 50;
 
     readonly Queue<string> _lastLines = new();
     readonly HashSet<string> _warned = [];
 
+    /// <summary>The services of the version, once it is built.</summary>
+    public IReadOnlyList<StackService> Services { get; private set; } = [];
+
+    ProcessProject Project => plan.Project;
+
     /// <returns>A change for <see cref="ChangeClient.FollowAsync"/>.</returns>
     public async Task<AppChangeView> BeginAsync(BuildFolder folder, CancellationToken cancel)
     {
+        var printer = new PlanPrinter(context, parsed);
+        printer.SayRemarks(plan);
         // A build can take minutes, so what the network would refuse is found first.
-        var check = await CheckAsync(project.Draft, cancel);
-        if (project.Manifest.Process!.HasVolumes && !check.HasVolume)
-        {
-            throw new CliException(ExitCode.Failed, IVolumeFiles.Unsupported, "this node's version has no volumes",
-                "upgrade all members, then run `quil upgrade finish`");
-        }
+        var check = await CheckDraftAsync(cancel);
         if (check.Problem is { } problem)
             context.Say(parsed, $"the app needs another node than this one: {problem}");
-        var build = await BuildAsync(folder, check.HasDatabase, cancel);
+        using var stack = new StackBuilder(() => ImageImporter.For(context, parsed, check.Platform, Log), folder, Log);
+        var build = await BuildAsync(folder, stack, check, cancel);
         check = await CheckAsync(build, cancel);
+        Services = plan.Compose is null ? AddOnsOf(check) : build.Process.Stack!.Services;
+        printer.SayServices(plan, Services);
         if (check.Problem?.Contains($"{InstalledRuntime.Python} package", StringComparison.Ordinal) == true)
             context.Say(parsed, "the build used Python packages of your machine that this node lacks; to deploy them "
                 + "with the app, set `vars.PIP_IGNORE_INSTALLED = 1` in app.conf");
-        return await UploadAsync(build, folder, check.Missing, cancel);
+        return await UploadAsync(build, folder, stack, check.Missing, cancel);
+    }
+
+    static CliException NodeLacks(string feature) => new(ExitCode.Failed, IVolumeFiles.Unsupported,
+        $"this node's version has no {feature}", "upgrade all members, then run `quil upgrade finish`");
+
+    static List<StackService> AddOnsOf(AppCheckView check)
+        => [.. check.AddOns?.Select(static one => AddOns.Named(one.Name) with { Reference = one.Image }) ?? []];
+
+    /// <summary>A node of an earlier release ignores the fields that it does not know.</summary>
+    async Task<AppCheckView> CheckDraftAsync(CancellationToken cancel)
+    {
+        var process = Project.Manifest.Process!;
+        AppCheckView check;
+        try
+        {
+            check = await CheckAsync(Project.Draft, cancel);
+        }
+        catch (CliException e) when (process.Stack is not null && e.ExitCode == ExitCode.Usage)
+        {
+            if (await LacksStacksAsync(cancel))
+                throw NodeLacks("stacks");
+            throw;
+        }
+        return !process.HasVolumes || check.HasVolume ? check
+            : throw NodeLacks(process.Stack is null ? "volumes" : "stacks");
+    }
+
+    async Task<bool> LacksStacksAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var plain = new ProcessBuild(Project.Draft.Name, new() { Web = ProcessProject.Undecided });
+            return (await admin.CallAsync(AppProcessRoutes.Check, plain, cancel)).AddOns is null;
+        }
+        catch (CliException)
+        {
+            return false;
+        }
     }
 
     async Task<AppCheckView> CheckAsync(ProcessBuild build, CancellationToken cancel)
@@ -39,12 +82,25 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         return check;
     }
 
-    async Task<ProcessBuild> BuildAsync(BuildFolder folder, bool hasDatabase, CancellationToken cancel)
+    async Task<ProcessBuild> BuildAsync(
+        BuildFolder folder, StackBuilder stack, AppCheckView check, CancellationToken cancel)
     {
         try
         {
-            context.Say(parsed, $"building {project.Draft.Name}");
-            return await new ProcessBuilder(project, folder, Log).BuildAsync(hasDatabase, cancel);
+            var addOns = AddOnsOf(check);
+            var builder = new ProcessBuilder(Project, folder, Log)
+            {
+                Exports = addOns.SelectMany(static one => one.Exports).ToDictionary(),
+            };
+            if (!Project.Manifest.Process!.HasOwnCode)
+                builder.SayWhatImagesIgnore();
+            if (plan.Compose is { } compose)
+                return await stack.AddServicesAsync(Project.Draft, compose.Services, cancel);
+            context.Say(parsed, $"building {Project.Draft.Name}");
+            var build = plan.Image is { } image ? await stack.ImportAppAsync(Project, image, cancel)
+                : await builder.BuildAsync(check.HasDatabase, cancel);
+            var pulled = addOns.Where((_, index) => Project.Flags.Pulls || !check.AddOns![index].IsStored);
+            return await stack.AddServicesAsync(build, pulled.Select(PlannedService.Of), cancel);
         }
         catch (CliException e) when (e.Code == BuildShell.Failed && parsed.GetValue(context.Options.Quiet))
         {
@@ -61,22 +117,24 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
     }
 
     async Task<AppChangeView> UploadAsync(
-        ProcessBuild build, BuildFolder folder, IReadOnlyList<string> missing, CancellationToken cancel)
+        ProcessBuild build, BuildFolder folder, StackBuilder stack, IReadOnlyList<string> missing,
+        CancellationToken cancel)
     {
         using var body = new MultipartFormDataContent();
         body.Add(JsonContent.Create(build, AppProcessRoutes.Check.Request), AppProcessRoutes.BuildPart);
-        if (project.Manifest.Site?.Folder is not null)
+        if (Project.Manifest.Site?.Folder is not null)
         {
-            var root = project.Flags.Image is null ? folder.Copy.Root : project.Source.Root;
-            var site = await AppPacker.PackAsync(new(root, [], project.Manifest, null), context.Complain, cancel);
+            var root = Project.Flags.Image is null && plan.Compose is null ? folder.Copy.Root : Project.Source.Root;
+            var site = await AppPacker.PackAsync(new(root, [], Project.Manifest, null), context.Complain, cancel);
             body.Add(new StreamContent(site), AppProcessRoutes.SitePart);
         }
         var progress = new ProgressLine(context, parsed);
-        foreach (var (name, hash, size) in build.Process.Archives)
+        foreach (var (path, hash, size) in build.Process.AllArchives().DistinctBy(static one => one.Sha256))
         {
+            var (name, file) = stack.Files.GetValueOrDefault(hash, (path, folder.PathOf(path)));
             context.Say(parsed, $"{(missing.Contains(hash) ? "uploading" : "reusing")} {name}, {Units.Bytes(size)}");
             if (missing.Contains(hash))
-                body.Add(new PushContent(() => File.OpenRead(folder.PathOf(name)), Show), hash);
+                body.Add(new PushContent(() => File.OpenRead(file), Show), hash);
 
             void Show(long sent) => progress.Show(() => $"{ProgressLine.Bar(sent, size)} {name}, {Units.Bytes(sent)}");
         }

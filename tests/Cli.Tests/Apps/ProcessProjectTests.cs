@@ -57,7 +57,6 @@ public sealed class ProcessProjectTests : ProjectFolderTest
     [Theory]
     [InlineData("`web: ./server --port $PORT`")]
     [InlineData("`web: python3 shop.py`", "shop.py")]
-    [InlineData("--image", "Dockerfile")]
     [InlineData("found no command", "a.csproj", "b.csproj")]
     [InlineData("none of main, site and process.web", "app.conf|name = shop")]
     [InlineData("Procfile:2: 'node a.js' is not", "Procfile|\nnode a.js")]

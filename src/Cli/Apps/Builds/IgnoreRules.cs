@@ -7,6 +7,9 @@ sealed partial class IgnoreRules(IEnumerable<string> lines)
 {
     public const string FileName = ".quilignore";
 
+    /// <summary>What stays on the developer's machine, unless a later pattern says otherwise.</summary>
+    public static readonly string[] Private = [".git", ".env*", ".quil/"];
+
     readonly List<Rule> _rules =
         [.. lines.Select(static line => line.Trim()).Where(static line => line is not ("" or ['#', ..])).Select(Parse)];
 

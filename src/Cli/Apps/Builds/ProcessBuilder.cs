@@ -18,6 +18,9 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         "/node_modules/.modules.yaml", "/node_modules/.pnpm-workspace-state*",
     ]);
 
+    /// <summary>The variables that the app's add-ons set, with a placeholder for the password.</summary>
+    public IReadOnlyDictionary<string, string> Exports { get; init; } = new Dictionary<string, string>();
+
     [GeneratedRegex(@"[\w.-]+")]
     private static partial Regex Word();
 
@@ -44,6 +47,17 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         }
     }
 
+    public void SayWhatImagesIgnore()
+    {
+        if (project.Build is not null && !project.Flags.SkipsBuild)
+            say("an image is deployed as it is, so the build command of app.conf does not run");
+        if (!project.Draft.Process.IsCompose && project.Source.Find($"{Procfile.FileName}*") is [var procfile, ..])
+        {
+            say($"warning: {procfile} does not apply to an image, so its workers do not run; "
+                + "app.conf can set process.web and process.release");
+        }
+    }
+
     static IEnumerable<string> CommandsOf(AppProcess process)
         => new[] { process.Web, process.Release }.OfType<string>().Concat(process.Workers.Values);
 
@@ -66,13 +80,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
 
     AppProcess PackImage(string path, CancellationToken cancel)
     {
-        if (project.Build is not null && !project.Flags.SkipsBuild)
-            say("an image is deployed as it is, so the build command of app.conf does not run");
-        if (project.Source.Find($"{Procfile.FileName}*") is [var procfile, ..])
-        {
-            say($"warning: {procfile} does not apply to an image, so its workers do not run; "
-                + "app.conf can set process.web and process.release");
-        }
+        SayWhatImagesIgnore();
         say($"reading the image {path}");
         ImageConfig? image = null;
         var archive = TarPacker.Compress(
@@ -124,6 +132,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         foreach (var (name, value) in project.Manifest.Vars.Where(static one => one.Key is not ("PATH" or "HOME")))
             shell.Variables[name] = value;
         // Some builds load the app's settings, which then need a database, but must not reach the real one.
+        foreach (var (name, url) in Exports)
+            shell.Variables[name] = url.Replace(AppStack.Password, "unknown", StringComparison.Ordinal);
         if (hasDatabase)
         {
             var scheme = DatabaseScheme(toolchains, project.Manifest.Process!) ?? "sqlite:///";
@@ -147,7 +157,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         say($"web: {command.Web}");
         if (command.Note is { } note)
             say(note);
-        var migration = hasDatabase ? command.Migration : null;
+        var migration = hasDatabase || Exports.ContainsKey(AddOns.DatabaseVariable) ? command.Migration : null;
         return process with { Web = command.Web, Release = process.Release ?? migration };
     }
 

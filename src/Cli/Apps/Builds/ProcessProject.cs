@@ -9,10 +9,23 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Cli.Apps;
 
 /// <summary>What the command line says about a deploy.</summary>
-/// <param name="Image">The path of a container image, which takes the place of the folder's code.</param>
+/// <param name="Image">A container image, which takes the place of the folder's code.</param>
 sealed record DeployFlags(
     string? Name = null, bool? IsPublic = null, bool HasDatabase = false, string? Image = null,
-    bool SkipsBuild = false, IReadOnlyList<string>? Volumes = null);
+    bool SkipsBuild = false, IReadOnlyList<string>? Volumes = null)
+{
+    /// <summary>The names of <see cref="AddOns"/>.</summary>
+    public IReadOnlyList<string> With { get; init; } = [];
+
+    /// <summary>Whether the add-ons get the newest images of their major versions.</summary>
+    public bool Pulls { get; init; }
+
+    public bool IsDryRun { get; init; }
+}
+
+/// <summary>What replaces the detection of a folder's commands: the services of a Compose file, or one image.</summary>
+/// <param name="Name">For the app, unless a flag or app.conf names it.</param>
+sealed record StackOrigin(string Name, AppStack? Stack = null, string? ImageReference = null);
 
 /// <summary>A process app on the developer's machine.</summary>
 /// <param name="Draft">The build as far as it is known beforehand, without archives.</param>
@@ -23,7 +36,7 @@ sealed partial record ProcessProject(
     SourceFolder Source, DeployFlags Flags, ProcessBuild Draft, AppManifest Manifest, string? Build, bool IsDetected)
 {
     /// <summary>Keeps a manifest valid until its web command is known.</summary>
-    const string Undecided = "true # undecided";
+    public const string Undecided = "true # undecided";
 
     [GeneratedRegex("[a-z0-9]+")]
     private static partial Regex Word();
@@ -56,7 +69,22 @@ sealed partial record ProcessProject(
 
     /// <returns>Null if its app.conf describes a Wasm app or a site.</returns>
     /// <exception cref="CliException">The folder has no app, or its settings are invalid.</exception>
-    public static ProcessProject? Load(string path, DeployFlags flags)
+    public static ProcessProject? Load(string path, DeployFlags flags, StackOrigin? origin = null)
+        => Read(path, (source, conf, file)
+            => conf is null || origin?.Stack is not null || AppConf.DescribesProcess(conf, file)
+                ? Load(source, flags, origin, conf, file) : null);
+
+    /// <summary>Whether the folder is an app without a Compose file or a Dockerfile.</summary>
+    public static bool HasOwnApp(string path) => Read(path, static (source, conf, file)
+        => !AppConf.DescribesProcess(conf ?? [], file) || AppConf.TextIn(conf ?? [], file, "process", "web") is not null
+            || Procfile.Read(source).Types().Any() || Detect(Toolchain.All(source)) is not null);
+
+    /// <summary>The value of <c>http.service</c> in the folder's app.conf, or null.</summary>
+    public static string? WebServiceIn(string path)
+        => Read(path, static (_, conf, file) => AppConf.TextIn(conf ?? [], file, "http", "service"));
+
+    /// <param name="read">Gets the folder, the content of its app.conf if it has one, and that file's name.</param>
+    static T Read<T>(string path, Func<SourceFolder, byte[]?, string, T> read)
     {
         var source = new SourceFolder(FolderOf(path));
         var file = Path.GetFileName(path) == AppConf.FileName ? path
@@ -64,7 +92,7 @@ sealed partial record ProcessProject(
         try
         {
             var conf = source.Has(AppConf.FileName) ? new HoconOptions().ReadFile(file) : null;
-            return conf is null || AppConf.DescribesProcess(conf, file) ? Load(source, flags, conf, file) : null;
+            return read(source, conf, file);
         }
         catch (Refusal invalid)
         {
@@ -79,23 +107,29 @@ sealed partial record ProcessProject(
     /// <summary>What the copy leaves out. Without a build, it needs the dependencies that are installed.</summary>
     public IgnoreRules Ignored() => new(
     [
-        ".git", ".env*", ".quil/",
+        .. IgnoreRules.Private,
         .. Flags.SkipsBuild ? [] : Toolchain.All(Source).SelectMany(static toolchain => toolchain.Leftovers),
         .. Source.Read(IgnoreRules.FileName).Split('\r', '\n'),
     ]);
 
-    static ProcessProject Load(SourceFolder source, DeployFlags flags, byte[]? conf, string file)
+    static ProcessProject Load(SourceFolder source, DeployFlags flags, StackOrigin? origin, byte[]? conf, string file)
     {
-        var process = flags.Image is null ? Procfile.Read(source) : new();
+        var process = flags.Image is null && origin is null ? Procfile.Read(source) : new();
+        var addOns = flags.With.Select(AddOns.Named).ToList();
+        process = origin?.Stack is { } stack ? process with { Stack = stack }
+            : process with { Web = process.Web ?? Undecided, Stack = AddOns.StackOf(addOns) };
         var volumes = VolumeFolders.Normalize(flags.Volumes ?? []);
         process = process with { PublicFlag = flags.IsPublic, HasDatabase = flags.HasDatabase, Volumes = volumes };
-        var name = flags.Name ?? AppConf.NameIn(conf ?? [], file) ?? DefaultName(source, flags);
-        var draft = new ProcessBuild(name, process with { Web = process.Web ?? Undecided }) { Conf = conf };
+        var name = flags.Name ?? AppConf.NameIn(conf ?? [], file) ?? DefaultName(source, flags, origin);
+        var draft = new ProcessBuild(name, process) { Conf = conf, ImageReference = origin?.ImageReference };
         string? build = null;
         var manifest = draft.Resolve(live: null, Parse);
         if (flags.HasDatabase && !manifest.Process!.HasDatabase)
             throw new Refusal(Refusal.Invalid, $"--database contradicts `database = off` in {file}; remove either");
-        if (volumes?.FirstOrDefault(path => !VolumeFolders.Covers(manifest.Process!.Volumes, path)) is { } unlisted)
+        if (addOns.Find(one => manifest.Process!.Stack?.Find(one.Name) is null) is { } absent)
+            throw new Refusal(Refusal.Invalid, $"--with {absent.Name} contradicts `with` in {file}; add it there");
+        var kept = ImageStack.VolumesOf(manifest.Process);
+        if (volumes?.FirstOrDefault(path => !VolumeFolders.Covers(kept, path)) is { } unlisted)
             throw new Refusal(Refusal.Invalid, $"--volume {unlisted} contradicts `volume` in {file}; add it there");
         if (manifest.Process!.Web != Undecided || flags.Image is not null)
             return new(source, flags, draft, manifest, build, IsDetected: false);
@@ -111,8 +145,8 @@ sealed partial record ProcessProject(
         }
     }
 
-    static string DefaultName(SourceFolder source, DeployFlags flags)
-        => (flags.Image is null ? NameFrom(Path.GetFileName(source.Root)) : null)
+    static string DefaultName(SourceFolder source, DeployFlags flags, StackOrigin? origin)
+        => NameFrom(origin?.Name ?? (flags.Image is null ? Path.GetFileName(source.Root) : ""))
             ?? throw new CliException(ExitCode.Usage, "Usage", $"{flags.Image ?? source.Root} gives the app no name",
                 "choose one with --name, as in --name my-shop");
 
@@ -126,8 +160,7 @@ sealed partial record ProcessProject(
         var example = source.Has(NodeToolchain.Manifest) ? Procfile.Example
             : source.Find("*.py") is [var script, ..] ? $"web: python3 {ShellWord.Quote(script)}"
             : "web: ./server --port $PORT";
-        var other = source.Has("Dockerfile") ? "deploy the output of `docker save` with --image"
-            : source.Has("index.html") ? "for static files, write an app.conf with `name` and `site.folder`"
+        var other = source.Has("index.html") ? "for static files, write an app.conf with `name` and `site.folder`"
             : "create an app with `quil app new NAME`";
         var hasConf = source.Has(AppConf.FileName);
         throw new CliException(hasConf ? ExitCode.Usage : ExitCode.NotFound, hasConf ? "Settings" : "NoFile",

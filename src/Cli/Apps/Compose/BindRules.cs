@@ -1,0 +1,149 @@
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>What becomes of a bind mount. Its source is never a folder of a node: it is a part of the app's volume,
+/// which begins empty or with the user's files.</summary>
+sealed class BindRules(ComposeFolder folder)
+{
+    static readonly string[] TimeZoneFiles = ["/etc/localtime", "/etc/timezone", "/etc/TZ", "/usr/share/zoneinfo"];
+
+    static readonly string[] SystemTrees =
+    [
+        "/bin", "/boot", "/dev", "/etc", "/lib", "/lib64", "/proc", "/run", "/sbin", "/sys", "/usr", "/var/run",
+        "/var/lib/docker", "/var/lib/containers", "/tmp/.X11-unix",
+    ];
+
+    /// <summary>An app may have a folder of its own in these.</summary>
+    static readonly string[] SystemFolders = ["/", "/home", "/root", "/var", "/var/lib", "/var/log"];
+
+    /// <summary>Files that mark the data folder of PostgreSQL, MySQL or MongoDB.</summary>
+    static readonly string[] ServerData = ["PG_VERSION", "ibdata1", "WiredTiger"];
+
+    static readonly string[] DatabaseFiles = [".db", ".sqlite", ".sqlite3", ".rdb", ".aof"];
+
+    readonly string[] _ignored = new SourceFolder(folder.Root).Read(IgnoreRules.FileName).Split('\r', '\n');
+
+    /// <summary>Shipped files need no place in the volume unless some service can write to them.</summary>
+    public static List<PlannedService> Settle(List<PlannedService> services)
+    {
+        var writable = services.SelectMany(static service => service.Mounts).Select(static one => one.Mount)
+            .Where(static one => !one.IsReadOnly).Select(static one => one.Source).OfType<string>().ToList();
+        return services.ConvertAll(service => service with { Mounts = [.. service.Mounts.Select(Settled)] });
+
+        PlannedMount Settled(PlannedMount one) => one.Files is null || IsWritten(one.Mount.Source!) ? one
+            : one with { Mount = one.Mount with { Kind = MountKind.Project, Source = null } };
+
+        bool IsWritten(string source) => VolumeFolders.Covers(writable, source)
+            || writable.Exists(inner => VolumeFolders.Covers([source], inner));
+    }
+
+    /// <param name="source">As it is written.</param>
+    /// <param name="mount">Has the target.</param>
+    /// <returns>Null if it is ignored or refused.</returns>
+    public PlannedMount? Plan(Field field, string source, ServiceMount mount)
+    {
+        var path = ComposeFolder.Resolve(source, field.At.Folder);
+        var isOwn = ComposeFolder.IsWithin(path, folder.Root);
+        if (VolumeFolders.Covers(TimeZoneFiles, path))
+        {
+            field.Note("the mount of the time zone is ignored: set the variable TZ instead");
+            return null;
+        }
+        if (HostAccess(path, isOwn, mount) is { } reason)
+        {
+            field.Refuse($"{source} is {reason}");
+            return null;
+        }
+        var files = TryList(field, source, path, mount);
+        if (files?.Find(ServerData) is { } marker && !mount.IsReadOnly)
+        {
+            field.Refuse($"{source} holds the files of a database server ({marker}), which a later deploy would copy "
+                + $"over the live ones; list their folder in {IgnoreRules.FileName}, and load a dump instead");
+        }
+        else if (files?.Find(DatabaseFiles) is { } database && !mount.IsReadOnly)
+        {
+            field.Warn($"whenever {database} in {source} has changed on your machine, a deploy replaces the live "
+                + $"file; list it in {IgnoreRules.FileName} unless you want that");
+        }
+        return new(mount with { Kind = MountKind.Bind, Source = PlaceOf(source, path, isOwn) }, source, files);
+    }
+
+    string? HostAccess(string path, bool isOwn, ServiceMount mount)
+    {
+        if (Path.GetFileName(path) is "docker.sock" or "podman.sock" || Path.GetFileName(mount.Path) == "docker.sock")
+            return "Docker's socket, but nodes run no Docker, and a service cannot control other containers";
+        var isSystem = SystemFolders.Contains(path) || VolumeFolders.Covers(SystemTrees, path)
+            || (mount.IsReadOnly && VolumeFolders.Covers(["/var/log"], path));
+        return !isSystem || isOwn || folder.Allows(path) ? null
+            : "a system path, and a service cannot mount those of a node; use a named volume, or the project's files";
+    }
+
+    /// <summary>The path in the volume. It must not depend on where the project is checked out, or by whom.</summary>
+    string PlaceOf(string source, string path, bool isOwn)
+    {
+        var home = ComposeFolder.Resolve("~", folder.Root);
+        var place = isOwn ? $"project/{folder.Relative(path)}"
+            : source[0] is not ('~' or '/') ? string.Join('/', folder.Relative(path).Split('/').Select(Named))
+            : source[0] == '~' ? $"home/{Path.GetRelativePath(home, path)}"
+            : $"host/{path}";
+        return AppPaths.Normalize(place) ?? place;
+
+        static string Named(string part) => part == ".." ? "parent" : part;
+    }
+
+    BoundFiles? TryList(Field field, string source, string path, ServiceMount mount)
+    {
+        try
+        {
+            return Ships(field, source, path, mount) ? List(field, path) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CliException)
+        {
+            field.Refuse($"{source} cannot be uploaded: {e.Message.TrimEnd('.')}; "
+                + $"list what the service does not need in {IgnoreRules.FileName}");
+            return null;
+        }
+    }
+
+    bool Ships(Field field, string source, string path, ServiceMount mount)
+    {
+        var (real, isFolder) = (ComposeFolder.Real(path), Directory.Exists(path));
+        if (!Path.Exists(real))
+        {
+            if (Path.GetExtension(path) is not ("" or ".d") && Path.GetExtension(mount.Path) != "")
+                field.Warn($"{source} does not exist, so it becomes an empty folder; if it is a file, create it first");
+            return false;
+        }
+        if (IsIgnored(folder.Relative(path), isFolder))
+            return false;
+        var isServerFolder = isFolder && !mount.IsReadOnly && source[0] is '/' or '~';
+        if (!isServerFolder || folder.Allows(path))
+            return folder.Require(path, field.At);
+        field.Warn($"{source} starts empty; to upload your machine's, add --allow-path {ShellWord.Quote(real)}");
+        return false;
+    }
+
+    bool IsIgnored(string path, bool isFolder) => new IgnoreRules(_ignored).Omits(path, isFolder)
+        || (path.LastIndexOf('/') is > 0 and var slash && IsIgnored(path[..slash], isFolder: true));
+
+    BoundFiles? List(Field field, string path)
+    {
+        var (rules, prefix) = (new IgnoreRules([.. IgnoreRules.Private, .. _ignored]), folder.Relative(path));
+        var files = BoundFiles.List(ComposeFolder.Real(path), Omits);
+        if (files.Entries.FirstOrDefault(one => one.LinkTarget is not null && files.Source.RelativeTarget(one) is null)
+            is { } link)
+            field.Warn($"the link {link.Info.Name} leads out of the mounted folder, so its target is not uploaded");
+        return files.Entries is [{ IsFolder: true }] ? null : files;
+
+        bool Omits(TreeEntry entry)
+        {
+            var name = AppPaths.PrefixOf(prefix) + entry.Path;
+            var omits = rules.Omits(name, entry.IsFolder);
+            if (omits && entry.Info.Name == ".env")
+                field.Note($"{name} is not uploaded, unless {IgnoreRules.FileName} has the line !{name}");
+            return omits;
+        }
+    }
+}

@@ -1,0 +1,14 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>What a Compose project asks for.</summary>
+/// <param name="Name">As Docker Compose would call it.</param>
+/// <param name="Files">The names of the files that were merged.</param>
+/// <param name="Inserted">The variables whose values were interpolated, and which may be secret.</param>
+sealed record ComposeProject(
+    string Name, IReadOnlyList<string> Files, IReadOnlyList<PlannedService> Services, ServicePort? Web,
+    IReadOnlyDictionary<string, string> Inserted, Diagnostics Report)
+{
+    public AppStack Draft() => new([.. Services.Select(static service => service.Draft())]) { Web = Web };
+}

@@ -1,0 +1,147 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Finds and reads a Compose project. It needs neither a node nor a registry.</summary>
+/// <param name="shell">The user's environment.</param>
+sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables shell)
+{
+    static readonly string[] FileNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+
+    static readonly string[] OverrideNames =
+    [
+        "compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml",
+    ];
+
+    readonly Diagnostics _report = new();
+    readonly SortedSet<string> _fromShell = new(StringComparer.Ordinal);
+
+    /// <summary>The Compose file of a folder; null if it has none.</summary>
+    public static string? FindIn(string folder) => Existing(folder, FileNames);
+
+    /// <param name="home">The project's folder, as an absolute path. It must have a Compose file, unless the flags
+    /// name one.</param>
+    /// <exception cref="CliException">With every refusal.</exception>
+    public ComposeProject Read(string home)
+    {
+        var folder = new ComposeFolder(home, [.. flags.AllowedPaths, .. flags.Files, .. flags.EnvFiles], _report);
+        var loader = new ComposeLoader(folder, _report);
+        var given = loader.WithEnvFiles(FromShell, Absolute(flags.EnvFiles, "."), home);
+        var files = FindFiles(folder, given);
+        var (tree, variables) = loader.Load(files, given);
+        var root = new Field(tree, "", tree.At, _report);
+        var active = ActiveServices(root["services"], variables);
+        var reader = new ServiceReader(root, folder, loader, variables)
+        {
+            IsDryRun = deploy.IsDryRun,
+            SkipsBuild = deploy.SkipsBuild,
+        };
+        var services = ShareBuilds(BindRules.Settle(active.ConvertAll(name => reader.Read(name, active))));
+        ReadTopLevel(root);
+        var web = WebChoice.Choose(services, flags.Web, reason => _report.Refuse(root["services"].At, reason));
+        var project = new ComposeProject(variables(ComposeLoader.ProjectNameVariable)!,
+            files.ConvertAll(folder.NameOf), services, web, loader.Interpolator.Inserted, _report);
+        Check(project.Draft(), root["services"]);
+        if (_fromShell.Count > 0)
+            _report.Note(tree.At with { Line = 0 }, $"takes {string.Join(", ", _fromShell)} from your shell");
+        _report.ThrowIfRefused();
+        return project;
+    }
+
+    static string? Existing(string folder, string[] names)
+        => names.Select(name => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
+
+    static List<string> Absolute(IEnumerable<string> paths, string folder)
+        => [.. paths.Select(path => ComposeFolder.Resolve(path, folder))];
+
+    /// <summary>A service may name the image that another one builds, which no registry has.</summary>
+    static List<PlannedService> ShareBuilds(List<PlannedService> services) => services.ConvertAll(service
+        => service.Image is ImageSource.Registry(var name)
+            && services.Find(one => one.BuildTag is { } tag && ImageName.TryParse(tag) == ImageName.TryParse(name))
+                is { } builder
+            ? service with { Image = builder.Image } : service);
+
+    static void ReadTopLevel(Field root)
+    {
+        // The loader has used the name, and Compose itself ignores the version.
+        root["name"].Text();
+        root["version"].Text();
+        root.Ignore(NetworkReader.OneNetwork, "networks");
+        foreach (var (_, network) in root["networks"].Entries().Where(static one => !one.Value["internal"].IsOff))
+            network["internal"].Warn("its services are not isolated; `outbound` in app.conf limits the whole stack");
+        foreach (var section in (string[])["volumes", "secrets", "configs"])
+            root[section].Ignore("no service uses it", root[section].UnreadKeys());
+        root.Done();
+    }
+
+    string? FromShell(string name)
+    {
+        var value = shell(name);
+        if (value is not null)
+            _fromShell.Add(name);
+        return value;
+    }
+
+    /// <summary>As with <c>docker compose -f</c>, naming a file leaves out the override file.</summary>
+    List<string> FindFiles(ComposeFolder folder, Variables variables)
+    {
+        var (usual, extra) = (FindIn(folder.Root), Existing(folder.Root, OverrideNames));
+        if (flags.Files is [])
+        {
+            return variables("COMPOSE_FILE") is [_, ..] listed ? Absolute(listed.Split(Path.PathSeparator), folder.Root)
+                : [.. new[] { usual, extra }.OfType<string>()];
+        }
+        var files = Absolute(flags.Files, ".");
+        if (extra is not null && files is [var only] && only == usual)
+            _report.Note(new(folder.NameOf(extra), folder.Root), "is not applied, unless you add it with --file");
+        return files;
+    }
+
+    List<string> ActiveServices(Field services, Variables variables)
+    {
+        var chosen = (flags.Profiles is [] ? [variables("COMPOSE_PROFILES") ?? ""] : flags.Profiles)
+            .SelectMany(static list => list.Split(',', StringSplitOptions.TrimEntries)).ToHashSet();
+        var (active, known) = (new List<string>(), new HashSet<string> { "", "*" });
+        foreach (var (name, service) in services.Entries())
+        {
+            var profiles = service["profiles"].Texts();
+            known.UnionWith(profiles);
+            if (profiles is [] || chosen.Contains("*") || chosen.Overlaps(profiles))
+                active.Add(name);
+            else
+                service.Note($"{name} runs only with --profile {profiles[0]}");
+        }
+        foreach (var unknown in chosen.Except(known))
+            services.Warn($"none has the profile '{unknown}'");
+        return active.Count switch
+        {
+            0 when services.IsOff || !services.IsMap => throw _report.Fatal(
+                services.At, "the file has no services; they belong under the top-level key services"),
+            0 => throw _report.Fatal(services.At, "every service has a profile; choose one with --profile"),
+            > AppStack.ServicesMax => throw _report.Fatal(
+                services.At, $"the stack has {active.Count} services, but may have at most {AppStack.ServicesMax}"),
+            _ => active,
+        };
+    }
+
+    /// <summary>The node checks this too, but cannot name the line.</summary>
+    void Check(AppStack stack, Field services)
+    {
+        foreach (var service in stack.Services)
+            Check(services[service.Name], () => StackRules.CheckService(service));
+        Check(services, () => StackRules.CheckDependencies(stack));
+
+        void Check(Field field, Action rule)
+        {
+            try
+            {
+                rule();
+            }
+            catch (Refusal broken)
+            {
+                _report.Refuse(field.At, broken.Message);
+            }
+        }
+    }
+}

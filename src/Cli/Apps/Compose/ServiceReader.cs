@@ -1,0 +1,173 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Reads one service of a merged Compose project.</summary>
+sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loader, Variables variables)
+{
+    /// <summary>Docker grants these by default, but a sandbox does not.</summary>
+    static readonly string[] WithheldCapabilities = ["AUDIT_WRITE", "MKNOD", "NET_RAW", "SETFCAP"];
+
+    readonly MountReader _mounts = new(root, folder, variables);
+
+    /// <summary>Whether no image will be built, so that a Dockerfile need not exist yet.</summary>
+    public bool IsDryRun { get; init; }
+
+    /// <summary>Whether a service with <c>build</c> is pulled by its <c>image</c> instead.</summary>
+    public bool SkipsBuild { get; init; }
+
+    /// <param name="active">The names of the services that run.</param>
+    public PlannedService Read(string name, IReadOnlyCollection<string> active)
+    {
+        var service = root["services"][name];
+        var (reference, image) = ReadImage(service);
+        var links = active.SelectMany(other => NetworkReader.LinksOf(root["services"][other]))
+            .Where(link => link.Service == name).Select(static link => link.Alias);
+        var memory = service["mem_limit"].Bytes();
+        var settings = new StackService(name, reference)
+        {
+            Entrypoint = ReadCommand(service["entrypoint"]),
+            Command = ReadCommand(service["command"]) is [_, ..] command ? command : null,
+            Environment = ReadEnvironment(service),
+            User = service["user"].Text()?.TrimEnd(':') is [_, ..] user ? user : null,
+            WorkingDirectory = service["working_dir"].NonEmpty(),
+            Files = _mounts.ReadFiles(service),
+            SharedMemoryBytes = service["shm_size"].Bytes(),
+            IsReadOnly = service["read_only"].Bool() == true,
+            HostName = service["hostname"].NonEmpty(),
+            Aliases = [.. NetworkReader.ReadAliases(service).Concat(links).Except([name])],
+            ExtraHosts = NetworkReader.ReadExtraHosts(service),
+            DroppedCapabilities = ReadCapabilities(service),
+            MemoryBytes = service["deploy"]["resources"]["limits"]["memory"].Bytes() ?? memory,
+        };
+        image = image with { Platform = service["platform"].NonEmpty() };
+        var planned = new PlannedService(LifecycleReader.Apply(settings, service, active), image)
+        {
+            BuildTag = image is ImageSource.Build ? service["image"].NonEmpty() : null,
+            Mounts = _mounts.ReadMounts(service),
+            Ports = NetworkReader.ReadPorts(service),
+        };
+        UnsupportedKeys.Report(service);
+        return RedisRule.Apply(planned, service);
+    }
+
+    static IReadOnlyList<string>? ReadCommand(Field command)
+    {
+        if (command.IsList)
+            return command.Texts();
+        if (command.Text() is not { } line)
+            return null;
+        var split = CommandWords.Split(line);
+        if (split is null)
+            command.Refuse("a quote or bracket is not closed, or it ends with a backslash");
+        else if (split.Operator is { } symbol)
+            command.Warn($"no shell runs it, so it ends before the {symbol}, as under Docker; use sh -c '...'");
+        return split?.Words;
+    }
+
+    static List<string> ReadCapabilities(Field service)
+    {
+        var added = service["cap_add"].Items();
+        foreach (var item in added.Where(static item => !ServiceRules.Capabilities.Contains(NameOf(item))))
+        {
+            if (WithheldCapabilities.Contains(NameOf(item)))
+                item.Note($"the capability {NameOf(item)} is ignored: no service gets it");
+            else
+                item.Refuse($"{NameOf(item)} is beyond Docker's default capabilities; remove it if it is optional");
+        }
+        var dropped = service["cap_drop"].Items().ConvertAll(NameOf);
+        return [.. ServiceRules.Capabilities.Where(one => dropped.Contains("ALL") || dropped.Contains(one))
+            .Except(added.Select(NameOf))];
+
+        static string NameOf(Field item)
+            => $"{item.Text()}".ToUpperInvariant().Replace("CAP_", "", StringComparison.Ordinal);
+    }
+
+    (string Reference, ImageSource Source) ReadImage(Field service)
+    {
+        var (name, build) = (service["image"].NonEmpty(), service["build"]);
+        if (build.IsSet && !SkipsBuild && ReadBuild(build, canPull: name is not null) is { } built)
+            return built;
+        if (name is null)
+            service["image"].Refuse(SkipsBuild ? "needs a value with --no-build" : "the service needs image or build");
+        else if (ImageName.TryParse(name) is null)
+            service["image"].Refuse($"'{name}' is not the name of an image, such as postgres:17");
+        return (name ?? "", new ImageSource.Registry(name ?? ""));
+    }
+
+    /// <returns>Null if the image is pulled instead.</returns>
+    (string Reference, ImageSource Source)? ReadBuild(Field build, bool canPull)
+    {
+        var written = build["context"].NonEmpty() ?? ".";
+        var context = ComposeFolder.Resolve(written, build["context"].At.Folder);
+        var inline = build["dockerfile_inline"].NonEmpty();
+        var dockerfile = ComposeFolder.Resolve(build["dockerfile"].NonEmpty() ?? "Dockerfile", context);
+        var isMissing = inline is null && !File.Exists(dockerfile);
+        if (isMissing && canPull)
+        {
+            build.Warn($"there is no file {folder.NameOf(dockerfile)}, so the image is pulled instead");
+            return null;
+        }
+        if (written.Contains("://", StringComparison.Ordinal) || written.StartsWith("git@", StringComparison.Ordinal))
+            build["context"].Refuse("a remote context is not supported; clone it into the project");
+        else if (folder.Require(context, build["context"].At) && folder.Require(dockerfile, build.At) && isMissing)
+        {
+            Action<string> report = IsDryRun ? build.Warn : build.Refuse;
+            report($"there is no file {folder.NameOf(dockerfile)}, which a deploy needs");
+        }
+        var source = new ImageSource.Build(context)
+        {
+            Dockerfile = inline is null ? dockerfile : null,
+            Inline = inline,
+            Target = build["target"].NonEmpty(),
+            Network = build["network"].NonEmpty(),
+            Args = Assign(build["args"], []),
+        };
+        build.Ignore("the image is built for this deploy, with the builder's defaults",
+            "cache_from", "cache_to", "labels", "no_cache", "platforms", "pull", "shm_size", "tags");
+        build.Done();
+        return ($"build {folder.Relative(context)}", source);
+    }
+
+    Dictionary<string, string> ReadEnvironment(Field service)
+    {
+        var (own, values) = (Assign(service["environment"], []), new Dictionary<string, string>());
+        foreach (var item in service["env_file"].Items())
+        {
+            var (isOptional, isRaw) = (false, false);
+            var name = (item.IsMap ? item["path"] : item).Required();
+            if (item.IsMap)
+            {
+                isOptional = item["required"].Bool() == false;
+                isRaw = item["format"].Parse<bool>("raw", static text => text == "raw" ? true : null) == true;
+                item.Done();
+            }
+            var path = name is null ? null : ComposeFolder.Resolve(name, item.At.Folder);
+            if (path is not null && (!isOptional || File.Exists(path)))
+                loader.ReadEnvFile(path, item.At, one => variables(one) ?? own.GetValueOrDefault(one), values, isRaw);
+        }
+        foreach (var (name, _) in values.Where(static one => Field.IsGarbled(one.Value)))
+            service["env_file"].Refuse($"the value of {name} is not UTF-8; save the file as UTF-8");
+        return Assign(service["environment"], values);
+    }
+
+    /// <summary>A name without a value takes that of the project's variable, and is otherwise unset.</summary>
+    Dictionary<string, string> Assign(Field assignments, Dictionary<string, string> values)
+    {
+        if (assignments.IsList)
+        {
+            assignments.Refuse("each item must be text such as NAME=value; put one with a colon in quotes");
+            return values;
+        }
+        foreach (var (name, field) in assignments.Entries())
+        {
+            if (field.IsRespelled)
+                field.Note($"YAML changes the spelling of {name}'s value, as under Docker; quotes would keep it");
+            if ((field.Text() ?? variables(name)) is { } value)
+                values[name] = value;
+            else
+                values.Remove(name);
+        }
+        return values;
+    }
+}

@@ -1,0 +1,60 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Chooses the port to which the URL of a stack leads.</summary>
+static class WebChoice
+{
+    const int ShownMax = 8;
+
+    /// <summary>SQL Server, Oracle, etcd, MySQL, PostgreSQL, CouchDB, Qdrant, Redis, Neo4j, Meilisearch, InfluxDB,
+    /// ClickHouse, Cassandra, Elasticsearch, memcached, CockroachDB and MongoDB.</summary>
+    static readonly int[] Databases =
+    [
+        1433, 1521, 2379, 3306, 33060, 5432, 5984, 6333, 6379, 7687, 7700, 8086, 8123, 9042, 9200, 9300, 11211, 26257,
+        27017,
+    ];
+
+    /// <summary>SSH, mail, DNS, HTTPS, MQTT, AMQP and Kafka.</summary>
+    static readonly int[] OtherProtocols = [22, 2222, 25, 465, 587, 993, 53, 443, 1883, 5672, 9092];
+
+    public static bool IsDatabase(int port) => Databases.Contains(port);
+
+    /// <param name="chosen"><c>SERVICE:PORT</c>, a service with one port, <c>none</c>, or null.</param>
+    /// <returns>Null if the stack serves no HTTP, or after a refusal.</returns>
+    public static ServicePort? Choose(IReadOnlyList<PlannedService> services, string? chosen, Action<string> refuse)
+    {
+        if (chosen is "none" or "off")
+            return null;
+        var parts = chosen?.Split(':', 2, StringSplitOptions.TrimEntries);
+        var named = services.Where(one => parts is null || one.Name == parts[0]).ToList();
+        if (named is [])
+        {
+            refuse($"the web service '{parts![0]}' is none of {string.Join(", ", services.Select(one => one.Name))}");
+            return null;
+        }
+        if (parts is [var name, var number])
+        {
+            if (ushort.TryParse(number, CultureInfo.InvariantCulture, out var port) && port > 0)
+                return new(name, port);
+            refuse($"the web port '{number}' is not a number from 1 to {ushort.MaxValue}");
+            return null;
+        }
+        var found = Candidates(named, port => port.IsPublished || parts is not null);
+        if (found is [var only])
+            return only;
+        var example = found.Concat(Candidates(named, static _ => true)).FirstOrDefault()?.ToString() ?? "SERVICE:PORT";
+        var cause = found is [] ? "no published port is likely to serve a site"
+            : $"several ports may serve the site ({string.Join(", ", found.Take(ShownMax))})";
+        refuse($"{cause}; say where the app's URL leads with --web {example}, or --web none");
+        return null;
+    }
+
+    static List<ServicePort> Candidates(List<PlannedService> services, Func<DeclaredPort, bool> counts) =>
+    [
+        .. from service in services
+           from port in service.Ports
+           where counts(port) && !IsDatabase(port.Port) && !OtherProtocols.Contains(port.Port)
+           select new ServicePort(service.Name, port.Port),
+    ];
+}

@@ -1,0 +1,94 @@
+using QuilActors.Host.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>What a command line asks to deploy, unless that is a Wasm app or a site: a folder's code, an image, or the
+/// services of a Compose file.</summary>
+/// <param name="Image">The app's own image, if it is pulled or built.</param>
+sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null, ImageSource? Image = null)
+{
+    /// <summary>The absolute path of the project's folder.</summary>
+    public static string FolderOf(string path, ComposeFlags compose) => FilesOf(path, compose) is [var first, ..]
+        ? Path.GetDirectoryName(Path.GetFullPath(NamedFile.Require(first, "name a Compose file, or the app's folder")))!
+        : ProcessProject.FolderOf(path);
+
+    /// <summary>A folder's own app comes first, then its Compose file, and then its Dockerfile.</summary>
+    /// <returns>Null for a Wasm app or a site.</returns>
+    public static DeployPlan? Load(string path, DeployFlags flags, ComposeFlags compose, Func<string, string?> shell)
+    {
+        var folder = FolderOf(path, compose);
+        compose = compose with { Files = FilesOf(path, compose) };
+        var hasCompose = flags.Image is null && ComposeReader.FindIn(folder) is not null;
+        if (!compose.IsEmpty || (hasCompose && (ProcessProject.WebServiceIn(path) is not null || !HasOwnApp())))
+            return LoadCompose(folder, flags, compose, shell);
+        if (flags.Image is null && ImageSource.DockerfileIn(folder) is not null && !HasOwnApp())
+            flags = flags with { Image = folder };
+        var image = flags.Image is null ? null : ImageSource.Of(flags.Image);
+        StackOrigin? origin = image switch
+        {
+            ImageSource.Registry(var name)
+                => new(ImageName.TryParse(name)!.Repository.Split('/')[^1], ImageReference: name),
+            ImageSource.Build when flags.SkipsBuild
+                => throw new CliException(ExitCode.Usage, "Usage", "--no-build contradicts deploying a Dockerfile"),
+            ImageSource.Build(var context)
+                => new(Path.GetFileName(Path.TrimEndingDirectorySeparator(context)), ImageReference: "Dockerfile"),
+            _ => null,
+        };
+        return ProcessProject.Load(path, flags, origin) is { } project
+            ? new(project, Image: origin is null ? null : image) : null;
+
+        bool HasOwnApp() => ProcessProject.HasOwnApp(path);
+    }
+
+    public List<string> Warnings() => Compose?.Report.Warnings() ?? [];
+
+    public List<string> Notes()
+    {
+        if (Compose is null)
+        {
+            var file = Path.GetFileName(ComposeReader.FindIn(Project.Source.Root));
+            return file is not null && Project.Flags.Image is null
+                ? [$"{file} is not used, because the folder has an app of its own; to deploy the file, name it"] : [];
+        }
+        var named = Compose.Services.SelectMany(static service => service.Settings.Environment.Keys);
+        return [.. Compose.Report.Notes(), .. Project.Manifest.Vars.Keys.Except(named).Select(
+            static name => $"{AppConf.FileName}: vars.{name} has no effect, because no service's environment has it")];
+    }
+
+    static IReadOnlyList<string> FilesOf(string path, ComposeFlags compose)
+    {
+        var isYaml = Path.GetFileName(path).ToLowerInvariant().Split('.').Skip(1).Any(one => one is "yaml" or "yml");
+        var isOther = File.Exists(path) && Path.GetExtension(path) is "" or ".json" or ".txt"
+            && Path.GetFileName(path) is not ("Dockerfile" or Procfile.FileName or NodeToolchain.Manifest);
+        if (!Directory.Exists(path) && (isYaml || isOther))
+            return [path, .. compose.Files];
+        var extendsFolder = path != "." && compose.Files is [_, ..];
+        return extendsFolder && ComposeReader.FindIn(ProcessProject.FolderOf(path)) is { } usual
+            ? [usual, .. compose.Files] : compose.Files;
+    }
+
+    static DeployPlan LoadCompose(string folder, DeployFlags flags, ComposeFlags compose, Func<string, string?> shell)
+    {
+        var conflict = flags switch
+        {
+            { Image: not null } => "--image",
+            { HasDatabase: true } => "--database",
+            { Volumes: [_, ..] } => "--volume",
+            { With: [_, ..] } => "--with",
+            _ => null,
+        };
+        if (compose.Files is [] && ComposeReader.FindIn(folder) is null)
+        {
+            throw new CliException(ExitCode.Usage, "Usage",
+                $"--web, --profile, --env-file and --allow-path are for a Compose file, and {folder} has none");
+        }
+        if (conflict is not null)
+        {
+            throw new CliException(ExitCode.Usage, "Usage", $"{conflict} does not apply to a Compose file",
+                "list images, services and volumes in that file");
+        }
+        compose = compose with { Web = compose.Web ?? ProcessProject.WebServiceIn(folder) };
+        var project = new ComposeReader(flags, compose, shell.Invoke).Read(folder);
+        return new(ProcessProject.Load(folder, flags, new(project.Name, project.Draft()))!, project);
+    }
+}

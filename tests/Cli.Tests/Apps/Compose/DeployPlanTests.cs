@@ -1,0 +1,114 @@
+using QuilActors.Cli.Apps;
+using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Reference;
+using QuilActors.Host.Apps;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+public sealed class DeployPlanTests : ComposeTest
+{
+    const string Server = "shop/Procfile|web: ./server";
+
+    public DeployPlanTests() => Flags = new();
+
+    [Fact]
+    public void A_folders_own_app_precedes_its_compose_file_and_that_its_dockerfile()
+    {
+        Write("shop/Dockerfile");
+        Assert.IsType<ImageSource.Build>(Plan().Image);
+        Assert.NotNull(Plan(App("ports: [80]")).Compose);
+        Write(Server);
+        Assert.True(Plan() is { Compose: null, Image: null });
+        Assert.StartsWith("compose.yaml is not used", Assert.Single(Plan().Notes()));
+    }
+
+    [Fact]
+    public void App_conf_adds_to_a_compose_file()
+    {
+        var plain = Plan("name: My_Blog\n" + App("ports: [80]"));
+        Assert.True(plain.Project.Manifest is { Name: "my-blog", Outbound: ["*"] });
+        Write("shop/app.conf|name = news, outbound = [], http.service = \"app:81\"");
+        Assert.True(Plan().Project.Manifest is { Name: "news", Outbound: [], Process.Port: 81 });
+        Write("shop/app.conf|volume = /data");
+        Assert.Contains("does not apply to a Compose file", Refused(App("ports: [80]")));
+    }
+
+    [Fact]
+    public void A_service_may_run_the_image_that_another_builds()
+    {
+        Write("shop/Dockerfile");
+        var services = Plan(App("build: .", "ports: [80]") + "  worker: { image: 'shop:latest' }").Compose!.Services;
+        Assert.Same(services[0].Image, services[1].Image);
+    }
+
+    [Fact]
+    public void An_add_on_stays_with_its_image_until_app_conf_drops_it()
+    {
+        Write(Server);
+        var image = new ImageConfig([], ["postgres"], new Dictionary<string, string>(), "/", null, "linux-x64");
+        var stack = new AppStack([AddOns.Named("postgres") with { Reference = "postgres:16", Image = image }]);
+        var live = new AppManifest { Name = "shop", Process = new() { Web = "./server", Stack = stack } };
+        Assert.Equal("postgres:16", Images());
+        Assert.Equal("postgres:16 redis:7", Images("Redis", "postgres"));
+        Assert.Throws<Refusal>(() => Images("mysql"));
+        Write("shop/app.conf|with = [redis]");
+        Assert.Equal("redis:7", Images());
+        Assert.Contains("no service postgres", Assert.Single(StackRules.Dropped(stack, Next(live, new()))));
+        Assert.Throws<CliException>(() => Images("postgres"));
+
+        string Images(params string[] with)
+            => string.Join(' ', Next(live, new() { With = with }).Stack!.Services.Select(one => one.Reference));
+    }
+
+    [Fact]
+    public void A_folders_app_does_not_replace_the_services_of_its_compose_file()
+    {
+        var live = Plan(App("ports: [80]")).Project.Manifest;
+        Write(Server);
+        Assert.Contains("would drop its services", Assert.Throws<Refusal>(() => Next(live, new())).Message);
+    }
+
+    [Fact]
+    public void A_registrys_image_becomes_a_service_that_keeps_its_flags()
+    {
+        Write("shop/app.conf|process.release = migrate");
+        var live = Plan(flags: new(Image: "team/blog:1", Volumes: ["/data"]) { With = ["redis"] }).Project.Manifest;
+        var next = Next(live, new(Image: "team/blog:2")).Stack!;
+        Assert.Equal("blog", live.Name);
+        Assert.Equal(["data", "volumes/redis"], next.KeptPaths());
+        Assert.True(next.Find("web") is { IsApp: true, DependsOn: [{ Service: "release" }] });
+        Assert.True(next.Find("release") is { IsApp: true, DependsOn: [{ Service: "redis" }] });
+    }
+
+    [Theory]
+    [InlineData("table")]
+    [InlineData("json")]
+    public async Task A_dry_run_needs_no_node_and_shows_secrets_only_on_request(string format)
+    {
+        Write("shop/.env|PIN=hunter2", "shop/compose.yaml|" + App("ports: [80]", "volumes: ['./data:/data']",
+            "environment: [DSN=hunter3]", "command: serve -x$PIN --password hunter4 db://me:hunter5@db"));
+        var hidden = await DryRunAsync($"{Shop}/compose.yaml", "-o", format);
+        Assert.All(["app:80", "./data", "DSN", "-x***"], part => Assert.Contains(part, hidden));
+        Assert.DoesNotContain("hunter", hidden);
+        var shown = await DryRunAsync(Shop, "-o", format, "--show-secrets");
+        Assert.All(["-xhunter2", "hunter3"], part => Assert.Contains(part, shown));
+    }
+
+    [Fact]
+    public async Task The_sample_needs_no_flag()
+        => Assert.Contains("leads to web:8080", await DryRunAsync(Checkout.PathOf("samples/stack")));
+
+    async Task<string> DryRunAsync(params string[] arguments)
+    {
+        using var text = new StringWriter();
+        var exit = await CommandTree.RunAsync(
+            new CliContext(text, text, _ => null), ["app", "deploy", "--dry-run", "--home", Folder, .. arguments]);
+        Assert.True(exit == ExitCode.Ok, $"{text}");
+        return $"{text}";
+    }
+
+    AppProcess Next(AppManifest live, DeployFlags flags)
+        => Plan(flags: flags).Project.Draft.Resolve(live, AppConf.Parse).Process!;
+}
