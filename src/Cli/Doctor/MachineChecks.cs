@@ -39,9 +39,11 @@ static class MachineChecks
         {
             await using var sandbox = new ProcessSandbox(new(folder));
             await using var volumes = new VolumeFiles(folder, sandbox.MountAsync, static () => 0);
-            var processes = Processes(await sandbox.SupportAsync(cancel));
-            return processes.Health != Health.Ok ? [processes]
-                : [processes, Volumes(await volumes.FindProblemAsync(cancel))];
+            var support = await sandbox.SupportAsync(cancel);
+            if (support.Problem is not null)
+                return [Processes(support)];
+            var stacks = Stacks(support.ContainerProblem ?? await sandbox.FindNetworkProblemAsync(cancel));
+            return [Processes(support), Volumes(await volumes.FindProblemAsync(cancel)), stacks];
         }
         finally
         {
@@ -61,6 +63,10 @@ static class MachineChecks
     static Finding Volumes(string? problem) => problem?.Split("; ", 2) is [var cause, .. var remedy]
         ? Finding.Warning("volumes", cause, remedy.FirstOrDefault("fix this, or keep no folders"))
         : Finding.Good("volumes", "FUSE mounts work");
+
+    static Finding Stacks(string? problem) => problem?.Split("; ", 2) is [var cause, .. var remedy]
+        ? Finding.Warning("stacks", cause, remedy.FirstOrDefault("fix this, or deploy no services"))
+        : Finding.Good("stacks", "subordinate ids and networks of services work");
 
     static Finding Sodium()
     {

@@ -7,7 +7,12 @@ namespace QuilActors.Crypto.Linux;
 static partial class Inodes
 {
     /// <summary>Sets the user and the group. It does not follow a link at the end of the path.</summary>
-    public static void SetOwner(string path, int id) => Check(lchown(path, id, id), $"change the owner of {path}");
+    public static void SetOwner(string path, int id) => SetOwner(path, id, id);
+
+    public static void SetOwner(string path, int user, int group)
+        => Check(lchown(path, user, group), $"change the owner of {path}");
+
+    public static void SetMode(SafeHandle file, int mode) => Check(fchmod(file, mode), "change the mode of a file");
 
     public static void SetOwner(SafeHandle file, int id) => Check(fchown(file, id, id), "change the owner of a file");
 
@@ -30,6 +35,9 @@ static partial class Inodes
 
     [LibraryImport(Library, SetLastError = true)]
     private static partial int fchown(SafeHandle file, int user, int group);
+
+    [LibraryImport(Library, SetLastError = true)]
+    private static partial int fchmod(SafeHandle file, int mode);
 
     [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int link(string target, string path);

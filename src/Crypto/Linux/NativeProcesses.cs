@@ -64,11 +64,9 @@ static unsafe partial class NativeProcesses
         Check(prctl(setChildSubreaper, 1, 0, 0, 0), "become a subreaper");
     }
 
-    public static void Terminate(int id) => Signal(id, 15);
-
     public static void Kill(int id) => Signal(id, 9);
 
-    static void Signal(int id, int signal)
+    public static void Signal(int id, int signal)
     {
         // 0 and -1 would name our own group and every process.
         ArgumentOutOfRangeException.ThrowIfLessThan(Math.Abs(id), 2);

@@ -11,6 +11,8 @@ static unsafe partial class RawFiles
 
     public static SafeFileHandle Open(string path) => Own(open(path, ReadWrite | CloseOnExec, 0), path);
 
+    public static SafeFileHandle OpenRead(string path) => Own(open(path, CloseOnExec, 0), path);
+
     public static SafeFileHandle Create(string path)
         => Own(open(path, ReadWrite | CreateIfMissing | Truncate | CloseOnExec, OwnerOnly), path);
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
+using Microsoft.Win32.SafeHandles;
 using static QuilActors.Crypto.Linux.SystemCall;
 
 namespace QuilActors.Crypto.Linux;
@@ -10,18 +11,43 @@ namespace QuilActors.Crypto.Linux;
 /// starts inherit them, so it must not belong to the thread pool.</summary>
 static partial class ThreadNamespaces
 {
-    const int NewMounts = 0x20000, NewNetwork = 0x40000000;
+    const int OwnDirectories = 0x200, NewMounts = 0x20000, NewIpc = 0x8000000, NewNetwork = 0x40000000;
     const uint NoSetUser = 2, NoDevices = 4, BindMount = 0x1000, Recursive = 0x4000, Private = 0x40000;
     const uint SetInterfaceFlags = 0x8914, SetInterfaceAddress = 0x8916, SetInterfaceMask = 0x891C;
 
     /// <summary>The new network has only a loopback interface, on which anyone may bind any port.</summary>
     public static void Enter()
     {
-        const byte up = 1;
-        Check(unshare(NewMounts | NewNetwork), "create namespaces");
+        Check(unshare(NewMounts | NewIpc | NewNetwork), "create namespaces");
         Check(mount("none", "/", null, Recursive | Private, null), "make the mounts private");
-        Configure(isIpv6: false, SetInterfaceFlags, InterfaceRequest("lo", [up]));
-        File.WriteAllText("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
+        SetUpNetwork();
+    }
+
+    /// <summary>Enters the namespaces that a process has inherited from <see cref="Enter"/>.</summary>
+    public static void Join(int process)
+    {
+        Check(unshare(OwnDirectories), "leave the working directory");
+        foreach (var kind in (string[])["net", "ipc", "mnt"])
+        {
+            using var other = Open($"{process}", kind);
+            Join(other);
+        }
+    }
+
+    /// <param name="process">A name in <c>/proc</c>.</param>
+    public static SafeFileHandle Open(string process, string kind) => RawFiles.OpenRead($"/proc/{process}/ns/{kind}");
+
+    public static SafeFileHandle OpenNetwork() => Open("thread-self", "net");
+
+    /// <summary>Moves the thread into another network until the result is disposed.</summary>
+    /// <param name="network">Null for a new one.</param>
+    public static IDisposable VisitNetwork(SafeHandle? network)
+    {
+        var visit = new Visit(OpenNetwork());
+        Check(network is null ? unshare(NewNetwork) : setns(network, 0), "enter a network");
+        if (network is null)
+            SetUpNetwork();
+        return visit;
     }
 
     /// <param name="alias">A different number for each address.</param>
@@ -57,6 +83,15 @@ static partial class ThreadNamespaces
         Check(mount(type, target, type, flags, options), $"mount {type} at {target}");
     }
 
+    static void Join(SafeHandle other) => Check(setns(other, 0), "enter a namespace");
+
+    static void SetUpNetwork()
+    {
+        const byte up = 1;
+        Configure(isIpv6: false, SetInterfaceFlags, InterfaceRequest("lo", [up]));
+        File.WriteAllText("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
+    }
+
     /// <summary><c>struct ifreq</c></summary>
     static byte[] InterfaceRequest(string name, ReadOnlySpan<byte> value)
     {
@@ -80,4 +115,16 @@ static partial class ThreadNamespaces
 
     [LibraryImport(Library, SetLastError = true)]
     private static partial int ioctl(SafeHandle socket, nuint command, ReadOnlySpan<byte> request);
+
+    [LibraryImport(Library, SetLastError = true)]
+    private static partial int setns(SafeHandle other, int kind);
+
+    sealed class Visit(SafeHandle home) : IDisposable
+    {
+        public void Dispose()
+        {
+            using (home)
+                Join(home);
+        }
+    }
 }

@@ -1,4 +1,6 @@
 using System.Runtime.Versioning;
+using System.Security.Cryptography;
+using System.Text;
 using QuilActors.Protocols.Files;
 
 namespace QuilActors.Sandbox;
@@ -41,19 +43,29 @@ sealed class ArchiveCache : IDisposable
 
     public Func<string, (long Free, long Total)> DiskOf { get; init; } = FileTree.DiskOf;
 
+    /// <summary>Stands for an archive's hash where it is unpacked with its owners.</summary>
+    public static string KeyWithOwners(string hash) => Convert.ToHexStringLower(
+        SHA256.HashData(Encoding.UTF8.GetBytes($"{hash} {SubordinateIds.OfThisProcess.First}")));
+
     public string PathOf(string hash) => IsHash(hash) ? Path.Join(_folder, hash)
         : throw new Refusal(IProcessSandbox.InvalidArchive, $"'{hash}' is not a SHA-256 hash");
 
     /// <inheritdoc cref="IProcessSandbox.UnpackAsync"/>
-    public async Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+    public Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+        => UnpackAsync(archive, source, setOwners: null, cancel);
+
+    /// <param name="setOwners">Null if one user owns all files.</param>
+    public async Task UnpackAsync(
+        AppFile archive, IAppArchives source, Action<TreeOwners>? setOwners, CancellationToken cancel)
     {
-        var target = PathOf(archive.Sha256);
-        using var pin = Hold(archive.Sha256);
+        var key = setOwners is null ? archive.Sha256 : KeyWithOwners(archive.Sha256);
+        var target = PathOf(key);
+        using var pin = Hold(key);
         await pin.Turn.WaitAsync(cancel);
         try
         {
             if (!Directory.Exists(target))
-                await DownloadAsync(archive, source, target, cancel);
+                await DownloadAsync(archive, source, target, setOwners, cancel);
         }
         catch (InvalidDataException fault)
         {
@@ -122,7 +134,8 @@ sealed class ArchiveCache : IDisposable
         }
     }
 
-    async Task DownloadAsync(AppFile archive, IAppArchives source, string target, CancellationToken cancel)
+    async Task DownloadAsync(
+        AppFile archive, IAppArchives source, string target, Action<TreeOwners>? setOwners, CancellationToken cancel)
     {
         var temporary = TemporaryPath();
         await _unpacking.WaitAsync(cancel);
@@ -134,7 +147,7 @@ sealed class ArchiveCache : IDisposable
             // It is stored first, so that nothing is parsed before its hash is verified.
             await using var file = File.Create(Path.Join(temporary, "archive"));
             await source.ReadAsync(archive, content => content.CopyToAsync(file, cancel), cancel);
-            await Blocking.RunAsync(() => Extract(file, Path.Join(temporary, "files"), cancel));
+            await Blocking.RunAsync(() => Extract(file, Path.Join(temporary, "files"), setOwners, cancel));
             Directory.Move(Path.Join(temporary, "files"), target);
         }
         finally
@@ -144,17 +157,21 @@ sealed class ArchiveCache : IDisposable
         }
     }
 
-    void Extract(FileStream archive, string folder, CancellationToken cancel)
+    void Extract(FileStream archive, string folder, Action<TreeOwners>? setOwners, CancellationToken cancel)
     {
         var (tree, written) = (new TreeWriter(folder, _owner), archive.Length);
+        var owners = setOwners is null ? null
+            : new TreeOwners(Path.GetFullPath(folder), SubordinateIds.OfThisProcess.RangeFor(_owner), []);
         foreach (var entry in ArchiveEntry.ReadAll(archive))
         {
             cancel.ThrowIfCancellationRequested();
             ArchiveEntry.RequireWithinLimits(1, entry.Length);
             RequireSpace(entry.Length, written);
             tree.Add(entry);
+            owners?.Add(entry);
             written += Math.Max(entry.Length, FileTree.BlockBytes);
         }
+        setOwners?.Invoke(owners!);
     }
 
     /// <param name="written">Of this archive. The policy's allowance for a small app is for all its files.</param>

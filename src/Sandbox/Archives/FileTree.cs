@@ -68,6 +68,9 @@ static class FileTree
                 "/bin/sh", ["-c", """exec 2>/dev/null; chmod -R u+rwX -- "$0"; rm -rf -- "$0" """, folder]);
             shell.WaitForExit();
         }
+        // The files of a container belong to subordinate ids.
+        if (Directory.Exists(folder) && SubordinateIds.OfThisProcess is { Namespace: { } users, Enter: var enter })
+            SystemTool.TryRun([.. enter, "/bin/rm", "-rf", "--", folder], "", users);
     }
 
     /// <summary>.NET lists a path beyond PATH_MAX as an empty string, which it then rejects.</summary>

@@ -12,14 +12,19 @@ enum BrokerVerb : byte
     /// <see cref="LaunchPlan"/>, and its three standard streams.</summary>
     Open,
 
-    /// <summary>The other one there. It names a folder, and passes a channel for the reply, which has the FUSE device
-    /// or a <see cref="MountFailure"/>.</summary>
+    /// <summary>Another one there. It names a folder, and passes a channel for the reply, which has the FUSE device
+    /// or a <see cref="BrokerFailure"/>.</summary>
     Mount,
+
+    /// <summary>The last one there. It passes a channel for the reply, and a file with <see cref="TreeOwners"/>.
+    /// </summary>
+    SetOwners,
 
     // The node's requests. Each gets a Reply, in order: with a socket, or with the id of the process group.
     TcpSocket,
     Tcp6Socket,
     UdpSocket,
+    HubSocket,
     Start,
 
     // From the node, without a reply.
@@ -32,7 +37,7 @@ enum BrokerVerb : byte
     Exit,
 }
 
-sealed record MountFailure(int Error, string Message);
+sealed record BrokerFailure(int Error, string Message);
 
 sealed record BrokerMessage(BrokerVerb Verb, byte[] Body, SafeFileHandle[] Handles)
 {
@@ -47,6 +52,15 @@ sealed class BrokerChannel(SafeFileHandle socket) : IDisposable
     public static byte[] Encode<T>(T body) => JsonSerializer.SerializeToUtf8Bytes(body, typeof(T), BrokerJson.Default);
 
     public static T Decode<T>(byte[] body) => (T)JsonSerializer.Deserialize(body, typeof(T), BrokerJson.Default)!;
+
+    /// <summary>Reads and closes a file with a body that is too large for a message.</summary>
+    public static T Decode<T>(SafeFileHandle file)
+    {
+        var body = new byte[RandomAccess.GetLength(file)];
+        using (file)
+            RandomAccess.Read(file, body, 0);
+        return Decode<T>(body);
+    }
 
     /// <summary>Does nothing if the connection has ended.</summary>
     public void Send(BrokerVerb verb, byte[]? body = null, params ReadOnlySpan<SafeHandle> handles)
@@ -73,7 +87,8 @@ sealed class BrokerChannel(SafeFileHandle socket) : IDisposable
 }
 
 [JsonSerializable(typeof(LaunchPlan))]
-[JsonSerializable(typeof(MountFailure))]
+[JsonSerializable(typeof(BrokerFailure))]
 [JsonSerializable(typeof(ProcessExit))]
+[JsonSerializable(typeof(TreeOwners))]
 [JsonSerializable(typeof(SandboxUsage))]
 sealed partial class BrokerJson : JsonSerializerContext;

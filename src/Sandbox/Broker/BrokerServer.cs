@@ -18,10 +18,26 @@ static class BrokerServer
         {
             if (request.Verb == BrokerVerb.Mount)
                 Mount(request);
+            else if (request.Verb == BrokerVerb.SetOwners)
+                new Thread(() => SetOwners(request)) { Name = "owners" }.Start();
             else
                 new Thread(() => BrokerSession.Run(request.Handles)) { Name = "sandbox" }.Start();
         }
         return 0;
+    }
+
+    static void SetOwners(BrokerMessage request)
+    {
+        using var caller = new BrokerChannel(request.Handles[0]);
+        try
+        {
+            BrokerChannel.Decode<TreeOwners>(request.Handles[1]).Apply();
+            caller.Send(BrokerVerb.Reply);
+        }
+        catch (Exception fault) when (FileTree.IsFileError(fault))
+        {
+            caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(new BrokerFailure(fault.HResult, fault.Message)));
+        }
     }
 
     static void Mount(BrokerMessage request)
@@ -34,7 +50,7 @@ static class BrokerServer
         }
         catch (IOException fault)
         {
-            caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(new MountFailure(fault.HResult, fault.Message)));
+            caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(new BrokerFailure(fault.HResult, fault.Message)));
         }
     }
 }

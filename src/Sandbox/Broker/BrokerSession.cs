@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
@@ -7,11 +8,15 @@ namespace QuilActors.Sandbox;
 
 /// <summary>The broker's side of one sandbox. Its thread is inside the sandbox's network namespace.</summary>
 /// <remarks>The command leads a process group that includes the first process of bubblewrap's PID namespace. Killing
-/// that group therefore kills all descendants, and the group is empty only after they are gone.</remarks>
+/// that group therefore kills all descendants, and the group is empty only after they are gone. In a container, that
+/// first process leaves the group, and <see cref="ContainerProcess"/> tracks it.</remarks>
 [SupportedOSPlatform("linux")]
 sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[] streams)
 {
     static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
+
+    readonly ContainerProcess? _container = plan.Container is { } container ? new(plan.Folder, container) : null;
+    readonly NetworkHub? _hub = plan.Network is { } network ? NetworkHub.Of(network.Host.Network) : null;
 
     // Zero before the start and after the end.
     volatile int _group;
@@ -21,17 +26,14 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
     public static void Run(SafeFileHandle[] handles)
     {
         using var node = new BrokerChannel(handles[0]);
-        var plan = new byte[RandomAccess.GetLength(handles[1])];
-        using (handles[1])
-            RandomAccess.Read(handles[1], plan, 0);
-        new BrokerSession(node, BrokerChannel.Decode<LaunchPlan>(plan), handles[2..]).Run();
+        new BrokerSession(node, BrokerChannel.Decode<LaunchPlan>(handles[1]), handles[2..]).Run();
     }
 
     void Run()
     {
         try
         {
-            SandboxMounts.Prepare(plan, streams);
+            SandboxMounts.Prepare(plan, streams, _hub);
             foreach (var request in node.Receive())
                 Handle(request.Verb);
         }
@@ -43,6 +45,7 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
         }
         Kill();
         CloseStreams();
+        _hub?.Leave();
     }
 
     void Handle(BrokerVerb verb)
@@ -56,16 +59,17 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
                 Stop(isGraceful: verb == BrokerVerb.Terminate);
                 break;
             default:
-                SendSocket(isIpv6: verb == BrokerVerb.Tcp6Socket, isDatagram: verb == BrokerVerb.UdpSocket);
+                SendSocket(verb);
                 break;
         }
     }
 
-    void SendSocket(bool isIpv6, bool isDatagram)
+    void SendSocket(BrokerVerb kind)
     {
         try
         {
-            using var socket = Descriptors.IpSocket(isIpv6, isDatagram);
+            using var socket = kind == BrokerVerb.HubSocket ? _hub!.TcpSocket()
+                : Descriptors.IpSocket(isIpv6: kind == BrokerVerb.Tcp6Socket, isDatagram: kind == BrokerVerb.UdpSocket);
             node.Send(BrokerVerb.Reply, null, socket);
         }
         catch (IOException)
@@ -76,13 +80,17 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
 
     void Start()
     {
+        string[] arguments = [.. _container?.Options ?? [], .. plan.HiddenArguments];
         using var hidden = Descriptors.MemoryFile(
-            Encoding.UTF8.GetBytes(string.Concat(plan.HiddenArguments.Select(argument => argument + '\0'))));
+            Encoding.UTF8.GetBytes(string.Concat(arguments.Select(argument => argument + '\0'))));
         var limits = new LimitWatch(plan, usage => node.Send(BrokerVerb.Usage, BrokerChannel.Encode(usage)));
-        var group = _group = NativeProcesses.Spawn(plan.Command, plan.Environment, [.. streams, hidden]);
+        var group = _group = _container?.Start(Spawn) ?? Spawn([]);
         CloseStreams();
         node.Send(BrokerVerb.Reply, BrokerChannel.Encode(group));
         new Thread(() => Supervise(group, limits)) { Name = "sandbox exit" }.Start();
+
+        int Spawn(SafeHandle[] further)
+            => NativeProcesses.Spawn(plan.Command, plan.Environment, [.. streams, hidden, .. further]);
     }
 
     void Stop(bool isGraceful)
@@ -92,10 +100,11 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
             Report(new(ExitCause.Stopped, 1, "was stopped before its start"));
         if (_group is not (> 0 and var group))
             return;
+        var all = ProcessTable.Read().Of(group);
         // Shells and npm do not pass signals on. Bubblewrap's two processes are not the app's.
-        var members = ProcessTable.Read().Of(group)
-            .Where(one => !plan.IsIsolated || (one.Id != group && one.Parent != group)).ToList();
-        Action<int> signal = isGraceful ? NativeProcesses.Terminate : NativeProcesses.Kill;
+        var members = _container?.Recipients(all).ToList()
+            ?? all.FindAll(one => !plan.IsIsolated || (one.Id != group && one.Parent != group));
+        Action<int> signal = isGraceful ? id => NativeProcesses.Signal(id, plan.StopSignal) : NativeProcesses.Kill;
         members.ForEach(member => signal(member.Id));
         if (!isGraceful || members.Count == 0)
             Kill();
@@ -103,6 +112,7 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
 
     void Kill()
     {
+        _container?.Kill();
         if (_group is > 0 and var group)
             NativeProcesses.Kill(-group);
     }
@@ -115,13 +125,14 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
         var code = NativeProcesses.Wait(group) ?? 1;
         var wasStopped = _isStopping;
         // After SIGTERM, a server may go on with its shutdown although its shell has ended.
-        if (!wasStopped)
+        if (!wasStopped || plan.Container?.Init == ContainerInit.Reaper)
         {
             // It may have failed because the kernel refused it a process or a write.
-            if (code != 0)
+            if (code != 0 && !wasStopped && plan.Container is not { IsExec: true })
                 limits.CheckNow(group);
             Kill();
         }
+        _container?.WaitForEnd();
         while (NativeProcesses.Wait(-group) is not null)
             continue;
         _group = 0;

@@ -35,6 +35,12 @@ sealed record LaunchPlan
     /// <summary>Further addresses of the loopback interface.</summary>
     public string[] Addresses { get; init; } = [];
 
+    public ContainerPlan? Container { get; init; }
+
+    public NetworkPlan? Network { get; init; }
+
+    public int StopSignal { get; init; } = ProcessSpec.DefaultStopSignal;
+
     public required string[] Command { get; init; }
 
     public string[] Environment { get; init; } = [];
@@ -53,7 +59,8 @@ sealed record LaunchPlan
 
     public ProcessExit Exceeded(ExitCause limit, int code) => new(limit, code, limit switch
     {
-        ExitCause.MemoryLimit => $"exceeded its memory limit of {MemoryBytes >> 20} MiB; raise limits.memory",
+        ExitCause.MemoryLimit => $"exceeded its memory limit of {MemoryBytes >> 20} MiB; raise limits.memory"
+            + (Network is null ? "" : ", or the service's mem_limit"),
         ExitCause.DiskLimit => $"exceeded its disk limit of {DiskBytes >> 20} MiB; keep large files in a bucket, "
             + "or raise quil.apps.disk",
         _ => $"exceeded its limit of {Threads} processes and threads; start fewer of them",

@@ -75,7 +75,8 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
     }
 
     /// <summary>A volume has its own limit, and asking it could block.</summary>
-    bool IsInVolume(string path) => plan.VolumeBinds.Values.Any(mount => FileTree.Contains(mount.Path, path));
+    bool IsInVolume(string path) => plan.VolumeBinds.Values.Any(mount => FileTree.Contains(mount.Path, path))
+        || plan.Container?.Mounts.Any(mount => FileTree.Contains(mount.Path, path)) == true;
 
     long FreeBytes()
     {

@@ -41,7 +41,8 @@ sealed class ProcessTable
         // The name in parentheses may contain anything.
         var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
         return new(id, Parent: (int)Field(4), Group: (int)Field(5), Threads: (int)Field(20),
-            TimeSpan.FromMilliseconds((Field(14) + Field(15) + Field(16) + Field(17)) * millisecondsPerTick));
+            TimeSpan.FromMilliseconds((Field(14) + Field(15) + Field(16) + Field(17)) * millisecondsPerTick),
+            Started: Field(22));
 
         // Numbered as in proc_pid_stat(5).
         long Field(int number) => long.Parse(fields[number - 3], CultureInfo.InvariantCulture);
@@ -61,7 +62,7 @@ sealed class ProcessTable
         }
     }
 
-    public sealed record Entry(int Id, int Parent, int Group, int Threads, TimeSpan ProcessorTime)
+    public sealed record Entry(int Id, int Parent, int Group, int Threads, TimeSpan ProcessorTime, long Started)
     {
         /// <summary>The memory that no file backs. Pages that forked processes share count for each of them.</summary>
         public long ResidentBytes() => SumBytes("status", "RssAnon:", "RssShmem:", "VmSwap:");

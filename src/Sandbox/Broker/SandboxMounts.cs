@@ -13,14 +13,17 @@ static class SandboxMounts
     const string SharedMemoryOptions = "size=64m,nr_inodes=16k,mode=1777";
 
     /// <param name="streams">The sandbox's standard streams, for error messages.</param>
-    public static void Prepare(LaunchPlan plan, SafeHandle[] streams)
+    public static void Prepare(LaunchPlan plan, SafeHandle[] streams, NetworkHub? hub)
     {
+        if (plan.Container is { IsExec: true })
+            return;
         if (!plan.IsIsolated)
         {
             CopyLayers(plan, streams);
             return;
         }
         ThreadNamespaces.Enter();
+        hub?.Connect(plan.Network!);
         foreach (var (alias, address) in plan.Addresses.Index())
             ThreadNamespaces.AddLoopbackAddress(IPAddress.Parse(address), alias);
         // Relative paths need no escaping in the options of a mount.
@@ -35,6 +38,13 @@ static class SandboxMounts
             ThreadNamespaces.Bind(source, target);
         foreach (var (target, mount) in plan.VolumeBinds)
             ThreadNamespaces.BindWithoutLinks(Path.Combine(plan.VolumeRoot!, mount.Folder), target);
+        if (plan.Container is { } container)
+        {
+            using var mounts = new ContainerMounts(plan, container);
+            lock (hub?.VolumeTurn ?? new())
+                mounts.FillVolume();
+            mounts.MountAll();
+        }
         ThreadNamespaces.Bind(".", LaunchPlan.Stage);
         Directory.SetCurrentDirectory("/");
     }

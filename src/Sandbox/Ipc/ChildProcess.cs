@@ -8,8 +8,8 @@ namespace QuilActors.Sandbox;
 static class ChildProcess
 {
     /// <summary>The number is the version of the protocol, since quil may be upgraded under a running node.</summary>
-    public const string RunVerb = "run/1", CompileVerb = "compile/1", BrokerVerb = "broker/2", SqlVerb = "sql/1",
-        VolumeVerb = "volume/1";
+    public const string RunVerb = "run/1", CompileVerb = "compile/1", BrokerVerb = "broker/3", SqlVerb = "sql/1",
+        VolumeVerb = "volume/2";
 
     public const string WalVerb = "wal/1";
 

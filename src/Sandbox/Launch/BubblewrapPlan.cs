@@ -1,4 +1,3 @@
-using System.Net;
 using System.Runtime.Versioning;
 using QuilActors.Crypto.Linux;
 
@@ -22,8 +21,15 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
 
     ProcessSpec Spec => folder.Spec;
 
-    /// <param name="addresses">At which the node will listen inside the sandbox.</param>
-    public LaunchPlan Build(IEnumerable<IPAddress> addresses)
+    /// <summary>Put before a command, it sets the kernel's limits.</summary>
+    public static string[] Limits(SandboxSettings settings, ProcessSpec spec) =>
+    [
+        settings.RequireProgram("prlimit"), "--core=0", $"--nproc={spec.Limits.Threads + SpareThreads}",
+        // A full volume must give an error and not a signal, and its files may be sparse.
+        .. spec.Volume is null ? [$"--fsize={settings.DiskBytesFor(spec) + SpareBytes}"] : (string[])[],
+    ];
+
+    public LaunchPlan Build()
     {
         _options.AddRange(Spec.IsReadOnly ? "--ro-bind" : "--bind", Staged(LaunchPlan.Merged), Spec.MountPoint);
         _options.AddRange("--proc", "/proc", "--dev", "/dev", "--bind", Staged(LaunchPlan.SharedMemory), "/dev/shm");
@@ -45,9 +51,8 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
             Layers = folder.Layers,
             Binds = _binds,
             VolumeBinds = _volumeBinds,
-            Addresses = [.. addresses.Select(address => address.ToString())],
             Command = [.. DropRoot(), .. SetLimits(),
-                settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", "--", .. folder.Command()],
+                settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", "--", .. folder.CommandOf(Spec)],
             HiddenArguments = [.. _options],
             Writable = [Staged(LaunchPlan.Changes), Staged(SandboxFolder.Temporary), Staged(SandboxFolder.Data)],
             MemoryBytes = Spec.Limits.MemoryBytes,
@@ -62,13 +67,8 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
         ? [settings.RequireProgram("setpriv"), $"--reuid={id}", $"--regid={id}", "--clear-groups"] : [];
 
     /// <summary>The kernel counts processes per user namespace, so the limit is set inside a new one.</summary>
-    string[] SetLimits() =>
-    [
-        settings.RequireProgram("unshare"), "--user", "--map-root-user", settings.RequireProgram("prlimit"), "--core=0",
-        $"--nproc={Spec.Limits.Threads + SpareThreads}",
-        // A full volume must give an error and not a signal, and its files may be sparse.
-        .. Spec.Volume is null ? [$"--fsize={settings.DiskBytesFor(Spec) + SpareBytes}"] : (string[])[],
-    ];
+    string[] SetLimits()
+        => [settings.RequireProgram("unshare"), "--user", "--map-root-user", .. Limits(settings, Spec)];
 
     void AddData()
     {

@@ -31,6 +31,12 @@ sealed class SandboxFolder
         Array.ForEach(folders, Tree.AddDirectory);
         foreach (var (path, content) in spec.Files)
             Tree.AddFile(FilesFolder + path, content);
+        if (spec.Container is { } container)
+        {
+            User = ImageUser.Resolve(container.User, ReadText("etc/passwd") ?? "", ReadText("etc/group") ?? "");
+            AddContainerFolders(container);
+            return;
+        }
         AddSystemFiles();
         if (spec.IsImage)
             AddMountPoints();
@@ -44,6 +50,9 @@ sealed class SandboxFolder
 
     public TreeWriter Tree { get; }
 
+    /// <summary>Null unless it is a container.</summary>
+    public ImageUser? User { get; }
+
     public string[] Layers => [.. _archives.Select(archive => Path.GetRelativePath(Root, archive)), TopLayer];
 
     string FilesFolder => Spec.IsImage ? TopLayer : Generated;
@@ -51,15 +60,15 @@ sealed class SandboxFolder
     bool HasShell => !Spec.IsImage
         || Array.Exists(_archives, root => Path.Exists($"{root}/bin/sh") || Path.Exists($"{root}/usr/bin/sh"));
 
-    /// <summary>The spec's command, without the shell if the image has none.</summary>
-    public IReadOnlyList<string> Command()
+    /// <summary>A spec's command, without the shell if the image has none.</summary>
+    public IReadOnlyList<string> CommandOf(ProcessSpec spec)
     {
-        if (Spec.Command is not ["/bin/sh", "-c", var line] || HasShell)
-            return Spec.Command;
+        if (spec.Command is not ["/bin/sh", "-c", var line] || HasShell)
+            return spec.Command;
         if (SimpleCommand.Split(line, Variables()) is { } words)
             return words;
-        Spec.OnOutput("the image has no /bin/sh, so a command can only have words, quotes and $VARIABLES");
-        return Spec.Command;
+        spec.OnOutput("the image has no /bin/sh, so a command can only have words, quotes and $VARIABLES");
+        return spec.Command;
     }
 
     /// <summary>The spec's variables and the sandbox's defaults.</summary>
@@ -74,7 +83,12 @@ sealed class SandboxFolder
         ];
         var variables = new Dictionary<string, string>(Spec.Environment);
         variables.TryAdd("PATH", string.Join(':', path));
-        variables.TryAdd("HOME", Spec.IsImage || Spec.IsReadOnly ? "/tmp" : Spec.MountPoint);
+        variables.TryAdd("HOME", User?.Home ?? (Spec.IsImage || Spec.IsReadOnly ? "/tmp" : Spec.MountPoint));
+        if (Spec.Container is { IsService: true } service)
+        {
+            variables.TryAdd("HOSTNAME", service.HostName);
+            return variables;
+        }
         variables.TryAdd("LANG", "C.UTF-8");
         // npm would otherwise ask its registry at every start, and be refused.
         variables.TryAdd("NPM_CONFIG_UPDATE_NOTIFIER", "false");
@@ -107,7 +121,7 @@ sealed class SandboxFolder
         Add("passwd", Existing("passwd") + $"app:x:{UserId}:{UserId}::{Variables()["HOME"]}:/bin/sh");
         Add("group", Existing("group") + $"app:x:{UserId}:");
         Add("hosts", $"127.0.0.1 localhost {HostName}");
-        Add("resolv.conf", $"nameserver {OutboundNames.Resolver}");
+        Add("resolv.conf", $"nameserver {OutboundNames.ResolverOf(Spec.Host)}");
         Add("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns");
 
         void Add(string name, string text) => Tree.AddFile($"{FilesFolder}/etc/{name}", text + '\n');
@@ -120,6 +134,18 @@ sealed class SandboxFolder
     {
         foreach (var name in (string[])["proc", "dev", "tmp", "data"])
             AddMountPoint(name);
+    }
+
+    /// <summary>A folder of the top layer would replace the owner and mode of the image's.</summary>
+    void AddContainerFolders(ContainerSpec container)
+    {
+        const UnixFileMode forAll = (UnixFileMode)0b1_111_111_111;
+        // Bubblewrap passes through these as the image's user, whatever the node's umask.
+        foreach (var path in (string[])["", $"{TopLayer}/proc", $"{TopLayer}/dev"])
+            Tree.Add(new(path, EntryKind.Directory, ArchiveEntry.Executable, default));
+        string[] promised = container.IsService ? [] : ["tmp", "data"];
+        foreach (var name in promised.Where(name => !_archives.Any(root => Path.Exists($"{root}/{name}"))))
+            Tree.Add(new($"{TopLayer}/{name}", EntryKind.Directory, forAll, default));
     }
 
     void AddRuntimeLinks()

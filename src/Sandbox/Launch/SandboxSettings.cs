@@ -29,6 +29,10 @@ sealed record SandboxSettings(string Folder)
     public long DiskBytesFor(ProcessSpec spec)
         => (spec.Limits.DiskBytes ?? DiskBytes) + (spec.DataFolder is null ? 0 : ProcessLimits.DatabaseBytes);
 
+    /// <summary>Many distributions keep <c>ip</c> off the path of an ordinary user.</summary>
+    public string RequireIp() => (this with { SearchPath = $"{SearchPath}:{Programs.SystemPath}" })
+        .RequireProgram("ip", "iproute2");
+
     /// <exception cref="Refusal">The program is not installed.</exception>
     public string RequireProgram(string name, string package = "util-linux")
         => Programs.Find(name, SearchPath).FirstOrDefault() ?? throw new Refusal(Refusal.Unavailable,

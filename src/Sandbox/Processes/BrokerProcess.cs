@@ -19,8 +19,9 @@ sealed class BrokerProcess : IAsyncDisposable
         using (theirs)
         using (var sink = errors.ClientSafePipeHandle)
         {
-            Id = NativeProcesses.Spawn(
-                command, start.Environment.Select(pair => $"{pair.Key}={pair.Value}"), theirs, sink, sink);
+            SafeHandle[] users = settings.IsIsolated && Ids.Namespace is { } entered ? [entered] : [];
+            var variables = start.Environment.Select(pair => $"{pair.Key}={pair.Value}");
+            Id = NativeProcesses.Spawn(command, variables, [theirs, sink, sink, .. users]);
         }
         _channel = new(ours);
         Ended = WaitAsync(errors);
@@ -31,6 +32,8 @@ sealed class BrokerProcess : IAsyncDisposable
 
     /// <summary>Completes with the reason.</summary>
     public Task<string> Ended { get; }
+
+    static SubordinateIds Ids => SubordinateIds.OfThisProcess;
 
     /// <summary>Begins to set up a sandbox, and returns its channel.</summary>
     public BrokerChannel Open(LaunchPlan plan, SafeHandle[] streams)
@@ -43,18 +46,13 @@ sealed class BrokerProcess : IAsyncDisposable
     }
 
     /// <summary>Blocks until a FUSE file system is mounted at a folder, and returns its device.</summary>
-    public SafeFileHandle Mount(string folder)
+    public SafeFileHandle Mount(string folder) => Ask(BrokerVerb.Mount, BrokerChannel.Encode(folder))[0];
+
+    /// <summary>Blocks until it is done.</summary>
+    public void SetOwners(TreeOwners owners)
     {
-        var (ours, theirs) = Descriptors.SocketPair();
-        using var replies = new BrokerChannel(ours);
-        using (theirs)
-            _channel.Send(BrokerVerb.Mount, BrokerChannel.Encode(folder), theirs);
-        var reply = replies.Receive().FirstOrDefault()
-            ?? throw new Refusal(Refusal.Unavailable, "the broker of the sandboxes has ended");
-        if (reply.Handles is [var device])
-            return device;
-        var failure = reply.Read<MountFailure>();
-        throw new IOException(failure.Message, failure.Error);
+        using var file = Descriptors.MemoryFile(BrokerChannel.Encode(owners));
+        Ask(BrokerVerb.SetOwners, null, file);
     }
 
     public async ValueTask DisposeAsync()
@@ -68,9 +66,24 @@ sealed class BrokerProcess : IAsyncDisposable
     /// process there, because in that place .NET would reap the children for which the broker waits.</summary>
     static string[] Namespaces(SandboxSettings settings) => !settings.IsIsolated ? [] :
     [
-        settings.RequireProgram("unshare"), .. Environment.IsPrivilegedProcess ? [] : (string[])["--map-root-user"],
+        .. Ids.Enter, settings.RequireProgram("unshare"),
+        .. Environment.IsPrivilegedProcess || Ids.Namespace is not null ? [] : (string[])["--map-root-user"],
         "--pid", "--kill-child", "--mount-proc", .. ProcessSpec.Shell("\"$@\"; exit"), "quil-broker",
     ];
+
+    SafeFileHandle[] Ask(BrokerVerb verb, byte[]? body, params SafeHandle[] handles)
+    {
+        var (ours, theirs) = Descriptors.SocketPair();
+        using var replies = new BrokerChannel(ours);
+        using (theirs)
+            _channel.Send(verb, body, [theirs, .. handles]);
+        var reply = replies.Receive().FirstOrDefault()
+            ?? throw new Refusal(Refusal.Unavailable, "the broker of the sandboxes has ended");
+        if (reply.Body is [])
+            return reply.Handles;
+        var failure = reply.Read<BrokerFailure>();
+        throw new IOException(failure.Message, failure.Error);
+    }
 
     async Task<string> WaitAsync(Stream errors)
     {

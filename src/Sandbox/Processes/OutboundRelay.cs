@@ -7,7 +7,8 @@ namespace QuilActors.Sandbox;
 sealed record OutboundAccess(OutboundRules Rules, IOutboundNetwork Network);
 
 /// <summary>A sandbox's only way out. It answers DNS with a loopback address for each allowed name, listens there
-/// on the allowed ports, and relays each connection to the real host. TLS passes through unchanged.</summary>
+/// on the allowed ports, and relays each connection to the real host. TLS passes through unchanged. In a stack,
+/// those addresses are in the hub, so that a service can listen on the same ports.</summary>
 sealed class OutboundRelay(
     BrokerClient broker, OutboundNames names, OutboundAccess access, ProcessSpec spec, Action<string> note)
     : IAsyncDisposable
@@ -30,8 +31,9 @@ sealed class OutboundRelay(
         foreach (var refusal in names.Refusals)
             Refuse(refusal);
         foreach (var route in names.Fixed)
-            await OpenAsync(route, cancel);
-        Own(ResolveAsync(await broker.BindAsync(BrokerVerb.UdpSocket, new(OutboundNames.Resolver, DnsPort), cancel)));
+            await OpenAsync(route, isInHub: false, cancel);
+        var resolver = new IPEndPoint(OutboundNames.ResolverOf(spec.Host), DnsPort);
+        Own(ResolveAsync(await broker.BindAsync(BrokerVerb.UdpSocket, resolver, cancel)));
     }
 
     public async ValueTask DisposeAsync()
@@ -97,6 +99,8 @@ sealed class OutboundRelay(
 
     async Task<byte[]> AnswerAsync(DnsQuery query)
     {
+        if (spec.FindService(query.Name) is { } service)
+            return query.Answer(service);
         if (names.Resolve(query.Name, out var forgotten) is not { } route)
         {
             if (query.WantsIpv4)
@@ -105,11 +109,11 @@ sealed class OutboundRelay(
         }
         if (forgotten is not null && _listeners.Remove(forgotten, out var unused))
             unused.ForEach(listener => listener.Dispose());
-        await OpenAsync(route, _stop.Token);
+        await OpenAsync(route, isInHub: spec.Host is not null, _stop.Token);
         return query.Answer(route.Address);
     }
 
-    async Task OpenAsync(OutboundRoute route, CancellationToken cancel)
+    async Task OpenAsync(OutboundRoute route, bool isInHub, CancellationToken cancel)
     {
         if (!_listeners.TryAdd(route.Host, []))
             return;
@@ -118,9 +122,11 @@ sealed class OutboundRelay(
             try
             {
                 // Our listener would keep the app from listening on all addresses.
-                if ($"{port}" == spec.Environment.GetValueOrDefault("PORT"))
+                if (!isInHub && $"{port}" == spec.Environment.GetValueOrDefault("PORT"))
                     throw new SocketException((int)SocketError.AddressAlreadyInUse);
-                var listener = await broker.ListenAsync(new(route.Address, port), cancel);
+                var at = new IPEndPoint(route.Address, port);
+                var listener = isInHub
+                    ? await broker.BindAsync(BrokerVerb.HubSocket, at, cancel) : await broker.ListenAsync(at, cancel);
                 _listeners[route.Host].Add(listener);
                 Own(AcceptAsync(listener, route.Host, port));
             }

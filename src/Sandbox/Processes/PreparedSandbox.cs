@@ -10,22 +10,37 @@ sealed class PreparedSandbox : IDisposable
     readonly string _id = $"{Guid.NewGuid():N}"[..12];
     readonly List<IDisposable> _archives = [];
     readonly SandboxSettings _settings;
+    readonly SandboxFolder _folder;
 
     [SupportedOSPlatform("linux")]
     public PreparedSandbox(
         SandboxSettings settings, ProcessSpec spec, ArchiveCache cache, MachineRuntimes runtimes, OutboundRules rules)
     {
         RequireValid(spec);
-        (_settings, Spec, Names, Ports) = (settings, spec, new(rules, spec.Outbound), new(settings.IsIsolated));
+        (_settings, Spec, Ports) = (settings, spec, new(settings.IsIsolated));
+        Names = new(rules, spec.Outbound, spec.Host);
+        if (spec.Inside is SandboxedProcess { Sandbox: var running })
+        {
+            _folder = running._folder;
+            Plan = ContainerLaunch.Exec(running.Plan, _folder.CommandOf(spec)) with { StopSignal = spec.StopSignal };
+            return;
+        }
         try
         {
-            _archives.AddRange(spec.Archives.Select(cache.Use));
-            var folder = new SandboxFolder(Path.Join(ParentFolder(settings), _id), spec,
-                [.. spec.Archives.Distinct().Select(cache.PathOf)], runtimes, Owner);
-            Seeds = VolumePaths.Prepare(folder, runtimes);
-            var plan = settings.IsIsolated
-                ? new BubblewrapPlan(settings, folder, runtimes).Build(Names.InterfaceAddresses)
-                : new UnsandboxedPlan(settings, folder, port => Ports[port].Port).Build();
+            var layers = spec.Container is null ? spec.Archives : [.. spec.Archives.Select(ArchiveCache.KeyWithOwners)];
+            _archives.AddRange(layers.Concat(spec.MountedArchives()).Select(cache.Use));
+            _folder = new(Path.Join(ParentFolder(settings), _id), spec,
+                [.. layers.Distinct().Select(cache.PathOf)], runtimes, Owner);
+            Seeds = VolumePaths.Prepare(_folder, runtimes);
+            var plan = !settings.IsIsolated ? new UnsandboxedPlan(settings, _folder, port => Ports[port].Port).Build()
+                : spec.Container is null ? new BubblewrapPlan(settings, _folder, runtimes).Build()
+                : new ContainerLaunch(settings, _folder, cache.PathOf).Build();
+            plan = plan with
+            {
+                Addresses = [.. Names.InterfaceAddresses.Select(address => address.ToString())],
+                Network = spec.Host is { } host ? new(host, settings.RequireIp()) : null,
+                StopSignal = spec.StopSignal,
+            };
             Plan = CgroupOf(settings, _id)?.Apply(plan) ?? plan;
         }
         catch
@@ -39,7 +54,7 @@ sealed class PreparedSandbox : IDisposable
 
     public LaunchPlan Plan { get; set; }
 
-    public VolumeSeed[] Seeds { get; }
+    public VolumeSeed[] Seeds { get; } = [];
 
     public OutboundNames Names { get; }
 

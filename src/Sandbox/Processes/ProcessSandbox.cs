@@ -13,13 +13,15 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         + "kernel.apparmor_restrict_unprivileged_userns=0`; in Docker, add docker-compose.apps.yml; or set "
         + "quil.apps.sandbox = off to run apps with all the rights of the node";
 
+    const string Off = "an image needs the sandbox; remove quil.apps.sandbox = off";
+
     static readonly TimeSpan EvictionInterval = TimeSpan.FromMinutes(10), StopTimeMax = TimeSpan.FromSeconds(5);
 
     readonly Lock _gate = new();
     readonly List<SandboxedProcess> _processes = [];
     Task<ArchiveCache>? _cache;
     Task<MachineRuntimes>? _finding;
-    Task? _trial;
+    Task? _trial, _networkTrial;
     MachineRuntimes? _runtimes;
     BrokerProcess? _broker;
     Timer? _evictions;
@@ -35,7 +37,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         try
         {
             await Shared(ref _trial, TrialAsync).WaitAsync(cancel);
-            return support;
+            return support with { ContainerProblem = settings.IsIsolated ? SubordinateIds.OfThisProcess.Problem : Off };
         }
         catch (Refusal refusal)
         {
@@ -45,6 +47,23 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
 
     public async Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
         => await (await CacheAsync().WaitAsync(cancel)).UnpackAsync(archive, source, cancel);
+
+    public async Task UnpackImageAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+        => await (await CacheAsync().WaitAsync(cancel))
+            .UnpackAsync(archive, source, owners => RunningBroker().SetOwners(owners), cancel);
+
+    public async Task<string?> FindNetworkProblemAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await Shared(ref _networkTrial, TryNetworkAsync).WaitAsync(cancel);
+            return null;
+        }
+        catch (Refusal refusal)
+        {
+            return refusal.Message;
+        }
+    }
 
     public async Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel)
     {
@@ -146,6 +165,17 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         {
             throw new Refusal(Refusal.Unavailable, $"the sandbox does not work: {said ?? $"a trial {exit.Message}"}"
                 + (settings.IsIsolated ? $"; {NamespaceRemedy}" : ""));
+        }
+    }
+
+    async Task TryNetworkAsync()
+    {
+        var spec = new ProcessSpec([], ProcessSpec.Shell(":")) { Host = new("trial", StackHost.NumberMax) };
+        await using var process = await LaunchAsync(spec, CancellationToken.None);
+        if (await process.Exited is { IsSuccess: false } exit)
+        {
+            throw new Refusal(Refusal.Unavailable,
+                $"services need a network, but a trial {exit.Message}; run `modprobe -a bridge veth` as root");
         }
     }
 

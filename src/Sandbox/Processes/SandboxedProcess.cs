@@ -11,7 +11,6 @@ sealed class SandboxedProcess : ISandboxedProcess
 
     // Not disposed, because a process may be killed again after its end. It has no timer to release.
     readonly CancellationTokenSource _killed = new();
-    readonly PreparedSandbox _sandbox;
     readonly StandardStreams _streams;
     readonly BrokerClient _broker;
     readonly OutboundRelay? _relay;
@@ -19,10 +18,10 @@ sealed class SandboxedProcess : ISandboxedProcess
     /// <summary>Starts the command, and takes over the prepared sandbox.</summary>
     public SandboxedProcess(BrokerProcess broker, PreparedSandbox sandbox, OutboundAccess? outbound)
     {
-        _sandbox = sandbox;
+        Sandbox = sandbox;
         _streams = new(sandbox.Spec, sandbox.Owner);
         _broker = new(broker, sandbox.Plan, _streams);
-        if (outbound is not null && sandbox.Plan.IsIsolated)
+        if (outbound is not null && sandbox.Plan.IsIsolated && sandbox.Spec.Inside is null)
             _relay = new(_broker, sandbox.Names, outbound, sandbox.Spec, _streams.Note);
         Started = StartAsync();
         Exited = WaitAsync();
@@ -37,6 +36,8 @@ sealed class SandboxedProcess : ISandboxedProcess
     /// <summary>Completes when its files are deleted too.</summary>
     public Task Removed { get; }
 
+    public PreparedSandbox Sandbox { get; }
+
     public SandboxUsage Usage => _broker.Usage;
 
     public async Task<Stream?> ConnectAsync(int port, CancellationToken cancel)
@@ -44,8 +45,12 @@ sealed class SandboxedProcess : ISandboxedProcess
         Socket? socket = null;
         try
         {
-            socket = await _broker.SocketAsync(BrokerVerb.TcpSocket, cancel);
-            await socket.ConnectAsync(_sandbox.Ports[port], cancel);
+            // Many servers trust clients on their loopback interface, which no published port reaches under Docker.
+            var (kind, target) = Sandbox.Spec is { Container.IsService: true, Host.Number: var number }
+                ? (BrokerVerb.HubSocket, new(StackHost.AddressOf(number), port))
+                : (BrokerVerb.TcpSocket, Sandbox.Ports[port]);
+            socket = await _broker.SocketAsync(kind, cancel);
+            await socket.ConnectAsync(target, cancel);
             return StreamOf(socket);
         }
         catch (Exception fault) when (fault is SocketException or OperationCanceledException)
@@ -58,11 +63,11 @@ sealed class SandboxedProcess : ISandboxedProcess
 
     public async Task<Stream?> AcceptAsync(int port, CancellationToken cancel)
     {
-        while (true)
+        while (_listeners.TryGetValue(port, out var listener))
         {
             try
             {
-                return StreamOf(await _listeners[port].AcceptAsync(cancel));
+                return StreamOf(await listener.AcceptAsync(cancel));
             }
             catch (Exception fault) when (fault is SocketException or ObjectDisposedException)
             {
@@ -71,10 +76,11 @@ sealed class SandboxedProcess : ISandboxedProcess
                 await Task.Delay(AcceptPause, cancel);
             }
         }
+        return null;
     }
 
     public Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync()
-        => Blocking.RunAsync(new WrittenFiles(_sandbox.Spec, _sandbox.Plan).Find);
+        => Blocking.RunAsync(new WrittenFiles(Sandbox.Spec, Sandbox.Plan).Find);
 
     public void DrainOutput() => _streams.Drain();
 
@@ -102,8 +108,8 @@ sealed class SandboxedProcess : ISandboxedProcess
     {
         try
         {
-            foreach (var port in _sandbox.Spec.Listeners)
-                _listeners[port] = await _broker.ListenAsync(_sandbox.Ports[port], _killed.Token);
+            foreach (var port in Sandbox.Spec.Inside is null ? Sandbox.Spec.Listeners : [])
+                _listeners[port] = await _broker.ListenAsync(Sandbox.Ports[port], _killed.Token);
             if (_relay is not null)
                 await _relay.StartAsync(_killed.Token);
             if (await _broker.TryStartAsync())
@@ -126,17 +132,18 @@ sealed class SandboxedProcess : ISandboxedProcess
         _streams.Dispose();
         foreach (var listener in _listeners.Values)
             listener.Dispose();
-        return _sandbox.RanOutOfMemory || (_streams.ReportedFullHeap && exit is { Cause: ExitCause.Exited, Code: > 0 })
-            ? _sandbox.Plan.Exceeded(ExitCause.MemoryLimit, exit.Code) : exit;
+        return Sandbox.RanOutOfMemory || (_streams.ReportedFullHeap && exit is { Cause: ExitCause.Exited, Code: > 0 })
+            ? Sandbox.Plan.Exceeded(ExitCause.MemoryLimit, exit.Code) : exit;
     }
 
     async Task RemoveAsync()
     {
         await Exited;
-        if (_sandbox.Spec.OnDiscarded is { } report && await FindWrittenAsync() is [_, ..] written)
+        // Its successor needs the addresses in the hub.
+        var closed = _relay?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+        if (Sandbox.Spec.OnDiscarded is { } report && await FindWrittenAsync() is [_, ..] written)
             report(written);
-        await Blocking.RunAsync(_sandbox.Dispose);
-        if (_relay is not null)
-            await _relay.DisposeAsync();
+        await Blocking.RunAsync(Sandbox.Dispose);
+        await closed;
     }
 }

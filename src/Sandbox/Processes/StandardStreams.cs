@@ -36,6 +36,8 @@ sealed class StandardStreams : IDisposable
         // Only the owner of a pipe can open it again as /dev/stdout.
         if (owner is { } id)
             Array.ForEach(SandboxEnds, end => Inodes.SetOwner(end, id));
+        if (spec.Container is not null || spec.Inside is not null)
+            Array.ForEach(SandboxEnds, end => Inodes.SetMode(end, 0b110_110_110));
     }
 
     public SafeHandle[] SandboxEnds { get; }

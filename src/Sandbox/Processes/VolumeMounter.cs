@@ -52,10 +52,13 @@ static class VolumeMounter
         if (sandbox.Spec.Volume is not { } wanted)
             return;
         var volume = (VolumeFile)wanted.Volume;
+        var isInStack = sandbox.Spec.Host is not null;
+        var ids = isInStack || sandbox.Spec.Container is not null
+            ? IdMap.Of(SubordinateIds.OfThisProcess.RangeFor(sandbox.Owner)) : null;
         // Not cancelled, since the helper reads the sandbox's folders.
-        var hidden = await volume.SeedAsync(new(sandbox.Seeds, wanted.OnHidden is null ? 0 : HiddenMax));
+        var hidden = await volume.SeedAsync(new(sandbox.Seeds, wanted.OnHidden is null ? 0 : HiddenMax, isInStack));
         wanted.OnHidden?.Invoke(hidden);
-        sandbox.Plan = sandbox.Plan with { VolumeRoot = (await volume.AccessAsync().WaitAsync(cancel)).Root };
+        sandbox.Plan = sandbox.Plan with { VolumeRoot = (await volume.AccessAsync(ids).WaitAsync(cancel)).Root };
     }
 
     static string[] Enter(SandboxSettings settings, BrokerProcess broker) =>

@@ -63,6 +63,41 @@ public sealed class OutboundRelayTests
         Assert.Contains("already in use", Assert.Single(await box.RunAsync(spec with { Outbound = [entry] })));
     }
 
+    [ContainerFact]
+    public async Task Services_share_a_port_and_reach_each_other_by_name_and_the_outside_through_the_hub()
+    {
+        string[] allowed = ["tcp://api.example:80", "tcp://127.0.0.9:80"];
+        var rules = new OutboundRules([.. allowed.Select(entry => OutboundOrigin.Parse(entry)!)]);
+        await using var box = new TestSandbox { Outbound = new(rules, new EchoNetwork()) };
+        Assert.Null(await box.Sandbox.FindNetworkProblemAsync(default));
+        var (old, web) = (await ServeAsync(2, "old"), await ServeAsync(3, "web"));
+        var ask = Shell("wget -qO- db/name; echo out | nc api.example 80") with { Inside = web.Process };
+        Assert.Equal(["old", "OUT"], await box.RunAsync(ask));
+
+        await old.Process.DisposeAsync();
+        await ServeAsync(2, "new");
+
+        Assert.Equal(["new", "OUT"], await box.RunAsync(ask));
+        Assert.Equal(["new"], await box.RunAsync(InStack(Shell("curl -sS db/name"), 4)));
+        await using var fromNode = await web.Process.ConnectAsync(80, default);
+        Assert.StartsWith("172.30.0.1:", $"{((NetworkStream)fromNode!).Socket.LocalEndPoint}");
+
+        ProcessSpec InStack(ProcessSpec spec, int number) => spec with
+        {
+            Host = new("shop", number),
+            FindService = name => name == "db" ? StackHost.AddressOf(2) : null,
+            Outbound = [allowed[0]],
+        };
+
+        async Task<TestProcess> ServeAsync(int number, string name)
+        {
+            var spec = ContainerTests.Spec($"echo {name} > /srv/name; httpd -h /srv; echo up; sleep 600");
+            var service = await box.StartAsync(InStack(spec, number), await TestImage.BusyBox);
+            await service.ExpectAsync("up");
+            return service;
+        }
+    }
+
     /// <summary>Whatever the address, it connects to a local server that answers in upper case.</summary>
     sealed class EchoNetwork : IOutboundNetwork
     {

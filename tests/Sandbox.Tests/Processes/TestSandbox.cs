@@ -31,7 +31,10 @@ public sealed class TestSandbox : IAsyncLifetime, IAsyncDisposable
     {
         var lines = Channel.CreateUnbounded<string>();
         foreach (var archive in archives)
-            await Sandbox.UnpackAsync(archive.File, archive, default);
+        {
+            await (spec.Container is null ? Sandbox.UnpackAsync(archive.File, archive, default)
+                : Sandbox.UnpackImageAsync(archive.File, archive, default));
+        }
         spec = spec with
         {
             Archives = [.. archives.Select(archive => archive.Hash)],

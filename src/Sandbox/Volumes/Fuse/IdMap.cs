@@ -4,9 +4,18 @@ namespace QuilActors.Sandbox.Volumes;
 /// mounted the volume. An id outside the range, as from an imported archive, appears as the first.</summary>
 sealed record IdMap(uint Stored, uint Mounted, uint Count)
 {
-    public Owner ToStored(Owner ids) => new(Shift(ids.User, Mounted, Stored), Shift(ids.Group, Mounted, Stored));
+    /// <summary>If set, <see cref="Owner.App"/> has this id instead of its place in the range.</summary>
+    public uint? App { get; init; }
 
-    public Owner ToMounted(Owner ids) => new(Shift(ids.User, Stored, Mounted), Shift(ids.Group, Stored, Mounted));
+    public static IdMap Of(IdRange ids) => new(0, (uint)ids.First, ServiceRules.IdCount) { App = (uint)ids.App };
+
+    public Owner ToStored(Owner ids) => new(ToStored(ids.User), ToStored(ids.Group));
+
+    public Owner ToMounted(Owner ids) => new(ToMounted(ids.User), ToMounted(ids.Group));
+
+    uint ToStored(uint id) => id == App ? Owner.App.User : Shift(id, Mounted, Stored);
+
+    uint ToMounted(uint id) => id == Owner.App.User && App is { } app ? app : Shift(id, Stored, Mounted);
 
     uint Shift(uint id, uint from, uint to) => id >= from && id - from < Count ? to + (id - from) : to;
 }

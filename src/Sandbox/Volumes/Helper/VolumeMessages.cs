@@ -48,7 +48,8 @@ readonly record struct VolumeReply(VolumeState State, long UnreadBytes, bool IsM
 
 sealed record VolumeRefusal(string Code, string Message);
 
-sealed record SeedRequest(VolumeSeed[] Seeds, int HiddenMax);
+/// <param name="KeepsMount">Services are running on other folders.</param>
+sealed record SeedRequest(VolumeSeed[] Seeds, int HiddenMax, bool KeepsMount = false);
 
 [JsonSerializable(typeof(VolumeCheckpoint))]
 [JsonSerializable(typeof(VolumeRefusal))]

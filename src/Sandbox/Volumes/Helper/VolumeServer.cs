@@ -153,7 +153,7 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
         var seeders = request.Seeds.Select(seed => new VolumeSeeder(Tree, seed)).ToList();
         foreach (var seeder in seeders.Where(static one => one.IsNeeded))
         {
-            if (seeder.ChangesCachedFolder)
+            if (seeder.ChangesCachedFolder && !request.KeepsMount)
                 _mount?.End();
             seeder.Seed();
         }

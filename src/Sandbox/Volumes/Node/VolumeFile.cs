@@ -22,6 +22,7 @@ sealed class VolumeFile : IVolumeFile
     readonly Lock _snapshotOrder = new();
     Task _detached = Task.CompletedTask;
     FuseMount? _mount;
+    IdMap? _ids;
     volatile object? _snapshot;
 
     public VolumeFile(string folder, HelperClient helper, Func<Task<FuseMount>> createMount)
@@ -128,13 +129,18 @@ sealed class VolumeFile : IVolumeFile
     /// <returns>The shipped files that the volume hides.</returns>
     public Task<string[]> SeedAsync(SeedRequest seeds) => AskAsync<string[]>(VolumeVerb.Seed, VolumeJson.Encode(seeds));
 
-    public Task<VolumeAccess> AccessAsync() => _mounting.RunAsync(async () =>
+    public Task<VolumeAccess> AccessAsync() => AccessAsync(_ids);
+
+    /// <summary>A change of the ids ends the earlier mount.</summary>
+    /// <param name="ids">Null if one user owns all files.</param>
+    public Task<VolumeAccess> AccessAsync(IdMap? ids) => _mounting.RunAsync(async () =>
     {
-        if ((await _helper.CallAsync(VolumeVerb.Status)).Reply.IsMounted && _mount is { Lost.IsCompleted: false })
+        if ((await _helper.CallAsync(VolumeVerb.Status)).Reply.IsMounted && _mount is { Lost.IsCompleted: false }
+            && ids == _ids)
             return _mount.Access;
         _mount?.Remove();
-        _mount = await _createMount();
-        await _helper.CallAsync(VolumeVerb.Mount, VolumeJson.Encode(_mount.Ids), _mount.Device);
+        (_mount, _ids) = (await _createMount(), ids);
+        await _helper.CallAsync(VolumeVerb.Mount, VolumeJson.Encode(ids ?? _mount.Ids), _mount.Device);
         return _mount.Access;
     });
 

@@ -8,6 +8,9 @@ namespace QuilActors.Protocols.Services.Apps;
 sealed record ProcessSupport(
     string? Problem, string Platform, IReadOnlyList<InstalledRuntime> Runtimes, bool IsIsolated = true)
 {
+    /// <summary>Why an image cannot have several users here, with the remedy; null if it can.</summary>
+    public string? ContainerProblem { get; init; }
+
     public InstalledRuntime? Find(string name) => Runtimes.FirstOrDefault(runtime => runtime.Name == name);
 }
 

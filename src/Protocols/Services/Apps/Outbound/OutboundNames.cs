@@ -16,10 +16,12 @@ sealed class OutboundNames
 
     readonly OrderedDictionary<string, OutboundRoute> _routes = [];
     readonly OutboundOrigin[] _wanted, _allowed;
+    readonly StackHost? _host;
     int _assigned;
 
-    public OutboundNames(OutboundRules rules, IReadOnlyList<string> ofApp)
+    public OutboundNames(OutboundRules rules, IReadOnlyList<string> ofApp, StackHost? host = null)
     {
+        _host = host;
         _wanted = [.. ofApp.Select(OutboundOrigin.Parse).OfType<OutboundOrigin>()];
         _allowed = [.. _wanted.SelectMany(rules.Narrow)];
         Refusals = [.. _wanted.Where(entry => !rules.Narrow(entry).Any()).Select(NeedsOperator)];
@@ -41,6 +43,8 @@ sealed class OutboundNames
     public IEnumerable<IPAddress> InterfaceAddresses
         => Fixed.Select(route => route.Address).Where(address => !IPAddress.IsLoopback(address)).Prepend(Resolver);
 
+    public static IPAddress ResolverOf(StackHost? host) => host is null ? Resolver : StackHost.Resolver;
+
     /// <summary>Null if the name is not allowed.</summary>
     /// <param name="forgotten">A name whose address is no longer valid.</param>
     public OutboundRoute? Resolve(string name, out string? forgotten)
@@ -53,9 +57,9 @@ sealed class OutboundNames
             return null;
         if (_routes.Count == NamesMax)
             _routes.Remove(forgotten = _routes.GetAt(0).Key);
-        // Counting through 127.64.0.0/10 keeps an address that a program has cached from leading to another host.
-        var number = ++_assigned;
-        var address = new IPAddress([127, (byte)(64 | ((number >> 16) & 63)), (byte)(number >> 8), (byte)number]);
+        IPAddress address;
+        do address = AddressOf(++_assigned);
+        while (_routes.Values.Any(route => route.Address.Equals(address)));
         return _routes[name] = new(name, address, ports);
     }
 
@@ -63,6 +67,11 @@ sealed class OutboundNames
         ? NeedsOperator(wanted.Port == 0 ? new("https", name, 443) : wanted with { Host = name })
         : $"connections to {name} are not allowed; app.conf needs outbound = [\"https://{name}\"] or "
             + $"[\"tcp://{name}:PORT\"], which {OutboundRules.Setting} must allow too";
+
+    /// <summary>Counting through the range keeps an address that a program has cached from leading to another host.
+    /// Outside a stack, that is 127.64.0.0/10.</summary>
+    IPAddress AddressOf(int number) => _host?.OutboundAddress(number)
+        ?? new([127, (byte)(64 | ((number >> 16) & 63)), (byte)(number >> 8), (byte)number]);
 
     static string NeedsOperator(OutboundOrigin entry) => $"connections to {entry} are not allowed; "
         + $"the node's operator must add \"{entry}\" to {OutboundRules.Setting}";

@@ -18,10 +18,18 @@ interface IProcessSandbox
     /// <summary>What this machine can run. Finding out starts programs, so ask only when an app needs it.</summary>
     Task<ProcessSupport> SupportAsync(CancellationToken cancel);
 
+    /// <summary>Tries to set up the network of a stack.</summary>
+    /// <returns>The cause and the remedy; null if that works.</returns>
+    Task<string?> FindNetworkProblemAsync(CancellationToken cancel) => Task.FromResult<string?>(null);
+
     /// <summary>Unpacks a tar or zip archive, unless it is cached. A tar archive may be compressed with gzip. Call this
     /// before every start, since unused archives are evicted.</summary>
     /// <exception cref="Refusal">The archive is invalid, or the disk is full.</exception>
     Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel);
+
+    /// <summary>Like <see cref="UnpackAsync"/>, but keeps the owners, for the root of a container.</summary>
+    Task UnpackImageAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+        => UnpackAsync(archive, source, cancel);
 
     /// <summary>Returns when the command has been started, which is before it listens.</summary>
     /// <exception cref="Refusal">The sandbox could not be set up.</exception>
@@ -41,7 +49,8 @@ interface ISandboxedProcess : IAsyncDisposable
     /// </summary>
     Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync();
 
-    /// <summary>Connects to a port on the sandbox's loopback interface. The stream has no output gate.</summary>
+    /// <summary>Connects to a port on the sandbox's loopback interface, or of a service from its stack's hub. The
+    /// stream has no output gate.</summary>
     /// <returns>Null if nothing listens there, or the process has ended.</returns>
     Task<Stream?> ConnectAsync(int port, CancellationToken cancel);
 
@@ -52,7 +61,7 @@ interface ISandboxedProcess : IAsyncDisposable
     /// <summary>Delivers the lines that have been written so far to <see cref="ProcessSpec.OnOutput"/>.</summary>
     void DrainOutput();
 
-    /// <summary>Sends SIGTERM to every process.</summary>
+    /// <summary>Sends the stop signal to every process, or as <see cref="ContainerInit"/> says.</summary>
     void Terminate();
 
     /// <summary>Sends SIGKILL to every process.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Net;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -9,6 +10,8 @@ namespace QuilActors.Protocols.Services.Apps;
 sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> Command)
 {
     public const string AppPath = "/app", DataPath = "/data", ImageRoot = "/";
+
+    public const int DefaultStopSignal = 15;
 
     /// <summary>Where the archives appear. At <see cref="ImageRoot"/> they replace the machine's programs.</summary>
     public string MountPoint { get; init; } = AppPath;
@@ -54,7 +57,26 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>If set, the output goes here unchanged, and not to <see cref="OnOutput"/>.</summary>
     public ProcessConsole? Console { get; init; }
 
+    public int StopSignal { get; init; } = DefaultStopSignal;
+
+    /// <summary>Null if one user runs the command and owns all files.</summary>
+    public ContainerSpec? Container { get; init; }
+
+    /// <summary>Null unless it is in the network of a stack.</summary>
+    public StackHost? Host { get; init; }
+
+    /// <summary>Resolves the names of the stack's services, on any thread.</summary>
+    public Func<string, IPAddress?> FindService { get; init; } = _ => null;
+
+    /// <summary>A running container, in which the command runs with that one's user, files and variables. Only the
+    /// command and the streams of this spec count then.</summary>
+    public ISandboxedProcess? Inside { get; init; }
+
     public bool IsImage => MountPoint == ImageRoot;
+
+    /// <summary>The hashes of the archives in a container's mounts.</summary>
+    public IEnumerable<string> MountedArchives()
+        => (Container?.Mounts ?? []).Select(mount => mount.Archive?.Sha256).OfType<string>().Distinct();
 
     public static string[] Shell(string commandLine) => ["/bin/sh", "-c", commandLine];
 }

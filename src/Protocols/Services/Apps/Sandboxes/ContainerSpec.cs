@@ -1,0 +1,43 @@
+using System.Collections.ObjectModel;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Runs an image as Docker does: with all users, the owners of its files, and mounts at any path.</summary>
+sealed record ContainerSpec
+{
+    public const long DefaultSharedMemoryBytes = 64 << 20;
+
+    /// <inheritdoc cref="ImageConfig.User"/>
+    public string? User { get; init; }
+
+    public string HostName { get; init; } = "app";
+
+    public IReadOnlyDictionary<string, string> ExtraHosts { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Parents come first. Their sources lie in <see cref="ProcessSpec.Volume"/>.</summary>
+    public IReadOnlyList<ServiceMount> Mounts { get; init; } = [];
+
+    public IReadOnlyList<ServiceFile> Files { get; init; } = [];
+
+    public long SharedMemoryBytes { get; init; } = DefaultSharedMemoryBytes;
+
+    /// <summary>They apply only if the user is root.</summary>
+    public IReadOnlyList<string> Capabilities { get; init; } = ServiceRules.Capabilities;
+
+    public ContainerInit Init { get; init; }
+
+    /// <summary>A service gets only Docker's default variables, and not the sandbox's.</summary>
+    public bool IsService { get; init; }
+}
+
+enum ContainerInit
+{
+    /// <summary>The command is process 1, and alone receives the stop signal.</summary>
+    None,
+
+    /// <summary>Process 1 reaps orphans, and the command receives the stop signal.</summary>
+    Reaper,
+
+    /// <summary>As for any process app, every process receives it, since a shell would not pass it on.</summary>
+    SignalsAll,
+}

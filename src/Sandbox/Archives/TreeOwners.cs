@@ -1,0 +1,41 @@
+using System.Runtime.Versioning;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The owners and modes that an unpacked image is to get, by relative path. An ordinary user can set them
+/// only in the broker's namespace.</summary>
+sealed record TreeOwners(string Folder, IdRange Ids, Dictionary<string, FileRights> Rights)
+{
+    const int Nobody = 65_534;
+
+    /// <summary>The folder itself stays the node's. No program gets a set-id bit, which sandboxes ignore.</summary>
+    public void Add(ArchiveEntry entry)
+    {
+        var implied = Ids.Rights(0, 0, (int)ArchiveEntry.Executable);
+        var parent = Path.GetDirectoryName(entry.Path);
+        while (parent is [_, ..] && Rights.TryAdd(parent, implied))
+            parent = Path.GetDirectoryName(parent);
+        var mode = entry.Kind == EntryKind.Directory ? entry.Mode | entry.SpecialMode : entry.Mode;
+        if (entry.Path != "")
+        {
+            Rights[entry.Path] = entry.Kind == EntryKind.HardLink ? Rights[entry.LinkTarget]
+                : Ids.Rights(Within(entry.Uid), Within(entry.Gid), (int)mode);
+        }
+
+        static int Within(int id) => id is >= 0 and < ServiceRules.IdCount ? id : Nobody;
+    }
+
+    /// <summary>No path leads through a link, since <see cref="TreeWriter"/> has accepted them all.</summary>
+    [SupportedOSPlatform("linux")]
+    public void Apply()
+    {
+        foreach (var (relative, (user, group, mode)) in Rights)
+        {
+            var path = Path.Join(Folder, relative);
+            Inodes.SetOwner(path, user, group);
+            if (new FileInfo(path).LinkTarget is null)
+                File.SetUnixFileMode(path, (UnixFileMode)mode);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+namespace QuilActors.Sandbox;
+
+/// <summary>What the broker does beyond a <see cref="LaunchPlan"/> for a <see cref="ContainerSpec"/>.</summary>
+/// <param name="Unshare">Runs <c>unshare</c> as the user, who thereby owns the container's user namespace.</param>
+sealed record ContainerPlan(IdRange Ids, ImageUser User, string[] Unshare, ContainerInit Init)
+{
+    /// <summary>Parents come first.</summary>
+    public required ServiceMount[] Mounts { get; init; }
+
+    /// <summary>The folders of the mounts' archives, by hash.</summary>
+    public required Dictionary<string, string> Archives { get; init; }
+
+    public required ServiceFile[] Files { get; init; }
+
+    /// <summary>Such as <c>/etc/hosts</c>. The container may change them.</summary>
+    public required ServiceFile[] SystemFiles { get; init; }
+
+    public required string WorkingDirectory { get; init; }
+
+    public required bool IsReadOnly { get; init; }
+
+    /// <summary>Whether it is a further command in the running container that has the same folder.</summary>
+    public bool IsExec { get; init; }
+}
+
+/// <param name="Ip">The path of that program.</param>
+sealed record NetworkPlan(StackHost Host, string Ip);

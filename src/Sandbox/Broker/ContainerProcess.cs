@@ -1,0 +1,93 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using System.Text.Json;
+using Microsoft.Win32.SafeHandles;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The user and PID namespaces of a container, or of a further command in one. Bubblewrap enters the user
+/// namespace as its owner, which lets any user mount there and still see the owners of all files.</summary>
+[SupportedOSPlatform("linux")]
+sealed class ContainerProcess(string folder, ContainerPlan plan)
+{
+    static readonly ConcurrentDictionary<string, ContainerProcess> Running = [];
+
+    // Bubblewrap outside the container, and its child inside. That has its own session, and is zero once it has ended.
+    int _monitor;
+    volatile int _first;
+
+    /// <summary>For bubblewrap. The numbers are those of the descriptors in <see cref="Start"/>.</summary>
+    public string[] Options => ["--userns", "4", "--info-fd", "5", "--new-session", .. PidOptions];
+
+    string[] PidOptions => plan.IsExec ? ["--pidns", "6"]
+        : plan.Init == ContainerInit.None ? ["--unshare-pid", "--as-pid-1"] : ["--unshare-pid"];
+
+    /// <param name="spawn">Starts bubblewrap with these descriptors from 4 on.</param>
+    public int Start(Func<SafeHandle[], int> spawn)
+    {
+        var host = !plan.IsExec ? null
+            : Running.GetValueOrDefault(folder) ?? throw new IOException("its container has ended");
+        if (host is not null)
+            ThreadNamespaces.Join(host._monitor);
+        using var users = host?.Open("user") ?? SystemTool.CreateUserNamespace(plan.Unshare, MapIds);
+        using var processes = host?.Open("pid");
+        var (ours, theirs) = Descriptors.SocketPair(isStream: true);
+        using var info = new FileStream(ours, FileAccess.Read);
+        using (theirs)
+            _monitor = spawn(processes is null ? [users, theirs] : [users, theirs, processes]);
+        _first = ReadChild(info);
+        if (host is null)
+            Running[folder] = this;
+        return _monitor;
+    }
+
+    /// <summary>Chooses the processes that receive the stop signal.</summary>
+    public IEnumerable<ProcessTable.Entry> Recipients(List<ProcessTable.Entry> all) => plan switch
+    {
+        { IsExec: true } => all.Where(one => one.Id != _monitor),
+        { Init: ContainerInit.None } => all.Where(one => one.Id == _first),
+        { Init: ContainerInit.Reaper } => all.Where(one => one.Parent == _first).OrderBy(one => one.Started).Take(1),
+        _ => all.Where(one => one.Id != _monitor && one.Id != _first),
+    };
+
+    public void Kill()
+    {
+        if (_first is not (> 0 and var first))
+            return;
+        NativeProcesses.Kill(first);
+        NativeProcesses.Kill(-first);
+    }
+
+    /// <summary>Call this once bubblewrap has ended, which leaves its child to the broker.</summary>
+    public void WaitForEnd()
+    {
+        Running.TryRemove(new(folder, this));
+        if (_first > 0)
+            NativeProcesses.Wait(_first);
+        _first = 0;
+    }
+
+    /// <returns>Zero if bubblewrap has failed.</returns>
+    static int ReadChild(Stream info)
+    {
+        try
+        {
+            using var report = JsonDocument.Parse(info);
+            return report.RootElement.GetProperty("child-pid").GetInt32();
+        }
+        catch (JsonException)
+        {
+            return 0;
+        }
+    }
+
+    SafeFileHandle Open(string kind) => ThreadNamespaces.Open($"{(kind == "pid" ? _first : _monitor)}", kind);
+
+    void MapIds(int process)
+    {
+        File.WriteAllText($"/proc/{process}/uid_map", plan.Ids.ToMap());
+        File.WriteAllText($"/proc/{process}/gid_map", plan.Ids.ToMap());
+    }
+}

@@ -1,0 +1,146 @@
+using System.Security.Cryptography;
+
+namespace QuilActors.Sandbox.Tests;
+
+[Trait("speed", "slow")]
+public sealed class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolumes>
+{
+    const string Capabilities = "grep -o 'CapEff.*' /proc/self/status", Forever = "echo up; while :; do sleep .1; done";
+
+    static ServiceMount Site { get; } = new(MountKind.Volume, "/srv") { Source = "volumes/site" };
+
+    [ContainerFact]
+    public async Task Root_changes_owners_and_users_and_its_files_are_deleted()
+    {
+        var app = await StartAsync(Spec($"echo $$ $HOME; {Capabilities}; stat -c %u:%a / /tmp /srv/page; "
+            + "mkdir -m 700 /new; chown web /new; su web -c 'touch /new/file; id -u > /dev/stdout'"));
+        var process = (SandboxedProcess)app.Process;
+        await process.Removed;
+
+        Assert.Equal(["1 /root", "CapEff:\t00000000000405fb", "0:755", "0:1777", "33:600", "33"], app.TakeLines());
+        Assert.False(Directory.Exists(process.Sandbox.Plan.Folder));
+    }
+
+    [ContainerFact]
+    public async Task Another_user_has_its_groups_and_no_capability()
+    {
+        const string script = $"id -u; id -G; {Capabilities}; stat -c %u /etc; touch /etc/x 2> /dev/null || echo no";
+        string[] rest = ["CapEff:\t0000000000000000", "0", "no"];
+
+        Assert.Equal(["33", "33 8", .. rest], await RunAsync(Spec(script, new() { User = "web" })));
+        Assert.Equal(["1000", "8", .. rest], await RunAsync(Spec(script, new() { User = "1000:mail" })));
+        await Assert.ThrowsAsync<Refusal>(() => StartAsync(Spec(script, new() { User = "absent" })));
+    }
+
+    [ContainerFact]
+    public async Task Only_the_command_receives_the_stop_signal()
+    {
+        const string script = $"trap 'sleep .3; echo got $$; exit' USR1; (trap 'echo child' USR1; {Forever}) & wait";
+        foreach (var (init, line) in new[] { (ContainerInit.None, "got 1"), (ContainerInit.Reaper, "got 2") })
+        {
+            var app = await StartAsync(Spec(script, new() { Init = init }) with { StopSignal = 10 });
+            await app.ExpectAsync("up");
+            app.Process.Terminate();
+            Assert.Equal(ExitCause.Stopped, (await app.Exited).Cause);
+            Assert.Equal([line], app.TakeLines());
+        }
+    }
+
+    [ContainerFact]
+    public async Task A_further_command_shares_the_container_and_ends_with_it()
+    {
+        var app = await StartAsync(
+            Spec($"echo shared > /dev/shm/note; {Forever}", new() { Capabilities = ["CHOWN"], HostName = "db" }));
+        await app.ExpectAsync("up");
+
+        var lines = await volumes.Host.RunAsync(Exec($"cat /dev/shm/note /proc/1/comm; hostname; {Capabilities}"));
+        var killed = await volumes.Host.StartAsync(Exec(Forever));
+        var endless = await volumes.Host.StartAsync(Exec(Forever));
+        await killed.Process.DisposeAsync();
+        await endless.ExpectAsync("up");
+        app.Process.Kill();
+
+        Assert.Equal(["shared", "sh", "db", "CapEff:\t0000000000000001"], lines);
+        Assert.Equal((ExitCause.Stopped, 137), ((await app.Exited).Cause, (await endless.Exited).Code));
+        await Assert.ThrowsAsync<Refusal>(() => volumes.Host.StartAsync(Exec(":")));
+
+        ProcessSpec Exec(string script) => TestSandbox.Shell(script) with { Inside = app.Process };
+    }
+
+    [ContainerFact]
+    public async Task Mounts_nest_and_follow_links_and_a_copy_of_the_volume_has_the_owners()
+    {
+        using IVolumeFile volume = volumes.Open(), copy = volumes.Open();
+        ServiceMount[] mounts =
+        [
+            Site, new(MountKind.Project, "/srv/conf/app.ini") { Archive = await UnpackAsync("content=ini\n") },
+            new(MountKind.Tmpfs, "/var/run/app"), Site with { Path = "/view", IsReadOnly = true },
+        ];
+        var container = new ContainerSpec { Mounts = mounts, Files = [new("/run/secrets/key", [.. "key\n"u8])] };
+        const string script = "cat /view/page /srv/conf/app.ini /run/secrets/key; echo new > /srv/page; "
+            + "for f in /x /view/x /srv/conf/app.ini /run/secrets/key /run/app/x /srv/x; do "
+            + "touch $f 2> /dev/null && echo $f; done; chown 1000:70 /srv/x";
+
+        var lines = await RunAsync(Spec(script, container, volume) with { IsReadOnly = true });
+        await TestVolumes.RestoreAsync(copy, await TestVolumes.RoundAsync(volume));
+
+        Assert.Equal(["hello", "ini", "key", "/run/app/x", "/srv/x"], lines);
+        Assert.Equal(["new", "33:33", "33:33", "1000:70"],
+            await RunAsync(Spec("cd /srv; cat page; stat -c %u:%g . page x", container, copy)));
+    }
+
+    [ContainerFact]
+    public async Task An_interrupted_seed_is_completed_and_a_link_is_no_source()
+    {
+        using var volume = volumes.Open();
+        var seed = $".quil/seed-{Convert.ToHexStringLower(SHA256.HashData("volumes/site"u8))}";
+        await volume.WriteFileAsync("volumes/site/moved", new MemoryStream());
+        await volume.WriteFileAsync($"{seed}/waiting", new MemoryStream());
+
+        Assert.Equal(["moved", "waiting"],
+            await RunAsync(Spec("ls /srv; ln -s ../.. /srv/link", new() { Mounts = [Site] }, volume)));
+        await Assert.ThrowsAsync<Refusal>(
+            () => StartAsync(Spec(":", new() { Mounts = [Site with { Source = "volumes/site/link" }] }, volume)));
+    }
+
+    [ContainerFact]
+    public async Task A_writable_bind_receives_only_the_files_that_changed_in_the_project()
+    {
+        using var volume = volumes.Open();
+
+        await DeployAsync("1", "for f in /site/same /site/in/changed /site/own /one; do echo app > $f; done");
+
+        Assert.Equal(["app", "2", "app", "2"], await DeployAsync("2", "cd /site; cat same in/changed own /one"));
+
+        async Task<List<string>> DeployAsync(string version, string script)
+        {
+            var folder = await UnpackAsync("content/same=1\n", $"content/in/changed={version}\n");
+            ServiceMount[] mounts =
+            [
+                new(MountKind.Bind, "/one") { Source = "p/one", Archive = await UnpackAsync($"content={version}\n") },
+                new(MountKind.Bind, "/site") { Source = "p/site", Archive = folder },
+            ];
+            return await RunAsync(Spec(script, new() { User = "web", Mounts = mounts }, volume));
+        }
+    }
+
+    internal static ProcessSpec Spec(string script, ContainerSpec? container = null, IVolumeFile? volume = null)
+        => TestSandbox.Shell($"set -e; {script}") with
+        {
+            MountPoint = ProcessSpec.ImageRoot,
+            Container = (container ?? new()) with { IsService = true },
+            Volume = volume is null ? null : new(volume, []),
+        };
+
+    async Task<AppFile> UnpackAsync(params string[] entries)
+    {
+        var archive = TestArchive.Tar(entries);
+        await volumes.Host.Sandbox.UnpackAsync(archive.File, archive, default);
+        return archive.File;
+    }
+
+    async Task<TestProcess> StartAsync(ProcessSpec spec)
+        => await volumes.Host.StartAsync(spec, await TestImage.BusyBox);
+
+    async Task<List<string>> RunAsync(ProcessSpec spec) => await volumes.Host.RunAsync(spec, await TestImage.BusyBox);
+}

@@ -1,0 +1,55 @@
+using System.Formats.Tar;
+using System.Text;
+using QuilActors.Cli.Tests.Os;
+
+namespace QuilActors.Sandbox.Tests;
+
+/// <summary>A slow test that starts real containers.</summary>
+sealed class ContainerFactAttribute : FactAttribute
+{
+    public ContainerFactAttribute() => Skip = new VolumeFactAttribute().Skip
+        ?? ClientFactAttribute.SkipReason("test -x /bin/busybox") ?? SubordinateIds.OfThisProcess.Problem;
+}
+
+/// <summary>The machine's BusyBox, and a user <c>web</c> with a private folder.</summary>
+static class TestImage
+{
+    const string Applets = "sh cat chown grep hostname id ln ls mkdir mv nc rm sleep stat su touch wget httpd";
+
+    public static Task<TestArchive> BusyBox => field ??= BuildAsync();
+
+    static async Task<TestArchive> BuildAsync()
+    {
+        var libraries = await Programs.QueryAsync("/usr/bin/ldd", ["/bin/busybox"], default) ?? [];
+        var tar = new MemoryStream();
+        await using (var writer = new TarWriter(tar))
+        {
+            foreach (var path in libraries.SelectMany(line => line.Split()).Where(Path.IsPathRooted))
+                await writer.WriteEntryAsync(Entry(path, "755", 0, await File.ReadAllBytesAsync(path)));
+            TarEntry[] entries =
+            [
+                Entry("bin/busybox", "755", 0, await File.ReadAllBytesAsync("/bin/busybox")),
+                .. Applets.Split().Select(name => Link($"bin/{name}", "busybox")),
+                Text("etc/passwd", "644", 0, "root:x:0:0::/root:/bin/sh\nweb:x:33:33::/srv:/bin/sh"),
+                Text("etc/group", "644", 0, "root:x:0:\nweb:x:33:\nmail:x:8:web"),
+                Entry("tmp", "1777", 0), Entry("srv", "700", 33), Text("srv/page", "600", 33, "hello"),
+                Link("var/run", "/run"),
+            ];
+            Array.ForEach(entries, writer.WriteEntry);
+        }
+        return new(tar.ToArray());
+    }
+
+    static GnuTarEntry Link(string path, string target) => new(TarEntryType.SymbolicLink, path) { LinkName = target };
+
+    static GnuTarEntry Text(string path, string mode, int owner, string text)
+        => Entry(path, mode, owner, Encoding.UTF8.GetBytes(text + '\n'));
+
+    static GnuTarEntry Entry(string path, string mode, int owner, byte[]? content = null)
+    {
+        var entry = content is null ? new GnuTarEntry(TarEntryType.Directory, path)
+            : new(TarEntryType.RegularFile, path) { DataStream = new MemoryStream(content) };
+        (entry.Mode, entry.Uid, entry.Gid) = ((UnixFileMode)Convert.ToInt32(mode, 8), owner, owner);
+        return entry;
+    }
+}
