@@ -21,6 +21,12 @@ sealed class ChangeSignal(ActorSystem system)
         }
     }
 
+    public void NotifyAfter(Task task) => Background.Run(async () =>
+    {
+        await task;
+        Notify();
+    });
+
     /// <returns>False after the timeout.</returns>
     /// <exception cref="OperationCanceledException">The owner of the calling task has stopped.</exception>
     public async Task<bool> UntilAsync(Func<bool> condition, TimeSpan? timeout = null)

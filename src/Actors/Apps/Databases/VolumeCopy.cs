@@ -46,6 +46,10 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     /// <summary>False during a restore.</summary>
     public bool HasPosition => _base is not null;
 
+    /// <summary>Whether the content is that of the log's head, with later changes that are all still unread.</summary>
+    public bool Continues(DatabaseRow log)
+        => _content == Content.Written && _unconfirmed is null && _base == new VolumeCheckpoint(log.Id, log.Head);
+
     /// <summary>Call this before the app may write, and after each round.</summary>
     /// <param name="isHeld">Whether later changes are discarded if the session ends.</param>
     public void Confirm(DatabaseRow log, bool isHeld = false) => MoveTo(log, isHeld ? Content.Held : Content.Written);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
@@ -12,6 +13,9 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
 {
     VolumeCopy? _copy;
     Task _step = Task.CompletedTask;
+
+    /// <summary>Whether services write to the copy even while no session is attached.</summary>
+    public Func<bool> HasWriters { get; init; } = static () => false;
 
     public IVolumeFile File => Copy.File;
 
@@ -34,6 +38,11 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
                 EndSnapshot();
             if (await Copy.TryFlushAsync(writer, plan.Database))
                 plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Open(lease));
+            if (HasWriters())
+            {
+                return Copy.Continues(plan.Database) ? plan
+                    : throw new Refusal(Refusal.Unavailable, "the volume was changed under the running services");
+            }
             if (!plan.Database.Head.Image.IsVolume)
                 await MoveDatabaseAsync(store, plan, lease.Serial);
             else if (!await Copy.TryCatchUpAsync(store, plan.Database))
@@ -63,7 +72,7 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
     public void Confirm(DatabaseRow log, DatabasePhase phase)
     {
         if (phase != DatabasePhase.Staged)
-            Copy.Confirm(log, isHeld: phase == DatabasePhase.Detached);
+            Copy.Confirm(log, isHeld: phase == DatabasePhase.Detached && !HasWriters());
     }
 
     /// <summary>The copy is passed on only after this step or round has ended.</summary>

@@ -98,7 +98,7 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
         if (planned is null || status is null || _isReporting || status == (_sent ?? planned.Status))
             return;
         (_isReporting, _sent) = (true, status);
-        var output = status.State == InstanceState.Crashed && _instance.IsCandidate ? _instance.LastOutput : null;
+        var output = status.State == InstanceState.Crashed && _instance.IsCandidate ? _instance.Output.Lines : null;
         Background.Pipe(() => _scope.AskTableAsync(ProcessCalls.Report(_instance.Caller, status, output)), Self,
             success: _ => new Reported());
     }

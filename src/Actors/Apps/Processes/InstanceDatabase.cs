@@ -18,6 +18,10 @@ sealed class InstanceDatabase(LocalInstance instance, bool holdsVolume) : IDispo
     /// <summary>Whether the gate is shut for good, so that a graceful stop is pointless.</summary>
     public bool IsLost => Session?.Status.Phase == DatabasePhase.Ended;
 
+    public bool HoldsVolume => holdsVolume;
+
+    public bool IsAttached => _isAttached;
+
     IDatabaseSession? Owned => instance.Assigned.OwnsDatabase ? Session : null;
 
     /// <returns>False while the database is not available to this instance.</returns>

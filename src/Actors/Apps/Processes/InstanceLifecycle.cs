@@ -76,7 +76,8 @@ sealed class InstanceLifecycle(
             var permit = instance.IsCandidate || instance.Assigned.OwnsDatabase
                 ? ProcessCalls.Read<LaunchPermit>(await AskAsync(ProcessCalls.Launch(instance.Caller, _claim))) : null;
             using var database = new InstanceDatabase(instance, permit?.HoldsVolume == true);
-            await new InstanceRun(scope, instance, app, database, _backoff)
+            using var stack = new InstanceStack(scope, instance, app, database);
+            await new InstanceRun(scope, instance, app, database, stack, _backoff)
                 .RunAsync(permit?.RunsRelease == true, () => startDatabase(permit!.Token, VolumeOf(app)));
             return null;
         }
@@ -96,8 +97,11 @@ sealed class InstanceLifecycle(
         }
     }
 
-    VolumePrimary? VolumeOf(DeployedApp app)
-        => HasVolume ? new(scope.Ports.Databases!, instance.App.Volume, VolumeRules.LimitOf(app.Manifest)) : null;
+    VolumePrimary? VolumeOf(DeployedApp app) => !HasVolume ? null
+        : new(scope.Ports.Databases!, instance.App.Volume, VolumeRules.LimitOf(app.Manifest))
+        {
+            HasWriters = () => instance.App.Stack?.OutlivesSessions == true,
+        };
 
     Refusal Classify(DatabaseException failure)
     {
@@ -168,40 +172,42 @@ sealed class InstanceLifecycle(
 
     async Task PrepareAsync(DeployedApp app)
     {
-        if (scope.Ports.Processes?.Value is not { Sandbox: var sandbox } ports)
+        if (scope.Ports.Processes?.Value is not { } ports)
             throw new Refusal(Declined, "this node runs no processes");
         if (ports.IsDiskFull() && MayMove())
             throw new Refusal(LastResort, "the disk of the node's data/apps is full; free some of it");
         if (HasLostCopy && instance.Plan?.Standby?.IsReady == true)
             throw new Refusal(LastResort, "this node's copy of the volume was interrupted; the standby takes over");
         var process = app.Manifest.Process!;
-        if (!instance.IsAdmitted && (RuntimeMatch.Problem(process, await sandbox.SupportAsync(Background.Stopping))
-            ?? apps.Admit(instance, app.Manifest.Limits.MemoryBytes)) is { } problem)
+        // Services rarely set a limit, and their default is far above what most use.
+        var memory = Math.Min(
+            app.Manifest.Limits.MemoryBytes, process.HasOwnCode ? long.MaxValue : AppProcess.DefaultMemoryBytes);
+        if (!instance.IsAdmitted
+            && (await ports.FindProblemAsync(process) ?? apps.Admit(instance, memory)) is { } problem)
             throw new Refusal(Declined, problem);
         if (HasVolume && await scope.Ports.Databases!.FindVolumeProblemAsync(Background.Stopping) is { } unsupported)
             throw new Refusal(Declined, unsupported);
-        foreach (var archive in process.Archives)
-            await UnpackAsync(ports, archive);
+        await UnpackAsync(ports, process);
     }
 
     bool MayMove() => instance.Assigned is { IsOneOff: false, SharesDatabase: false, Generation.Id: var generation }
         && scope.Peers.InReach.Count > 1
         && instance.Plan?.Declines.Exists(one => one.Member == scope.Self && one.Generation == generation) == false;
 
-    async Task UnpackAsync(ProcessPorts ports, AppFile archive)
+    async Task UnpackAsync(ProcessPorts ports, AppProcess process)
     {
-        var deadline = _changes.Now + StorageWaitMax;
+        TimeSpan? deadline = null;
         while (true)
         {
             try
             {
-                await ports.Sandbox.UnpackAsync(archive, ports.Archives, Background.Stopping);
+                await ports.UnpackAsync(process);
                 return;
             }
             catch (Refusal refusal)
                 when (refusal.Code is not (IProcessSandbox.InvalidArchive or IProcessSandbox.NoSpace))
             {
-                if (refusal.Code != Refusal.Unavailable || _changes.Now >= deadline)
+                if (refusal.Code != Refusal.Unavailable || _changes.Now >= (deadline ??= _changes.Now + StorageWaitMax))
                     throw new Refusal(Declined, refusal.Message);
             }
             await PauseAsync();

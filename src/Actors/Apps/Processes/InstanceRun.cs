@@ -7,7 +7,8 @@ namespace QuilActors.Actors.Apps;
 /// the rollout, watches the process and stops it. A failure is a <see cref="Refusal"/> whose code names it, or a
 /// <see cref="DatabaseException"/>. A stop by the plan has the code <see cref="ProcessCalls.Outdated"/>.</summary>
 sealed class InstanceRun(
-    AppScope scope, LocalInstance instance, DeployedApp app, InstanceDatabase database, InstanceBackoff backoff)
+    AppScope scope, LocalInstance instance, DeployedApp app, InstanceDatabase database, InstanceStack stack,
+    InstanceBackoff backoff)
 {
     static readonly TimeSpan PortPollMin = TimeSpan.FromMilliseconds(5), RetryPause = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan IdlePoll = TimeSpan.FromMilliseconds(500), DiskPoll = TimeSpan.FromSeconds(2);
@@ -23,6 +24,9 @@ sealed class InstanceRun(
 
     /// <summary>Null while the current process runs.</summary>
     volatile ProcessExit? _exit;
+
+    /// <summary>Null unless the image's HEALTHCHECK applies.</summary>
+    HealthMonitor? _health;
     bool _wasDiskFull = scope.Ports.Processes!.Value.IsDiskFull();
 
     TimeSpan Now => _changes.Now;
@@ -34,9 +38,14 @@ sealed class InstanceRun(
         if (!await UntilAsync(database.TryTakeSlot, instance.Assigned.IsOneOff ? ProcessRules.StartMax : null))
             throw new Refusal(Refusal.Unavailable, "no instance has opened the database; use --exclusive");
         instance.Enter(runsRelease ? InstanceState.Releasing : InstanceState.Starting);
+        await stack.ClaimAsync();
         await database.OpenAsync(startDatabase);
         try
         {
+            var services = await stack.StartAsync(ThrowIfInterrupted)
+                ? new StackWatch(instance, stack.Running!, UntilAsync) : null;
+            if (services is not null)
+                await (_settings.HasOwnCode ? services.AwaitStartAsync(TimeSpan.Zero) : ServeStackAsync(services));
             if (runsRelease)
                 await ReleaseAsync();
             await (instance.Console is { } console ? RunCommandAsync(console) : ServeAsync());
@@ -44,7 +53,7 @@ sealed class InstanceRun(
         finally
         {
             await StopAsync();
-            await database.DetachAsync();
+            await stack.DetachAsync();
         }
     }
 
@@ -84,6 +93,8 @@ sealed class InstanceRun(
             await database.AttachAsync();
         if (isWeb && _settings.Health is { } health)
             await AwaitCheckAsync(link, health, began);
+        else if (isWeb)
+            await AwaitImageCheckAsync(link);
         Log(instance.Name, $"version {app.Version} is ready after {(Now - began).TotalSeconds:0.0} s");
         instance.Enter(InstanceState.Ready);
         if (!isLive)
@@ -93,21 +104,44 @@ sealed class InstanceRun(
         await WatchAsync(link);
     }
 
+    /// <summary>For an app that has only services. It ends only by an exception.</summary>
+    async Task ServeStackAsync(StackWatch services)
+    {
+        var began = Now;
+        if (IsLive())
+        {
+            await database.AttachAsync();
+            await services.AwaitLiveAsync();
+        }
+        else
+        {
+            await services.AwaitStartAsync(Probation);
+            Log(instance.Name, $"version {app.Version} is ready after {(Now - began).TotalSeconds:0.0} s");
+            _note = services.Error;
+            instance.Enter(InstanceState.Ready);
+            await SwitchAsync();
+        }
+        while (true)
+        {
+            await services.RouteAsync(_settings.Idle is null ? DiskPoll : IdlePoll);
+            ThrowIfDiskFilled();
+            if (Now - began >= InstanceBackoff.SteadyAfter)
+                backoff.Reset();
+        }
+    }
+
     async Task<IInstanceLink> StartAsync(string name, IReadOnlyList<string> command)
     {
         ThrowIfInterrupted();
         Func<Task>? gate = database.Session is { } session ? session.Gate.WaitAsync : null;
-        var spec = InstanceSpecs.Of(app, command, scope.Account, instance.Node) with
+        var spec = (stack.SpecInService(command) ?? await SpecOfAsync(name, command)) with
         {
-            DataFolder = database.Session is { Volume: null, Folder: var folder } ? folder : null,
-            Volume = database.Session?.Volume is { } volume ? MountsOf(volume) : null,
             Console = instance.Console?.Open(gate),
             OnOutput = line =>
             {
-                instance.KeepOutput(line);
+                instance.Output.Add(line);
                 Log(name, ColorCodes.Remove(line));
             },
-            OnDiscarded = folders => Log(name, DiscardedFiles.Report(folders)),
         };
         var ports = scope.Ports.Processes!.Value;
         var link = await ports.Links.StartAsync(ports.Sandbox, spec, _settings.Port, gate, Background.Stopping);
@@ -118,6 +152,46 @@ sealed class InstanceRun(
             _changes.Notify();
         });
         return link;
+    }
+
+    async Task<ProcessSpec> SpecOfAsync(string name, IReadOnlyList<string> command)
+    {
+        var spec = InstanceSpecs.Of(app, command, scope.Account, instance.Node, stack.Running?.Specs.Exports) with
+        {
+            DataFolder = database.Session is { Volume: null, Folder: var folder } ? folder : null,
+            Volume = database.Session?.Volume is { } volume ? MountsOf(volume) : null,
+            OnDiscarded = folders => Log(name, DiscardedFiles.Report(folders)),
+        };
+        var ports = scope.Ports.Processes!.Value;
+        if (await ports.RunsContainerAsync(_settings))
+            return stack.Place(InstanceSpecs.AsContainer(spec, _settings.Image!, instance.Assigned.IsOneOff));
+        if (_settings.Image?.HasOwners == true)
+        {
+            var cause = (await ports.Sandbox.SupportAsync(Background.Stopping)).ContainerProblem ?? "it has a database";
+            _note = $"the image runs as user 1000, without its USER, owners and HEALTHCHECK: {cause}";
+            instance.Output.Add(_note);
+        }
+        return stack.Place(spec);
+    }
+
+    async Task AwaitImageCheckAsync(IInstanceLink link)
+    {
+        var ports = scope.Ports.Processes!.Value;
+        if (_settings.Image?.Health is not { Command: [_, ..] } check || !await ports.RunsContainerAsync(_settings))
+            return;
+        _health = new(ports.Sandbox, link.Process, check, [], _changes);
+        Background.Run(_health.RunAsync);
+        await WhileRunningAsync(() => _health.State != ServiceState.Starting);
+        ThrowIfUnhealthy();
+    }
+
+    void ThrowIfUnhealthy()
+    {
+        if (_health is { State: ServiceState.Unhealthy, Problem: var problem })
+        {
+            throw new Refusal("Unhealthy",
+                $"{instance.Name} fails the image's HEALTHCHECK, which process.health would replace: {problem}");
+        }
     }
 
     VolumeMounts MountsOf(IVolumeFile volume) => new(volume, [.. VolumeRules.PathsOf(_settings).Select(VolumeMount.At)])
@@ -148,7 +222,8 @@ sealed class InstanceRun(
     {
         var call = ProcessCalls.Switch(instance.Caller, await database.StageAsync(), _note);
         // Servers such as Gunicorn listen before they load the app, and exit if that fails.
-        if (_settings.Health is null && instance.Plan?.Live is { } live && live.Version != app.Version)
+        if (_settings is { Health: null, HasOwnCode: true } && instance.Plan?.Live is { } live
+            && live.Version != app.Version)
             await PauseAsync(Probation);
         while (true)
         {
@@ -174,6 +249,7 @@ sealed class InstanceRun(
             await PauseAsync(_settings.Idle is not null ? IdlePoll
                 : instance.Assigned.OwnsDatabase ? DiskPoll : ProcessRules.HealthInterval);
             ThrowIfDiskFilled();
+            ThrowIfUnhealthy();
             if (failures == 0 && Now - readyAt >= InstanceBackoff.SteadyAfter)
             {
                 backoff.Reset();
@@ -206,7 +282,8 @@ sealed class InstanceRun(
     /// <summary>Drains, terminates and finally kills the current process, if there is one.</summary>
     async Task StopAsync()
     {
-        if (instance.Link is not { } link)
+        var link = instance.Link;
+        if (link is null && instance.Endpoint is null)
             return;
         try
         {
@@ -215,7 +292,7 @@ sealed class InstanceRun(
             if (instance.Endpoint is { } endpoint && !database.IsLost)
                 await endpoint.DrainAsync(() => !isPlanned || instance.App.IsNodeStopping);
             database.Unshare();
-            if (_exit is not null || database.IsLost)
+            if (link is null || _exit is not null || database.IsLost)
                 return;
             Log(instance.Name, "stopping");
             link.Process.Terminate();
@@ -225,7 +302,8 @@ sealed class InstanceRun(
         finally
         {
             (instance.Endpoint, instance.Link) = (null, null);
-            await link.DisposeAsync();
+            if (link is not null)
+                await link.DisposeAsync();
         }
     }
 
@@ -247,6 +325,7 @@ sealed class InstanceRun(
         if (instance.Goal == InstanceGoal.Stop)
             throw ProcessCalls.PlanChanged();
         database.ThrowIfEnded();
+        stack.ThrowIfEnded();
     }
 
     void Log(string source, string text) => scope.Calls.Log(app, $"[{source}] {text}");

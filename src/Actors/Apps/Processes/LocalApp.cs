@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Apps;
 
@@ -30,7 +31,7 @@ sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSi
     public VolumeSlot Volume { get; } = new(serial, changes);
 
     /// <summary>Null unless this node runs the app's services.</summary>
-    public IRunningStack? Stack { get; set; }
+    public RunningStack? Stack { get => field is { IsGone: false } stack ? stack : null; set; }
 
     public ImmutableArray<LocalInstance> Instances => _instances;
 
@@ -38,6 +39,9 @@ sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSi
     public int Waiting => _waiting;
 
     public int Failures => _failures;
+
+    /// <summary>Whether its services run on when their instance ends.</summary>
+    public bool KeepsStack(Bytes32 self) => !IsNodeStopping && StackOrder.HasSuccessor(Current?.Plan, self);
 
     public void CountFailure() => Interlocked.Increment(ref _failures);
 

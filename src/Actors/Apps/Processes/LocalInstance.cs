@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Services.Apps;
 
@@ -9,9 +8,6 @@ namespace QuilActors.Actors.Apps;
 [Secret]
 sealed class LocalInstance(LocalApp app, AppInstance assigned, string node, Action onStatus)
 {
-    const int OutputLinesMax = 50, LineCharsMax = 1_000;
-
-    readonly ConcurrentQueue<string> _output = [];
     volatile bool _isHandedOver;
 
     public LocalApp App => app;
@@ -62,7 +58,7 @@ sealed class LocalInstance(LocalApp app, AppInstance assigned, string node, Acti
     /// <summary>The latest failure of a database session that it opened.</summary>
     public DatabaseLost? Lost { get; set; }
 
-    public IReadOnlyList<string> LastOutput => [.. _output];
+    public RecentOutput Output { get; } = new();
 
     public void Enter(InstanceState state) => Status = Status with { State = state, IsIdle = false };
 
@@ -76,12 +72,5 @@ sealed class LocalInstance(LocalApp app, AppInstance assigned, string node, Acti
     {
         if (Interlocked.Exchange(ref _isHandedOver, isWanted) != isWanted)
             onStatus();
-    }
-
-    public void KeepOutput(string line)
-    {
-        _output.Enqueue(line.Length > LineCharsMax ? line[..LineCharsMax] + "..." : line);
-        if (_output.Count > OutputLinesMax)
-            _output.TryDequeue(out _);
     }
 }

@@ -45,6 +45,6 @@ sealed class ProcessShutdown(ActorSystem system, LocalApps apps, AppMembers memb
     string[] NamesOf(Func<LocalApp, bool> filter) => [.. apps.All.Where(filter).Select(app => app.Name)];
 
     /// <summary>Nothing commits without a majority, which is soon gone when a whole network stops.</summary>
-    bool IsBusy(LocalApp app) => app.Instances.Any(one => one.Link is not null)
+    bool IsBusy(LocalApp app) => app.Instances.Any(one => one.Link is not null) || app.Stack is not null
         || (app.Database.Users > 0 ? members.HasMajority : app.Volume.IsWorthSaving);
 }

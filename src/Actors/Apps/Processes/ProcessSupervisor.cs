@@ -71,6 +71,8 @@ sealed class ProcessSupervisor : Keeper, IInspectable
             _volume = new(_scope, _app, _apps.Node);
             Background.Run(_volume.RunAsync);
         }
+        if (_app.Current?.Plan is { Live.HasStack: true } or { Rollout.Generation.HasStack: true })
+            Keep(StackActor.Name, () => StackActor.Props(_scope, _app));
         foreach (var instance in _app.Current?.Plan?.Instances.Where(one => one.Member == _scope.Self) ?? [])
         {
             if (_children.TryAdd(instance.Id, $"{instance.Name}-{instance.Id}"))

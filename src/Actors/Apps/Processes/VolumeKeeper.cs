@@ -19,13 +19,13 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
 
     readonly DatabasePorts _ports = scope.Ports.Databases!;
     (DatabasePosition Position, TimeSpan At)? _saved;
-    int _preparedVersion;
+    (int Version, TimeSpan Until) _prepared;
 
     IVolumeFiles Files => _ports.Volumes!.Value;
 
     ProcessPlan Plan => app.Current?.Plan ?? new();
 
-    VolumeRole Role => app.Database.Users > 0 ? VolumeRole.Primary
+    VolumeRole Role => app.Database.Users > 0 || app.Stack is not null ? VolumeRole.Primary
         : app.IsNodeStopping ? VolumeRole.Idle : StandbyRules.RoleOf(scope.Self, Plan);
 
     /// <summary>Ends with its owner.</summary>
@@ -97,22 +97,22 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
     /// <returns>Why this member could not run it; otherwise null.</returns>
     async Task<string?> PrepareAsync()
     {
-        if (app.Current is not { Manifest.Process: { } process } live || live.Version == _preparedVersion)
+        if (app.Current is not { Manifest.Process: { } process } live
+            || (live.Version == _prepared.Version && app.Changes.Now < _prepared.Until))
             return null;
         var (ports, cancel) = (scope.Ports.Processes!.Value, Background.Stopping);
-        if ((RuntimeMatch.Problem(process, await ports.Sandbox.SupportAsync(cancel))
-            ?? await _ports.FindVolumeProblemAsync(cancel)) is { } problem)
+        if ((await ports.FindProblemAsync(process) ?? await _ports.FindVolumeProblemAsync(cancel)) is { } problem)
             return problem;
         try
         {
-            foreach (var archive in process.Archives)
-                await ports.Sandbox.UnpackAsync(archive, ports.Archives, cancel);
+            await ports.UnpackAsync(process);
         }
         catch (Refusal refusal) when (refusal.Code != Refusal.Unavailable)
         {
             return refusal.Message;
         }
-        _preparedVersion = live.Version;
+        // An archive that nobody asks for is evicted.
+        _prepared = (live.Version, app.Changes.Now + SaveInterval);
         return null;
     }
 

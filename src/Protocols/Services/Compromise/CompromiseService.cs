@@ -87,7 +87,8 @@ sealed class CompromiseService(TableTransaction tx, Input input)
     ExposedSecrets List(SecretKind kind) => kind switch
     {
         SecretKind.Apps => NamesOf<AppRow>(AppRows.Prefix, app => AppSecrets.Of(tx, app).Keys
-            .Order(StringComparer.Ordinal).Select(secret => $"{app.Name}/{secret}")),
+            .Order(StringComparer.Ordinal).Concat(AppSecrets.OfServices(tx, app))
+            .Select(secret => $"{app.Name}/{secret}")),
         SecretKind.KmsKeys => NamesOf<KeyRow>(KeyService.Prefix, static key => IsRenewable(key) ? [] : [key.Id]),
         SecretKind.Certificates => NamesOf<CertificateRow>(
             CertificateService.Prefix, static row => row.Certificate is null ? [] : [row.Host]),

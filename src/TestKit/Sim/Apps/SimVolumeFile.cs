@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using System.Text;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Protocols.Comms;
@@ -12,6 +13,8 @@ namespace QuilActors.TestKit.Sim.Apps;
 /// and some of them. As on a real node, a snapshot reads the content while the app changes it.</summary>
 sealed class SimVolumeFile(SimVolumes all, SimVolumeFolder folder, SimNode node, ActorSystem system) : IVolumeFile
 {
+    public const string Password = "generated";
+
     const int ChunkPages = 48;
 
     static readonly TimeSpan ChunkTime = TimeSpan.FromMilliseconds(1), SlowChunkTime = TimeSpan.FromMilliseconds(400);
@@ -100,9 +103,16 @@ sealed class SimVolumeFile(SimVolumes all, SimVolumeFolder folder, SimNode node,
         return Task.FromResult("saved.tar");
     }
 
-    public Task<long> SizeOfAsync(string path) => throw new NotSupportedException();
+    /// <summary>Every volume already has the password of a stack.</summary>
+    public Task<long> SizeOfAsync(string path) => path == ServiceSpecs.PasswordFile
+        ? Task.FromResult<long>(Password.Length) : throw new NotSupportedException();
 
-    public Task<bool> TryReadFileAsync(string path, Stream content) => throw new NotSupportedException();
+    public async Task<bool> TryReadFileAsync(string path, Stream content)
+    {
+        await SizeOfAsync(path);
+        await content.WriteAsync(Encoding.UTF8.GetBytes(Password));
+        return true;
+    }
 
     public Task ImportAsync(string folder, Stream tar) => throw new NotSupportedException();
 

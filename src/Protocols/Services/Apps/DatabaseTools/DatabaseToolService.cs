@@ -129,6 +129,8 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
             throw new Refusal(AppCalls.Conflict,
                 $"a removed app has left the database '{name}'; `quil app rm {name} --with-data` deletes it");
         }
+        // Unlike the app's secrets, the settings of its services belong to the version, and match its data.
+        source = AppRows.WholeManifest(tx, AppRows.Require(tx, origin));
         var manifest = source with
         {
             Name = name,

@@ -75,6 +75,9 @@ sealed record AppProcess
     /// <summary>Whether it has replicated data, so that one primary runs all its processes.</summary>
     public bool IsStateful => HasDatabase || HasVolumes;
 
+    /// <summary>Whether its image should run with its users. The node shares a database's file with only one.</summary>
+    public bool WantsContainer => Image?.HasOwners == true && !HasDatabase;
+
     /// <summary>Without a web process, the first worker holds the volume.</summary>
     public string? MainWorker => HasVolumes && !HasWeb ? Types().FirstOrDefault() : null;
 

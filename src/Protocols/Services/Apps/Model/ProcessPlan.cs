@@ -74,6 +74,8 @@ sealed record Generation(long Id, int Version, bool HasDatabase, bool HasVolume 
 {
     /// <summary>The type of the worker that holds the volume, if the version has no web process.</summary>
     public string? MainWorker { get; init; }
+
+    public bool HasStack { get; init; }
 }
 
 /// <summary>The member that follows the log of an app's volume, and is preferred as the next primary.</summary>

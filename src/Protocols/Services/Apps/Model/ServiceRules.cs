@@ -53,6 +53,15 @@ static class ServiceRules
                 ? one with { Source = $"services/{service.Name}{one.Path}" } : one)];
     }
 
+    /// <summary>A service's name takes precedence over another's alias.</summary>
+    public static StackService? FindByHost(IEnumerable<StackService> services, string host)
+    {
+        return services.Where(one => Matches(one.Name) || Matches(one.HostName) || one.Aliases.Any(Matches))
+            .MinBy(one => !Matches(one.Name));
+
+        bool Matches(string? name) => host.Equals(name, StringComparison.OrdinalIgnoreCase);
+    }
+
     /// <returns>Its number on Linux; null if there is no such signal.</returns>
     public static int? SignalOf(string name)
     {

@@ -17,18 +17,40 @@ static class InstanceSpecs
     };
 
     /// <param name="node">The name of the member that runs it.</param>
-    public static ProcessSpec Of(DeployedApp app, IReadOnlyList<string> command, Account account, string node)
+    /// <param name="exports">The variables of its services.</param>
+    public static ProcessSpec Of(
+        DeployedApp app, IReadOnlyList<string> command, Account account, string node,
+        Dictionary<string, string>? exports = null)
     {
         var process = app.Manifest.Process!;
         return new([.. process.Archives.Select(archive => archive.Sha256)], command)
         {
             MountPoint = process.Image is null ? ProcessSpec.AppPath : ProcessSpec.ImageRoot,
             WorkingDirectory = process.Image?.WorkingDirectory,
-            Environment = EnvironmentOf(app, process, account, node),
+            Environment = EnvironmentOf(app, process.Image, exports ?? [], account, node),
+            StopSignal = SignalOf(process.Image?.StopSignal),
             Limits = new() { MemoryBytes = app.Manifest.Limits.MemoryBytes },
             Outbound = app.Manifest.Outbound,
         };
     }
+
+    /// <summary>Runs the app's own image as under Docker.</summary>
+    public static ProcessSpec AsContainer(ProcessSpec spec, ImageConfig image, bool isOneOff) => spec with
+    {
+        Volume = spec.Volume is { } kept ? new(kept.Volume, []) : null,
+        Container = new()
+        {
+            User = image.User,
+            Init = isOneOff ? ContainerInit.SignalsAll : InitOf(spec.Command),
+            Mounts = [.. (spec.Volume?.Mounts ?? [])
+                .Select(mount => new ServiceMount(MountKind.Volume, mount.Path) { Source = mount.Folder })],
+        },
+    };
+
+    public static ContainerInit InitOf(IReadOnlyList<string> command)
+        => command is ["/bin/sh" or "sh", "-c", _] ? ContainerInit.SignalsAll : ContainerInit.None;
+
+    public static int SignalOf(string? name) => ServiceRules.SignalOf(name ?? "") ?? ProcessSpec.DefaultStopSignal;
 
     /// <summary>Signs that an app with a database keeps its data in another file, which no restart preserves.</summary>
     /// <param name="pages">The size of the replicated file. Every table adds a page to the first.</param>
@@ -47,13 +69,15 @@ static class InstanceSpecs
 
     /// <summary>Later sources override earlier ones. An image may change conventions, but not where things are.
     /// </summary>
-    static Dictionary<string, string> EnvironmentOf(DeployedApp app, AppProcess process, Account account, string node)
+    public static Dictionary<string, string> EnvironmentOf(
+        DeployedApp app, ImageConfig? image, Dictionary<string, string> exports, Account account, string node)
     {
+        var process = app.Manifest.Process!;
         var variables = new Dictionary<string, string> { ["NODE_ENV"] = "production", ["PYTHONUNBUFFERED"] = "1" };
-        if (process.Image is { } image)
+        if (image is not null)
             Add(image.Environment);
         Add(AppAwsVariables.Of(account, app));
-        variables["ASPNETCORE_URLS"] = $"http://127.0.0.1:{process.Port}";
+        variables["ASPNETCORE_URLS"] = $"http://{(process.HasOwnCode ? "127.0.0.1" : "0.0.0.0")}:{process.Port}";
         variables["QUIL_NODE"] = node;
         variables["QUIL_VERSION"] = $"{app.Version}";
         if (process.HasDatabase)
@@ -62,6 +86,7 @@ static class InstanceSpecs
             variables["DATABASE_URL"] = $"sqlite:///{DatabasePath}";
         }
         Add(process.Defaults);
+        Add(exports);
         Add(app.Manifest.Vars);
         Add(app.Secrets);
         variables["PORT"] = $"{process.Port}";

@@ -12,7 +12,13 @@ static class RuntimeMatch
             return machine.Problem;
         if (process.Image is not null && !machine.IsIsolated)
             return "an image needs the sandbox, which quil.apps.sandbox switches off";
-        if ((process.Image?.Platform ?? process.Platform) is { } platform && platform != machine.Platform)
+        // Without a volume, an image can do with one user.
+        if (machine.ContainerProblem is not null
+            && process is { Stack: not null } or { WantsContainer: true, HasVolumes: true })
+            return machine.ContainerProblem;
+        var platforms = (process.Stack?.Services ?? []).Select(service => service.Image?.Platform)
+            .Prepend(process.Image?.Platform ?? process.Platform);
+        if (platforms.FirstOrDefault(one => one is not null && one != machine.Platform) is { } platform)
             return $"the app is built for {platform}; build it for {machine.Platform}, or deploy such an --image";
         return process.Runtimes.Select(built => Problem(built, machine.Find(built.Name), process.Platform is not null))
             .FirstOrDefault(problem => problem is not null);

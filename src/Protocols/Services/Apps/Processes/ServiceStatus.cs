@@ -37,4 +37,7 @@ sealed record ServiceStatus(string Name, ServiceState State)
 
     /// <summary>Null while no process runs.</summary>
     public SandboxUsage? Usage { get; init; }
+
+    /// <summary>Whether its last process exited with code 0, and no other has started.</summary>
+    public bool HasSucceeded => State is ServiceState.Completed or ServiceState.Restarting && Error is null;
 }

@@ -48,7 +48,7 @@ static class VolumeRules
             yield return $"this version does not keep {dropped}; its files stay in the volume for a version that does";
         if (paths.Count > 0 && log?.Head.Image is { IsVolume: false, PageCount: > 0 })
             yield return $"the database now lies in the volume, as /{DatabaseFile}, also after a rollback";
-        if (paths.Count == 0 && next.Limits.VolumeBytes is not null)
+        if (paths.Count == 0 && next.Process!.Stack is null && next.Limits.VolumeBytes is not null)
             yield return "limits.volume has no effect, and no files are kept; add `volume = \"/data\"` to app.conf";
     }
 
@@ -64,6 +64,13 @@ static class VolumeRules
     public static string HiddenNote(IEnumerable<string> files)
         => $"the volume hides these files of the new version: {string.Join(", ", files.Select(AppPaths.Quote))}; "
             + "ship them in another folder, and copy them in the release command";
+
+    /// <summary>An interrupted <c>initdb</c> leaves a folder on which its server never starts.</summary>
+    public static string FirstDeployHint(ProcessPlan plan, DatabaseRow? log)
+        => plan is { Live: null, Rollout: { Generation.HasStack: true, Step: > RolloutStep.Stopping } } && log != null
+            ? $"; if a service has left half-initialized data, `quil app rm {log.App} --with-data` deletes the app and "
+                + "all that its volume holds"
+            : "";
 
     /// <summary>What to add to the error of a failed rollout; empty unless it has changed the volume.</summary>
     public static string UndoHint(Rollout rollout, DatabaseRow? log) => log?.Head.Sequence > rollout.VolumeBefore

@@ -18,6 +18,11 @@ static class AppSecrets
     public static Dictionary<string, string> Of(TableTransaction tx, AppRow app)
         => tx.Get<Dictionary<string, string>>(KeyOf(app)) ?? [];
 
+    /// <summary>Names the services whose variables or files may hold secrets.</summary>
+    public static IEnumerable<string> OfServices(TableTransaction tx, AppRow app)
+        => (AppRows.Manifest(tx, app).Process?.Stack?.Services ?? [])
+            .Where(one => one.Environment.Count + one.Files.Count > 0).Select(one => $"services.{one.Name}");
+
     public static void Save(TableTransaction tx, AppRow app, Dictionary<string, string> secrets)
         => tx.Put(KeyOf(app), secrets);
 

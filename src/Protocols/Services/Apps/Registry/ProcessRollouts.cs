@@ -144,7 +144,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     {
         if (Plan.Rollout?.Generation is not var (id, number, _, _))
             return;
-        error += VolumeRules.UndoHint(Plan.Rollout, Log);
+        error += VolumeRules.UndoHint(Plan.Rollout, Log) + VolumeRules.FirstDeployHint(Plan, Log);
         // The standby's copy lacks the discarded changes, so the old version needs no restore there.
         if (HoldsVolume && Plan is { Standby.IsReady: true, Rollout.Step: > RolloutStep.Stopping })
             Plan = Plan with { LastMembers = [] };
@@ -190,6 +190,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         var generation = new Generation(id, version, process.IsStateful, VolumeRules.NeedsVolume(process, Log))
         {
             MainWorker = process.MainWorker,
+            HasStack = process.Stack is not null,
         };
         var rollout = new Rollout(generation, RolloutStep.Preparing,
             isDeploy && process.Release is not null, tx.Now + (long)ProcessRules.RolloutMax.TotalMilliseconds);

@@ -78,7 +78,8 @@ static class StackRules
     {
         Require(stack.Services.Count is > 0 and <= AppStack.ServicesMax,
             "the number of services", $"{stack.Services.Count}", $"1 to {AppStack.ServicesMax}");
-        Require(!process.HasDatabase, "database", "on", "off in an app with services; keep the file in a volume");
+        Require(process.HasOwnCode || !process.HasDatabase,
+            "database", "on", "off with a Compose file; keep the file in a volume");
         Require(process.HasOwnCode || process is { Release: null, Volumes: null }, "process.release or volume", "set",
             "absent with a Compose file; use a service or a volume of that file");
         var names = (process.HasOwnCode ? process.Types() : []).ToHashSet(StringComparer.OrdinalIgnoreCase);

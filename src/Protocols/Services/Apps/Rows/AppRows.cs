@@ -52,6 +52,10 @@ static class AppRows
         tx.Remove(SecretManifestKey(id));
     }
 
+    /// <summary>The manifest of the live version, with the secrets of its stack.</summary>
+    public static AppManifest WholeManifest(TableTransaction tx, AppRow app)
+        => tx.Get<AppManifest>(WholeManifestKey(tx, Version(tx, app.Serial, app.Version).ManifestId))!;
+
     /// <summary>The key of a manifest that includes the secrets of its stack.</summary>
     public static string WholeManifestKey(TableTransaction tx, long id)
         => tx.Rows[SecretManifestKey(id)] is null ? ManifestKey(id) : SecretManifestKey(id);

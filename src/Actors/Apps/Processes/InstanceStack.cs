@@ -1,0 +1,142 @@
+using System.Text;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The app's services during one run of an instance. The instance that owns the volume owns them too, and
+/// the others join their network. Disposing kills them, unless they were parked for the next instance.</summary>
+sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp app, InstanceDatabase database)
+    : IDisposable
+{
+    const int PasswordBytes = 16, PasswordBytesMax = 1_024;
+
+    readonly AppProcess _settings = app.Manifest.Process!;
+
+    // No service can have this name.
+    readonly string _hostName = $"#{instance.Assigned.Id}";
+    bool _isOwner;
+
+    /// <summary>Null if the version has no services.</summary>
+    public RunningStack? Running { get; private set; }
+
+    /// <summary>The service in which a one-off command runs; null for the app's own code.</summary>
+    StackService? CommandService => (instance.Console, _settings.Stack) switch
+    {
+        (null, _) or (_, null) => null,
+        ({ Service: var name }, { } stack) when _settings.HasOwnCode => stack.Find(name ?? ""),
+        ({ Service: null }, { Services: [var only] }) => only,
+        ({ Service: var name }, { } stack) => stack.Find(name ?? stack.Web?.Service ?? "")
+            ?? throw Input.Wrong("--service", string.Join(" or ", stack.Services.Select(one => one.Name))),
+    };
+
+    /// <summary>Takes over what the last instance has left running, or ends it. Call it before the volume opens.
+    /// </summary>
+    public async Task ClaimAsync()
+    {
+        if (!instance.Assigned.OwnsDatabase)
+            return;
+        await instance.App.Changes.UntilAsync(() => (Running = instance.App.Stack)?.TryAdopt() != false);
+        _isOwner = true;
+        // The writes of running services could not be discarded with those of a failed migration.
+        if (Running is null || (_settings.Stack is not null && instance.Assigned.IsMain && !database.HoldsVolume))
+            return;
+        await Running.StopAsync(static () => false);
+        Running.End();
+        Running = null;
+    }
+
+    /// <summary>Lets the services start, or joins them. An exclusive command in a service runs without any.</summary>
+    /// <returns>Whether this instance has to wait for them.</returns>
+    public async Task<bool> StartAsync(Action throwIfInterrupted)
+    {
+        if (_settings.Stack is null)
+            return false;
+        if (!_isOwner)
+        {
+            Running = instance.App.Stack ?? throw ProcessCalls.PlanChanged();
+            return false;
+        }
+        var isRestart = instance.IsCandidate && Running?.Specs.App is { } earlier && earlier.Version == app.Version
+            && earlier.Secrets.ToHashSet().SetEquals(app.Secrets);
+        var session = database.Session!;
+        var password = Running?.Password ?? await ReadPasswordAsync(session.Volume!);
+        var specs = new ServiceSpecs(app, password, scope.Account, instance.Node);
+        Running ??= instance.App.Stack = new(instance.App, session.Volume!, RandomText(), password) { Specs = specs };
+        Running.Specs = specs;
+        Running.OpenGate(session.Gate);
+        if (CommandService is not null)
+            return false;
+        await Running.ApplyAsync(service => isRestart && service.Exports.Count == 0, throwIfInterrupted);
+        return true;
+    }
+
+    /// <summary>A command runs inside its service, or in a container like it if the service is down.</summary>
+    /// <returns>Null if it runs in the app's own code.</returns>
+    public ProcessSpec? SpecInService(IReadOnlyList<string> command)
+    {
+        if (CommandService is not { } service)
+            return null;
+        if (Running!.LinkOf(service.Name) is { } link)
+            return new([], command) { Inside = link.Process };
+        var spec = Running.Specs.SpecOf(Running.Specs.Resolve(service));
+        return Place(spec with
+        {
+            Command = command,
+            StopSignal = ProcessSpec.DefaultStopSignal,
+            Container = spec.Container! with { Init = ContainerInit.SignalsAll },
+        });
+    }
+
+    public ProcessSpec Place(ProcessSpec spec) => Running?.Place(spec, _hostName) ?? spec;
+
+    public void ThrowIfEnded()
+    {
+        if (Running is { HasEnded: true })
+            throw new Refusal(ProcessCalls.Outdated, "the app's services have stopped");
+    }
+
+    /// <summary>Stops or parks the services after the app's other processes, and replicates the last writes.</summary>
+    public async Task DetachAsync()
+    {
+        if (!_isOwner || Running is not { } stack)
+        {
+            await database.DetachAsync();
+            return;
+        }
+        database.Unshare();
+        await instance.App.Changes.UntilAsync(() => database.IsLost || instance.App.Database.Users == 1);
+        var parks = database is { IsAttached: true, IsLost: false } && instance.App.KeepsStack(scope.Self);
+        if (parks)
+            stack.HoldOutput();
+        else
+            await stack.StopAsync(() => database.IsLost);
+        await database.DetachAsync();
+        if (!parks || database.IsLost)
+            return;
+        _isOwner = false;
+        stack.Park();
+    }
+
+    public void Dispose()
+    {
+        Running?.Release(_hostName);
+        if (_isOwner)
+            Running?.End();
+    }
+
+    string RandomText() => Convert.ToHexStringLower(scope.RandomBytes(PasswordBytes));
+
+    /// <summary>A new one precedes in the log all data that it protects.</summary>
+    async Task<string> ReadPasswordAsync(IVolumeFile volume)
+    {
+        using var stored = new MemoryStream();
+        if (await volume.SizeOfAsync(ServiceSpecs.PasswordFile) is > 0 and <= PasswordBytesMax
+            && await volume.TryReadFileAsync(ServiceSpecs.PasswordFile, stored))
+            return Encoding.UTF8.GetString(stored.ToArray()).Trim();
+        var password = RandomText();
+        using var content = new MemoryStream(Encoding.UTF8.GetBytes(password));
+        await volume.WriteFileAsync(ServiceSpecs.PasswordFile, content);
+        return password;
+    }
+}

@@ -1,0 +1,56 @@
+using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>One service of a <see cref="RunningStack"/>. Other settings make another one. Thread-safe.</summary>
+[Secret]
+sealed class LocalService(StackService settings, ServiceSpecs specs)
+{
+    readonly Lock _lock = new();
+    volatile bool _isActive, _isStopping, _isRestartWanted;
+
+    public StackService Settings { get; } = settings;
+
+    public string Name => Settings.Name;
+
+    public string Fingerprint { get; } = specs.FingerprintOf(settings);
+
+    public ProcessSpec Spec { get; } = specs.SpecOf(settings);
+
+    /// <summary>Where the app's URL leads; zero for other services.</summary>
+    public int WebPort { get; } = specs.Stack.Web is { } web && web.Service == settings.Name ? web.Port : 0;
+
+    public ServiceSupervision Supervision { get; } = new(settings);
+
+    public RecentOutput Output { get; } = new();
+
+    /// <summary>Null while no process runs.</summary>
+    public IInstanceLink? Link { get; set; }
+
+    public ServiceStatus Status => Supervision.Status with { Usage = Link?.Process.Usage };
+
+    /// <summary>Whether it has a <see cref="ServiceRun"/>, and may therefore have a process.</summary>
+    public bool IsActive => _isActive;
+
+    public bool IsStopping => _isStopping;
+
+    public bool IsRestartWanted { get => _isRestartWanted; set => _isRestartWanted = value; }
+
+    public bool RunsAs(LocalService next)
+        => !IsStopping && Link is not null && (Fingerprint, WebPort) == (next.Fingerprint, next.WebPort);
+
+    public bool TryActivate()
+    {
+        lock (_lock)
+            return !_isStopping && !Interlocked.Exchange(ref _isActive, true);
+    }
+
+    public void Deactivate() => _isActive = false;
+
+    public void Stop()
+    {
+        lock (_lock)
+            _isStopping = true;
+    }
+}

@@ -1,0 +1,163 @@
+using System.Net;
+using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The services of an app on its primary, with their network and output gate. One instance owns it at a time.
+/// Between two instances it is parked: the services run on, and their output waits for the next one's gate.</summary>
+/// <param name="network">Identifies it on this node.</param>
+[Secret]
+sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, string password) : IRunningStack
+{
+    /// <summary>A service keeps its address through restarts and deploys, since other programs cache it.</summary>
+    readonly Dictionary<string, int> _numbers = [];
+    volatile IReadOnlyList<LocalService> _services = [];
+    volatile IOutputGate? _gate;
+    volatile bool _isParked, _hasEnded;
+
+    public LocalApp App => app;
+
+    public string Password => password;
+
+    /// <summary>Those of its latest owner's version.</summary>
+    public required ServiceSpecs Specs { get; set; }
+
+    public IReadOnlyList<LocalService> Services => _services;
+
+    public IReadOnlyList<ServiceStatus> Statuses => [.. _services.Select(service => service.Status)];
+
+    public bool IsParked => _isParked;
+
+    /// <summary>Whether its services have run on between two sessions of the volume.</summary>
+    public bool OutlivesSessions { get; private set; }
+
+    public bool HasEnded => _hasEnded;
+
+    public bool IsGone => _hasEnded && !_services.Any(service => service.IsActive);
+
+    public LocalService? Find(string name) => _services.FirstOrDefault(service => service.Name == name);
+
+    public IInstanceLink? LinkOf(string service) => Find(service)?.Link;
+
+    public bool Restart(string service)
+    {
+        if (Find(service) is not { } found)
+            return false;
+        found.IsRestartWanted = true;
+        app.Changes.Notify();
+        return true;
+    }
+
+    /// <summary>Gives a sandbox the volume, and an address until <see cref="Release"/>.</summary>
+    public ProcessSpec Place(ProcessSpec spec, string name) => spec with
+    {
+        Volume = spec.Volume ?? new(volume, []),
+        Host = new(network, NumberOf(name)),
+        FindService = Resolve,
+    };
+
+    public void Release(string name)
+    {
+        lock (_numbers)
+            _numbers.Remove(name);
+    }
+
+    /// <inheritdoc cref="IOutputGate.WaitAsync"/>
+    public async Task PassGateAsync()
+    {
+        while (!_hasEnded)
+        {
+            var gate = _gate;
+            try
+            {
+                await (gate?.WaitAsync() ?? app.Changes.UntilAsync(() => _gate is not null || _hasEnded));
+                if (gate is not null)
+                    return;
+            }
+            catch (IOException) when (_gate != gate)
+            {
+                // The next session replicates what this output waits for.
+            }
+        }
+        throw new DatabaseException(DatabaseFault.Closed, "the app's services have stopped on this node");
+    }
+
+    public void OpenGate(IOutputGate gate)
+    {
+        _gate = gate;
+        app.Changes.Notify();
+    }
+
+    /// <summary>Call this before the session detaches, after which its gate would pass unreplicated writes.</summary>
+    public void HoldOutput() => (_gate, OutlivesSessions) = (null, true);
+
+    public void Park()
+    {
+        _isParked = true;
+        app.Changes.Notify();
+    }
+
+    /// <summary>Makes the caller its owner, if it is parked.</summary>
+    public bool TryAdopt() => Interlocked.Exchange(ref _isParked, false) && !_hasEnded;
+
+    /// <summary>Stops the services that differ from <see cref="Specs"/>, and then lets the new ones start.</summary>
+    /// <param name="restarts">Whether an unchanged service restarts too.</param>
+    /// <param name="throwIfInterrupted">Is called while it waits.</param>
+    public async Task ApplyAsync(Func<StackService, bool> restarts, Action throwIfInterrupted)
+    {
+        var wanted = Specs.Stack.Services.Select(one => new LocalService(Specs.Resolve(one), Specs)).ToList();
+        var kept = StackOrder.Kept(
+            from next in wanted
+            where Find(next.Name)?.RunsAs(next) == true && !restarts(next.Settings)
+            select next.Settings);
+        await StopAsync([.. _services.Where(service => !kept.Contains(service.Name))], () =>
+        {
+            throwIfInterrupted();
+            return false;
+        });
+        foreach (var removed in _services.Where(service => Specs.Stack.Find(service.Name) is null))
+            Release(removed.Name);
+        _services = wanted.ConvertAll(next => kept.Contains(next.Name) ? Find(next.Name)! : next);
+        app.Changes.Notify();
+    }
+
+    /// <summary>Stops all services gracefully, dependents first.</summary>
+    public Task StopAsync(Func<bool> givesUp) => StopAsync(_services, givesUp);
+
+    public bool MayStop(LocalService service) => StackOrder.MayStop(service.Settings,
+        _services.Where(one => one is { IsStopping: true, IsActive: true }).Select(one => one.Settings));
+
+    /// <summary>Shuts the gate, and kills what still runs.</summary>
+    public void End()
+    {
+        foreach (var service in _services)
+            service.Stop();
+        _hasEnded = true;
+        app.Changes.Notify();
+    }
+
+    async Task StopAsync(IReadOnlyList<LocalService> services, Func<bool> givesUp)
+    {
+        foreach (var service in services)
+            service.Stop();
+        app.Changes.Notify();
+        await app.Changes.UntilAsync(() => givesUp() || !services.Any(service => service.IsActive));
+    }
+
+    int NumberOf(string name)
+    {
+        lock (_numbers)
+        {
+            if (_numbers.TryGetValue(name, out var known))
+                return known;
+            var all = Enumerable.Range(StackHost.HubNumber + 1, StackHost.NumberMax - StackHost.HubNumber);
+            return _numbers[name] = all.Except(_numbers.Values).FirstOrDefault() is > 0 and var free ? free
+                : throw new Refusal(Refusal.OverLimit, "the stack's network has no free address; scale the app down");
+        }
+    }
+
+    IPAddress? Resolve(string host) => ServiceRules.FindByHost(_services.Select(one => one.Settings), host) is { } found
+        ? StackHost.AddressOf(NumberOf(found.Name)) : null;
+}

@@ -1,0 +1,137 @@
+using Akka.Event;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Starts, watches, restarts and stops the container of one service, as its
+/// <see cref="ServiceSupervision"/> decides.</summary>
+sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service, ChangeSignal changes)
+{
+    readonly ServiceSupervision _rules = service.Supervision;
+    readonly StackService _settings = service.Settings;
+
+    bool IsInterrupted => service.IsStopping || service.IsRestartWanted;
+
+    public async Task RunAsync()
+    {
+        // After a failure of the actor, its earlier run may still be ending.
+        await changes.UntilAsync(service.TryActivate);
+        try
+        {
+            await changes.UntilAsync(() => IsInterrupted || StackOrder.MayStart(_settings, stack.Statuses));
+            _rules.Enter(ServiceState.Starting);
+            while (!service.IsStopping)
+            {
+                if (!service.IsRestartWanted && await RunOnceAsync() is { } exit)
+                    await RestAsync(exit);
+                if (!service.IsStopping)
+                    _rules.OnRestart(service.IsRestartWanted);
+                service.IsRestartWanted = false;
+            }
+        }
+        finally
+        {
+            _rules.Enter(ServiceState.Stopped);
+            service.Deactivate();
+            changes.Notify();
+        }
+    }
+
+    /// <returns>Null if it was told to stop.</returns>
+    async Task<ProcessExit?> RunOnceAsync()
+    {
+        try
+        {
+            await using var link = await StartAsync();
+            service.Link = link;
+            changes.NotifyAfter(link.Process.Exited);
+            await WatchAsync(link.Process);
+            if (!IsInterrupted)
+                return await link.Process.Exited;
+            await StopAsync(link.Process);
+            return null;
+        }
+        catch (Exception fault) when (!Background.Stopping.IsCancellationRequested)
+        {
+            if (fault is not (Refusal or DatabaseException))
+                scope.System.Log.Error(fault, "the service {0} of {1} failed", service.Name, stack.Specs.App.Name);
+            return new(ExitCause.SandboxLost, 1, $"did not start: {fault.Message}");
+        }
+        finally
+        {
+            service.Link = null;
+        }
+    }
+
+    async Task<IInstanceLink> StartAsync()
+    {
+        var ports = scope.Ports.Processes!.Value;
+        await ports.UnpackAsync(_settings);
+        var spec = stack.Place(service.Spec, service.Name) with
+        {
+            OnOutput = line =>
+            {
+                service.Output.Add(line);
+                Log(ColorCodes.Remove(line));
+            },
+        };
+        return await ports.Links.StartAsync(
+            ports.Sandbox, spec, service.WebPort, stack.PassGateAsync, Background.Stopping);
+    }
+
+    async Task WatchAsync(ISandboxedProcess process)
+    {
+        _rules.OnStarted(scope.System.Scheduler.Now.ToUnixTimeMilliseconds());
+        var health = ServiceRules.HealthOf(_settings) is not { } check ? null : new HealthMonitor(
+            scope.Ports.Processes!.Value.Sandbox, process, check, [.. _settings.Ports, .. _settings.Image?.Ports ?? []],
+            changes);
+        if (health is not null)
+            Background.Run(health.RunAsync);
+        TimeSpan? steadyAt = changes.Now + ServiceSupervision.SteadyAfter;
+        while (!IsOver())
+        {
+            changes.Notify();
+            if (!await changes.UntilAsync(() => IsOver() || HasNews(), steadyAt - changes.Now))
+            {
+                steadyAt = null;
+                _rules.OnSteady();
+            }
+            else if (!IsOver())
+            {
+                _rules.OnHealth(health!.State, health.Problem);
+                Log(_rules.Status.Error ?? "is healthy");
+            }
+        }
+
+        bool IsOver() => IsInterrupted || process.Exited.IsCompleted;
+
+        bool HasNews() => health is not null && health.State != _rules.Status.State;
+    }
+
+    async Task StopAsync(ISandboxedProcess process)
+    {
+        await changes.UntilAsync(() => IsOver() || stack.MayStop(service));
+        if (IsOver())
+            return;
+        Log("stopping");
+        process.Terminate();
+        var grace = _settings.StopGrace ?? ProcessRules.TerminateMax;
+        if (!await changes.UntilAsync(IsOver, grace))
+            Log($"killed, {grace.TotalSeconds} s after its stop signal");
+
+        bool IsOver() => stack.HasEnded || process.Exited.IsCompleted;
+    }
+
+    async Task RestAsync(ProcessExit exit)
+    {
+        var pause = _rules.OnExit(exit);
+        if (!exit.IsSuccess)
+            stack.App.CountFailure();
+        Log((_rules.Status.Error ?? exit.Message) + (pause is { } due ? $"; restarting in {due.TotalSeconds} s" : ""));
+        changes.Notify();
+        await changes.UntilAsync(() => IsInterrupted, pause);
+    }
+
+    void Log(string text) => scope.Calls.Log(stack.Specs.App, $"[{service.Name}] {text}");
+}

@@ -1,0 +1,88 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>What an instance sees of the services that it owns: whether they have started, and which process of the
+/// web service takes the requests.</summary>
+/// <param name="until">Waits for a condition, and throws if the instance is interrupted.</param>
+sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bool>, TimeSpan?, Task<bool>> until)
+{
+    static readonly TimeSpan Poll = TimeSpan.FromSeconds(1), PortPoll = TimeSpan.FromMilliseconds(100);
+
+    readonly StackStart _start = new(stack.Specs.Stack);
+    readonly ServicePort? _web = stack.Specs.Stack.Web;
+    readonly TimeSpan _began = instance.App.Changes.Now;
+    IInstanceLink? _routed;
+
+    public string? Error => stack.Statuses.Select(one => one.Error).FirstOrDefault(error => error is not null);
+
+    TimeSpan Elapsed => instance.App.Changes.Now - _began;
+
+    IInstanceLink? WebLink => _web is null ? null : stack.LinkOf(_web.Service);
+
+    bool HasStarted => _start.IsComplete(stack.Statuses);
+
+    /// <summary>Waits until all services have started, and the web service answers.</summary>
+    /// <param name="probation">For this long, none may fail afterwards.</param>
+    /// <exception cref="Refusal">One has failed.</exception>
+    public async Task AwaitStartAsync(TimeSpan probation)
+    {
+        TimeSpan? listenBy = null;
+        while (true)
+        {
+            while (!await until(() => HasStarted, Poll))
+            {
+                if (_start.FindFailure(stack.Statuses, Elapsed) is { } failed)
+                    throw Failure(failed.Name, new("ServiceFailed", failed.Error!));
+            }
+            var problem = await ProbeAsync(WebLink);
+            if (problem is not null && Elapsed >= (listenBy ??= Elapsed + StackStart.ListenMax))
+            {
+                throw Failure(_web!.Service, new("NotListening", $"{_web} did not answer within "
+                    + $"{StackStart.ListenMax.TotalMinutes} minutes: {problem}; it must listen on all addresses"));
+            }
+            if (!await until(() => !HasStarted, problem is null ? probation : PortPoll) && problem is null)
+                return;
+        }
+    }
+
+    /// <summary>A live version serves with whichever services work.</summary>
+    public async Task AwaitLiveAsync() => await until(() => HasStarted, StackStart.LiveWaitMax);
+
+    /// <summary>Routes requests to the web service's current process once that answers, and waits for a change.
+    /// </summary>
+    public async Task RouteAsync(TimeSpan waitMax)
+    {
+        var link = WebLink;
+        if (link != _routed)
+        {
+            _routed = await ProbeAsync(link) is null ? link : null;
+            instance.Endpoint = _routed is null ? null : new(_routed, stack.Specs.App.Version, instance.App.Changes);
+            instance.App.Changes.Notify();
+        }
+        // The other services stay within reach while one fails.
+        var isReady = _web is null || _routed is not null || Error is not null;
+        instance.Status = instance.Status with
+        {
+            State = isReady ? InstanceState.Ready : instance.Status.State,
+            Error = Error,
+            IsIdle = instance.Endpoint?.IdleTime >= stack.Specs.App.Manifest.Process!.Idle,
+        };
+        await until(() => WebLink != link, link == _routed ? waitMax : PortPoll);
+    }
+
+    async Task<string?> ProbeAsync(IInstanceLink? link)
+    {
+        var manifest = stack.Specs.App.Manifest;
+        return _web is null ? null : link is null ? "it is not running" : await link.ProbeAsync(
+            manifest.Process!.Health, manifest.Http.Hosts is [var host, ..] ? host : null, Background.Stopping);
+    }
+
+    Refusal Failure(string service, Refusal refusal)
+    {
+        foreach (var line in stack.Find(service)!.Output.Lines)
+            instance.Output.Add(line);
+        return refusal;
+    }
+}

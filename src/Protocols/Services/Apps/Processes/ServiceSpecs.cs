@@ -1,0 +1,91 @@
+using System.Text.Json;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The commands, files and variables of the services of one version.</summary>
+/// <param name="password">Replaces <see cref="AppStack.Password"/>.</param>
+/// <param name="node">The name of the member that runs them.</param>
+sealed class ServiceSpecs(DeployedApp app, string password, Account account, string node)
+{
+    /// <summary>In the volume.</summary>
+    public const string PasswordFile = ServiceRules.NodeFolder + "/password";
+
+    public DeployedApp App => app;
+
+    public AppStack Stack => app.Manifest.Process!.Stack!;
+
+    /// <summary>The variables that the services give to the app's own processes.</summary>
+    public Dictionary<string, string> Exports => Stack.Services.SelectMany(service => service.Exports)
+        .DistinctBy(one => one.Key).ToDictionary(one => one.Key, one => Fill(one.Value));
+
+    /// <summary>A service with all that it takes from its app.</summary>
+    public StackService Resolve(StackService service) => service with
+    {
+        Entrypoint = service.Entrypoint?.Select(Fill).ToList(),
+        Command = service.Command?.Select(Fill).ToList(),
+        Health = service.Health is { Command: { } check } own
+            ? own with { Command = [.. check.Select(Fill)] } : service.Health,
+        Environment = EnvironmentOf(service),
+        MemoryBytes = service.MemoryBytes ?? app.Manifest.Limits.MemoryBytes,
+        Restart = service.Restart ?? (IsWeb(service) ? RestartPolicy.Always : RestartPolicy.OnFailure),
+    };
+
+    /// <summary>Changes with anything for which a resolved service must restart. It contains secrets.</summary>
+    public string FingerprintOf(StackService resolved)
+        => JsonSerializer.Serialize(resolved, AppJson.Default.StackService) + string.Join(' ', app.Manifest.Outbound);
+
+    public ProcessSpec SpecOf(StackService resolved)
+        => new([.. resolved.Archives.Select(archive => archive.Sha256)], ServiceRules.CommandOf(resolved))
+        {
+            MountPoint = ProcessSpec.ImageRoot,
+            IsReadOnly = resolved.IsReadOnly,
+            WorkingDirectory = resolved.WorkingDirectory ?? resolved.Image?.WorkingDirectory,
+            Environment = resolved.Environment,
+            Limits = new(resolved.MemoryBytes!.Value),
+            Outbound = app.Manifest.Outbound,
+            StopSignal = InstanceSpecs.SignalOf(resolved.StopSignal ?? resolved.Image?.StopSignal),
+            Container = new()
+            {
+                IsService = true,
+                User = resolved.User ?? resolved.Image?.User,
+                HostName = resolved.HostName ?? resolved.Name,
+                ExtraHosts = resolved.ExtraHosts,
+                Mounts = ServiceRules.MountsOf(resolved),
+                Files = resolved.Files,
+                SharedMemoryBytes = resolved.SharedMemoryBytes ?? ContainerSpec.DefaultSharedMemoryBytes,
+                Capabilities = [.. ServiceRules.Capabilities.Except(resolved.DroppedCapabilities)],
+                Init = resolved.IsApp ? InstanceSpecs.InitOf(ServiceRules.CommandOf(resolved))
+                    : resolved.HasInit ? ContainerInit.Reaper : ContainerInit.None,
+            },
+        };
+
+    bool IsWeb(StackService service) => service.Name == Stack.Web?.Service;
+
+    string Fill(string text) => text.Replace(AppStack.Password, password, StringComparison.Ordinal);
+
+    /// <summary>The web service gets all vars, secrets and bindings, and another one those that it names. The key
+    /// for bindings changes with each version, and would otherwise restart every service.</summary>
+    SortedDictionary<string, string> EnvironmentOf(StackService service)
+    {
+        if (service.IsApp)
+            return new(InstanceSpecs.EnvironmentOf(app, service.Image, Exports, account, node), StringComparer.Ordinal);
+        var bound = app.Manifest.Bindings.Any(one => Takes(one.Name)) ? AppAwsVariables.Of(account, app) : [];
+        var variables = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        Add(service.Image!.Environment);
+        Add(service.Environment.ToDictionary(one => one.Key, one => Fill(one.Value)));
+        Add(bound.Where(one => service.Environment.GetValueOrDefault(one.Key, "") == ""));
+        Add(app.Manifest.Vars.Concat(app.Secrets).Where(one => Takes(one.Key)));
+        return variables;
+
+        // A service that exports its password must keep it.
+        bool Takes(string name)
+            => IsWeb(service) || (service.Exports.Count == 0 && service.Environment.ContainsKey(name));
+
+        void Add(IEnumerable<KeyValuePair<string, string>> source)
+        {
+            foreach (var (name, value) in source)
+                variables[name] = value;
+        }
+    }
+}
