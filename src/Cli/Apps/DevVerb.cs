@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using QuilActors.Cli.Node;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Apps;
 
@@ -41,7 +42,7 @@ static class DevVerb
             }
             finally
             {
-                Directory.Delete(home, recursive: true);
+                FileTree.Delete(home);
             }
         }, [folder, name, database, volumes, .. stack.All, basePort, sets]);
     }

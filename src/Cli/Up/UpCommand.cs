@@ -2,6 +2,7 @@ using QuilActors.Cli.Holder;
 using QuilActors.Cli.Node;
 using QuilActors.Cli.Run;
 using QuilActors.Host.Setup;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Up;
 
@@ -59,7 +60,7 @@ static class UpCommand
             finally
             {
                 if (isEphemeral)
-                    Directory.Delete(home, recursive: true);
+                    FileTree.Delete(home);
             }
         }, nodes, holders, holderSize, market, validators, ephemeral, duration, basePort, tls, allowWrite, sets);
     }

@@ -13,7 +13,8 @@ public sealed class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolu
     public async Task Root_changes_owners_and_users_and_its_files_are_deleted()
     {
         var app = await StartAsync(Spec($"echo $$ $HOME; {Capabilities}; stat -c %u:%a / /tmp /srv/page; "
-            + "mkdir -m 700 /new; chown web /new; su web -c 'touch /new/file; id -u > /dev/stdout'"));
+            + "mkdir -m 700 /new; chown web /new; "
+            + "start-stop-daemon -S -c web -n none -x sh -- -c 'touch /new/file; id -u > /dev/stdout'"));
         var process = (SandboxedProcess)app.Process;
         await process.Removed;
 

@@ -33,6 +33,10 @@ sealed class InstanceRun(
 
     string? Host => app.Manifest.Http.Hosts is [var first, ..] ? first : null;
 
+    /// <summary>As under Docker, the image's own check neither fails a deploy nor causes a restart.</summary>
+    string? ImageWarning => _health is { State: not ServiceState.Healthy, Problem: { } problem }
+        ? $"Unhealthy: {instance.Name} fails the image's HEALTHCHECK: {problem}" : null;
+
     public async Task RunAsync(bool runsRelease, Func<Task<IDatabaseSession>> startDatabase)
     {
         if (!await UntilAsync(database.TryTakeSlot, instance.Assigned.IsOneOff ? ProcessRules.StartMax : null))
@@ -181,17 +185,9 @@ sealed class InstanceRun(
             return;
         _health = new(ports.Sandbox, link.Process, check, [], _changes);
         Background.Run(_health.RunAsync);
-        await WhileRunningAsync(() => _health.State != ServiceState.Starting);
-        ThrowIfUnhealthy();
-    }
-
-    void ThrowIfUnhealthy()
-    {
-        if (_health is { State: ServiceState.Unhealthy, Problem: var problem })
-        {
-            throw new Refusal("Unhealthy",
-                $"{instance.Name} fails the image's HEALTHCHECK, which process.health would replace: {problem}");
-        }
+        await WhileRunningAsync(
+            () => _health.State != ServiceState.Starting, IsLive() ? StackStart.LiveWaitMax : ProcessRules.StartMax);
+        _note = ImageWarning ?? _note;
     }
 
     VolumeMounts MountsOf(IVolumeFile volume) => new(volume, [.. VolumeRules.PathsOf(_settings).Select(VolumeMount.At)])
@@ -249,11 +245,10 @@ sealed class InstanceRun(
             await PauseAsync(_settings.Idle is not null ? IdlePoll
                 : instance.Assigned.OwnsDatabase ? DiskPoll : ProcessRules.HealthInterval);
             ThrowIfDiskFilled();
-            ThrowIfUnhealthy();
             if (failures == 0 && Now - readyAt >= InstanceBackoff.SteadyAfter)
             {
                 backoff.Reset();
-                instance.Status = instance.Status with { Error = null };
+                instance.Status = instance.Status with { Error = ImageWarning };
             }
             if (instance.Endpoint is not { } endpoint)
                 continue;

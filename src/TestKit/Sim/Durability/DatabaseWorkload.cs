@@ -20,6 +20,8 @@ sealed class DatabaseWorkload
         Discarded = "migration-discarded", SegmentStored = "database-segment-stored",
         SnapshotStored = "database-snapshot-stored";
 
+    public const string ServiceCrashed = "service-crashed", ServiceKept = "service-kept";
+
     const string Migration = "MIGRATION", Flaw = "FLAW";
 
     readonly Cluster _cluster;
@@ -27,6 +29,7 @@ sealed class DatabaseWorkload
     readonly SimRandom _random;
     string[] _longest = [];
     SimNode? _primary;
+    bool _usesStack;
 
     public DatabaseWorkload(Cluster cluster, SimApps apps)
     {
@@ -54,6 +57,25 @@ sealed class DatabaseWorkload
     public void AddDeploys(WorkloadSettings settings) => _cluster.AddClients(settings, random
         => DeployAsync(_cluster.Pick(random), random.Pick(["", "", AppProcess.ReleaseType, AppProcess.WebType])));
 
+    /// <summary>Makes the app a stack, whose failed migrations are kept.</summary>
+    public void AddServiceCrashes(WorkloadSettings settings)
+    {
+        _usesStack = true;
+        _apps.Processes.Programs[$"{App} writer"] = WriteAsync;
+        _cluster.AddClients(settings, random =>
+        {
+            if (Running(random.Pick(["web", "writer"])) is { } service)
+            {
+                service.Exit(1);
+                World.Hit(ServiceCrashed);
+            }
+            return Task.CompletedTask;
+        });
+    }
+
+    SimInstance? Running(string program)
+        => _apps.Processes.Running.LastOrDefault(one => one.Command == $"{App} {program}");
+
     /// <summary>An empty record only reads.</summary>
     /// <returns>Null if it succeeded.</returns>
     async Task<string?> RequestAsync(SimNode node, string record)
@@ -77,16 +99,54 @@ sealed class DatabaseWorkload
     /// <summary>The flaw is the process type that fails, if any.</summary>
     async Task<bool> DeployAsync(SimNode node, string flaw)
     {
-        string[]? volumes = UsesVolume && _random.Chance(0.75) ? ["/files"] : null;
-        var outcome = await ProcessWorkload.RollOutAsync(_cluster, node, AppCalls.Deploy(new()
-        {
-            Name = App,
-            Vars = new Dictionary<string, string> { [Migration] = _cluster.NewName("m"), [Flaw] = flaw },
-            Process = new() { Web = $"{App} web", Release = $"{App} release", HasDatabase = true, Volumes = volumes },
-        }));
+        var (manifest, writer) = (_usesStack ? StackManifest(flaw) : Manifest(flaw), Running("writer"));
+        var outcome = await ProcessWorkload.RollOutAsync(_cluster, node, AppCalls.Deploy(manifest));
+        if (outcome is { Error: null } && writer is { IsRunning: true })
+            World.Hit(ServiceKept);
         if (outcome is not null)
             World.Hit(outcome.Error is null ? Migrated : Discarded);
         return outcome is { Error: null };
+    }
+
+    static Dictionary<string, string> Variables(string migration, string flaw)
+        => new() { [Migration] = migration, [Flaw] = flaw };
+
+    AppManifest Manifest(string flaw)
+    {
+        string[]? volumes = UsesVolume && _random.Chance(0.75) ? ["/files"] : null;
+        return new()
+        {
+            Name = App,
+            Vars = Variables(_cluster.NewName("m"), flaw),
+            Process = new() { Web = $"{App} web", Release = $"{App} release", HasDatabase = true, Volumes = volumes },
+        };
+    }
+
+    /// <summary>Most versions change only the migration.</summary>
+    AppManifest StackManifest(string flaw)
+    {
+        var web = SimServices.Of("web", $"{App} web", [new("release", DependencyCondition.Completed)]) with
+        {
+            Environment = Variables("", flaw),
+            Restart = flaw == "" ? RestartPolicy.Always : RestartPolicy.No,
+        };
+        var release = SimServices.Of("release", $"{App} release") with
+        {
+            Environment = Variables(_cluster.NewName("m"), flaw),
+            Restart = RestartPolicy.No,
+        };
+        var writer = SimServices.Of("writer", $"{App} writer");
+        return new() { Name = App, Process = SimServices.Stack(web, release, writer) };
+    }
+
+    /// <summary>Ends only by an exception.</summary>
+    async Task<int> WriteAsync(SimInstance process)
+    {
+        while (true)
+        {
+            await process.SleepAsync(1);
+            Commit(process, "t");
+        }
     }
 
     async Task<int> MigrateAsync(SimInstance process)
@@ -100,7 +160,8 @@ sealed class DatabaseWorkload
     {
         var (file, own) = (_apps.DatabaseOf(process), process.Spec.Environment[Migration]);
         var last = file.Records.Split(' ').LastOrDefault(one => one.StartsWith('m'));
-        _cluster.Check(AtomicMigration, App, last == own ? null : $"the version of {own} got the data of {last}");
+        if (!_usesStack)
+            _cluster.Check(AtomicMigration, App, last == own ? null : $"the version of {own} got the data of {last}");
         if ((_primary ?? process.Node) != process.Node)
             World.Hit(Moved);
         _primary = process.Node;

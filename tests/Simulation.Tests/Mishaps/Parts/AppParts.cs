@@ -37,7 +37,7 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
     /// <summary>Where it was last started.</summary>
     public SimNode? Primary { get; private set; }
 
-    string App => settings.Web!;
+    string App => settings.Web ?? settings.Stack!.Web!.Service;
 
     public override async Task SetUpAsync(SimNode node)
     {

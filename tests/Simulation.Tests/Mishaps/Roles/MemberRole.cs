@@ -20,6 +20,7 @@ sealed class MemberRole : Role
             .. TablePart.All(Cluster), new ActorPart(Cluster, apps),
             new ProcessPart("app databases", Cluster, apps, new() { Web = "journal", HasDatabase = true }),
             new ProcessPart("volumes", Cluster, apps, new() { Web = "gallery", Volumes = ["/files"] }),
+            new ProcessPart("stacks", Cluster, apps, SimServices.Stack(SimServices.Of("blog", "blog"))),
             new ChainPart(Cluster), new KeyEpochPart(Cluster, Network), new AuditPart(Cluster), new ChatPart(Cluster),
         ]);
         Commands["quil fs check"] = _ => UploadLostObjectsAsync();

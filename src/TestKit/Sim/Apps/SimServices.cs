@@ -1,0 +1,16 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.TestKit.Sim.Apps;
+
+/// <summary>Describes stacks whose commands are names in <see cref="SimProcesses.Programs"/>.</summary>
+static class SimServices
+{
+    public static StackService Of(string name, string program, params ServiceDependency[] needs) => new(name, name)
+    {
+        Image = new([], [program], new Dictionary<string, string>(), "/", null, "linux-x64"),
+        DependsOn = needs,
+    };
+
+    public static AppProcess Stack(StackService web, params StackService[] others)
+        => new() { Stack = new([web, .. others]) { Web = new(web.Name, AppProcess.DefaultPort) } };
+}
