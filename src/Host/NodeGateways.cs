@@ -51,6 +51,7 @@ sealed class NodeGateways(
         actors.Audit?.FlushOnShutdown();
         var platform = apps.Connect(node, transport);
         onStop(platform.DisposeAsync);
+        onStop(apps.TcpPorts.DisposeAsync);
         var s3 = BuildS3(node, platform);
         platform.ServeAws(s3.HandleAsync);
         var tls = OpenTls(node, apps);
@@ -79,6 +80,7 @@ sealed class NodeGateways(
             ? await OpenAppsAsync(proxies.Before(serveApp), tls.Certificates, node.Logs,
                 () => DrainAsync(ProcessShutdown.Limit, skipDrain))
             : cluster.Gateway.Apps);
+        apps.TcpPorts.Start(() => platform.Tunnels);
         tls.Renewer?.Start();
         return server;
 

@@ -46,6 +46,7 @@ sealed class AppRuntime
         {
             AppMetrics.Register(meter, Activity);
             ProcessMetrics.Register(meter, LocalApps);
+            ProcessMetrics.Register(meter, ports.Tcp);
             if (ports.Databases is { } databases)
             {
                 DatabaseMetrics.Register(meter, databases);

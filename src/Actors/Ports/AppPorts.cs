@@ -9,6 +9,8 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
 {
     public AppDirectory Directory { get; } = new();
 
+    public TcpConnections Tcp { get; } = new();
+
     /// <summary>See <see cref="AppFootprint"/>. The service table keeps it current.</summary>
     public long FootprintBytes { get; set; }
 

@@ -74,6 +74,8 @@ static class StatusVerbs
             }),
             ("hosts", string.Join(", ", settings.Hosts)), ("main", settings.Main ?? ""), ("site", settings.Site ?? ""),
             ("routes", string.Join(", ", settings.Routes)),
+            .. (detail.Ports ?? []).Select(static one => ("tcp", $"{one.Port} to {one.Target}")),
+            ("forwards", detail.Forwards > 0 ? $"{detail.Forwards} open" : ""),
             .. settings.Vars.Select(static pair => ("variable", $"{pair.Key} = {pair.Value}")),
             ("secrets", string.Join(", ", detail.Secrets)),
             .. settings.Bindings.Select(static one => ("binding",
@@ -94,6 +96,20 @@ static class StatusVerbs
 
     static string WithPrefix(string name, string prefix) => prefix.Length == 0 ? name : $"{name}/{prefix}";
 
+    static void PrintPorts(CliContext context, Printer print, IReadOnlyList<AppPortView> ports)
+    {
+        var rows = ports.SelectMany(static port => port.Nodes.Select(node => (port.Port, On: node))).ToList();
+        if (rows is [])
+            return;
+        context.Print("");
+        print.Table(rows, new("PORT", row => $"{row.Port}"), new("NODE", row => row.On.Node),
+            new("STATE", row => row.On.State), new("ADDRESS", row => row.On.Address ?? ""),
+            new("OPEN", row => $"{row.On.Open}", Right: true), new("TOTAL", row => $"{row.On.Total}", Right: true),
+            new("FAILED", row => $"{row.On.Failed}", Right: true));
+        foreach (var (port, on) in rows.Where(static row => (row.On.Problem ?? row.On.LastFailure) is not null))
+            context.PrintWrapped($"port {port} on {on.Node}: {on.Problem ?? $"the last failure: {on.LastFailure}"}");
+    }
+
     static void PrintTables(CliContext context, Printer print, AppDetailView detail)
     {
         if (detail.Instances is { } instances)
@@ -101,6 +117,7 @@ static class StatusVerbs
             context.Print("");
             InstanceVerbs.Print(context, print, instances);
         }
+        PrintPorts(context, print, detail.Ports ?? []);
         context.Print("");
         print.Table(detail.App.Nodes, new("NODE", node => node.Node), new("STATE", node => node.State),
             new("VERSION", node => $"{node.Version}", Right: true),

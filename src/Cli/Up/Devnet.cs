@@ -31,8 +31,9 @@ sealed class Devnet(
     /// journal.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>A developer's own nodes run process apps, unless a later setting says otherwise.</summary>
-    public static string[] WithProcesses(IReadOnlyList<string>? sets) => ["quil.apps.processes=on", .. sets ?? []];
+    /// <summary>A developer's own nodes run process apps and publish their ports. Later settings win.</summary>
+    public static string[] WithProcesses(IReadOnlyList<string>? sets)
+        => ["quil.apps.processes=on", "quil.apps.tcp-ports=[\"1024-65535\"]", .. sets ?? []];
 
     /// <exception cref="SetupException">A port of the layout is taken.</exception>
     public static void RequireFreePorts(DevnetLayout layout)

@@ -43,7 +43,7 @@ public sealed class AdminGateway
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
             new AppProcessEndpoints(context), new AppRunEndpoints(context), new AppDatabaseEndpoints(context),
             new AppJobEndpoints(context), new AppReceiptEndpoints(context), new StripeEndpoints(context),
-            new AccountEndpoints(context),
+            new AccountEndpoints(context), new AppForwardEndpoints(context),
             mqtt,
         ], [.. new ProbeEndpoints(context).Handlers, .. mqtt.PublicHandlers]);
     }

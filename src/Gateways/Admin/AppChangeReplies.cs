@@ -54,9 +54,13 @@ sealed class AppChangeReplies(AdminContext context)
         }
     }
 
-    static Task<AppChangeView> WhenServedAsync(AppPlatform apps, AppUpdate update, CancellationToken cancel)
-        => ReplyAsync(update, apps.UrlOf(update.App.Name),
+    static async Task<AppChangeView> WhenServedAsync(AppPlatform apps, AppUpdate update, CancellationToken cancel)
+    {
+        var change = await ReplyAsync(update, apps.UrlOf(update.App.Name),
             () => apps.Client.WaitForAsync(update.App.Name, update.App.Revision, cancel));
+        return change.Nodes.Count == 0 ? change
+            : change with { Notes = [.. change.Notes, .. await AppPortViews.NotesAsync(apps, update, cancel)] };
+    }
 
     static AppChangeView ViewOf(AppUpdate update, string? url, AppRollout nodes) => new(
         update.App.Name, update.App.Version, update.App.IsDisabled, update.Manifest.Http.IsPublic, url,

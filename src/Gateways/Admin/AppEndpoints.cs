@@ -43,7 +43,8 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     {
         var name = AppRequests.Name(http);
         var app = AppCalls.ReadDescription(await AskAsync(http, AppCalls.Describe(name)));
-        var detail = AppViews.DetailOf(app, apps, await apps.Client.StatusAsync(name, http.RequestAborted));
+        var members = await apps.Client.StatusAsync(name, http.RequestAborted);
+        var detail = AppViews.DetailOf(app, apps, members);
         if (AdminCaller.Of(http).Token?.Scope == AdminToken.ReadOnly)
         {
             // Lambda functions keep their secrets in variables.
@@ -52,6 +53,8 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         }
         return app.Manifest.Process is null ? detail : detail with
         {
+            Ports = AppPortViews.Of(app.Manifest, members),
+            Forwards = AppPortViews.ForwardsOf(members),
             Warnings = await AppProcessViews.WarningsAsync(apps, app.Manifest),
             Instances = await AppProcessViews.ListAsync(apps, await AppRequests.FindAsync(context, http, apps)),
             Volume = await apps.Databases.FindAsync(ImageKind.Volume, name, http.RequestAborted),

@@ -36,9 +36,13 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     {
         var build = await AdminRequest.ReadJsonAsync(
             json, AppProcessRoutes.Check.Request, AppProcessRoutes.RequestBytesMax, http.RequestAborted);
-        return build?.IsComplete() == true
+        var manifest = build?.IsComplete() == true
             ? await apps.ProcessDeployer.ResolveAsync(build, http.RequestAborted)
             : throw AdminException.BadRequest("a build is a JSON object with name and process, and without nulls");
+        // A deploy token can add no port, and must not learn which are in use.
+        if (AdminCaller.Of(http).Token?.App is null)
+            apps.RequireTcpPorts(manifest);
+        return manifest;
     }
 
     static async Task<AppCheckView> CheckAsync(HttpContext http, AppPlatform apps)

@@ -42,6 +42,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     /// <summary>Whether a backup of this node is being created.</summary>
     public Func<bool> IsBackingUp { get; init; } = static () => false;
 
+    /// <summary>Throws a <see cref="Refusal"/> if this node could not listen on a version's new TCP ports.</summary>
+    public Action<AppManifest> RequireTcpPorts { get; init; } = static _ => { };
+
     /// <summary>The apps' port; null while it is not open.</summary>
     public int? Port { get; set; }
 
@@ -90,7 +93,12 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     public MemberHttp Members => field ?? Create(ref field,
         () => new MemberHttp(OpenMemberStream, TimeProvider.System, node.Logs)
             .Map(SqlRouter.Service, http => Sql.ServeMemberAsync(http))
+            .Map(AppTunnels.Service, http => Tunnels.ServeMemberAsync(http))
             .Map(RoutedRequest.Service, http => Proxy.ServeMemberAsync(http)));
+
+    public AppTunnels Tunnels => new(Instances, TimeProvider.System);
+
+    public TcpConnections Connections => ports.Tcp;
 
     public IProcessEvents Events
         => field ?? Create(ref field, () => new ProcessEvents(Instances, new AppHosts(Domain), TimeProvider.System));

@@ -124,6 +124,7 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             process => process with { Idle = UnlessOff("idle") is null ? null : section.DurationOrNull("idle") });
         Change(root, "database", process => process with { HasDatabase = root.Bool("database") });
         Change(root, "volume", process => process with { Volumes = ReadVolumes() });
+        Change(root, "tcp", process => process with { Tcp = ReadPublishedPorts() });
         Change(root, "with", ReadAddOns);
     }
 
@@ -139,6 +140,21 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             root.Reject(unknown.Message, "with");
             return process;
         }
+    }
+
+    List<PublishedPort>? ReadPublishedPorts()
+    {
+        var ports = new List<PublishedPort>();
+        foreach (var (key, value) in Entries("tcp", root.TextEntries))
+        {
+            if (ServiceTargets.ParsePort(key) is not { } port)
+                root.Child("tcp").Reject("must be a port from 1 to 65535, as in `2222 = \"git:22\"`", key);
+            else if (ServiceTargets.Parse(value) is not { } target)
+                root.Child("tcp").Reject($"must be {ServiceTargets.Form}", key);
+            else
+                ports.Add(new(port, target));
+        }
+        return ports is [] ? null : ports;
     }
 
     IReadOnlyList<string>? ReadVolumes()

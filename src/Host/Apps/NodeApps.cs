@@ -73,9 +73,12 @@ sealed class NodeApps : IAsyncDisposable
                 SpareBytes = SpareBytes,
             },
         };
+        TcpPorts = new(settings.Apps.Tcp, Ports.Directory, Ports.Tcp, TimeProvider.System, warn);
     }
 
     public AppPorts Ports { get; }
+
+    public PublishedPorts TcpPorts { get; }
 
     /// <summary>The disk of the apps' working copies, which need not be that of the data folder.</summary>
     public (long Free, long Total) Disk() => DiskUsage.OfNearest(FolderOf("databases"));
@@ -93,6 +96,7 @@ sealed class NodeApps : IAsyncDisposable
             SpareBytes = SpareBytes,
             IsBackingUp = () => DeletionHold.IsHeld(DataFolder.BlobsOf(_settings.Node.Data)),
             Network = new OutboundSockets(),
+            RequireTcpPorts = TcpPorts.RequireUsable,
             OpenMemberStream = (member, cancel) => _streams!.OpenAsync(member, cancel),
         };
         _streams = new MemberStreams(transport, node.Services.Account, () => platform.Client.FindMembersAsync(),

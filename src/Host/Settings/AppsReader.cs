@@ -20,6 +20,8 @@ sealed record AppsSettings(IPEndPoint? Listen, string? Domain, IReadOnlyList<Out
     public IPEndPoint? TlsListen { get; init; }
 
     public bool RedirectsToHttps { get; init; }
+
+    public AppTcpSettings Tcp { get; init; } = new(IPAddress.Loopback, []);
 }
 
 sealed record ProcessSettings(bool IsIsolated, string? Cgroup, long DiskBytes);
@@ -39,7 +41,11 @@ static class AppsReader
         };
         var processes = new ProcessSettings(
             c.Bool("sandbox"), c.PathOrNull("cgroup"), c.Bytes("disk", atLeast: 16 << 20, atMost: 1L << 50));
-        settings = settings with { Processes = c.Bool("processes") ? processes : null };
+        settings = settings with
+        {
+            Processes = c.Bool("processes") ? processes : null,
+            Tcp = AppTcpSettings.Read(c, settings.TlsListen ?? settings.Listen),
+        };
         if (settings is { RedirectsToHttps: true, TlsListen: null } && !node.Holder.IsStandalone)
             problems.Add($"{c.FullPath}.redirect-to-https", "needs quil.apps.tls-listen too");
         c.Done();

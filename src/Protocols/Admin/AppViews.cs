@@ -49,6 +49,12 @@ sealed record AppDetailView(
 
     /// <summary>Absent if the app has no volume.</summary>
     public AppDatabaseView? Volume { get; init; }
+
+    /// <summary>Absent if the app publishes no TCP port.</summary>
+    public IReadOnlyList<AppPortView>? Ports { get; init; }
+
+    /// <summary>The open connections of `quil app forward`; only for a process app.</summary>
+    public int? Forwards { get; init; }
 }
 
 /// <summary>The settings of an app's live version.</summary>
@@ -122,4 +128,5 @@ sealed record AppInvocationView(
 [JsonSerializable(typeof(AppScaleRequest))]
 [JsonSerializable(typeof(AppRunRequest))]
 [JsonSerializable(typeof(AppRunEvent))]
+[JsonSerializable(typeof(AppForwardView))]
 sealed partial class AppViewJson : JsonSerializerContext;

@@ -15,6 +15,7 @@ static class AppProcessRoutes
     public static readonly RouteParameter Rollout = new("rollout", "`rollout` of a change.");
     public static readonly RouteParameter Step = new("step", "Waits up to a second while the rollout is at this step.");
     public static readonly RouteParameter RunId = new("run", "`run` of the command's first event.");
+    public static readonly RouteParameter Target = new("target", "A service and its port, such as `db:5432`.");
 
     public static readonly AdminRoute<ProcessBuild, AppCheckView> Check = new(
         "POST app-builds/check", "Check a build of a process app", AppViewJson.Default, ProcessBuildJson.Default)
@@ -82,6 +83,17 @@ static class AppProcessRoutes
         Parameters = [AppRoutes.App],
         Accepts = [RouteBody.Json<AppRunRequest>() with { RequiredFields = ["command"] }],
         Remark = "Closing the connection stops the command.",
+    };
+
+    public static readonly AdminRoute Forward = new("GET apps/{app}/tunnels/{target}", "Open a TCP tunnel to an app")
+    {
+        Commands = "quil app forward",
+        Parameters = [AppRoutes.App, Target],
+        Statuses = [101, 204],
+        IsDataAccess = false,
+        Remark = "A WebSocket with the subprotocol `quil-tcp`. Binary messages carry the bytes. An empty text message "
+            + "is a half-close, and any other is an error. Close the WebSocket once both directions have ended. "
+            + "Without an upgrade, it only checks the service's name. Requests with an Origin header are refused.",
     };
 
     public static readonly AdminRoute SendInput = new(

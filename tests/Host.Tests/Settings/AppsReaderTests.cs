@@ -36,11 +36,23 @@ public sealed class AppsReaderTests
         => Assert.Equal(listen, Load(set).Listen?.ToString());
 
     [Fact]
+    public void Apps_publish_only_the_listed_ports_and_by_default_where_they_are_served()
+    {
+        Assert.Empty(Load().Tcp.Ports);
+        var tcp = Load("apps.tcp-ports=[22, 30-31, \"40 - 40\"]", "apps.listen=\"0.0.0.0:80\"").Tcp;
+        Assert.Equal([22, 30, 31, 40], Enumerable.Range(0, 50).Where(tcp.Allows));
+        Assert.Equal("0.0.0.0", $"{tcp.Address}");
+        Assert.Equal("127.0.0.2", $"{Load("apps.tcp-address=\"127.0.0.2\"").Tcp.Address}");
+    }
+
+    [Fact]
     public void The_domain_may_be_written_as_in_a_DNS_zone()
         => Assert.Equal("apps.example", Load("apps.domain=\"*.Apps.Example.\"").Domain);
 
     [Theory]
     [InlineData("apps.disk=1MiB", "16 MiB")]
+    [InlineData("apps.tcp-ports=[\"9-8\"]", "a port or a range")]
+    [InlineData("apps.tcp-address=2222", "without a port")]
     [InlineData("apps.listen=8606", "an address with a port")]
     [InlineData("apps.domain=\"https://apps.example\"", "such as apps.example")]
     [InlineData("apps.outbound=[api.example]", "'api.example' must be an origin such as")]

@@ -16,6 +16,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
     readonly Dictionary<long, Counters> _counters = [];
     readonly RunnerHealth _runner = new();
     readonly AppDirectory _directory = ports.Directory;
+    readonly TcpConnections _tcp = ports.Tcp;
     readonly SlotGate[] _gates =
         [.. Enum.GetValues<SlotPool>().Select(pool => new SlotGate(system, LimitsOf(pool, ports)))];
 
@@ -149,7 +150,10 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
             var counters = _counters.GetValueOrDefault(app.Serial) ?? new Counters(app.Name);
             var outcomes = counters.Calls.ToDictionary();
             return new AppUsage(app.Name, app.Serial, app.Version, app.Revision, running, outcomes, counters.Fuel,
-                counters.Time.TotalSeconds);
+                counters.Time.TotalSeconds)
+            {
+                Tcp = app.Plan is null ? null : [.. _tcp.Statuses.Where(one => one.App == app.Name)],
+            };
         }
     }
 

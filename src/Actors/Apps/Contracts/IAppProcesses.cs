@@ -8,7 +8,8 @@ namespace QuilActors.Actors.Apps;
 interface IProcessRouter
 {
     /// <summary>Takes a ready web instance of this node, without waiting. A forwarded request uses only this.</summary>
-    IInstanceUse? TryEnter(DeployedApp app);
+    /// <param name="service">Takes this service of the app's stack instead, whatever the state of the others.</param>
+    IInstanceUse? TryEnter(DeployedApp app, string? service = null);
 
     /// <summary>The app's database, if this node is its primary and is replicating it.</summary>
     IDatabaseSession? FindDatabase(DeployedApp app);
@@ -18,7 +19,8 @@ interface IProcessRouter
     /// and then that one again after a pause. All attempts share one deadline.</param>
     /// <exception cref="Refusal">No instance became ready (<see cref="Refusal.Unavailable"/>), or too many requests
     /// wait (<see cref="Refusal.OverLimit"/>). The message is not for anonymous clients.</exception>
-    ValueTask<ProcessRoute> RouteAsync(DeployedApp app, ProcessRoute? failed, CancellationToken cancel);
+    ValueTask<ProcessRoute> RouteAsync(
+        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null);
 }
 
 /// <summary>Keeps an instance from sleeping, and delays its stop, until it is disposed.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
@@ -25,6 +26,26 @@ static class ProcessMetrics
 
         IEnumerable<Measurement<long>> ByApp(Func<LocalApp, long> read)
             => apps.All.Select(app => new Measurement<long>(read(app), Tag("app", app.Name)));
+    }
+
+    public static void Register(Meter meter, TcpConnections tcp)
+    {
+        meter.CreateObservableGauge("quil_app_tcp_listening", () => ByPort(static one => one.Problem is null ? 1 : 0),
+            description: "Whether this node listens on a published TCP port.");
+        meter.CreateObservableGauge("quil_app_tcp_connections_open", () => ByPort(static one => one.Open),
+            description: "Open connections to a published TCP port of this node.");
+        meter.CreateObservableCounter("quil_app_tcp_connections_total", () => ByPort(static one => one.Total),
+            description: "Connections to a published TCP port of this node.");
+        meter.CreateObservableCounter("quil_app_tcp_failures_total", () => ByPort(static one => one.Failed),
+            description: "Connections to a published TCP port that were over a limit, or did not reach the app.");
+        meter.CreateObservableGauge("quil_app_forwards_open",
+            () => tcp.Statuses.Where(static one => one.Port == TcpPortStatus.Forwards)
+                .Select(static one => new Measurement<int>(one.Open, Tag("app", one.App))),
+            description: "Open connections of `quil app forward` through this node.");
+
+        IEnumerable<Measurement<long>> ByPort(Func<TcpPortStatus, long> read)
+            => tcp.Statuses.Where(static one => one.Port != TcpPortStatus.Forwards)
+                .Select(one => new Measurement<long>(read(one), Tag("app", one.App), Tag("port", $"{one.Port}")));
     }
 
     static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);

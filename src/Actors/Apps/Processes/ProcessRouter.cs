@@ -21,13 +21,15 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
     /// <summary>A node without a majority would not learn of a new instance.</summary>
     static readonly TimeSpan MinorityWaitMax = TimeSpan.FromSeconds(5);
 
-    public IInstanceUse? TryEnter(DeployedApp app) => EndpointOf(apps.Of(app))?.TryEnter();
+    public IInstanceUse? TryEnter(DeployedApp app, string? service = null)
+        => service is null ? EndpointOf(apps.Of(app))?.TryEnter() : TryEnterService(apps.Of(app), service);
 
     public IDatabaseSession? FindDatabase(DeployedApp app) => apps.Of(app).Database.Shared;
 
-    public ValueTask<ProcessRoute> RouteAsync(DeployedApp app, ProcessRoute? failed, CancellationToken cancel)
-        => failed is null && TryRoute(apps.Of(app), null) is { } route ? new(route)
-            : new(WaitAsync(app, failed, cancel));
+    public ValueTask<ProcessRoute> RouteAsync(
+        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null)
+        => failed is null && TryRoute(apps.Of(app), service, null) is { } route ? new(route)
+            : new(WaitAsync(app, service, failed, cancel));
 
     static WebEndpoint? EndpointOf(LocalApp app)
     {
@@ -42,9 +44,31 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         return best;
     }
 
+    static string Missing(string? service) => service is null ? "no instance became ready" : $"{service} did not start";
+
     static Refusal Unavailable(string why) => new(Refusal.Unavailable, why);
 
-    ProcessRoute? TryRoute(LocalApp app, Bytes32? avoided)
+    /// <summary>It counts as a request only to keep an app awake, because that also delays each deploy.</summary>
+    static ServiceUse? TryEnterService(LocalApp app, string service)
+    {
+        if (app.Current is not { } current || app.Stack?.LinkOf(service) is not { } link)
+            return null;
+        if (current.Manifest.Process is not { Idle: not null, HasWeb: true })
+            return new(link, current.Version, null);
+        return EndpointOf(app)?.TryEnter() is { } awake ? new(link, current.Version, awake) : null;
+    }
+
+    ProcessRoute? TryRoute(LocalApp app, string? service, Bytes32? avoided)
+        => service is null ? TryRouteToWeb(app, avoided) : TryRouteToService(app, service);
+
+    ProcessRoute? TryRouteToService(LocalApp app, string service)
+    {
+        if (app.Current?.Plan?.Primary()?.Member is { } primary && primary != members.Self)
+            return members.IsConnected(primary) ? new(null, primary) : null;
+        return TryEnterService(app, service) is { } use ? new(use, members.Self) : null;
+    }
+
+    ProcessRoute? TryRouteToWeb(LocalApp app, Bytes32? avoided)
     {
         var local = avoided == members.Self ? null : EndpointOf(app);
         if (local is { OpenRequests: < BusyRequests } && local.TryEnter() is { } use)
@@ -57,7 +81,8 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         return next != members.Self ? new(null, next) : local?.TryEnter() is { } busy ? new(busy, next) : null;
     }
 
-    async Task<ProcessRoute> WaitAsync(DeployedApp asked, ProcessRoute? failed, CancellationToken cancel)
+    async Task<ProcessRoute> WaitAsync(
+        DeployedApp asked, string? service, ProcessRoute? failed, CancellationToken cancel)
     {
         var app = apps.Of(asked);
         var deadline = failed?.Deadline ?? app.Changes.Now + ProcessRules.StartMax;
@@ -65,13 +90,14 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         {
             if (app.CountWaiting(1) > ProcessRules.WaitingRequestsMax)
                 throw new Refusal(Refusal.OverLimit, $"{ProcessRules.WaitingRequestsMax} requests are waiting");
-            var route = failed is { Deadline: null } ? TryRoute(app, failed.Member) : null;
+            var route = failed is { Deadline: null } ? TryRoute(app, service, failed.Member) : null;
             if (route is null && failed is not null)
                 await system.Delay(RetryPause);
             while (route is null)
             {
                 cancel.ThrowIfCancellationRequested();
-                await app.Changes.UntilAsync(() => (route = Poll(app, asked, failed, deadline)) is not null, Recheck);
+                await app.Changes.UntilAsync(
+                    () => (route = Poll(app, asked, service, failed, deadline)) is not null, Recheck);
             }
             return route with { Deadline = deadline };
         }
@@ -81,17 +107,17 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         }
     }
 
-    ProcessRoute? Poll(LocalApp app, DeployedApp asked, ProcessRoute? failed, TimeSpan deadline)
+    ProcessRoute? Poll(LocalApp app, DeployedApp asked, string? service, ProcessRoute? failed, TimeSpan deadline)
     {
         var (current, left) = (app.Current, deadline - app.Changes.Now);
         // The request was admitted under the settings of its arrival.
         if (current is null || (asked.Manifest.Http.IsPublic && !current.Manifest.Http.IsPublic))
             throw Unavailable("the app was changed while the request waited");
         if (left <= TimeSpan.Zero)
-            throw Unavailable($"no instance became ready within {ProcessRules.StartMax.TotalSeconds} s");
-        if ((TryRoute(app, failed?.Member) ?? TryRoute(app, null)) is { } route)
+            throw Unavailable($"{Missing(service)} within {ProcessRules.StartMax.TotalSeconds} s");
+        if ((TryRoute(app, service, failed?.Member) ?? TryRoute(app, service, null)) is { } route)
             return route;
-        if (ProcessRules.Outage(current) is { } outage)
+        if (ProcessRules.Outage(current, needsWeb: service is null) is { } outage)
             throw Unavailable(outage);
         if (ProcessRules.StartMax - left > MinorityWaitMax && !members.HasMajority)
             throw Unavailable("this node reaches neither an instance nor a majority of the members");
@@ -110,5 +136,10 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         {
             app.EndWake();
         }
+    }
+
+    sealed record ServiceUse(IInstanceLink Link, int Version, IInstanceUse? Awake) : IInstanceUse
+    {
+        public void Dispose() => Awake?.Dispose();
     }
 }

@@ -1,4 +1,6 @@
+using System.Net.Sockets;
 using QuilActors.Gateways.Http1;
+using QuilActors.Gateways.Tunnels;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Ports;
 
@@ -16,15 +18,16 @@ sealed class InstanceLink : IInstanceLink
 
     readonly BackgroundWork _work = new();
     readonly int _port;
+    readonly Func<Stream, Stream> _gated;
     readonly TimeProvider _time;
 
     /// <param name="gated">Puts a socket behind the output gate, if there is one.</param>
     public InstanceLink(
         ISandboxedProcess process, int port, Func<Stream, Stream> gated, StreamServer aws, TimeProvider time)
     {
-        (Process, _port, _time) = (process, port, time);
+        (Process, _port, _gated, _time) = (process, port, gated, time);
         Client = new Http1Client(
-            async cancel => await ConnectAsync(cancel) is { } socket ? gated(socket) : null, IdleMax, time);
+            async cancel => await ConnectAsync(port, cancel) is { } socket ? gated(socket) : null, IdleMax, time);
         _work.Run(() => ServeAwsAsync(aws, gated, _work.Stopping));
     }
 
@@ -36,7 +39,7 @@ sealed class InstanceLink : IInstanceLink
     {
         try
         {
-            await using var socket = await ConnectAsync(cancel);
+            await using var socket = await ConnectAsync(_port, cancel);
             return socket is null ? $"nothing listens on port {_port}"
                 : path is null ? null : await GetAsync(socket, path, host ?? $"localhost:{_port}", cancel);
         }
@@ -46,6 +49,10 @@ sealed class InstanceLink : IInstanceLink
         }
     }
 
+    /// <returns>A connection behind the output gate; null if nothing listens on the port.</returns>
+    public async Task<ITunnelEnd?> OpenTunnelAsync(int port, CancellationToken cancel)
+        => await ConnectAsync(port, cancel) is NetworkStream app ? new SocketEnd(app.Socket, _gated(app)) : null;
+
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();
@@ -54,13 +61,13 @@ sealed class InstanceLink : IInstanceLink
     }
 
     /// <summary>A connect waits while the backlog of the app's listener is full.</summary>
-    async Task<Stream?> ConnectAsync(CancellationToken cancel)
+    async Task<Stream?> ConnectAsync(int port, CancellationToken cancel)
     {
         using var limit = new CancellationTokenSource(ProbeTimeout, _time);
         await using var linked = cancel.Register(limit.Cancel);
         try
         {
-            return await Process.ConnectAsync(_port, limit.Token);
+            return await Process.ConnectAsync(port, limit.Token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

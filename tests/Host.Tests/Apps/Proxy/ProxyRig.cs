@@ -42,6 +42,8 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
 
     public ProcessEvents Events { get; private set; } = null!;
 
+    public AppTunnels Tunnels { get; private set; } = null!;
+
     public int Port => _port.Number;
 
     public int Version => App.Version;
@@ -61,6 +63,8 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
         var network = new ProcessNetwork(apps, () => new(this), members);
         var proxy = new ProcessProxy(network, hosts);
         members.Map(RoutedRequest.Service, proxy.ServeMemberAsync);
+        Tunnels = new AppTunnels(network, Time);
+        members.Map(AppTunnels.Service, Tunnels.ServeMemberAsync);
         Events = new ProcessEvents(network, hosts, Time);
         var gateway = new AppGateway(new(apps, null!, null!), hosts, guard: null!, sites: null!, NullLogger.Instance)
         {
@@ -86,7 +90,7 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
         return client;
     }
 
-    public IInstanceUse TryEnter(DeployedApp app)
+    public IInstanceUse TryEnter(DeployedApp app, string? service = null)
     {
         Interlocked.Increment(ref _uses);
         return this;
@@ -94,7 +98,8 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
 
     public IDatabaseSession? FindDatabase(DeployedApp app) => null;
 
-    public ValueTask<ProcessRoute> RouteAsync(DeployedApp app, ProcessRoute? failed, CancellationToken cancel)
+    public ValueTask<ProcessRoute> RouteAsync(
+        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null)
         => (_attempts = failed is null ? 1 : _attempts + 1) > AttemptsMax
             ? throw new Refusal(Refusal.Unavailable, "a secret")
             : new(new ProcessRoute(isRemote ? null : TryEnter(app), _host.Key));

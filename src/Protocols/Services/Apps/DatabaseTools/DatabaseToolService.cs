@@ -136,6 +136,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
             Name = name,
             CreatedAt = tx.Now,
             Http = AppHttp.Private with { Routes = source.Http.Routes },
+            Process = source.Process is { } process ? process with { Tcp = null } : null,
             Bindings = [],
             Triggers = [],
         };

@@ -51,6 +51,9 @@ sealed record AppUsage(
     string App, long Serial, int Version, long Revision, int Running, IReadOnlyDictionary<string, long> Outcomes,
     long Fuel, double Seconds)
 {
+    /// <summary>Null unless it is a process app, and from a node of 0.4.0.</summary>
+    public IReadOnlyList<TcpPortStatus>? Tcp { get; init; }
+
     public long Calls => Outcomes.Values.Sum();
 
     public long Failures => Calls - Outcomes.GetValueOrDefault(nameof(CallOutcome.Ok));

@@ -13,6 +13,9 @@ sealed class AppDirectory
     /// <summary>False until the node has read the whole registry. Until then, an unknown app may exist.</summary>
     public bool IsComplete { get => _isComplete; set => _isComplete = value; }
 
+    /// <summary>Is called by the writer with the name of each app that it has set or removed.</summary>
+    public Action<string>? Changed { get; set; }
+
     public int Count => _byName.Count;
 
     /// <summary>Sorted by name.</summary>
@@ -31,12 +34,14 @@ sealed class AppDirectory
             _byHost[host] = app;
         if (previous is not null && previous != app)
             RemoveHosts(previous);
+        Changed?.Invoke(app.Name);
     }
 
     public void Remove(string name)
     {
         if (_byName.TryRemove(name, out var app))
             RemoveHosts(app);
+        Changed?.Invoke(name);
     }
 
     // A host that another app or version has taken over stays.

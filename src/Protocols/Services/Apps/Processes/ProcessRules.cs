@@ -59,19 +59,20 @@ static class ProcessRules
     }
 
     /// <summary>Why waiting for an instance is pointless; null if one may soon be ready.</summary>
-    public static string? Outage(DeployedApp app)
+    public static string? Outage(DeployedApp app, bool needsWeb = true)
     {
-        if (app is not { IsDisabled: false, Plan: { } plan, Manifest.Process: { HasWeb: true } process })
+        if (app is not { IsDisabled: false, Plan: { } plan, Manifest.Process: { } process }
+            || (needsWeb && !process.HasWeb))
             return "the app is disabled, or has no web process";
         if (plan.Rollout is not null)
             return null;
         if (plan.Live is not { } live)
             return "no version of the app has started; deploy it again";
-        if (CountOf(AppProcess.WebType, plan, process) == 0)
-            return $"the app is scaled to 0; run `quil app scale {app.Name} web=1`";
-        var web = plan.Instances.FindAll(one => one.IsWeb && one.Goal != InstanceGoal.Stop);
-        return web.Count == 0 || !web.TrueForAll(IsDown) ? null
-            : web[0].Status.Error ?? InstancePlacement.Problem(plan, live);
+        if (CountOf(process.MainType, plan, process) == 0)
+            return $"the app is scaled to 0; run `quil app scale {app.Name} {process.MainType}=1`";
+        var main = plan.Instances.FindAll(one => one.IsMain && one.Goal != InstanceGoal.Stop);
+        return main.Count == 0 || !main.TrueForAll(IsDown) ? null
+            : main[0].Status.Error ?? InstancePlacement.Problem(plan, live);
 
         static bool IsDown(AppInstance one)
             => one.Member is null || (one.State == InstanceState.Crashed && InstanceBackoff.IsCrashLoop(one.Status));

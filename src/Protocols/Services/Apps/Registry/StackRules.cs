@@ -188,9 +188,7 @@ static class StackRules
 
     static void CheckTarget(string key, string service, AppProcess process)
     {
-        List<string> names = [.. process.Stack?.Services.Select(one => one.Name) ?? []];
-        if (process is { HasOwnCode: true, HasWeb: true })
-            names.Add(AppProcess.WebType);
+        var names = ServiceTargets.NamesOf(process);
         Require(names.Contains(service), key, service,
             names is [] ? "a service or web process, and the app has neither" : string.Join(" or ", names));
     }

@@ -5,19 +5,19 @@ using QuilActors.Protocols.Services.Queues;
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Moves or removes an app's live pointer, together with all that depends on it: rights, host names, queues,
-/// triggers and actors.</summary>
+/// ports, triggers and actors.</summary>
 /// <param name="app">Its version is 0 if it is new.</param>
 sealed class VersionSwitch(TableTransaction tx, AppRow app)
 {
-    const string HostPrefix = "app-host/";
+    const string HostPrefix = "app-host/", PortPrefix = "app-port/";
 
     readonly AppManifest? _old = app.Version == 0 ? null : AppRows.Manifest(tx, app);
 
     public AppUpdate Activate(AppVersionRow version, AppManifest manifest)
     {
         version = WithRights(version, manifest);
-        ReleaseHosts();
-        ClaimHosts(manifest);
+        ReleaseAddresses();
+        ClaimAddresses(manifest);
         List<string> notes = [.. CreateQueues(manifest), .. NotesOnState(manifest)];
         if (_old is not null)
             AppRows.Retire(tx, app.Serial, app.Version);
@@ -46,7 +46,7 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
         FunctionRoles.OnAppRemoved(tx, app);
         ActorSetup.Apply(tx, app.Serial, _old, null);
         TriggerSetup.Apply(tx, app.Serial, _old, null);
-        ReleaseHosts();
+        ReleaseAddresses();
         Users.DeleteManaged(tx, AppNames.User(app.Name));
         foreach (var version in AppRows.Versions(tx, app.Serial))
             AppRows.RemoveManifest(tx, version.ManifestId);
@@ -85,22 +85,29 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
             ? throw Input.Wrong($"the role '{arn}'", "the ARN of an existing role, or 'none' for no limit") : role;
     }
 
-    void ReleaseHosts()
+    /// <summary>The hosts and ports, which only one app may have.</summary>
+    static IEnumerable<(string Key, string Name, string Setting)> AddressesOf(AppManifest? manifest) =>
+    [
+        .. manifest?.Http.Hosts.Distinct().Select(host => (HostPrefix + host, $"host {host}", "http.hosts")) ?? [],
+        .. manifest?.Process?.Tcp?.Select(one => ($"{PortPrefix}{one.Port}", $"TCP port {one.Port}", "tcp")) ?? [],
+    ];
+
+    void ReleaseAddresses()
     {
-        foreach (var host in _old?.Http.Hosts ?? [])
-            tx.Remove(HostPrefix + host);
+        foreach (var (key, _, _) in AddressesOf(_old))
+            tx.Remove(key);
     }
 
-    void ClaimHosts(AppManifest manifest)
+    void ClaimAddresses(AppManifest manifest)
     {
-        foreach (var host in manifest.Http.Hosts.Distinct())
+        foreach (var (key, name, setting) in AddressesOf(manifest))
         {
-            if (tx.Get<string>(HostPrefix + host) is { } owner)
+            if (tx.Get<string>(key) is { } owner)
             {
                 throw new Refusal(AppCalls.Conflict,
-                    $"the host {host} belongs to the app '{owner}'; remove it from that app's http.hosts first");
+                    $"the {name} belongs to the app '{owner}'; remove it from that app's {setting} first");
             }
-            tx.Put(HostPrefix + host, app.Name);
+            tx.Put(key, app.Name);
         }
     }
 
