@@ -110,6 +110,17 @@ static class StatusVerbs
             context.PrintWrapped($"port {port} on {on.Node}: {on.Problem ?? $"the last failure: {on.LastFailure}"}");
     }
 
+    static void PrintSchedules(CliContext context, Printer print, IReadOnlyList<AppScheduleView> schedules)
+    {
+        context.Print("");
+        print.Table(schedules, new("SCHEDULE", one => one.Schedule), new("STATE", one => one.State),
+            new("NEXT", one => one.Next), new("LAST", one => one.Ended), new("RUNS", one => $"{one.Runs}", Right: true),
+            new("FAILED", one => $"{one.Failures}", Right: true), new("SKIPPED", one => $"{one.Skips}", Right: true),
+            new("COMMAND", one => one.Service is null ? one.Command : $"{one.Service}: {one.Command}"));
+        foreach (var failed in schedules.Where(static one => one.Error is not null))
+            context.PrintWrapped($"the last run of `{failed.Command}` failed: {failed.Error}");
+    }
+
     static void PrintTables(CliContext context, Printer print, AppDetailView detail)
     {
         if (detail.Instances is { } instances)
@@ -118,6 +129,8 @@ static class StatusVerbs
             InstanceVerbs.Print(context, print, instances);
         }
         PrintPorts(context, print, detail.Ports ?? []);
+        if (detail.Schedules is { } schedules)
+            PrintSchedules(context, print, schedules);
         context.Print("");
         print.Table(detail.App.Nodes, new("NODE", node => node.Node), new("STATE", node => node.State),
             new("VERSION", node => $"{node.Version}", Right: true),

@@ -55,6 +55,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         {
             Ports = AppPortViews.Of(app.Manifest, members),
             Forwards = AppPortViews.ForwardsOf(members),
+            Schedules = apps.Client.Directory.Find(name)?.Plan?.Commands?.ConvertAll(AppProcessViews.ScheduleOf),
             Warnings = await AppProcessViews.WarningsAsync(apps, app.Manifest),
             Instances = await AppProcessViews.ListAsync(apps, await AppRequests.FindAsync(context, http, apps)),
             Volume = await apps.Databases.FindAsync(ImageKind.Volume, name, http.RequestAborted),

@@ -58,6 +58,16 @@ static class AppProcessViews
         => apps.Client.Directory.Find(name) is { Plan: not null } app
             ? await (await apps.Client.ProcessesAsync()).FindWrittenAsync(app) : [];
 
+    public static AppScheduleView ScheduleOf(ScheduledCommand command)
+    {
+        var trigger = command.Trigger;
+        var state = command.DueSince is not null ? "waiting" : command.Instance is null ? "idle" : "running";
+        return new(trigger.Source, trigger.Command!, trigger.Service, state, InstantOf(command.Next),
+            InstantOf(command.EndedAt), command.Error, command.Runs, command.Failures, command.Skips);
+    }
+
+    static Instant? InstantOf(long? time) => time > 0 ? Instant.FromUnixMilliseconds(time.Value) : null;
+
     static string? CommandOf(ImageConfig? image)
         => image is null ? null : string.Join(' ', image.Entrypoint.Concat(image.Cmd));
 

@@ -214,6 +214,9 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
         {
             BatchSize = section.IntOrNull("batch-size") ?? trigger.BatchSize,
             Path = section.TextOrNull("path")?.Trim(),
+            Command = section.TextOrNull("command")?.Trim(),
+            Service = section.TextOrNull("service")?.Trim(),
+            Timeout = section.DurationOrNull("timeout"),
         };
         Set(section, null, _app with { Triggers = [.. _app.Triggers, trigger] });
         if (kind == TriggerKind.Schedule)

@@ -29,6 +29,15 @@ sealed record AppInstanceView(
     string Name, int Version, string? Node, string State, Instant Since, int Restarts, long? MemoryBytes,
     double? ProcessorSeconds, string? Problem);
 
+/// <summary>A schedule that runs a command. The counters restart when it is changed.</summary>
+/// <param name="State">idle, waiting (a run is due) or running.</param>
+/// <param name="Ended">When the last run ended.</param>
+/// <param name="Error">Why the last run failed.</param>
+/// <param name="Skips">The scheduled times at which the previous run had not ended.</param>
+sealed record AppScheduleView(
+    string Schedule, string Command, string? Service, string State, Instant? Next, Instant? Ended, string? Error,
+    long Runs, long Failures, long Skips);
+
 /// <summary>What a deploy of a build would need.</summary>
 /// <param name="Missing">The SHA-256 of each archive that must be uploaded.</param>
 /// <param name="HasDatabase">Whether the new version would have a database.</param>

@@ -55,6 +55,9 @@ sealed record AppDetailView(
 
     /// <summary>The open connections of `quil app forward`; only for a process app.</summary>
     public int? Forwards { get; init; }
+
+    /// <summary>Absent unless the app has schedules that run commands.</summary>
+    public IReadOnlyList<AppScheduleView>? Schedules { get; init; }
 }
 
 /// <summary>The settings of an app's live version.</summary>

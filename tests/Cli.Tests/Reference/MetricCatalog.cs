@@ -115,6 +115,7 @@ static class MetricCatalog
             new("quil_app_tcp_connections_total", "app port"),
             new("quil_app_tcp_failures_total", "app port"),
             new("quil_app_forwards_open", "app"),
+            new("quil_app_schedules_failing", "app"),
             new("quil_app_database_bytes", "app"),
             new("quil_app_database_wal_bytes", "app"),
             new("quil_app_database_history_bytes", "app"),

@@ -75,6 +75,8 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
         var lifecycle = new InstanceLifecycle(_scope, _apps, _instance,
             (token, volume) => self.Ask<IDatabaseSession>(new StartDatabase(token, volume), ProcessRules.StartMax));
         _instance.App.Add(_instance);
+        if (_instance.Assigned.Schedule is { } schedule)
+            Background.Run(new ScheduledRun(_scope, _instance, schedule).RunAsync);
         Background.Pipe(lifecycle.RunAsync, self, success: () => new StatusChanged());
         Report();
     }
@@ -94,6 +96,8 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
         }
         if (_instance.App.IsNodeStopping)
             status = _instance.HandoverStatus();
+        if (status is { State: InstanceState.Stopped } && _instance.Assigned.Schedule is not null)
+            status = status with { Error = ScheduledRun.ErrorOf(_instance.Console!.Exit) };
         // The plan may not show the last report yet.
         if (planned is null || status is null || _isReporting || status == (_sent ?? planned.Status))
             return;

@@ -23,6 +23,9 @@ static class ProcessMetrics
             description: "Requests and streams that an app's instances on this node are serving.");
         meter.CreateObservableGauge("quil_app_requests_waiting", () => ByApp(static app => app.Waiting),
             description: "Requests that wait for an instance of a process app.");
+        meter.CreateObservableGauge("quil_app_schedules_failing",
+            () => ByApp(static app => app.Current?.Plan?.Commands?.Count(one => one.Error is not null) ?? 0),
+            description: "Scheduled commands of an app whose last run failed, on any node.");
 
         IEnumerable<Measurement<long>> ByApp(Func<LocalApp, long> read)
             => apps.All.Select(app => new Measurement<long>(read(app), Tag("app", app.Name)));

@@ -131,6 +131,9 @@ sealed record AppTrigger(TriggerKind Kind, string Source, string Prefix = "", in
 
     /// <summary>The service that runs the command; null for the app's own code, or else the web service.</summary>
     public string? Service { get; init; }
+
+    /// <summary>How long the command may run; null for <see cref="ScheduledCommand.DefaultTimeout"/>.</summary>
+    public TimeSpan? Timeout { get; init; }
 }
 
 /// <summary>The resources that one call may use.</summary>

@@ -31,6 +31,9 @@ sealed record ProcessPlan
     /// <summary>Null unless the live generation has a volume, and another member can keep a copy.</summary>
     public Standby? Standby { get; init; }
 
+    /// <summary>Null unless the live generation has schedules that run commands.</summary>
+    public ImmutableList<ScheduledCommand>? Commands { get; init; }
+
     /// <summary>The web instances that take requests once they are ready.</summary>
     public IEnumerable<AppInstance> Routable() => MainInstances().Where(one => one.IsWeb);
 
@@ -121,6 +124,9 @@ sealed record AppInstance(long Id, Generation Generation, string Type, int Numbe
 
     /// <summary>Whether it is a one-off command for which the app's other instances stop.</summary>
     public bool IsExclusive { get; init; }
+
+    /// <summary>Null unless it is a one-off command that this schedule has started.</summary>
+    public AppTrigger? Schedule { get; init; }
 
     public string Name => $"{Type}.{Number}";
 

@@ -4,7 +4,11 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="Live">The settings of the plan's live generation, if it has one.</param>
 /// <param name="Next">The settings of its rollout, if it has one.</param>
 sealed record PlanInputs(
-    string App, bool IsDisabled, AppProcess? Live, AppProcess? Next, MemberReach Members, long Now, Func<long> NewId);
+    string App, bool IsDisabled, AppProcess? Live, AppProcess? Next, MemberReach Members, long Now, Func<long> NewId)
+{
+    /// <summary>Those of the live generation.</summary>
+    public IReadOnlyList<AppTrigger> Triggers { get; init; } = [];
+}
 
 /// <summary>Reconciles a plan after any change: it adds, places, starts and retires instances, and advances the
 /// rollout. It depends only on the plan, so a new leader continues where the old one stopped.</summary>
@@ -23,7 +27,11 @@ sealed class ProcessPlanner
     };
 
     public static ProcessPlan Reconcile(ProcessPlan plan, PlanInputs inputs)
-        => new ProcessPlanner(plan, inputs).Reconcile();
+    {
+        return new CommandScheduler(Settle(plan), inputs, Settle).Run();
+
+        ProcessPlan Settle(ProcessPlan changed) => new ProcessPlanner(changed, inputs).Reconcile();
+    }
 
     ProcessPlan Reconcile()
     {

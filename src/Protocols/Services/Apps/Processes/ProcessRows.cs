@@ -3,7 +3,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>An app's plan, and the outcomes of its latest rollouts.</summary>
 static class ProcessRows
 {
-    /// <summary>Reconciles a plan again: to place instances or a standby, or at a rollout's deadline.</summary>
+    /// <summary>Reconciles a plan again: to place instances or a standby, at a deadline, or for a schedule.</summary>
     public const string Alarm = "app-plan";
 
     const int OutcomesMax = 5, PlacementRetryMs = 5_000;
@@ -29,6 +29,10 @@ static class ProcessRows
         tx.ClearAlarm(before.Rollout?.Deadline ?? 0, Alarm, name);
         if (plan.Rollout is { } rollout)
             tx.SetAlarm(rollout.Deadline, Alarm, name);
+        // It has its own name, so that clearing it leaves another alarm of the same time.
+        tx.ClearAlarm(CommandScheduler.AlarmOf(before) ?? 0, Alarm, $"{name}/commands");
+        if (CommandScheduler.AlarmOf(plan) is { } due)
+            tx.SetAlarm(due, Alarm, $"{name}/commands");
         MemberLeases.Track(tx, serial, before, plan);
         if (before.Primary() is { } old && (old.Id, old.Member) != (plan.Primary()?.Id, plan.Primary()?.Member))
             AppLeases.Revoke(tx, serial);

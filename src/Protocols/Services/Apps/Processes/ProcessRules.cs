@@ -78,6 +78,14 @@ static class ProcessRules
             => one.Member is null || (one.State == InstanceState.Crashed && InstanceBackoff.IsCrashLoop(one.Status));
     }
 
+    /// <summary>The plan must have a live generation, and fewer than <see cref="OneOffsMax"/> of these.</summary>
+    public static AppInstance NewOneOff(ProcessPlan plan, long id, long now)
+    {
+        var taken = plan.Instances.Where(one => one.IsOneOff).Select(one => one.Number);
+        var number = Enumerable.Range(1, OneOffsMax).Except(taken).First();
+        return new(id, plan.Live!, AppProcess.RunType, number) { Since = now };
+    }
+
     /// <summary>The number of instances of a type while the app runs.</summary>
     public static int CountOf(string type, ProcessPlan plan, AppProcess process)
     {

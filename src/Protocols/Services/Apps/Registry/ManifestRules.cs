@@ -1,5 +1,6 @@
 using System.Text.Json;
 using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Os.Schedules;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -269,8 +270,13 @@ static class ManifestRules
             Require(isProcess && trigger is { Kind: TriggerKind.Schedule, Path: null },
                 "a trigger's command", command, "set only for a schedule of a process app, instead of a path");
             CheckCommand(command);
+            var timeout = trigger.Timeout ?? ScheduledCommand.DefaultTimeout;
+            Require(timeout.TotalSeconds >= 1 && timeout <= ScheduledCommand.TimeoutMax, "a schedule's timeout",
+                $"{timeout.TotalSeconds} s", $"1 s to {ScheduledCommand.TimeoutMax.Days} days, such as 30m");
+            _ = Timetable.Parse(trigger.Source, "UTC", 0);
             return;
         }
+        Require(trigger.Timeout is null, "a trigger's timeout", $"{trigger.Timeout}", "set only with a command");
         Require(trigger.Service is null, "a trigger's service", $"{trigger.Service}", "set only with a command");
         Require(isProcess ? IsUrlPath(trigger.Path ?? "") : trigger.Path is null, "a trigger's path",
             trigger.Path ?? "", isProcess ? "the path to which events are posted, such as \"/events\""

@@ -167,7 +167,10 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
             return;
         var members = tx.Members with { Reachable = [.. tx.Members.Reachable.Where(one => one != lost)] };
         var inputs = new PlanInputs(App.Name, App.IsDisabled, ProcessOf(Plan.Live),
-            ProcessOf(Plan.Rollout?.Generation), members, tx.Now, tx.NextNumber);
+            ProcessOf(Plan.Rollout?.Generation), members, tx.Now, tx.NextNumber)
+        {
+            Triggers = Plan.Live is { } live ? AppRows.Manifest(tx, serial, live.Version).Triggers : [],
+        };
         Plan = ProcessPlanner.Reconcile(Plan, inputs);
         if (RolloutRules.Failure(Plan, tx.Now) is { } error)
         {

@@ -119,16 +119,16 @@ sealed class ProcessService(TableTransaction tx, Input input)
     {
         RequireEnabled();
         Rollouts.RequireSettled();
-        var live = Plan.Live ?? throw new Refusal(AppCalls.Conflict,
-            $"no version of '{App.Name}' has started yet; see `quil app logs {App.Name}`, and deploy again");
-        var taken = Plan.Instances.Where(one => one.IsOneOff).Select(one => one.Number).ToList();
-        if (taken.Count >= (_request.IsExclusive ? 1 : ProcessRules.OneOffsMax))
+        if (Plan.Live is null)
+        {
+            throw new Refusal(AppCalls.Conflict,
+                $"no version of '{App.Name}' has started yet; see `quil app logs {App.Name}`, and deploy again");
+        }
+        if (Plan.Instances.Count(one => one.IsOneOff) >= (_request.IsExclusive ? 1 : ProcessRules.OneOffsMax))
             throw Rollouts.Busy("running other commands");
-        var number = Enumerable.Range(1, ProcessRules.OneOffsMax).Except(taken).First();
-        var instance = new AppInstance(tx.NextNumber(), live, AppProcess.RunType, number)
+        var instance = ProcessRules.NewOneOff(Plan, tx.NextNumber(), tx.Now) with
         {
             IsExclusive = _request.IsExclusive,
-            Since = tx.Now,
         };
         if (instance.SharesDatabase && ProcessRules.CountOf(RequireProcess().MainType, Plan, RequireProcess()) == 0)
             throw new Refusal(AppCalls.Conflict, "no instance holds the database or volume; use --exclusive");
@@ -150,6 +150,8 @@ sealed class ProcessService(TableTransaction tx, Input input)
             Rollouts.Fail(status.Error ?? ReleaseLost, _request.Output);
         if (status.State == InstanceState.Declined && instance.Goal != InstanceGoal.Stop)
             return Decline(instance, status);
+        if (hasEnded)
+            Plan = CommandScheduler.OnStopped(Plan, instance.Id, status.Error, tx.Now);
         var since = status.State == instance.State ? instance.Since : tx.Now;
         return Commit(hasEnded ? Plan.Without(instance) : Plan.With(instance with { Status = status, Since = since }));
     }

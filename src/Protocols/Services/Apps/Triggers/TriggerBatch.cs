@@ -97,7 +97,7 @@ sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
         {
             (TriggerKind.Queue, null) => one.Source == Queue,
             (TriggerKind.Schedule, { Source: EventOrigin.Schedule } origin)
-                => one.Source == origin.Subject || one.Path == origin.Path,
+                => one.Command is null && (one.Source == origin.Subject || one.Path == origin.Path),
             (TriggerKind.Bucket, { Source: EventOrigin.Bucket }) => true,
             (TriggerKind.Topic, { Source: EventOrigin.Topic }) => true,
             _ => false,

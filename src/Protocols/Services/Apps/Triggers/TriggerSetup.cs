@@ -32,7 +32,8 @@ sealed class TriggerSetup(TableTransaction tx, string app, long serial, AppManif
         SetQueues();
         SetTopics();
         SetBuckets();
-        ScheduleTriggers.Set(tx, app, serial, Active(next, TriggerKind.Schedule)
+        // A command is scheduled in the app's plan, since a message could be delivered twice.
+        ScheduleTriggers.Set(tx, app, serial, Active(next, TriggerKind.Schedule).Where(one => one.Command is null)
             .Select(one => OriginOf(one, EventOrigin.Schedule) with { BatchSize = 1, Subject = one.Source }));
         if (next is null)
             AppQueues.DeleteAll(tx, app, serial);

@@ -1,0 +1,56 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Simulation.Tests.Apps;
+
+public sealed class ScheduledCommandTests : ProcessTest
+{
+    [Fact]
+    public void Output_goes_to_the_log_and_each_outcome_to_the_plan()
+    {
+        Processes.Programs["report"] = async process =>
+        {
+            await process.Spec.Console!.Output.WriteAsync("7 orders"u8.ToArray());
+            return 0;
+        };
+        Schedule("report", "fail", "work");
+        Net.Run(85);
+
+        string?[] errors =
+        [
+            null, "the command exited with code 1",
+            "the command was stopped: it reached the schedule's timeout of 20 s",
+        ];
+        Assert.Equal(errors, Live.Plan!.Commands!.Select(one => one.Error));
+        Assert.All(Live.Plan!.Commands!, command => Assert.Equal(1, command.Runs));
+        Assert.Equal("serve 1", Running);
+        var members = Runtime.Members;
+        var log = Net.Await(() => members.ReadLogsAsync(new(App))).Lines.Select(line => line.Text).ToList();
+        Assert.Contains("[run.1] 7 orders", log);
+        Assert.Contains(log, line => line.EndsWith(errors[2]!, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_node_that_restarts_does_not_repeat_its_run()
+    {
+        Schedule("work");
+        Net.Run(30);
+        var node = Find("work").Node;
+        node.Kill();
+        node.Start();
+        Net.Run(15);
+
+        Assert.Equal("serve 1", Running);
+        Assert.Matches("restarted", Assert.Single(Live.Plan!.Commands!).Error);
+    }
+
+    void Schedule(params string[] commands) => RollOut(AppCalls.Deploy(new()
+    {
+        Name = App,
+        Process = Web with { HasDatabase = true },
+        Triggers = Array.ConvertAll(commands, command => new AppTrigger(TriggerKind.Schedule, "rate(1 minute)")
+        {
+            Command = command,
+            Timeout = TimeSpan.FromSeconds(20),
+        }),
+    }));
+}
