@@ -147,6 +147,30 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.app }} crashes repeatedly; see quil app ps"
+      - alert: QuilServiceDown
+        expr: max by (app, service) (quil_app_service_up) == 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.service }} of {{ $labels.app }} is down or unhealthy; see quil app ps"
+      - alert: QuilServiceCrashing
+        expr: sum by (app, service) (increase(quil_app_service_restarts_total[15m])) > 3
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.service }} of {{ $labels.app }} restarts repeatedly; see quil app ps"
+      - alert: QuilScheduleFailing
+        expr: max by (app) (quil_app_schedules_failing) > 0
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "A scheduled command of {{ $labels.app }} has failed; see quil app show"
+      - alert: QuilPortClosed
+        expr: quil_app_tcp_listening == 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not listen on port {{ $labels.port }}; see quil app show"
       - alert: QuilDatabaseNotReplicating
         expr: max by (app) (quil_app_database_replicating) == 0
         for: 15m

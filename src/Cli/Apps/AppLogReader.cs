@@ -15,6 +15,8 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
 
     public string? CallId { get; init; }
 
+    public string? Service { get; init; }
+
     /// <summary>How far back to start if there is no filter.</summary>
     public int RecentLines { get; init; } = AppLogQuery.LimitMax;
 
@@ -51,7 +53,8 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
     {
         var limit = (SinceSeconds, CallId, _cursor) is (null, null, null) ? RecentLines : AppLogQuery.LimitMax;
         return AppCallRoutes.ReadLog.With(AppRoutes.App, app).With(AppCallRoutes.Seconds, SinceSeconds)
-            .With(AppCallRoutes.Call, CallId).With(AppCallRoutes.Cursor, _cursor).With(AppCallRoutes.Limit, limit);
+            .With(AppCallRoutes.Call, CallId).With(AppCallRoutes.Cursor, _cursor).With(AppCallRoutes.Limit, limit)
+            .With(AppProcessRoutes.Service, Service);
     }
 
     string Format(AppLogLineView line)

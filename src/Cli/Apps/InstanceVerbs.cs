@@ -10,23 +10,33 @@ static class InstanceVerbs
     public static Command List(CliContext context)
     {
         var app = new AppArgument();
-        return Verb.Ask(context, "ps", "List the instances of a process app", async (parsed, admin, print, cancel) =>
-        {
-            var instances = await admin.CallAsync(app.Route(parsed, AppProcessRoutes.ListInstances), cancel);
-            Print(context, print, instances);
-        }, app);
+        var service = ServiceVerbs.Option("only this service, process type or instance");
+        return Verb.Ask(context, "ps", "List the instances and services of a process app",
+            async (parsed, admin, print, cancel) =>
+            {
+                var only = parsed.GetValue(service);
+                var route = app.Route(parsed, AppProcessRoutes.ListInstances).With(AppProcessRoutes.Service, only);
+                Print(context, print, await admin.CallAsync(route, cancel), only);
+            }, app, service);
     }
 
     public static Command Restart(CliContext context)
     {
         var app = new AppArgument();
+        var service = ServiceVerbs.Option("restart only this service of a stack");
         return Verb.Ask(context, "restart", "Replace the instances of a process app",
-            async (parsed, admin, _, cancel) =>
+            async (parsed, admin, print, cancel) =>
             {
+                if (parsed.GetValue(service) is { } only)
+                {
+                    var restarted = await ServiceVerbs.RestartAsync(admin, parsed.GetValue(app)!, only, cancel);
+                    Print(context, print, restarted, only);
+                    return;
+                }
                 var route = app.Route(parsed, AppProcessRoutes.Restart).With(AppRoutes.Detach, true);
                 var change = await admin.CallAsync(route, cancel);
                 await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
-            }, app);
+            }, app, service);
     }
 
     public static Command Scale(CliContext context)
@@ -47,19 +57,36 @@ static class InstanceVerbs
         }, app, counts);
     }
 
-    public static void Print(CliContext context, Printer print, AppInstancesView instances)
+    /// <param name="only">The value of <c>--service</c>.</param>
+    public static void Print(CliContext context, Printer print, AppInstancesView instances, string? only = null)
     {
         if (!print.IsTable)
         {
             print.One(instances, AppViewJson.Default.AppInstancesView);
             return;
         }
+        if (instances.Services is not [_, ..] services)
+        {
+            PrintInstances(context, print, instances);
+            return;
+        }
+        if (only is null)
+        {
+            PrintInstances(context, print, instances);
+            context.Print("");
+        }
+        ServiceVerbs.Print(context, print, services);
+    }
+
+    static void PrintInstances(CliContext context, Printer print, AppInstancesView instances)
+    {
         if (instances.Items.Count == 0)
         {
             context.PrintWrapped(instances.Formation.State switch
             {
                 "asleep" => "no instances: the app is asleep until its next request",
                 "failed" => "no instances: no deploy has succeeded yet; see `quil app logs`",
+                _ when instances.Formation.Wanted > 0 => "no instances of this type",
                 _ => "no instances: the app is disabled or scaled to 0",
             });
             return;

@@ -15,12 +15,14 @@ static class LogsVerb
         { Description = "all lines of one call, by its x-quil-call header", HelpName = "id" };
         var count = NumberOption.Of(
             "--count", "otherwise, about how many recent lines", 1, AppLogQuery.LimitMax, 100, "-n");
+        var service = ServiceVerbs.Option("only the lines of this service, process type or instance");
         return Verb.Ask(context, "logs", "Print an app's log from all nodes", async (parsed, admin, print, cancel) =>
         {
             var log = new AppLogReader(context, admin, print, parsed.GetValue(app)!)
             {
                 SinceSeconds = parsed.GetValue(since),
                 CallId = parsed.GetValue(call),
+                Service = parsed.GetValue(service),
                 RecentLines = parsed.GetValue(count),
             };
             if (parsed.GetValue(follow))
@@ -31,6 +33,6 @@ static class LogsVerb
             await log.PrintAllAsync(cancel);
             if (log.LinesRead == 0 && print.IsTable)
                 context.Say(parsed, "no lines; nodes keep only recent ones, and lose them at a restart");
-        }, app, follow, since, call, count);
+        }, app, follow, since, call, count, service);
     }
 }

@@ -20,6 +20,7 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
         var command = new Argument<string[]>("command")
         { Description = "after --: a program with its arguments, or one shell line", Arity = ArgumentArity.OneOrMore };
         var exclusive = new Option<bool>("--exclusive") { Description = "stop the app, to lock its database" };
+        var service = ServiceVerbs.Option("run it inside this service of a stack; by default its web service");
         return Verb.Plain("run", "Run a command with a process app's files and settings", async (parsed, cancel) =>
         {
             var words = parsed.GetValue(command)!;
@@ -31,8 +32,8 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
                 words = ProcessSpec.Shell(line);
             using var admin = context.Admin(parsed);
             return await new RunVerb(context, admin, parsed.GetValue(app)!)
-                .RunAsync(new(words, parsed.GetValue(exclusive), HasInput: true), cancel);
-        }, app, command, exclusive);
+                .RunAsync(new(words, parsed.GetValue(exclusive), HasInput: true, parsed.GetValue(service)), cancel);
+        }, app, command, exclusive, service);
     }
 
     async Task<int> RunAsync(AppRunRequest request, CancellationToken cancel)

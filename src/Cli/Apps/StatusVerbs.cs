@@ -60,6 +60,7 @@ static class StatusVerbs
     static (string Name, string Value)[] Fields(AppDetailView detail)
     {
         var (app, settings, limits) = (detail.App, detail.Settings, detail.Settings.Limits);
+        var limited = detail.Instances?.Services is null ? "instance" : "service";
         return
         [
             ("app", app.Name), ("version", $"{app.Version}"), ("state", State(app)), ("url", app.Url ?? ""),
@@ -85,7 +86,7 @@ static class StatusVerbs
                     + (one.IsDisabled ? ", disabled" : ""))),
             ("outbound", string.Join(", ", settings.Outbound)), ("receipts", settings.HasReceipts ? "on" : ""),
             ("runtime", $"{settings.Runtime}"),
-            ("limits", settings.Process is not null ? $"{Units.Bytes(limits.MemoryBytes)} per instance"
+            ("limits", settings.Process is not null ? $"{Units.Bytes(limits.MemoryBytes)} per {limited}"
                 : string.Create(CultureInfo.InvariantCulture,
                     $"{limits.Fuel:N0} fuel, {Units.Bytes(limits.MemoryBytes)}, {limits.Seconds} s")),
             ("dead letters", detail.DeadLetters == 0 ? "0"

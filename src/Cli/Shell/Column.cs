@@ -9,9 +9,9 @@ sealed record Column<T>(
     string Title, Func<T, string> Value, bool Right = false, bool WideOnly = false, Func<T, string>? Short = null)
 {
     /// <summary>A column of timestamps: local time on a terminal, otherwise RFC 3339.</summary>
-    public Column(string title, Func<T, Instant> time)
-        : this(title, item => InstantConverter.ToText(time(item)))
-        => OnTerminal = item => Units.Time(time(item));
+    public Column(string title, Func<T, Instant?> time)
+        : this(title, item => time(item) is { } known ? InstantConverter.ToText(known) : "")
+        => OnTerminal = item => time(item) is { } known ? Units.Time(known) : "";
 
     /// <summary>The value as a terminal shows it.</summary>
     public Func<T, string> OnTerminal { get; init; } = Value;

@@ -24,14 +24,21 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppLogPageView> LogsAsync(HttpContext http, AppPlatform apps)
     {
-        var query = new AppLogQuery((await AppRequests.FindAsync(context, http, apps)).Name)
+        var app = await AppRequests.FindAsync(context, http, apps);
+        var query = new AppLogQuery(app.Name)
         {
             Since = http.OptionalNumber(AppCallRoutes.Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             CallId = http.OptionalText(AppCallRoutes.Call) is { } id ? CallRules.ParseId(id) : null,
+            Service = http.OptionalText(AppProcessRoutes.Service),
             Cursor = http.OptionalText(AppCallRoutes.Cursor),
             Limit = (int)http.Number(AppCallRoutes.Limit),
         };
         var page = await apps.Client.ReadLogsAsync(query, http.RequestAborted);
+        // Members of 0.4.0 ignore this filter.
+        page = page with { Lines = [.. page.Lines.Where(line => query.IsOfService(line.Text))] };
+        // A service of a failed deploy has lines, although the app does not have it.
+        if (query is { Service: { } service, Cursor: null } && page.Lines is [])
+            ServiceTargets.Require(service, ServiceTargets.SourcesOf(app));
         return AppViews.LogOf(page);
     }
 

@@ -25,6 +25,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         AppProcessRoutes.CancelRollout.Handle(context, CancelAsync),
         AppProcessRoutes.ListInstances.Handle(context, ListAsync),
         _changes.Handle(AppProcessRoutes.Restart, RestartAsync),
+        AppProcessRoutes.RestartService.Handle(context, RestartServiceAsync),
         _changes.Handle(AppProcessRoutes.Scale, ScaleAsync),
     ];
 
@@ -107,7 +108,22 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     }
 
     async Task<AppInstancesView> ListAsync(HttpContext http, AppPlatform apps)
-        => await AppProcessViews.ListAsync(apps, await AppRequests.FindProcessAppAsync(context, http, apps));
+    {
+        var app = await AppRequests.FindProcessAppAsync(context, http, apps);
+        var only = http.OptionalText(AppProcessRoutes.Service) is { } name
+            ? ServiceTargets.Require(name, ServiceTargets.SourcesOf(app)) : null;
+        return await AppProcessViews.ListAsync(apps, app, only);
+    }
+
+    async Task<AppServiceView> RestartServiceAsync(HttpContext http, AppPlatform apps)
+    {
+        var app = await AppRequests.FindProcessAppAsync(context, http, apps);
+        var process = app.Manifest.Process!;
+        var name = ServiceTargets.Require(http.PathValue(AppProcessRoutes.Service), ServiceTargets.NamesOf(process));
+        var service = process.Stack?.Find(name)
+            ?? throw AdminException.BadRequest($"{name} is the app's own process; restart it without --service");
+        return AppProcessViews.ServiceOf(service, await (await apps.Client.ProcessesAsync()).RestartAsync(app, name));
+    }
 
     async Task<AppUpdate> RestartAsync(HttpContext http, AppPlatform apps)
         => AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Restart(AppRequests.Name(http))));

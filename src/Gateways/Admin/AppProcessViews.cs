@@ -18,7 +18,7 @@ static class AppProcessViews
         var requirements = process.Runtimes.Select(static one => $"{one.Name} {one.Version}".TrimEnd())
             .Append(process.Image?.Platform ?? process.Platform).OfType<string>();
         return new(commands.Concat(process.Workers).ToDictionary(), [.. requirements], process.Health,
-            process.Idle?.TotalSeconds, process.HasDatabase, process.Archives.Sum(static one => one.Size));
+            process.Idle?.TotalSeconds, process.HasDatabase, process.AllArchives().Sum(static one => one.Size));
     }
 
     public static AppFormationView FormationOf(ProcessPlan plan)
@@ -37,12 +37,32 @@ static class AppProcessViews
         return new(state, ready, wanted.Count);
     }
 
-    public static async Task<AppInstancesView> ListAsync(AppPlatform apps, DeployedApp app)
+    /// <param name="only">One of <see cref="ServiceTargets.SourcesOf"/>; null for all.</param>
+    public static async Task<AppInstancesView> ListAsync(AppPlatform apps, DeployedApp app, string? only = null)
     {
         var instances = (await (await apps.Client.ProcessesAsync()).ListAsync(app))
             .OrderBy(static one => one.Instance.IsWeb ? "" : one.Instance.Type, StringComparer.Ordinal)
-            .ThenBy(static one => (one.Instance.Number, one.Instance.Id));
-        return new(FormationOf(app.Plan ?? new()), [.. instances.Select(ViewOf)]);
+            .ThenBy(static one => (one.Instance.Number, one.Instance.Id)).ToList();
+        var primary = instances.Find(one => one.Instance == app.Plan!.Primary());
+        var listed = instances.Where(one => IsListed(one.Instance.Type) || IsListed(one.Instance.Name));
+        return new(FormationOf(app.Plan ?? new()), [.. listed.Select(ViewOf)])
+        {
+            Services = app.Manifest.Process?.Stack?.Services.Where(one => IsListed(one.Name))
+                .Select(one => ServiceOf(one, primary)).ToList(),
+        };
+
+        bool IsListed(string name) => only is null || name == only;
+    }
+
+    /// <param name="primary">Null if no member runs the stack.</param>
+    public static AppServiceView ServiceOf(StackService service, InstanceInfo? primary)
+    {
+        var status = primary is null ? new(service.Name, ServiceState.Stopped)
+            : primary.Services?.FirstOrDefault(one => one.Name == service.Name);
+        return new(service.Name, service.Reference, primary?.Node,
+            status?.State.ToString().ToLowerInvariant() ?? "unknown", InstantOf(status?.StartedAt),
+            status?.Restarts ?? 0, status?.Usage?.MemoryBytes, status?.Usage?.ProcessorTime.TotalSeconds,
+            [.. service.Ports.Union(service.Image?.Ports ?? []).Order()], status?.Error);
     }
 
     /// <summary>The data that the app does not keep with these settings; null if there is none.</summary>

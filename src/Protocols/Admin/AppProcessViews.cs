@@ -17,7 +17,22 @@ sealed record AppProcessView(
 sealed record AppFormationView(string State, int Ready, int Wanted);
 
 /// <summary>The instances of a process app.</summary>
-sealed record AppInstancesView(AppFormationView Formation, IReadOnlyList<AppInstanceView> Items);
+sealed record AppInstancesView(AppFormationView Formation, IReadOnlyList<AppInstanceView> Items)
+{
+    /// <summary>Absent unless the app is a stack.</summary>
+    public IReadOnlyList<AppServiceView>? Services { get; init; }
+}
+
+/// <summary>One service of a stack.</summary>
+/// <param name="Node">The stack's primary.</param>
+/// <param name="State">waiting, starting, running (it has no health check), healthy, unhealthy, restarting, completed,
+/// failed, stopped, or unknown if the primary has not reported it.</param>
+/// <param name="Started">When its process last started.</param>
+/// <param name="Ports">The TCP ports that it declares.</param>
+/// <param name="Problem">Its latest failure.</param>
+sealed record AppServiceView(
+    string Name, string Image, string? Node, string State, Instant? Started, int Restarts, long? MemoryBytes,
+    double? ProcessorSeconds, IReadOnlyList<int> Ports, string? Problem);
 
 /// <summary>One sandbox of a process app.</summary>
 /// <param name="Name">Its type and number, such as web.1.</param>
@@ -76,7 +91,9 @@ sealed record AppScaleRequest(IReadOnlyDictionary<string, int> Counts);
 /// <param name="Command">The program and its arguments.</param>
 /// <param name="IsExclusive">Stops the app meanwhile, so that the command may lock its database.</param>
 /// <param name="HasInput">Whether the client will send standard input.</param>
-sealed record AppRunRequest(IReadOnlyList<string> Command, bool IsExclusive = false, bool HasInput = false);
+/// <param name="Service">Runs it inside this running service of a stack.</param>
+sealed record AppRunRequest(
+    IReadOnlyList<string> Command, bool IsExclusive = false, bool HasInput = false, string? Service = null);
 
 /// <summary>An event of a one-off command.</summary>
 sealed record AppRunEvent

@@ -27,7 +27,7 @@ static class AppCallRoutes
         "GET apps/{app}/logs", "Read an app's log from all members", AppViewJson.Default)
     {
         Commands = "quil app logs",
-        Parameters = [AppRoutes.App, Seconds, Call, Cursor, Limit],
+        Parameters = [AppRoutes.App, Seconds, Call, AppProcessRoutes.Service, Cursor, Limit],
         Right = AdminRight.ReadOrDeploy,
     };
 

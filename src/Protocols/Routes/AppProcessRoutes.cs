@@ -17,6 +17,9 @@ static class AppProcessRoutes
     public static readonly RouteParameter RunId = new("run", "`run` of the command's first event.");
     public static readonly RouteParameter Target = new("target", "A service and its port, such as `db:5432`.");
 
+    public static readonly RouteParameter Service = new(
+        "service", "A service of a stack. As a filter, also a process type or an instance.");
+
     public static readonly AdminRoute<ProcessBuild, AppCheckView> Check = new(
         "POST app-builds/check", "Check a build of a process app", AppViewJson.Default, ProcessBuildJson.Default)
     {
@@ -54,8 +57,8 @@ static class AppProcessRoutes
     { Commands = "quil app deploy", Parameters = [AppRoutes.App, Rollout], Right = AdminRight.Deploy };
 
     public static readonly AdminRoute<AppInstancesView> ListInstances = new(
-        "GET apps/{app}/instances", "List the instances of a process app", AppViewJson.Default)
-    { Commands = "quil app ps", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };
+        "GET apps/{app}/instances", "List the instances and services of a process app", AppViewJson.Default)
+    { Commands = "quil app ps", Parameters = [AppRoutes.App, Service], Right = AdminRight.ReadOrDeploy };
 
     public static readonly AdminRoute<AppChangeView> Restart = new(
         "POST apps/{app}/restart", "Replace the instances of a process app", AppViewJson.Default)
@@ -64,6 +67,16 @@ static class AppProcessRoutes
         Parameters = [AppRoutes.App, AppRoutes.Detach],
         IsLongRunning = true,
         Right = AdminRight.Deploy,
+    };
+
+    public static readonly AdminRoute<AppServiceView> RestartService = new(
+        "POST apps/{app}/services/{service}/restart", "Begin to restart one service of a stack", AppViewJson.Default)
+    {
+        Commands = "quil app restart",
+        Parameters = [AppRoutes.App, Service],
+        Statuses = [202],
+        Right = AdminRight.Deploy,
+        Remark = "The response is the service just before the restart, which changes its `started`.",
     };
 
     public static readonly AdminRoute<AppScaleRequest, AppChangeView> Scale = new(

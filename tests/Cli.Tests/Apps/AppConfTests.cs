@@ -29,6 +29,18 @@ public sealed class AppConfTests
         Assert.Equal(AppLimits.Default with { MemoryBytes = 256 << 20, Time = TimeSpan.FromSeconds(10) }, app.Limits);
     }
 
+    [Theory]
+    [InlineData("tcp { ssh = 22 }", "tcp.ssh: must be a port")]
+    [InlineData("tcp { 2222 = git }", "a service and its port")]
+    [InlineData("tcp { 2222 = \"git:22\" }", "service of tcp.2222")]
+    [InlineData("triggers = [{ schedule = \"0 3 * * *\", command = x, timeout = 8 days }]", "1 s to 7 days")]
+    [InlineData("triggers = [{ schedule = \"0 3 * * *\", path = \"/a\", timeout = 1h }]", "only with a command")]
+    public void A_wrong_port_or_scheduled_command_is_named_with_its_line(string setting, string error)
+    {
+        var defaults = new AppManifest { Name = "shop", Process = new() { Web = "serve" } };
+        Assert.Matches($"^app.conf:2.*{error}", Assert.Throws<Refusal>(() => Parse($"\n{setting}", defaults)).Message);
+    }
+
     [Fact]
     public void An_app_is_private_by_default() => Assert.False(Parse(Minimal + "http.hosts = a.example").Http.IsPublic);
 

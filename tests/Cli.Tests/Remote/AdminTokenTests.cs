@@ -90,6 +90,7 @@ public sealed class AdminTokenTests : IAsyncLifetime
         var own = await OpenToAsync("deploy:1");
         Assert.Contains(AppRoutes.Rollback, own);
         Assert.Empty(own.Intersect([AppRoutes.Delete, AppRoutes.Enable, AppJobRoutes.Start]));
+        Assert.DoesNotContain(AppProcessRoutes.Forward, own);
     }
 
     [Fact]

@@ -35,8 +35,8 @@ public sealed class ScheduledCommandTests : ProcessTest
         Schedule("work");
         Net.Run(30);
         var node = Find("work").Node;
-        node.Kill();
-        node.Start();
+        World.After(TimeSpan.Zero, () => node.Crash(TestKit.Sim.CrashMode.KeepJournal));
+        World.After(TimeSpan.FromSeconds(1), node.Start);
         Net.Run(15);
 
         Assert.Equal("serve 1", Running);

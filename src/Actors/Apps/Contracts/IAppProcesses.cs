@@ -52,11 +52,21 @@ interface IAppProcesses
     /// </summary>
     /// <param name="command">The program and its arguments.</param>
     /// <param name="cancel">Stops the command.</param>
+    /// <param name="service">Runs it inside this service of the app's stack instead.</param>
     Task<ProcessExit> RunAsync(
-        string app, IReadOnlyList<string> command, bool isExclusive, ProcessConsole console, CancellationToken cancel);
+        string app, IReadOnlyList<string> command, bool isExclusive, ProcessConsole console, CancellationToken cancel,
+        string? service = null);
+
+    /// <summary>Begins to restart one service of the app's stack.</summary>
+    /// <returns>The primary as it was just before.</returns>
+    Task<InstanceInfo> RestartAsync(DeployedApp app, string service);
 }
 
 /// <param name="Node">The name of its member; null if it has none.</param>
 /// <param name="Usage">Null if it is not running, or its member did not answer.</param>
 /// <param name="Problem">Its latest failure, or why no member can take it.</param>
-sealed record InstanceInfo(AppInstance Instance, string? Node, SandboxUsage? Usage, string? Problem);
+sealed record InstanceInfo(AppInstance Instance, string? Node, SandboxUsage? Usage, string? Problem)
+{
+    /// <inheritdoc cref="InstanceResponse.Services"/>
+    public IReadOnlyList<ServiceStatus>? Services { get; init; }
+}

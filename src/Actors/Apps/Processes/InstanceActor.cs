@@ -108,8 +108,16 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
     }
 
     async Task<InstanceResponse> ServeAsync(InstanceRequest request)
-        => request.Operation != InstanceOperation.Measure && _instance.Console is { } console
-            ? await console.ServeAsync(request) : await MeasureAsync(_instance.Link?.Process, request);
+    {
+        if (request.Operation is not (InstanceOperation.Measure or InstanceOperation.RestartService)
+            && _instance.Console is { } console)
+            return await console.ServeAsync(request);
+        var stack = _instance.Assigned.OwnsDatabase ? _instance.App.Stack : null;
+        var services = stack?.Statuses;
+        if (request.Operation == InstanceOperation.RestartService)
+            return new() { Services = stack?.Restart(request.Service!) == true ? services : null };
+        return await MeasureAsync(_instance.Link?.Process, request) with { Services = services };
+    }
 
     static async Task<InstanceResponse> MeasureAsync(ISandboxedProcess? process, InstanceRequest request) => new()
     {

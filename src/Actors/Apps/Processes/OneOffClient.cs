@@ -11,11 +11,11 @@ sealed class OneOffClient(long id, Func<InstanceRequest, Task<InstanceResponse?>
     const int InputBytes = 64 << 10;
 
     public async Task<ProcessExit> RunAsync(
-        IReadOnlyList<string> command, ProcessConsole console, CancellationToken cancel)
+        IReadOnlyList<string> command, string? service, ProcessConsole console, CancellationToken cancel)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var ended = ending.Token;
-        await AskAsync(new(id, InstanceOperation.Begin) { Command = command }, ended);
+        await AskAsync(new(id, InstanceOperation.Begin) { Command = command, Service = service }, ended);
         // A read of the input may not be cancellable, so nothing waits for it.
         Background.Run(() => CopyAsync(() => SendAsync(console.Input, ended)));
         var exits = await Task.WhenAll(

@@ -28,7 +28,8 @@ sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, A
     }
 
     public async Task<ProcessExit> RunAsync(
-        string app, IReadOnlyList<string> command, bool isExclusive, ProcessConsole console, CancellationToken cancel)
+        string app, IReadOnlyList<string> command, bool isExclusive, ProcessConsole console, CancellationToken cancel,
+        string? service = null)
     {
         var ticket = ProcessCalls.Read<OneOffTicket>(
             await scope.AskTableAsync(ProcessCalls.AddOneOff(app, isExclusive), cancel));
@@ -38,7 +39,7 @@ sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, A
         {
             while (!await local.Changes.UntilAsync(() => (placed = FindPrepared(local, ticket)) is not null, Recheck))
                 cancel.ThrowIfCancellationRequested();
-            return await new OneOffClient(id, Ask).RunAsync(command, console, cancel);
+            return await new OneOffClient(id, Ask).RunAsync(command, service, console, cancel);
         }
         finally
         {
@@ -48,6 +49,18 @@ sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, A
 
         Task<InstanceResponse?> Ask(InstanceRequest request)
             => AskAsync(placed!.Value.App, placed.Value.Member, request, AnswerMax);
+    }
+
+    public async Task<InstanceInfo> RestartAsync(DeployedApp app, string service)
+    {
+        if (app.Plan is { Rollout: not null })
+            throw new Refusal(AppCalls.Conflict, $"'{app.Name}' is rolling out a version; wait for that");
+        if (app.Plan?.Primary() is not { Member: { } member } primary)
+            throw new Refusal(AppCalls.Conflict, $"'{app.Name}' is not running; see `quil app ps {app.Name}`");
+        var request = new InstanceRequest(primary.Id, InstanceOperation.RestartService) { Service = service };
+        return await AskAsync(app, member, request, SearchMax) is { Services: { } services }
+            ? new(primary, members.NameOf(member), null, null) { Services = services }
+            : throw new Refusal(Refusal.Unavailable, $"{members.NameOf(member)} did not confirm it; try again");
     }
 
     /// <summary>Until it is prepared, its member may still decline it.</summary>
@@ -68,7 +81,10 @@ sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, A
         if (!members.IsConnected(member))
             return new(instance, members.NameOf(member), null, "its member is unreachable");
         var response = await AskAsync(app, member, new(instance.Id, InstanceOperation.Measure), MeasureMax);
-        return new(instance, members.NameOf(member), response?.Usage, instance.Status.Error);
+        return new(instance, members.NameOf(member), response?.Usage, instance.Status.Error)
+        {
+            Services = response?.Services,
+        };
     }
 
     async Task<InstanceResponse?> AskAsync(DeployedApp app, Bytes32 member, InstanceRequest request, TimeSpan timeout)

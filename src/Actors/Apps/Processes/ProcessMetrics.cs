@@ -26,6 +26,7 @@ static class ProcessMetrics
         meter.CreateObservableGauge("quil_app_schedules_failing",
             () => ByApp(static app => app.Current?.Plan?.Commands?.Count(one => one.Error is not null) ?? 0),
             description: "Scheduled commands of an app whose last run failed, on any node.");
+        RegisterServices(meter, apps);
 
         IEnumerable<Measurement<long>> ByApp(Func<LocalApp, long> read)
             => apps.All.Select(app => new Measurement<long>(read(app), Tag("app", app.Name)));
@@ -49,6 +50,23 @@ static class ProcessMetrics
         IEnumerable<Measurement<long>> ByPort(Func<TcpPortStatus, long> read)
             => tcp.Statuses.Where(static one => one.Port != TcpPortStatus.Forwards)
                 .Select(one => new Measurement<long>(read(one), Tag("app", one.App), Tag("port", $"{one.Port}")));
+    }
+
+    static void RegisterServices(Meter meter, LocalApps apps)
+    {
+        meter.CreateObservableGauge("quil_app_service_up", () => ByService(static one
+            => one.State is ServiceState.Running or ServiceState.Healthy or ServiceState.Completed ? 1 : 0),
+            description: "Whether a service on this node runs and passes any health check, or has completed.");
+        meter.CreateObservableCounter("quil_app_service_restarts_total", () => ByService(static one => one.Restarts),
+            description: "Restarts of a service on this node.");
+        meter.CreateObservableGauge("quil_app_service_memory_bytes",
+            () => ByService(static one => one.Usage?.MemoryBytes ?? 0),
+            description: "Memory of a service on this node.");
+
+        IEnumerable<Measurement<long>> ByService(Func<ServiceStatus, long> read) =>
+            from app in apps.All
+            from service in app.Stack?.Statuses ?? []
+            select new Measurement<long>(read(service), Tag("app", app.Name), Tag("service", service.Name));
     }
 
     static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);

@@ -13,6 +13,19 @@ export interface AppInstance {
   name: string; version: number; node?: string; state: string; since: string; restarts: number; memoryBytes?: number;
   problem?: string;
 }
+export interface AppService {
+  name: string; image: string; state: string; started?: string; restarts: number; memoryBytes?: number;
+  ports: number[]; problem?: string;
+}
+export interface AppPortNode {
+  node: string; state: string; address?: string; open: number; total: number; failed: number; problem?: string;
+  lastFailure?: string;
+}
+export interface AppPort { port: number; target: string; nodes: AppPortNode[] }
+export interface AppSchedule {
+  schedule: string; command: string; service?: string; state: string; next?: string; ended?: string; error?: string;
+  runs: number; failures: number; skips: number;
+}
 export interface AppDatabase {
   state: string; primary?: string; bytes: number; limitBytes: number; position: number; changed: string;
   earliest: string; problem?: string; historyBytes: number; historyLimitBytes: number;
@@ -31,7 +44,8 @@ export interface AppSettings {
 export interface AppVersion { version: number; deployed: string; user: string }
 export interface AppDetail {
   app: App; settings: AppSettings; versions: AppVersion[]; secrets: string[]; deadLetters: number;
-  deadLetterQueue: string; instances?: { items: AppInstance[] }; database?: AppDatabase; volume?: AppDatabase;
+  deadLetterQueue: string; instances?: { items: AppInstance[]; services?: AppService[] };
+  database?: AppDatabase; volume?: AppDatabase; ports?: AppPort[]; schedules?: AppSchedule[];
 }
 export interface AppLogLine { time: string; node: string; callId: string; text: string; outcome?: string }
 export interface AppLogPage { items: AppLogLine[]; unreachable: string[] }

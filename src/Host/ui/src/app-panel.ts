@@ -2,6 +2,7 @@ import { get, post } from "./api";
 import { AppActor, AppDetail, AppJob, AppNode, AppSettings, AppVersion, Paged, totals } from "./app-api";
 import { AppLog } from "./app-log";
 import { DatabaseCard, instancesOf } from "./app-processes";
+import { portsOf, schedulesOf, servicesOf } from "./app-stacks";
 import { card, el, stat, table } from "./dom";
 import { bytes, duration, group, time } from "./format";
 import { call, Listing, ServiceCard } from "./service-card";
@@ -9,6 +10,8 @@ import { call, Listing, ServiceCard } from "./service-card";
 interface DeadLetter {
   Body: string; Attributes: { SentTimestamp: string }; MessageAttributes?: Record<string, { StringValue?: string }>;
 }
+
+type ListName = "instances" | "services" | "ports" | "schedules" | "versions" | "actors" | "letters" | "jobs";
 
 const previewChars = 200;
 
@@ -21,24 +24,27 @@ export class AppPanel {
   private readonly log: AppLog;
   private readonly database = new DatabaseCard("Database");
   private readonly volume = new DatabaseCard("Volume");
-  private readonly lists: Record<"instances" | "versions" | "actors" | "letters" | "jobs", ServiceCard<unknown>>;
+  private readonly lists: Record<ListName, ServiceCard<unknown>>;
   readonly root: HTMLElement;
   private detail?: AppDetail;
 
   constructor(readonly name: string, private readonly reload: () => void) {
     this.log = new AppLog(name);
-    const { instances, versions, actors, letters, jobs } = this.lists = {
-      instances: new ServiceCard(instancesOf(name, () => this.detail!, reload)),
+    const detail = () => this.detail!;
+    const { instances, services, ports, schedules, versions, actors, letters, jobs } = this.lists = {
+      instances: new ServiceCard(instancesOf(name, detail, reload)),
+      services: new ServiceCard(servicesOf(name, detail, reload)),
+      ports: new ServiceCard(portsOf(detail)), schedules: new ServiceCard(schedulesOf(detail)),
       versions: new ServiceCard(this.versions()), actors: new ServiceCard(actorsOf(name)),
       letters: new ServiceCard(this.deadLetters()), jobs: new ServiceCard(jobsOf(name)),
     };
-    [instances, letters, jobs].forEach(one => one.root.classList.add("wide"));
-    instances.root.hidden = this.database.root.hidden = this.volume.root.hidden = true;
+    [instances, services, ports, schedules, letters, jobs].forEach(one => one.root.classList.add("wide"));
+    const optional = [instances, services, ports, schedules, this.database, this.volume].map(one => one.root);
+    optional.forEach(one => one.hidden = true);
     this.root = el("div", { class: "app-panel" },
       card(name, "app-summary", el("div", { class: "stats" }, ...this.stats.map(one => one.root)),
         el("p", { class: "dim" }, "Each node counts calls from its last start.")),
-      card("Nodes", "", this.nodes.root), instances.root, this.database.root, this.volume.root,
-      this.log.root, versions.root,
+      card("Nodes", "", this.nodes.root), ...optional, this.log.root, versions.root,
       card("Settings", "app-settings", this.settings.root), card("Triggers", "", this.triggers.root),
       actors.root, letters.root, jobs.root);
   }
@@ -72,10 +78,14 @@ export class AppPanel {
   }
 
   /** A process app has instances and perhaps a database or a volume, but neither actors nor jobs. */
-  private selectCards({ settings, database, volume }: AppDetail): void {
-    const { instances, actors, letters, jobs } = this.lists;
+  private selectCards(detail: AppDetail): void {
+    const { settings, database, volume } = detail;
+    const { instances, services, ports, schedules, actors, letters, jobs } = this.lists;
     const isProcess = settings.process !== undefined;
     instances.root.hidden = !isProcess;
+    services.root.hidden = !detail.instances?.services;
+    ports.root.hidden = !detail.ports;
+    schedules.root.hidden = !detail.schedules;
     actors.root.hidden = jobs.root.hidden = isProcess;
     letters.root.classList.toggle("wide", !isProcess);
     this.database.show(volume ? undefined : database);

@@ -4,17 +4,22 @@ import { card, el, stat, text } from "./dom";
 import { bytes, group, time } from "./format";
 import { Listing } from "./service-card";
 
-/** The class of the dot for each state of an app, an instance or a database. The others are grey. */
+/** The class of the dot for each state of an app, an instance, a service, a port or a database. The others are grey. */
 const dots: Record<string, string> = {
-  running: "running", ready: "running", replicating: "running",
-  deploying: "busy", releasing: "busy", starting: "starting", degraded: "starting",
+  running: "running", ready: "running", replicating: "running", healthy: "running", listening: "running",
+  deploying: "busy", releasing: "busy", starting: "starting", degraded: "starting", waiting: "starting",
   down: "failed", failed: "failed", failing: "failed", crashed: "failed", declined: "failed",
+  unhealthy: "failed", restarting: "failed", closed: "failed",
 };
 
 const databaseWarningShare = 0.8;
 
 export function stateLabel(state: string, label = state): HTMLElement {
   return el("span", { class: "figure" }, el("span", { class: `dot ${dots[state] ?? ""}` }), label);
+}
+
+export function errorCell(error?: string): HTMLElement | string {
+  return error ? el("span", { class: "error" }, error) : "–";
 }
 
 export function formationText({ state, ready, wanted }: AppFormation): string {
@@ -28,7 +33,7 @@ export function instancesOf(app: string, detail: () => AppDetail, reload: () => 
     from: async () => [detail().instances?.items ?? [], undefined],
     cells: one => [
       one.name, stateLabel(one.state), one.node ?? "–", one.version, time(one.since), group(one.restarts),
-      one.memoryBytes ? bytes(one.memoryBytes) : "–", one.problem ? el("span", { class: "error" }, one.problem) : "–",
+      one.memoryBytes ? bytes(one.memoryBytes) : "–", errorCell(one.problem),
     ],
     acts: () => [],
     add: {

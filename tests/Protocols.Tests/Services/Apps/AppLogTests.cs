@@ -12,6 +12,17 @@ public sealed class AppLogTests
 
     readonly AppLogs[] _members = [new(1L << 40), new(2L << 40), new(3L << 40)];
 
+    [Theory]
+    [InlineData("DB", "[db] a")]
+    [InlineData("web", "[web.12] d")]
+    [InlineData("web.1", "[web.1] c")]
+    public void A_service_is_selected_before_the_newest_lines_are_counted(string service, string newest)
+    {
+        string[] lines = ["[db] a", "[db2] b", "[web.1] c", "[web.12] d", "[web.cache] [db] e", "db"];
+        var all = new AppLogSlice([.. lines.Select(text => new AppLogEntry(0, 0, "", 1, text, null))], 0, false, false);
+        Assert.Equal(newest, Assert.Single(all.Select(new("shop") { Service = service, Limit = 1 }, 0).Entries).Text);
+    }
+
     [Fact]
     public void A_follower_gets_each_line_once_despite_outages_and_wrong_clocks()
     {

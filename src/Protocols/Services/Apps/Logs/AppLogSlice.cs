@@ -13,7 +13,7 @@ sealed record AppLogSlice(IReadOnlyList<AppLogEntry> Entries, long Next, bool Ha
     {
         var oldest = now - query.Since?.TotalMilliseconds ?? double.MinValue;
         var matches = Entries.Where(entry => entry.Time >= oldest && (query.CallId ?? entry.CallId) == entry.CallId)
-            .ToList();
+            .Where(entry => query.IsOfService(entry.Text)).ToList();
         if (query.WantsNewest)
             return this with { Entries = matches[^CountFitting(Enumerable.Reverse(matches), query.Limit)..] };
         var count = CountFitting(matches, query.Limit);

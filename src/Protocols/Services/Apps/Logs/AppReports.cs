@@ -10,6 +10,9 @@ sealed record AppLogQuery(string App)
 
     public string? CallId { get; init; }
 
+    /// <summary>A service, a process type or an instance.</summary>
+    public string? Service { get; init; }
+
     /// <summary>From the previous page, to get the lines that follow it. Without it, the page has the newest lines,
     /// or the oldest ones that match <see cref="Since"/> or <see cref="CallId"/>.</summary>
     public string? Cursor { get; init; }
@@ -18,6 +21,16 @@ sealed record AppLogQuery(string App)
     public int Limit { get; init; } = 1_000;
 
     public bool WantsNewest => Cursor is null && Since is null && CallId is null;
+
+    /// <summary>Whether a line, such as <c>[web.1] ready</c>, passes the filter <see cref="Service"/>.</summary>
+    public bool IsOfService(string text)
+    {
+        if (Service is null)
+            return true;
+        var source = text is ['[', ..] && text.AsSpan().IndexOf(']') is > 0 and var end ? text.AsSpan(1..end) : [];
+        return source.Equals(Service, StringComparison.OrdinalIgnoreCase)
+            || source.TrimEnd("0123456789").Equals(Service + ".", StringComparison.OrdinalIgnoreCase);
+    }
 }
 
 /// <param name="Time">When the call ended, in milliseconds since 1970.</param>

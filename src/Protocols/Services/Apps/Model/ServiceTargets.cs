@@ -27,6 +27,13 @@ static class ServiceTargets
         .. process is { HasOwnCode: true, HasWeb: true } ? [AppProcess.WebType] : Array.Empty<string>(),
     ];
 
+    /// <summary>What can be listed or has a log: its services, process types and instances.</summary>
+    public static List<string> SourcesOf(DeployedApp app) => app.Manifest.Process is not { } process ? [] :
+    [
+        .. NamesOf(process).Union([.. process.Types(), AppProcess.ReleaseType, AppProcess.RunType])
+            .Union(app.Plan?.Instances.Select(one => one.Name) ?? []),
+    ];
+
     /// <returns>The name as the app spells it.</returns>
     /// <exception cref="Refusal">It is none of the names.</exception>
     public static string Require(string service, IReadOnlyList<string> names)

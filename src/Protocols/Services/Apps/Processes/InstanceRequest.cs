@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>All but the first are for a one-off command.</summary>
-enum InstanceOperation { Measure, Begin, WriteInput, CloseInput, ReadOutput, ReadError, Leave }
+/// <summary>All but the first and the last are for a one-off command.</summary>
+enum InstanceOperation { Measure, Begin, WriteInput, CloseInput, ReadOutput, ReadError, Leave, RestartService }
 
 /// <summary>A request from another member to an instance.</summary>
 sealed record InstanceRequest(long Id, InstanceOperation Operation)
@@ -11,7 +11,8 @@ sealed record InstanceRequest(long Id, InstanceOperation Operation)
 
     public IReadOnlyList<string>? Command { get; init; }
 
-    /// <summary>The service in which the command runs; null for the app's own code, or else the web service.</summary>
+    /// <summary>The service to restart, or in which the command runs. Null runs it in the app's own code, or else in
+    /// the web service.</summary>
     public string? Service { get; init; }
 
     public byte[]? Data { get; init; }
@@ -26,6 +27,9 @@ sealed record InstanceResponse
     public bool IsFull { get; init; }
 
     public SandboxUsage? Usage { get; init; }
+
+    /// <summary>Null unless the member runs the app's stack.</summary>
+    public IReadOnlyList<ServiceStatus>? Services { get; init; }
 
     public IReadOnlyList<WrittenFolder>? Written { get; init; }
 

@@ -1,0 +1,49 @@
+import { post } from "./api";
+import { AppDetail, AppPort, AppPortNode, AppSchedule, AppService } from "./app-api";
+import { errorCell, stateLabel } from "./app-processes";
+import { el } from "./dom";
+import { bytes, group, time } from "./format";
+import { Listing } from "./service-card";
+
+export function servicesOf(app: string, detail: () => AppDetail, reload: () => void): Listing<AppService> {
+  return {
+    title: "Services", empty: "No services.",
+    columns: ["service", "state", "image", "ports", "started", "restarts", "memory", "latest error"],
+    from: async () => [detail().instances?.services ?? [], undefined],
+    cells: one => [
+      one.name, stateLabel(one.state), one.image, one.ports.join(", ") || "–", one.started ? time(one.started) : "–",
+      group(one.restarts), one.memoryBytes ? bytes(one.memoryBytes) : "–", errorCell(one.problem),
+    ],
+    acts: ({ name }) => [{
+      name: "restart", warning: "its connections are closed",
+      run: () => post(`apps/${app}/services/${name}/restart`).then(reload),
+    }],
+  };
+}
+
+export function portsOf(detail: () => AppDetail): Listing<AppPort & AppPortNode> {
+  return {
+    title: "TCP ports", empty: "No node listens.",
+    columns: ["port", "target", "node", "state", "address", "open", "total", "failed", "latest error"],
+    from: async () => [(detail().ports ?? []).flatMap(port => port.nodes.map(on => ({ ...port, ...on }))), undefined],
+    cells: one => [
+      String(one.port), one.target, one.node, stateLabel(one.state), one.address ?? "–",
+      group(one.open), group(one.total), group(one.failed), errorCell(one.problem ?? one.lastFailure),
+    ],
+    acts: () => [],
+  };
+}
+
+export function schedulesOf(detail: () => AppDetail): Listing<AppSchedule> {
+  return {
+    title: "Scheduled commands", empty: "No scheduled commands.",
+    columns: ["schedule", "command", "state", "next", "last", "runs", "failed", "skipped", "latest error"],
+    from: async () => [detail().schedules ?? [], undefined],
+    cells: one => [
+      one.schedule, el("code", {}, one.service ? `${one.service}: ${one.command}` : one.command), stateLabel(one.state),
+      one.next ? time(one.next) : "–", one.ended ? time(one.ended) : "–",
+      group(one.runs), group(one.failures), group(one.skips), errorCell(one.error),
+    ],
+    acts: () => [],
+  };
+}
