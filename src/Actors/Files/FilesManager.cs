@@ -102,6 +102,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         system.Events().Register(new ShardSnapshotCodec());
         system.Events().Register(new ShardSnapshotPartCodec());
         system.Events().Register(new MergedSnapshotCodec());
+        system.Events().Register(new CanonicalCodec<SnapshotPage>(SnapshotPage.Manifest));
+        system.Events().Register(new CanonicalCodec<PagedSnapshot>(PagedSnapshot.Manifest));
         system.Events().Register(new CanonicalCodec<ShardsKept>(ShardsKept.Manifest));
         system.Events().Register(new UploadEventCodec());
         system.Events().Register(new UploadsSnapshotCodec());

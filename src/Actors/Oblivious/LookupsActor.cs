@@ -103,7 +103,8 @@ sealed class LookupsActor : ReceiveActor, IWithTimers
             _changing.Add(changed.Shard, keys);
             return;
         }
-        keys.UnionWith(changed.Gone.Select(static key => key.Id.Data.Prefix));
+        keys.UnionWith(changed.Gone.Select(static key => key.Id.Data.Prefix)
+            .TakeWhile(_ => keys.Count <= ObliviousLimits.StashKeysMax));
         if (_atoms.Take(changed.Shard, atoms))
             EndTables();
         else if (!_isEnding && _atoms.Now.Placement.Has(changed.Shard))

@@ -23,6 +23,7 @@ namespace QuilActors.Actors;
 public sealed record NodePorts
 {
     internal const long DefaultFlushBytes = 12 << 20;
+    internal const int DefaultSnapshotPageBytes = 256 << 10;
 
     public required NodeIdentity Identity { get; init; }
 
@@ -41,6 +42,12 @@ public sealed record NodePorts
     /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>. The
     /// service table keeps as much of the queues in memory.</summary>
     internal long FlushBytes { get; init; } = DefaultFlushBytes;
+
+    internal int SnapshotPageBytes { get; init; } = DefaultSnapshotPageBytes;
+
+    /// <summary>Makes a shard take a snapshot after this many ops even if it saves no space, as short simulations
+    /// need.</summary>
+    internal int? SnapshotEveryOps { get; init; }
 
     /// <summary>Null: only peers can tell the node that its data is missing or rolled back.</summary>
     internal IStateMarkerStore? StateMarker { get; init; }

@@ -158,5 +158,7 @@ public static class NodeSupervisor
             StorageStatus = () => ports.Feed.Storage,
             ReplacedKeys = ports.ReplacedKeys,
             LooseBytes = ports.FlushBytes,
+            PastEventBytes = ports.SnapshotPageBytes,
+            SnapshotEveryOps = ports.SnapshotEveryOps,
         };
 }

@@ -54,9 +54,11 @@ public abstract class EventSourcedActor : ReceivePersistentActor
 
     /// <summary>Stores a snapshot; the answer is a <see cref="SaveSnapshotSuccess"/> or
     /// <see cref="SaveSnapshotFailure"/>.</summary>
-    public new void SaveSnapshot(object snapshot) => SnapshotStore.Tell(new SaveSnapshot(
-        new SnapshotMetadata(SnapshotterId, SnapshotSequenceNr, Context.System.Scheduler.Now.UtcDateTime), snapshot),
-        Self);
+    public new void SaveSnapshot(object snapshot) => SaveSnapshot(snapshot, SnapshotSequenceNr);
+
+    /// <summary>Stores a snapshot of the state after an earlier event.</summary>
+    internal void SaveSnapshot(object snapshot, long sequenceNr) => SnapshotStore.Tell(new SaveSnapshot(
+        new SnapshotMetadata(SnapshotterId, sequenceNr, Context.System.Scheduler.Now.UtcDateTime), snapshot), Self);
 
     /// <inheritdoc />
     protected override bool AroundReceive(Receive receive, object message)

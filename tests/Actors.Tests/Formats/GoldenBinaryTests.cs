@@ -1,6 +1,8 @@
 using System.Net;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
@@ -27,6 +29,8 @@ public sealed class GoldenBinaryTests
                 new byte[132], new byte[64]),
             new(new([new Seat(default, default, false)]), new(new(4, 5, 6), default, default, default),
                 default, default, default))], 7))),
+        ("1001:hg.snapshot.page/1", SnapshotPage.Of(new([new(default, 1, default)], 2, default, OpSequence.Of([])))),
+        ("1001:hg.snapshot/1", new PagedSnapshot([(3, Hashes.Sha256([4])), (5, Hashes.Sha256([6]))])),
         ("catalog.fence", AccountFence.OfMarket),
         ("database.round", new DatabaseRound(new("shop", 1, 2), new(
             new(3, 4, new(512, 5, 6)), 1, PageChunk.Encode([2], [7, .. new byte[511]]), new("db/", 8, 9))).Encode()),

@@ -1,6 +1,8 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
@@ -29,6 +31,17 @@ public sealed class ShardProxyTests
         await Task.WhenAll(proxies.Select(static proxy => proxy.WatchAsync())).WaitAsync(Hang.Limit);
         await WriteAsync(node, "after");
         await CheckAsync(node, "before", "after");
+    }
+
+    [Fact]
+    public async Task Another_machine_learns_the_level()
+    {
+        TestMachines? machines = null;
+        await using var cluster = new TestCluster(1, spread: node => machines ??= new TestMachines(node));
+        await using var _ = machines;
+        LevelStatus.Of(cluster[0].System).Raise(ChainLevel.Resilience);
+        await WriteAsync(cluster[0], "after");
+        Assert.Equal(ChainLevel.Resilience, machines!.Level);
     }
 
     [Fact]

@@ -99,7 +99,10 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
     /// <summary>Who may write to the node's journal.</summary>
     public IShardPlacement Leases => _leases ??= new MemoryPlacement(_journal.SetLease);
 
-    public EventStoresSetup Stores => new(_journal, _snapshots);
+    public EventStoresSetup Stores { get => field ?? new(_journal, _snapshots); set; }
+
+    /// <summary>Changes the shards' settings from the next start on.</summary>
+    public Func<ShardSettings, ShardSettings> Tune { get; set; } = static settings => settings;
 
     ActorSystem? _system;
 
@@ -128,7 +131,7 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
         FilesManager.RegisterCodecs(_system);
         RollbackStatus.Of(_system).Publish(verdict ?? StateVerdict.Intact);
         var net = _system.ActorOf(NodeProps.Of(() => new TestNet(cluster, Peer)), "net");
-        Shards = _system.ActorOf(ShardRegion.Props(new ShardSettings
+        Shards = _system.ActorOf(ShardRegion.Props(Tune(new ShardSettings
         {
             Signer = signer,
             Blobs = Blobs,
@@ -142,7 +145,7 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
             WriteDeadline = writeDeadline,
             QuorumDeadline = writeDeadline,
             RequestDeadline = TimeSpan.FromSeconds(20),
-        }), "shards");
+        })), "shards");
         Files = _system.ActorOf(FilesManager.Props(new FilesSettings
         {
             Shards = Shards,

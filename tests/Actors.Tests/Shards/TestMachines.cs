@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Machines;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
@@ -43,6 +44,9 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
 
     /// <summary>Shards that the second machine was given so far.</summary>
     public int Given => Volatile.Read(ref _given);
+
+    /// <summary>The chain level that the second machine knows.</summary>
+    public int Level => LevelStatus.Of(_hall).Level;
 
     /// <summary>Whether the second machine is asked.</summary>
     public bool IsSpread { get; set; } = true;

@@ -106,9 +106,9 @@ public sealed class PersistentActors
         public ValueTask<WriteResult[]> Write(IReadOnlyList<StoredWrite> batch)
             => throw new NotSupportedException("a replayed actor writes nothing");
 
-        /// <summary>An incremental snapshot reads another stream, to which the limit does not apply.</summary>
+        /// <summary>The limit does not apply to the pages of a snapshot: single events, or another stream.</summary>
         public IAsyncEnumerable<JournalRow> Replay(string id, long from, long to, long max)
-            => id == replayedId ? ReplayOwn(id, from, to, max) : inner.Replay(id, from, to, max);
+            => id == replayedId && from != to ? ReplayOwn(id, from, to, max) : inner.Replay(id, from, to, max);
 
         async IAsyncEnumerable<JournalRow> ReplayOwn(string id, long from, long to, long max)
         {

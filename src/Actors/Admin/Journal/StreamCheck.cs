@@ -1,3 +1,4 @@
+using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Storage.Events;
 
@@ -48,13 +49,16 @@ static class StreamCheck
         }
     }
 
-    /// <summary>Why recovery would pass over a snapshot; null if it would not.</summary>
+    /// <summary>Why recovery could not use a snapshot; null if it could.</summary>
     public static async Task<string?> UnreadableAsync(EventStores store, IJournal journal, SnapshotRow row)
     {
         try
         {
-            if (store.Decode(row.Identifier, row.Manifest, row.Snapshot) is IIncrementalSnapshot part)
+            var snapshot = store.Decode(row.Identifier, row.Manifest, row.Snapshot);
+            if (snapshot is IIncrementalSnapshot part)
                 await part.CompleteAsync(journal);
+            else if (snapshot is PagedSnapshot paged)
+                await paged.VerifyAsync(store, row.Id);
             return null;
         }
         catch (Exception e)

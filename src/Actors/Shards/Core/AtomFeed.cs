@@ -11,9 +11,6 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     /// <summary>Facts in one message.</summary>
     public const int FactsMax = 512;
 
-    /// <summary>The facts of a larger change are decoded by each subscriber as it reads them.</summary>
-    const int DecodedMax = 32_768;
-
     /// <summary>The watches that one flush sends. After a start there is one for most blocks of the shard.</summary>
     const int WatchesMax = 1024;
 
@@ -93,43 +90,45 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
             Tell(touched);
     }
 
-    /// <summary>Reports the atoms that an installed snapshot no longer has. Call it before
-    /// <see cref="Flush"/>.</summary>
-    public void TellGone(AtomMap before)
+    /// <summary>Publishes what an installed snapshot has changed. Each subscriber compares the two maps as it reads the
+    /// pages, so no list of keys is built.</summary>
+    public void TellReplaced(AtomMap before, IActorRef region)
     {
-        var records = before.All(state.AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements)
-            .Select(static atom => atom.Record).OfType<Op>();
-        foreach (var page in records.Where(record => state.CurrentRecord(record.Key) is null)
-            .Select(record => new AtomFact(shard, ((AddAtom)record.Body).Content, Alive: false, Register: null)
-            { Author = record.Author }).Chunk(FactsMax))
-            Tell(new AtomsChanged(shard, page, null));
+        var (atoms, filter) = (state.Atoms, state.AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements);
+        foreach (var part in before.Parts(FactsMax, filter))
+        {
+            var dropped = part.Select(static atom => atom.Record).OfType<Op>()
+                .Where(record => atoms.Find(record.Key)?.Record is null);
+            Tell(new AtomsChanged(shard, dropped.Select(LastFactOf), null));
+        }
+        foreach (var part in atoms.Parts(FactsMax, filter))
+        {
+            var facts = part.Where(atom => !before.Contains(atom)).Select(atom => AtomFact.Of(shard, atom, rules));
+            Tell(new AtomsChanged(shard, facts.OfType<AtomFact>(), null));
+        }
+        var gone = before.All(filter).Select(static atom => atom.Key).Where(key => atoms.FindPacked(key) is null);
+        Tell(new AtomsChanged(shard, [], atoms) { Gone = gone });
+        foreach (var entry in _watchers.Scan([]))
+        {
+            var key = AtomKey.Read(entry.Key.AsSpan(0, AtomKey.Length));
+            // The visibility of a vertex depends on nothing else.
+            if (key.Kind == AtomKind.Hyperedge || state.IsAlive(key) != before.Find(key) is { IsAlive: true })
+                region.Tell(new AtomVisibility(key, state.IsVisible(key), WatcherOf(entry.Key)));
+        }
     }
+
+    static uint WatcherOf(byte[] watch) => BitConverter.ToUInt32(watch, AtomKey.Length);
+
+    AtomFact LastFactOf(Op record)
+        => new(shard, ((AddAtom)record.Body).Content, Alive: false, Register: null) { Author = record.Author };
 
     IEnumerable<uint> WatchersOf(AtomKey key) => _watchers.Count == 0 ? []
-        : _watchers.Scan(key.ToArray()).Select(static entry => BitConverter.ToUInt32(entry.Key, AtomKey.Length));
-
-    // Installing a snapshot changes every atom, and their facts would not fit in memory.
-    void TellLazily(AtomKey[] keys)
-    {
-        var (atoms, withStatements) = (state.Atoms, state.AreStatementsHeard);
-        foreach (var page in keys.Chunk(FactsMax))
-        {
-            Tell(new AtomsChanged(shard, page.Select(atoms.Find)
-                .Where(atom => withStatements || atom is not { IsStatement: true })
-                .Select(atom => AtomFact.Of(shard, atom, rules)).OfType<AtomFact>(), null));
-        }
-        Tell(new AtomsChanged(shard, [], atoms) { Gone = [.. keys.Where(key => atoms.FindPacked(key) is null)] });
-    }
+        : _watchers.Scan(key.ToArray()).Select(static entry => WatcherOf(entry.Key));
 
     void Tell(AtomKey[] keys)
     {
         if (_subscribers.Count == 0)
             return;
-        if (keys.Length > DecodedMax)
-        {
-            TellLazily(keys);
-            return;
-        }
         var (page, gone) = (new List<AtomFact>(), new List<AtomKey>());
         foreach (var key in keys)
         {

@@ -29,10 +29,9 @@ static class ShardLog
         => context.GetLogger().Warning("shard {0}: the flush to disk failed, so its atoms stay in memory for now: {1}",
             shard.Number, fault.Message);
 
-    public static void TooLargeToCompact(IActorContext context, ShardName shard, int atoms, int atomsMax)
-        => context.GetLogger().Warning(
-            "shard {0} has {1} atoms, and above {2} its journal is not compacted; run `quil shard split`",
-            shard.Number, atoms, atomsMax);
+    public static void NotCompacted(IActorContext context, ShardName shard, Exception fault)
+        => context.GetLogger().Warning("shard {0}: its journal cannot be compacted now: {1}",
+            shard.Number, fault.Message);
 
     public static void Stopped(IActorContext context, uint shard)
         => context.GetLogger().Error("shard {0} failed three times in a minute and stays stopped", shard);

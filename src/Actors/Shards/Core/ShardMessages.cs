@@ -92,7 +92,7 @@ sealed record InitialAtomsSent(uint Shard, IActorRef Subscriber);
 sealed record AtomsChanged(uint Shard, IEnumerable<AtomFact> Facts, AtomMap? Atoms)
 {
     /// <summary>Purged atoms, which were already not alive.</summary>
-    public IReadOnlyList<AtomKey> Gone { get; init; } = [];
+    public IEnumerable<AtomKey> Gone { get; init; } = [];
 }
 
 /// <summary>To /user/shards: which members hold these atoms of a shard. Answer: <see cref="AtomHolders"/>, same order.

@@ -28,8 +28,8 @@ public sealed record ShardSettings
     /// about three times as much.</summary>
     public long LooseBytes { get; init; } = NodePorts.DefaultFlushBytes;
 
-    /// <summary>The page size with which a received snapshot is journalled.</summary>
-    public int PastEventBytes { get; init; } = 1 << 20;
+    /// <summary>The page size with which a snapshot is journalled.</summary>
+    public int PastEventBytes { get; init; } = NodePorts.DefaultSnapshotPageBytes;
 
     /// <summary>Grants the shard leases.</summary>
     public required IShardPlacement Leases { get; init; }
@@ -94,6 +94,9 @@ public sealed record ShardSettings
 
     /// <summary>The steward's newest report.</summary>
     internal Func<StorageStatusView> StorageStatus { get; init; } = static () => new();
+
+    /// <inheritdoc cref="NodePorts.SnapshotEveryOps"/>
+    internal int? SnapshotEveryOps { get; init; }
 
     internal ScrubSettings Scrub { get; init; } = new();
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Machines;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
@@ -57,6 +58,7 @@ sealed class RemoteShardRunner : ReceiveActor, IWithTimers, IWithUnboundedStash,
             if (message is FrameReached)
                 OnServing();
             if (message is MoreAtoms) TellPage();
+            else if (message is LevelRaised raised) LevelStatus.Of(Context.System).Raise(raised.Level);
             else if (ShardRpcCodec.IsRequest(message)) ShardRpc.Ask(_host.Actor, message, ticket, Self);
             else _host.Tell(message);
         });

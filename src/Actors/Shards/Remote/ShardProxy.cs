@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Machines;
 using QuilActors.Actors.Net;
@@ -86,7 +87,12 @@ sealed class ShardProxy : ReceiveActor, IInspectable
         ["questions"] = _rpc.Open,
     };
 
-    protected override void PreStart() => _lease.Line.Tell(new LineOwner(Self));
+    protected override void PreStart()
+    {
+        _lease.Line.Tell(new LineOwner(Self));
+        // The other machine does not follow the chain, whose level decides what the shard may write.
+        _rpc.Send(new LevelRaised(LevelStatus.Of(Context.System).Subscribe(Self)), Self);
+    }
 
     protected override void PostStop()
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Shards.Remote;
 using QuilActors.Protocols.Hypergraph;
@@ -61,7 +62,7 @@ static class ShardRpcCodec
         typeof(RemoteShardStopped), typeof(LeaveShard), typeof(CloseShards), typeof(ShardLogState),
         typeof(MigrationAck),
         typeof(MoreAtoms), typeof(BlobsUnheld),
-        typeof(RangePassed), typeof(WriteExpired), typeof(SnapshotAdopted),
+        typeof(RangePassed), typeof(WriteExpired), typeof(SnapshotAdopted), typeof(LevelRaised),
     ];
 
     static readonly RecordCodec[] Codecs = [.. All.Select(RecordCodec.Of)];

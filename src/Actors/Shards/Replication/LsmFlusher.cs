@@ -27,6 +27,7 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
     long? _proposing;
     long _unlisted;
     int _quiet;
+    bool _isManifestRequested;
 
     public IShelfFiles Files => files;
 
@@ -44,6 +45,9 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
     /// <summary>Abandons an unconfirmed manifest: recovery from it would lack the batches that continue the installed
     /// snapshot.</summary>
     public void OnSnapshotInstalled() => (_proposed, _proposing) = (null, null);
+
+    /// <summary>Writes a manifest soon, even in a busy shard, so that a start skips the events so far.</summary>
+    public void RequestManifest() => _isManifestRequested = true;
 
     /// <summary>Counts the bytes of ops that were applied or purged.</summary>
     public void OnChanged(long bytes)
@@ -85,10 +89,11 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
             files.Confirm();
             (_confirmed, _proposed) = (number, null);
         }
-        if (++_quiet < QuietFrames || !IsUsed || Policy.IsWriting || _proposed is not null
-            || mark() is not { } newest)
+        var isEarly = ++_quiet < QuietFrames && !_isManifestRequested;
+        if (isEarly || !IsUsed || Policy.IsWriting || _proposed is not null || mark() is not { } newest)
             return;
-        if (_unlisted >= settings.MemtableBytesMax / 16 || (saved >= _confirmed && newest.Number > _confirmed))
+        if (_isManifestRequested || _unlisted >= settings.MemtableBytesMax / 16
+            || (saved >= _confirmed && newest.Number > _confirmed))
             Begin(newest, shard);
     }
 
@@ -112,7 +117,8 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
     {
         mark = _proposed is null ? mark : null;
         _proposing = mark?.Number;
-        _unlisted = mark is null ? _unlisted : 0;
+        if (mark is not null)
+            (_unlisted, _isManifestRequested) = (0, false);
         var work = replica.Shelve();
         Policy.Begin(work);
         Background.Pipe(() => files.RunAsync(() => Write(work, mark)), shard,

@@ -120,6 +120,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     void Recovered()
     {
         RequireManifestEvent();
+        ResumeTrimming();
         _links.OnJournalled(_replica.Versions[Own]);
         _holds.OnRecovered(_replica.Versions);
         TellReleased();
@@ -464,13 +465,15 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     void AdoptSnapshot(ShardPast past, SnapshotReceiver gathered, Action then, IReadOnlyList<Batch>? salvage = null)
     {
         var before = _replica.State.Atoms;
+        _replica.State.IsHeard = false;
         PersistReceivedSnapshot(past, gathered, salvage, () =>
         {
+            _replica.State.IsHeard = true;
             _holds = Holds();
             _holds.OnRecovered(_replica.Versions);
             if (_compactor.Newest is { Entry.IsLast: false } newest)
                 _holds.OnCommitted(newest.Cut);
-            _feed.TellGone(before);
+            _feed.TellReplaced(before, Context.Parent);
             _feed.Flush(Context.Parent);
             Context.Parent.Tell(new ShardStatus(_name.Number, Tips));
             Context.Parent.Tell(new SnapshotAdopted());

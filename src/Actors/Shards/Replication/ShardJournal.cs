@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using ChainLevel = QuilActors.Protocols.Consensus.ChainLevel;
 
 namespace QuilActors.Actors.Shards;
 
@@ -17,15 +19,17 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// <summary>The minimum number of compacted ops that justifies a snapshot, however small.</summary>
     const int StaleMin = 128;
 
-    /// <summary>Larger shards take no automatic snapshots. A snapshot is one row with a few hundred bytes per atom, and
-    /// needs several times that in memory.</summary>
-    const int AtomsMax = 200_000;
+    /// <summary>Below chain level 6 a snapshot is a single page, which must fit in memory.</summary>
+    const int SinglePageAtomsMax = 200_000;
+
+    /// <summary>The pause after a failed snapshot.</summary>
+    const int RetryFrames = 60;
 
     /// <summary>The approximate memtable size of a purged atom.</summary>
     const int ForgottenBytes = 128;
 
     /// <summary>Events deleted at once, so that others are journalled in between.</summary>
-    const int StepEvents = 1_024;
+    const int StepEvents = 256;
 
     readonly Queue<(long Number, Bytes32 Author, ulong Sequence, int Ops)> _events = new();
     readonly ShardSettings _settings;
@@ -44,9 +48,10 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     long _stale;
     int _savedAtoms;
     long _saved;
-    bool _isSaving;
+    SnapshotWriter? _writer;
+    int _pausedFrames;
+    bool _isLoading;
     bool _isDeleting;
-    bool _hasReportedSize;
 
     protected ShardJournal(ShardReplica replica, ShardSettings settings)
     {
@@ -62,6 +67,11 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         Recover<ShardSnapshotPart>(part => ReceiverOf(part.Page).Add(part.Page));
         Recover<ShardPast>(past => Replay(past, isMerge: false));
         Recover<MergedSnapshot>(merged => Replay(merged.Page, isMerge: true));
+        Recover<SnapshotPage>(page =>
+        {
+            if (page.Hash() is var hash && !IsManifestEvent(hash))
+                RememberPage(hash);
+        });
         Recover<Batch>(batch =>
         {
             if (IsManifestEvent(batch.Hash))
@@ -82,12 +92,10 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             if (_flusher?.Files.IsDiscarded == true)
                 throw new InvalidDataException("an LSM file is damaged; rebuilding the shard from its journal");
         });
+        Command<SnapshotStep>(OnStep);
         Command<SaveSnapshotSuccess>(OnSaved);
-        Command<SaveSnapshotFailure>(_ =>
-        {
-            _isSaving = false;
-            _stale = int.MaxValue;
-        });
+        Command<SaveSnapshotFailure>(failed => Postpone(failed.Cause));
+        Command<SnapshotFound>(found => TrimTo(found.Covered));
         Command<DeleteMessagesSuccess>(_ => DeleteNext());
         Command<DeleteMessagesFailure>(_ => { (_first, _isDeleting) = (null, false); });
         Command<FirstEvent>(first =>
@@ -106,6 +114,8 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
 
     protected override bool IsPaced => _flusher is not null;
 
+    StoredSnapshots Stored => new(Context.System.Events(), PersistenceId);
+
     JournalMark? Mark => _newest is var (number, hash)
         ? new JournalMark(number, hash, _stale + _events.Sum(static one => (long)one.Ops), _savedAtoms)
         : null;
@@ -113,8 +123,8 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// <inheritdoc />
     public object TakeSnapshot() => _covered == 0 || !Replica.Past.Covers(_versionsAtInstall)
         ? throw new NotSupportedException("the shard cannot be compacted yet: a member may still need its events")
-        : Replica.PastAtoms > 4 * AtomsMax
-            ? throw new NotSupportedException("the shard has too many atoms for a snapshot, and keeps its events")
+        : Replica.PastAtoms > 4 * SinglePageAtomsMax
+            ? throw new NotSupportedException("the shard is too large for a snapshot on request; it compacts by itself")
             : Replica.PastAt(Replica.Past);
 
     /// <summary>Called when an LSM flush has finished, which may have replaced the atom map.</summary>
@@ -128,11 +138,26 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         base.PostStop();
     }
 
-    protected override bool AroundReceive(Receive receive, object message) => base.AroundReceive(receive,
-        message is LoadSnapshotResult none && _manifest is { } list
-            ? new LoadSnapshotResult(new SelectedSnapshot(
-                new SnapshotMetadata(PersistenceId, list.Mark.Number - 1, default), list), none.ToSequenceNr)
-            : message);
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        switch (message)
+        {
+            case LoadSnapshotResult none when _manifest is { } list:
+                var position = new SnapshotMetadata(PersistenceId, list.Mark.Number - 1, default);
+                return base.AroundReceive(receive, new LoadSnapshotResult(new(position, list), none.ToSequenceNr));
+            case LoadSnapshotResult { Snapshot: { Snapshot: PagedSnapshot paged } row } found:
+                _isLoading = true;
+                Background.Pipe(() => Stored.LoadAsync(paged, NewReceiver), Self,
+                    success: loaded => new LoadSnapshotResult(new(row.Metadata, loaded), found.ToSequenceNr),
+                    failure: fault => new LoadSnapshotFailed(fault));
+                return true;
+            // Akka's time limit for loading a snapshot would limit the size of a shard.
+            case RecoveryTick when _isLoading:
+                return true;
+            default:
+                return base.AroundReceive(receive, message);
+        }
+    }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
@@ -149,6 +174,15 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             return;
         _flusher!.Files.Discard();
         throw new InvalidDataException("the shard's LSM manifest does not match its journal; rebuilding the shard");
+    }
+
+    /// <summary>Continues a deletion of obsolete events that a stop interrupted.</summary>
+    protected void ResumeTrimming()
+    {
+        if (_covered == 0)
+            return;
+        Background.Pipe(Stored.FindUntrimmedAsync, Self,
+            success: covered => new SnapshotFound(covered), failure: _ => new SnapshotFound(0));
     }
 
     /// <inheritdoc cref="ShelfPace.PauseAfter"/>
@@ -214,6 +248,14 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             _stale += next.Ops;
             _events.Dequeue();
         }
+        if (_pausedFrames > 0)
+            _pausedFrames--;
+        else if (_writer is null && IsSnapshotDue())
+            StartSnapshot();
+    }
+
+    bool IsSnapshotDue()
+    {
         var atoms = Replica.PastAtoms;
         var fewer = Math.Max(0, _savedAtoms - atoms);
         var isNew = _covered > _saved || (_covered > 0 && fewer > 0);
@@ -221,16 +263,59 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         var isDue = _flusher is { IsUsed: true }
             ? _stale + 2L * _savedAtoms >= StaleMin + 4L * atoms
             : _stale + fewer >= StaleMin + atoms / 2;
-        if (isNew && isDue && atoms > AtomsMax && !_hasReportedSize)
-        {
-            _hasReportedSize = true;
-            ShardLog.TooLargeToCompact(Context, Replica.Shard, atoms, AtomsMax);
-        }
-        if (_isSaving || !isNew || atoms > AtomsMax || !isDue || !Replica.Past.Covers(_versionsAtInstall))
+        return isNew && (isDue || _stale >= _settings.SnapshotEveryOps) && Replica.Past.Covers(_versionsAtInstall);
+    }
+
+    void StartSnapshot()
+    {
+        var mayPage = LevelStatus.Of(Context.System).Level >= ChainLevel.Resilience;
+        if (!mayPage && Replica.PastAtoms > SinglePageAtomsMax)
             return;
-        _isSaving = true;
-        SaveSnapshot(TakeSnapshot());
-        (_stale, _savedAtoms) = (0, atoms);
+        var pageBytes = mayPage ? _settings.PastEventBytes : int.MaxValue;
+        _writer = new SnapshotWriter(Replica.PagesAt(Replica.Past), pageBytes, _settings.Disk)
+        {
+            Covered = _covered,
+            StaleOps = _stale,
+            Atoms = Replica.PastAtoms,
+        };
+        EncodeNext(_writer);
+    }
+
+    void EncodeNext(SnapshotWriter writer) => Background.Pipe(
+        async () => _flusher is null ? writer.Next() : await _flusher.Files.RunAsync(writer.Next), Self,
+        success: next => new SnapshotStep(writer, next), failure: fault => new SnapshotStep(writer, fault));
+
+    // A restart leaves the stashed steps of the previous writer in the mailbox.
+    void OnStep(SnapshotStep step)
+    {
+        if (step.Writer != _writer)
+            return;
+        if (step.Result is Exception fault)
+            Postpone(fault);
+        else if (step.Result is SnapshotPage page)
+            Persist(page, _ => OnPageJournalled(step.Writer, page.Hash()));
+        else
+            SaveSnapshot(step.Result, step.Writer.Covered);
+    }
+
+    void OnPageJournalled(SnapshotWriter writer, Bytes32 hash)
+    {
+        RememberPage(hash);
+        writer.OnJournalled(LastSequenceNr, hash);
+        EncodeNext(writer);
+    }
+
+    // Every cut covers sequence number 0, so the next snapshot replaces the page with the batches before it.
+    void RememberPage(Bytes32 hash)
+    {
+        _events.Enqueue((LastSequenceNr, Bytes32.Zero, Sequence: 0, Ops: 0));
+        _newest = (LastSequenceNr, hash);
+    }
+
+    void Postpone(Exception fault)
+    {
+        (_writer, _pausedFrames) = (null, RetryFrames);
+        ShardLog.NotCompacted(Context, Replica.Shard, fault);
     }
 
     void Begin(SnapshotOffer offer)
@@ -242,11 +327,12 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             _flusher!.OnManifestLoaded(list.Mark);
             return;
         }
-        var past = (ShardPast)offer.Snapshot;
+        var loaded = offer.Snapshot as LoadedSnapshot;
+        var past = loaded?.Header ?? (ShardPast)offer.Snapshot;
         _covered = _saved = offer.Metadata.SequenceNr;
-        Replica.Begin(past);
-        _savedAtoms = Replica.PastAtoms;
-        AddUnflushed(past.Ops.Length);
+        Replica.Begin(past, loaded?.Gathered.Atoms);
+        (_savedAtoms, _isLoading) = (Replica.PastAtoms, false);
+        AddUnflushed(loaded?.Gathered.Bytes ?? past.Ops.Length);
     }
 
     void Replay(ShardPast past, bool isMerge)
@@ -298,10 +384,20 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
 
     void OnSaved(SaveSnapshotSuccess saved)
     {
-        _isSaving = false;
-        if (saved.Metadata.SequenceNr < _saved)
+        if (_writer is { } writer && writer.Covered == saved.Metadata.SequenceNr)
+        {
+            (_writer, _stale, _savedAtoms) = (null, _stale - writer.StaleOps, writer.Atoms);
+            if (writer.IsPaged)
+                _flusher?.RequestManifest();
+        }
+        TrimTo(saved.Metadata.SequenceNr);
+    }
+
+    void TrimTo(long saved)
+    {
+        if (saved == 0 || saved < _saved)
             return;
-        _saved = saved.Metadata.SequenceNr;
+        _saved = saved;
         DeleteSnapshots(new SnapshotSelectionCriteria(_saved - 1));
         if (_first is null)
         {
@@ -321,6 +417,11 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         _first = end + 1;
         DeleteMessages(end);
     }
+
+    /// <param name="Result">What <see cref="SnapshotWriter.Next"/> returned or threw.</param>
+    sealed record SnapshotStep(SnapshotWriter Writer, object Result);
+
+    sealed record SnapshotFound(long Covered);
 
     sealed record FirstEvent(long Number);
 

@@ -92,6 +92,10 @@ public sealed class AtomMap
     internal AtomMap Rebase(AtomMap earlier, AtomMap same)
         => same.With(Since(earlier).Select(static change => KeyValuePair.Create(change.Key, change.Now)));
 
+    /// <summary>Whether the atom has exactly these ops.</summary>
+    internal bool Contains(AtomHistory atom) => Find(atom.Key) is { } known
+        && known.Ops.Select(static op => op.Hash).SequenceEqual(atom.Ops.Select(static op => op.Hash));
+
     internal PackedAtom? FindPacked(AtomKey key) => Top.Find(PlaceOf(key), key, Words);
 
     /// <summary>The atoms whose <see cref="PlaceOf"/> has this prefix; almost never more than one.</summary>

@@ -19,11 +19,6 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
     public IReadOnlyList<AtomHistory> Forgettable(int max)
         => [.. atoms.All(AtomFilter.MayBeGone).Where(atom => atom.IsForgettable(rules)).Take(max)];
 
-    /// <summary>Whether the atom has exactly these ops at this cut.</summary>
-    public bool IsUnchanged(AtomHistory atom)
-        => atoms.Find(atom.Key) is { } now && now.Ops.Select(static op => op.Hash)
-            .SequenceEqual(atom.Ops.Select(static op => op.Hash));
-
     /// <summary>A copy without the given purged atoms.</summary>
     public ShardCut Without(IEnumerable<AtomKey> keys)
         => new(versions, atoms.With(keys.Select(static key => KeyValuePair.Create(key, (AtomHistory?)null))), rules);

@@ -321,8 +321,8 @@ public sealed class ShardReplica
             return [];
         var quiet = _purgeCandidates.Value.Atoms.Select(static atom => atom.Key).ToHashSet();
         quiet.ExceptWith(OpsBetween(Past, Versions).Select(static op => op.Key));
-        var gone = _purgeCandidates.Value.Atoms.Where(atom => quiet.Contains(atom.Key) && _snapshot.IsUnchanged(atom))
-            .ToList();
+        var gone = _purgeCandidates.Value.Atoms
+            .Where(atom => quiet.Contains(atom.Key) && _snapshot.Atoms.Contains(atom)).ToList();
         _purgeCandidates = null;
         if (gone.Count == 0)
             return [];

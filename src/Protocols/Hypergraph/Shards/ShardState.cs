@@ -43,8 +43,8 @@ public sealed class ShardState
 
     public int VisibleCount { get; private set; }
 
-    /// <summary>Whether changes are queued for <see cref="TryTakeTouched"/>. Off during recovery, when there is no
-    /// subscriber and every atom would be queued.</summary>
+    /// <summary>Whether changes are queued for <see cref="TryTakeTouched"/>. Off during recovery and while a
+    /// snapshot is installed, when every atom would be queued.</summary>
     public bool IsHeard { get; set; } = true;
 
     /// <summary>Whether installing a snapshot also queues statements, of which there may be millions.</summary>
@@ -100,7 +100,7 @@ public sealed class ShardState
     {
         var filter = AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements;
         var unseen = atoms.Count - atoms.Top.Counts[filter];
-        foreach (var atom in Atoms.Top.Atoms(Atoms.Words, filter))
+        foreach (var atom in IsHeard ? Atoms.Top.Atoms(Atoms.Words, filter) : [])
             Touch(atom.Key);
         _links = new AtomLinks(Indexes);
         (Atoms, AliveCount, VisibleCount) = (atoms, unseen, unseen);

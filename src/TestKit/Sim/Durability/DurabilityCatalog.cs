@@ -1,4 +1,6 @@
+using Akka.Persistence;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Frames;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.House;
@@ -15,7 +17,7 @@ static class DurabilityCatalog
     const string ProcessRequests = "process-requests", ProcessChanges = "process-changes",
         ProcessKills = "process-kills";
     const string DatabaseRequests = "database-requests", DatabaseDeploys = "database-deploys";
-    const string NobodyIsKicked = "nobody-is-kicked";
+    const string NobodyIsKicked = "nobody-is-kicked", SnapshotPaged = "snapshot-paged";
 
     static readonly (string Kind, Action<ScenarioRun, WorkloadSettings> Add)[] Workloads =
     [
@@ -131,6 +133,11 @@ static class DurabilityCatalog
             always(name, _ => { });
         foreach (var name in HitNames)
             sometimes(name, _ => { });
+        sometimes(SnapshotPaged, run => run.World.On<SaveSnapshot>((_, save) =>
+        {
+            if (save.Snapshot is PagedSnapshot)
+                run.World.Hit(SnapshotPaged);
+        }));
         always(NobodyIsKicked, run => run.World.AlwaysOn<MemberStanding>(NobodyIsKicked,
             (node, standing) => standing.State == MemberState.Kicked ? $"{node} was kicked" : null));
         eventually(UpgradeOperator.Finishes, run => (run.World.Unmet = UpgradeOperator.Of(run).Unfinished()) is null);

@@ -299,7 +299,15 @@ public sealed class HouseNetwork
             },
         };
         if (_settings.FlushBytes is { } flushBytes)
-            ports = ports with { Shelves = context.Node.Shelves, FlushBytes = flushBytes };
+        {
+            ports = ports with
+            {
+                Shelves = context.Node.Shelves,
+                FlushBytes = flushBytes,
+                SnapshotPageBytes = (int)(flushBytes / 2),
+                SnapshotEveryOps = 64,
+            };
+        }
         ((Akka.Actor.ExtendedActorSystem)context.System)
             .SystemActorOf(NodeRestarter.Props(_world, context.Node), "keeper");
         context.Node.View = new HouseView(NodeSupervisor.Start(context.System, ports))

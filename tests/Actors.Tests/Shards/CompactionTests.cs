@@ -1,0 +1,269 @@
+using Akka.Persistence;
+using QuilActors.Actors.Admin.Journal;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+using QuilActors.Shared.JournalTck;
+using QuilActors.Storage.Events;
+using QuilActors.Storage.Journal;
+using QuilActors.Storage.Postgres;
+using QuilActors.Storage.Shelves;
+using QuilActors.Tests.Shared;
+using Xunit.Abstractions;
+using Statements = QuilActors.Protocols.Hypergraph.Rdf.Statements;
+
+namespace QuilActors.Actors.Tests.Shards;
+
+/// <summary>One member writes to one shard, so no peer can supply what its journal loses.</summary>
+public sealed class CompactionTests(ITestOutputHelper output) : IAsyncLifetime
+{
+    const int Few = 200;
+
+    static readonly ShardPlacement Placement = new(Vocabulary.App, 2);
+    static readonly string Stream = new ShardName(Vocabulary.App, 0).JournalId;
+
+    readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("quil-compaction-");
+    readonly TestCluster _cluster = new(1, Hang.Limit, new ChainProbe());
+    readonly FaultyJournal _faulty = new();
+    int _lsmFolder;
+
+    TestNode Node => _cluster[0];
+
+    public async Task InitializeAsync()
+    {
+        await Node.StopAsync();
+        Node.Stores = new EventStoresSetup(_faulty, new MemorySnapshots());
+        Node.Tune = static settings => settings with { PastEventBytes = 16 << 10 };
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task A_shard_that_is_overwritten_five_times_has_at_most_three_times_its_first_journal()
+    {
+        await using var store = SqliteStore.Open(Path.Combine(_folder.FullName, "journal.db"));
+        var atoms = Tier.Count(fast: Few, all: Few, soak: 201_000);
+        if (atoms > Few)
+            Node.Tune = static settings => settings with { PastEventBytes = 256 << 10, LooseBytes = 48 << 20 };
+        await OverwriteAndRebuildAsync(store.Database, atoms);
+    }
+
+    [PostgresFact]
+    [Trait("speed", "slow")]
+    public async Task A_journal_in_PostgreSQL_is_compacted_too()
+    {
+        using var server = PostgresServer.TryStart(out var why) ?? throw new InvalidOperationException(why);
+        await using var store = await PostgresStore.Open(server.ConnectionString);
+        await OverwriteAndRebuildAsync(store.Database, Few);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_crash_at_any_page_loses_nothing_and_its_pages_are_deleted_later(bool losesLsm)
+    {
+        await StartAsync();
+        await WriteAsync(Few, times: 3);
+        var crashes = 0;
+        for (; await SnapshotAsync() is null; crashes++)
+        {
+            await WriteAsync(1);
+            var before = await OpsAsync();
+            _faulty.PagesUntilHang = crashes + 1;
+            await GoOnAsync(async () => _faulty.PagesUntilHang == 0 || await SnapshotAsync() is not null);
+            await StartAsync(losesLsm);
+            Assert.Equal(before, await OpsAsync());
+        }
+        var pages = Assert.IsType<PagedSnapshot>(await SnapshotAsync()).Pages;
+        Assert.Equal(pages.Count + 1, crashes);
+
+        _faulty.PagesUntilHang = int.MaxValue;
+        await WriteAsync(Few, times: 2);
+        await GoOnAsync(async () => await FirstEventAsync() > pages[^1].Event);
+        await AssertRebuildsAsync();
+    }
+
+    [Fact]
+    public async Task Writes_between_the_pages_survive()
+    {
+        Node.Tune = static settings => settings with { PastEventBytes = 512 };
+        await StartAsync();
+        await WriteAsync(Few, times: 3);
+        await GoOnAsync(async () =>
+        {
+            await WriteAsync(1);
+            return await SnapshotAsync() is PagedSnapshot { Pages: var pages }
+                && pages[^1].Event - pages[0].Event >= pages.Count && await FirstEventAsync() > 1;
+        });
+        await AssertRebuildsAsync();
+    }
+
+    [Fact]
+    public async Task An_interrupted_deletion_continues_after_a_start()
+    {
+        _faulty.IgnoresDeletions = true;
+        await CompactAsync();
+        await RunFramesAsync(20);
+        await Node.StopAsync();
+        _faulty.IgnoresDeletions = false;
+        await StartAsync();
+        await GoOnAsync(async () => await FirstEventAsync() > 1);
+        await AssertRebuildsAsync();
+    }
+
+    [Fact]
+    public async Task The_journal_tools_read_the_pages_and_name_a_missing_one()
+    {
+        var row = await CompactAsync();
+        var replayed = await PersistentActors.Of(Node.System).Replay(Stream, row.SequenceNumber);
+        Assert.Equal(0, replayed!.Events);
+        Assert.Null(await StreamCheck.UnreadableAsync(Node.System.Events(), _faulty, row));
+
+        var page = Assert.IsType<PagedSnapshot>(await SnapshotAsync()).Pages[0].Event;
+        await _faulty.DeleteTo(Stream, page);
+        Assert.Contains($"event {page} ", await StreamCheck.UnreadableAsync(Node.System.Events(), _faulty, row));
+    }
+
+    [Fact]
+    public async Task Until_the_level_rises_a_snapshot_has_the_released_format()
+    {
+        Assert.Equal("hg.past", (await CompactAsync(ChainLevel.Safety)).Manifest);
+        Assert.Equal(int.MaxValue, _faulty.PagesUntilHang);
+
+        await AssertRebuildsAsync();
+        await WriteAsync(Few, times: 2);
+        await GoOnAsync(async () => await SnapshotAsync() is PagedSnapshot);
+        await AssertRebuildsAsync();
+    }
+
+    [Fact]
+    public async Task A_full_disk_postpones_the_pages()
+    {
+        var free = 1L << 20;
+        Node.Tune = settings => settings with { PastEventBytes = 16 << 10, Disk = () => (free, 1L << 40) };
+        await StartAsync();
+        await WriteAsync(Few, times: 3);
+        await RunFramesAsync(40);
+        Assert.Equal(int.MaxValue, _faulty.PagesUntilHang);
+
+        free = 1L << 30;
+        await GoOnAsync(async () => await SnapshotAsync() is PagedSnapshot);
+    }
+
+    async Task OverwriteAndRebuildAsync(JournalDatabase database, int atoms)
+    {
+        Node.Stores = new EventStoresSetup(database);
+        await StartAsync();
+        await WriteAsync(atoms);
+        var first = await BytesAsync();
+        for (var round = 0; round < 5; round++)
+        {
+            await WriteAsync(atoms);
+            await RunFramesAsync(10);
+        }
+        await GoOnAsync(async () => await BytesAsync() <= 3 * first);
+        output.WriteLine($"{atoms} atoms: {first} bytes at first, {await BytesAsync()} at last");
+        Assert.IsType<PagedSnapshot>(await SnapshotAsync());
+        await AssertRebuildsAsync();
+        await Node.StopAsync();
+
+        async Task<long> BytesAsync() => ((await RowAsync())?.Snapshot.Length ?? 0)
+            + (await ((IJournalCatalog)database.Journal).Streams("", 100)).Single(one => one.Id == Stream).Bytes;
+    }
+
+    async Task<SnapshotRow> CompactAsync(int level = ChainLevel.Resilience)
+    {
+        await StartAsync(level: level);
+        await WriteAsync(Few, times: 3);
+        await GoOnAsync(async () => await RowAsync() is not null);
+        return (await RowAsync())!;
+    }
+
+    async Task AssertRebuildsAsync()
+    {
+        var before = await OpsAsync();
+        await StartAsync();
+        Assert.Equal(before, await OpsAsync());
+        await StartAsync(losesLsm: true);
+        Assert.Equal(before, await OpsAsync());
+    }
+
+    async Task StartAsync(bool losesLsm = false, int level = ChainLevel.Resilience)
+    {
+        if (Node.IsUp)
+            await Node.StopAsync();
+        _lsmFolder += losesLsm ? 1 : 0;
+        Node.Start(lsm: new ShelfFolder(Path.Combine(_folder.FullName, $"{_lsmFolder}")));
+        LevelStatus.Of(Node.System).Raise(level);
+        await Node.AskShardsAsync<ShardsSynced>(new SyncShards());
+    }
+
+    async Task WriteAsync(int atoms, int times = 1)
+    {
+        var statements = Enumerable.Range(0, int.MaxValue)
+            .Select(static i => new Quad(Term.Iri("urn:a"), Term.Iri("urn:p"), Term.Literal($"{i}")))
+            .Select(static quad => Statements.ContentOf(Vocabulary.App, quad))
+            .Where(static content => Placement.ShardOf(content.Id.Data) == 0).Take(atoms);
+        foreach (var some in Enumerable.Repeat(statements, times).SelectMany(static all => all.Chunk(500)))
+            await new RegionAtoms(Node.Shards, Placement).WriteAsync([.. some.SelectMany(Statements.Insert)]);
+    }
+
+    async Task<Bytes32[]> OpsAsync() => [.. (await new RegionAtoms(Node.Shards, Placement).ViewAsync()).Shards[0].All()
+        .SelectMany(static atom => atom.Ops).Select(static op => op.Hash).Order()];
+
+    ValueTask<SnapshotRow?> RowAsync() => Node.Stores.Snapshots!.Load(Stream, SnapshotSelectionCriteria.Latest);
+
+    async Task<object?> SnapshotAsync()
+        => await RowAsync() is { } row ? Node.System.Events().Decode(row.Identifier, row.Manifest, row.Snapshot) : null;
+
+    async Task<long> FirstEventAsync()
+        => (await _faulty.Replay(Stream, 1, long.MaxValue, 1).FirstAsync()).SequenceNumber;
+
+    Task RunFramesAsync(int count) => GoOnAsync(() => Task.FromResult(count-- == 0));
+
+    // A shard whose write hangs answers nothing, so the frames end there.
+    async Task GoOnAsync(Func<Task<bool>> until)
+    {
+        var hang = _faulty.NextHang;
+        await await Task.WhenAny(hang,
+            PastTests.GoOnAsync(_cluster, _cluster.Chain!, async () => hang.IsCompleted || await until()));
+    }
+
+    sealed class FaultyJournal : IJournal
+    {
+        readonly MemoryJournal _inner = new();
+        TaskCompletionSource _hang = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        /// <summary>The last of these pages is stored, but never acknowledged.</summary>
+        public int PagesUntilHang { get; set; } = int.MaxValue;
+
+        public Task NextHang => _hang.Task;
+
+        public bool IgnoresDeletions { get; set; }
+
+        public async ValueTask<WriteResult[]> Write(IReadOnlyList<StoredWrite> batch)
+        {
+            var results = await _inner.Write([.. batch.Select(static write => write with { Shard = null })]);
+            if (batch[0].AtomicRows[0].Manifest != SnapshotPage.Manifest || --PagesUntilHang != 0)
+                return results;
+            Interlocked.Exchange(ref _hang, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+            return await new TaskCompletionSource<WriteResult[]>().Task;
+        }
+
+        public IAsyncEnumerable<JournalRow> Replay(string id, long from, long to, long max)
+            => _inner.Replay(id, from, to, max);
+
+        public ValueTask<long> Highest(string id) => _inner.Highest(id);
+
+        public ValueTask DeleteTo(string id, long n) => IgnoresDeletions ? default : _inner.DeleteTo(id, n);
+    }
+}
