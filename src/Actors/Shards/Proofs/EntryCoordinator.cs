@@ -167,7 +167,7 @@ sealed class EntryCoordinator(
 
     void WithTree(VersionVector cut, Action<ChunkTree?> then)
     {
-        if (replica.Has(cut)) _trees.With(cut, () => replica.ContentAt(cut).Without(_unheld), then);
+        if (replica.Has(cut)) _trees.With(cut, () => replica.ContentAt(cut).Without(_unheld).Provable(), then);
         else then(null);
     }
 }

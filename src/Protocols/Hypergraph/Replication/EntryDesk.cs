@@ -31,7 +31,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// <summary>The same for statements, which are not in the blob list and arrive in thousands.</summary>
     public const int StatementsPerFrame = 64 * 1024;
 
-    /// <summary>The most that a large shard adds to the time between proposals.</summary>
+    /// <summary>The most that a shard's statements add to the time between proposals.</summary>
     public const ulong LargeFramesMax = 60;
 
     /// <summary>Replaces <see cref="StatementsPerFrame"/> while the shard is being written. A bulk load changes every
@@ -102,7 +102,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
         if (!own.Covers(_seen) || _seen.Equals(own))
             return frame >= _seenFrame + RepeatFrames;
         var forStatements = statements / (quiet ? StatementsPerFrame : BusyStatementsPerFrame);
-        var large = Math.Min((ulong)(blobs / BlobsPerFrame + forStatements), LargeFramesMax);
+        var large = (ulong)(blobs / BlobsPerFrame) + Math.Min((ulong)forStatements, LargeFramesMax);
         return frame >= _seenFrame + large + (quiet ? 0 : BusyFrames);
     }
 

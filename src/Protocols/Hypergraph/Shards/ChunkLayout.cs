@@ -119,6 +119,18 @@ public sealed class ChunkLayout
                 && kept.Length == page.Count ? [page] : LayoutPage.Write(_store, kept);
     }
 
+    /// <summary>The longest prefix of the blobs that an entry can commit to. Its count of chunks has 32 bits, which
+    /// suffice for 4 TiB. The result does not depend on the page boundaries, which differ between replicas.</summary>
+    internal ChunkLayout Provable()
+    {
+        if (_firstLeaf[^1] <= uint.MaxValue)
+            return this;
+        var whole = Array.FindLastIndex(_firstLeaf, static first => first <= uint.MaxValue);
+        var chunks = _firstLeaf[whole];
+        var rest = Pages[whole].Read().TakeWhile(row => (chunks += ChunksOf(row.Blob.Size)) <= uint.MaxValue);
+        return new(_store, [.. Pages[..whole], .. LayoutPage.Write(_store, rest)]);
+    }
+
     internal (int Page, int Row) Locate(int blobIndex)
     {
         var near = Array.BinarySearch(_firstBlob, blobIndex);
