@@ -18,6 +18,8 @@ static class BackupCommand
         { Description = "new folder for the backup, preferably on another disk" };
         var config = new ConfigOptions();
         var locks = new Option<bool>("--lock") { Description = "lock the keys in the backup with a passphrase" };
+        var reuse = new Option<string>("--reuse")
+        { Description = "an earlier backup on the same disk; write only what has changed since", HelpName = "backup" };
         return Verb.Plain("create", "Back up all nodes of a home, or one (--node, --config)", async (parsed, cancel) =>
         {
             var target = FullPath(parsed.GetValue(folder)!);
@@ -27,11 +29,12 @@ static class BackupCommand
             var manifest = await new BackupCreation(sources, line => context.Say(parsed, line))
             {
                 LocksKeys = parsed.GetValue(locks) || KeyLock.Current.IsExplicit,
+                Earlier = parsed.GetValue(reuse) is { } earlier ? Open(earlier) : null,
             }.RunAsync(target, cancel);
             Print(context, parsed, BackupView.Of(target, manifest));
             WarnIfPlain(context, parsed, Open(target));
             return manifest.Losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
-        }, [folder, locks, .. config.All]);
+        }, [folder, locks, reuse, .. config.All]);
     }
 
     static Command Verify(CliContext context)
@@ -137,6 +140,7 @@ static class BackupCommand
         [
             ("path", view.Path), ("created", view.Created.ToString("u", CultureInfo.InvariantCulture)),
             ("nodes", string.Join(", ", view.Nodes)), ("blocks", $"{view.Blocks}"), ("size", Units.Bytes(view.Bytes)),
+            .. view.ReusedBytes > 0 ? [("reused", Units.Bytes(view.ReusedBytes))] : Array.Empty<(string, string)>(),
             .. view.Notes.Select(static line => ("note", line)), .. view.Losses.Select(static line => ("lacks", line)),
             .. view.Damaged.Select(static line => ("damaged", line)),
         ]);
@@ -145,11 +149,11 @@ static class BackupCommand
 /// <summary>The output of create, verify and restore.</summary>
 sealed record BackupView(
     string Path, DateTimeOffset Created, string Network, IReadOnlyList<string> Nodes, long Blocks, long Bytes,
-    IReadOnlyList<string> Notes, IReadOnlyList<string> Losses, IReadOnlyList<string> Damaged)
+    IReadOnlyList<string> Notes, IReadOnlyList<string> Losses, IReadOnlyList<string> Damaged, long ReusedBytes)
 {
     public static BackupView Of(string path, BackupManifest manifest) => new(path, manifest.Created, manifest.Network,
         manifest.Journals(), manifest.Blocks, manifest.Files.Sum(static file => file.Bytes), manifest.Notes,
-        manifest.Losses, []);
+        manifest.Losses, [], manifest.ReusedBytes);
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

@@ -1,6 +1,7 @@
 using QuilActors.Crypto.Files;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Backup;
 using QuilActors.Storage.Blobs;
@@ -19,6 +20,10 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
     readonly List<string> _notes = [], _losses = [];
     readonly Dictionary<BackupSource, IDisposable> _holds = [];
     readonly Queue<(BackupSource Source, JournalImage Image)> _images = [];
+    BackupReuse? _reuse;
+
+    /// <summary>A backup whose unchanged data is not written again; null for a full copy.</summary>
+    public BackupReader? Earlier { get; init; }
 
     /// <summary>Locks the keys in the backup. They are always locked if those of the home are.</summary>
     public bool LocksKeys { get; init; }
@@ -41,10 +46,14 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
         {
             Check(target);
             var (created, genesis) = (DateTimeOffset.UtcNow, GenesisSetup.Read(sources[0].Settings.Node.GenesisFile));
+            if (Earlier is not null)
+                await BeginReuseAsync(Earlier, writer, genesis, cancel);
             foreach (var source in sources.Where(static source => Directory.Exists(source.Blobs)))
                 _holds.Add(source, await DeletionHold.TakeAsync(source.Blobs, cancel));
             foreach (var node in sources.GroupBy(static source => source.Node))
                 await TakeImageAsync(node);
+            if (Earlier is not null)
+                RequireLevel(genesis);
             // After the images: a journal may depend on the newest entry of the recovery file.
             AddFiles(writer);
             var saved = await SaveImagesAsync(writer, cancel);
@@ -53,9 +62,11 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             NoteGaps(saved, genesis.MemberKeys.Count);
             await NoteHoldersAsync();
             await NoteLockAsync(writer);
-            var manifest = new BackupManifest(BackupManifest.CurrentFormat, created, $"{genesis.Filter}",
+            var format = Earlier is null ? BackupManifest.CurrentFormat : BackupManifest.IncrementalFormat;
+            var manifest = new BackupManifest(format, created, $"{genesis.Filter}",
                 [.. saved.Union(_holds.Keys).Select(static source => source.Folder)], blocks, _notes, _losses,
-                writer.Files);
+                writer.Files)
+            { ReusedBytes = writer.ReusedBytes };
             writer.Commit(manifest);
             return manifest;
         }
@@ -78,6 +89,8 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             throw new SetupException($"{target} already exists", "name a new folder", SetupFault.Conflict);
         if (!Directory.Exists(Path.GetDirectoryName(target)))
             throw new SetupException($"there is no folder {Path.GetDirectoryName(target)}", "create or mount it first");
+        if (Earlier is not null && BackupFiles.IsWithin(target, Earlier.Folder))
+            throw new SetupException($"{target} is inside the earlier backup", "name a folder beside it");
         foreach (var source in sources)
         {
             var node = source.Settings.Node;
@@ -89,6 +102,27 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
                 throw new SetupException($"a backup of {source.Node} is running", "wait for it", SetupFault.Conflict);
             RequiredKeys.CheckClusterKey(node.ClusterKeyFile, source.Home, node.Data);
             RequiredKeys.CheckAccessKey(node.AccessKeyFile);
+        }
+    }
+
+    async Task BeginReuseAsync(BackupReader earlier, BackupWriter writer, Genesis genesis, CancellationToken cancel)
+    {
+        if (earlier.Manifest.Network != $"{genesis.Filter}")
+        {
+            throw new SetupException($"{earlier.Folder} is a backup of another network",
+                "name a backup of this one, or leave out --reuse", SetupFault.Conflict);
+        }
+        progress("verifying the earlier backup ...");
+        _reuse = new BackupReuse(earlier, writer);
+        _notes.AddRange(await _reuse.LinkAsync(cancel));
+    }
+
+    void RequireLevel(Genesis genesis)
+    {
+        if (_images.Count > 0 && _images.All(one => Math.Max(one.Image.Level, genesis.Level) < ChainLevel.Resilience))
+        {
+            throw new SetupException("the network may still run 0.4.0, which cannot restore an incremental backup",
+                "run `quil upgrade finish` first, or leave out --reuse", SetupFault.Conflict);
         }
     }
 
@@ -156,7 +190,8 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             progress($"copying the journal of {next.Source.Node} ...");
             try
             {
-                await writer.AddJournalAsync($"{BackupManifest.HomePrefix}{next.Source.Folder}/data", image, cancel);
+                var data = $"{BackupManifest.HomePrefix}{next.Source.Folder}/data";
+                await writer.AddJournalAsync(data, image, _reuse?.LayersOf(data) ?? [], cancel);
                 saved.Add(next.Source);
             }
             catch (JournalCorruptException)
@@ -173,8 +208,12 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
     async Task<int> AddBlocksAsync(BackupWriter writer, CancellationToken cancel)
     {
         progress("copying the blocks ...");
-        var collector = new BlobCollector(NativeFiles.OpenUnlocked, ReadPack);
+        var collector = new BlobCollector(NativeFiles.OpenUnlocked, ReadPack)
+        {
+            TryReuse = hash => _reuse?.TryUse(hash) == true,
+        };
         writer.AddBlocks(_holds.Keys.SelectMany(source => collector.Read(source.Blobs)), cancel);
+        _reuse?.Finish(cancel);
         var damaged = collector.Damaged.ToList();
         // A restore takes the blocks that a power loss tore from the journals.
         foreach (var journal in writer.Files.Where(file => file.IsJournal && damaged.Count > 0))

@@ -18,13 +18,28 @@ sealed partial record BackupManifest(
     string Format, DateTimeOffset Created, string Network, IReadOnlyList<string> DataFolders, long Blocks,
     IReadOnlyList<string> Notes, IReadOnlyList<string> Losses, IReadOnlyList<BackupEntry> Files)
 {
-    public const string CurrentFormat = "quilactors-backup/1";
+    public const string CurrentFormat = "quilactors-backup/1", IncrementalFormat = "quilactors-backup/2";
     public const string FileName = "manifest.json", ChecksumName = "manifest.sha256";
     public const string HomePrefix = "home/", BlocksPrefix = "blocks/";
     public const string DamageHint = "use another copy of this backup, or an earlier one";
 
+    /// <summary>In an incremental backup: a journal without the rows that it inherits from its layers.</summary>
+    public const string ChangesName = "journal.changes.db";
+
+    /// <summary>In an incremental backup: the hashes of the deleted blocks that its packs still have.</summary>
+    public const string UnusedPath = BlocksPrefix + "unused.list";
+
     const int BytesMax = 64 << 20;
     const string Folder = @"(?!(?i:keys)(/|\z))[A-Za-z0-9][A-Za-z0-9_-]{0,63}(/m[0-9]{1,2})?";
+
+    /// <summary>The size of the files that it took over from an earlier backup.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ReusedBytes { get; init; }
+
+    public static string LayerName(int number) => $"journal.{number}.db";
+
+    /// <summary>Null if the backup has no journal of that node or machine.</summary>
+    public BackupEntry? JournalOf(string folder) => DataFile(folder, Node.JournalFile) ?? DataFile(folder, ChangesName);
 
     /// <summary>The nodes whose journal is in the backup.</summary>
     public IReadOnlyList<string> Journals()
@@ -53,9 +68,10 @@ sealed partial record BackupManifest(
         try
         {
             var format = JsonSerializer.Deserialize(bytes, BackupJson.Default.BackupFormat)?.Format;
-            if (format != CurrentFormat)
+            if (format is not (CurrentFormat or IncrementalFormat))
             {
-                throw new SetupException($"{backup} has the format '{format}'; this program reads '{CurrentFormat}'",
+                throw new SetupException(
+                    $"{backup} has the format '{format}'; this program reads up to '{IncrementalFormat}'",
                     "use the version of quil that created it, or a newer one");
             }
             return JsonSerializer.Deserialize(bytes, BackupJson.Default.BackupManifest)!.Checked(path);
@@ -98,7 +114,8 @@ sealed partial record BackupManifest(
     [GeneratedRegex($@"\A{Folder}\z")]
     private static partial Regex SafeFolder();
 
-    [GeneratedRegex($@"\A(blocks/[0-9]+\.pack|home/{Folder}/data/(journal|keyslots)\.db"
+    [GeneratedRegex($@"\A(blocks/[0-9]+\.pack|blocks/unused\.list"
+        + $@"|home/{Folder}/data/(journal(\.changes|\.[0-9]+)?|keyslots)\.db"
         + $@"|home/(keys/|{Folder}/)?[a-z][a-z-]*\.(json|key|pem|conf|check|password))\z")]
     private static partial Regex SafePath();
 }
@@ -110,10 +127,19 @@ sealed record BackupEntry(string Path, long Bytes, string Sha256)
 
     internal bool IsKey => Path.EndsWith(".key", StringComparison.Ordinal);
 
-    internal bool IsJournal => Path.EndsWith("/" + Host.Node.JournalFile, StringComparison.Ordinal);
+    internal bool IsPack => Path.EndsWith(".pack", StringComparison.Ordinal);
+
+    internal string Folder => Path[..Path.LastIndexOf('/')];
+
+    internal string Name => Path[(Path.LastIndexOf('/') + 1)..];
+
+    internal bool IsJournal => Name is Host.Node.JournalFile or BackupManifest.ChangesName;
+
+    /// <summary>A journal or one of its layers.</summary>
+    internal bool HasRows => Name.Split('.') is ["journal", .., "db"];
 
     /// <summary>For a journal: the path of its key slots.</summary>
-    internal string SlotsPath => Path[..^Host.Node.JournalFile.Length] + KeySlotFile.Name;
+    internal string SlotsPath => $"{Folder}/{KeySlotFile.Name}";
 
     /// <summary>The node that the file belongs to; null for what all nodes share.</summary>
     internal string? Node => Path.Split('/') is [_, var name and not "keys", _, ..] ? name : null;

@@ -73,7 +73,30 @@ sealed class BackupReader(string folder)
             yield return (hash, ReadIntact(hash, place));
     }
 
-    static byte[]? ReadIntact(Bytes32 hash, BlobLocation place)
+    /// <summary>The blocks of all packs, without those that were deleted before the backup.</summary>
+    public IEnumerable<(Bytes32 Hash, byte[]? Data)> UsedBlocks()
+    {
+        var unused = Manifest.Files
+            .Where(file => file.Path == BackupManifest.UnusedPath && File.Exists(PathOf(file)) && !IsLinked(file))
+            .SelectMany(file => File.ReadAllBytes(PathOf(file)).Chunk(Bytes32.Length))
+            .Where(static hash => hash.Length == Bytes32.Length).Select(static hash => new Bytes32(hash)).ToHashSet();
+        return Manifest.Files.Where(static file => file.IsPack).SelectMany(Blocks)
+            .Where(block => !unused.Contains(block.Hash));
+    }
+
+    /// <summary>Adds the inherited rows to a copy of a journal, if it is incremental.</summary>
+    public Task CompleteAsync(BackupEntry journal, string copy)
+    {
+        return journal.Name == BackupManifest.ChangesName
+            ? SavedJournal.CompleteAsync(copy, number => Listed($"{journal.Folder}/{BackupManifest.LayerName(number)}"))
+            : Task.CompletedTask;
+
+        string Listed(string path) => PathOf(Manifest.Files.FirstOrDefault(file => file.Path == path)
+            ?? throw new SetupException($"the backup lacks {path}", BackupManifest.DamageHint, SetupFault.Damaged));
+    }
+
+    /// <summary>Null if the block is damaged.</summary>
+    public static byte[]? ReadIntact(Bytes32 hash, BlobLocation place)
     {
         try
         {
@@ -102,7 +125,8 @@ sealed class BackupReader(string folder)
         }
     }
 
-    async Task<string?> FaultOfAsync(BackupEntry entry, CancellationToken cancel)
+    /// <summary>Null if the file is intact.</summary>
+    public async Task<string?> FaultOfAsync(BackupEntry entry, CancellationToken cancel)
     {
         try
         {
@@ -115,7 +139,7 @@ sealed class BackupReader(string folder)
                 return $"has {file.Length} bytes instead of {entry.Bytes}";
             if (await BackupFiles.HashAsync(file.FullName, cancel) == entry.Sha256)
                 return null;
-            var blocks = (entry.IsBlocks ? Blocks(entry) : []).Where(static block => block.Data is null)
+            var blocks = (entry.IsPack ? Blocks(entry) : []).Where(static block => block.Data is null)
                 .Take(NamedBlocksMax).Select(static block => $"; block {block.Hash} is damaged");
             return "does not match its checksum" + string.Concat(blocks);
         }

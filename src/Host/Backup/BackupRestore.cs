@@ -123,10 +123,10 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
                 foreach (var path in (string[])[PendingRestore.CopyOf(settings), PendingRestore.NoteOf(settings)])
                     target.Write(path, PendingRestore.Text(_mark.Id, settings));
             }
-            if (backup.Manifest.DataFile(folder, Host.Node.JournalFile) is not { } journal)
+            if (backup.Manifest.JournalOf(folder) is not { } journal)
                 continue;
             if (settings.Journal.Store == JournalStoreSetting.Postgres)
-                await LoadDatabaseAsync(settings, backup.PathOf(journal), cancel);
+                await LoadDatabaseAsync(target, settings, journal, DataOf(folder), cancel);
             else
                 inFiles.Add(folder);
         }
@@ -172,30 +172,37 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
 
     async Task CopyJournalAsync(RestoreTarget target, string folder, CancellationToken cancel)
     {
-        var slots = await CopyAsync(KeySlotFile.Name);
+        var slots = await CopyAsync(backup.Manifest.DataFile(folder, KeySlotFile.Name)!, KeySlotFile.Name);
         await SavedJournal.MarkAsync(slots, _mark);
-        await CopyAsync(Host.Node.JournalFile);
+        await CopyAsync(backup.Manifest.JournalOf(folder)!, Host.Node.JournalFile);
 
-        async Task<string> CopyAsync(string name)
+        async Task<string> CopyAsync(BackupEntry entry, string name)
         {
             var path = Path.Combine(DataOf(folder), name);
-            await target.CopyAsync(backup, backup.Manifest.DataFile(folder, name)!, path, cancel);
+            await target.CopyAsync(backup, entry, path, cancel);
             return path;
         }
     }
 
-    async Task LoadDatabaseAsync(NodeSettings settings, string journal, CancellationToken cancel)
+    async Task LoadDatabaseAsync(
+        RestoreTarget target, NodeSettings settings, BackupEntry entry, string data, CancellationToken cancel)
     {
         var node = settings.Node;
         var address = StoreSetup.AddressOf(settings.Journal.Postgres, NodeKeys.Read(node.Name, node.KeyFile));
         progress($"loading the journal of {node.Name} into {address} ...");
         _databases.Add(new PostgresRestore(address));
-        var slots = Path.Combine(Path.GetDirectoryName(journal)!, KeySlotFile.Name);
+        var isIncremental = entry.Name == BackupManifest.ChangesName;
+        var journal = isIncremental ? Path.Combine(data, "journal.loading") : backup.PathOf(entry);
+        if (isIncremental)
+            await target.CopyAsync(backup, entry, journal, cancel);
+        var slots = Path.Combine(backup.Folder, entry.SlotsPath);
         if (!await _databases[^1].LoadAsync(journal, slots, _mark, cancel))
         {
             throw Conflict($"{address} already has a journal", "name an empty database with --set "
                 + "quil.journal.postgres.database=NAME, or restore into a file with --set quil.journal.store=sqlite");
         }
+        if (isIncremental)
+            File.Delete(journal);
     }
 
     async Task<long> WriteBlocksAsync(string data, CancellationToken cancel)
@@ -203,7 +210,7 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
         using var store = DataFolder.OpenBlobs(data);
         var batch = new List<(Bytes32 Hash, byte[] Data)>();
         long count = 0, bytes = 0;
-        foreach (var (hash, block) in Entries.Where(static file => file.IsBlocks).SelectMany(backup.Blocks))
+        foreach (var (hash, block) in backup.UsedBlocks())
         {
             cancel.ThrowIfCancellationRequested();
             if (block is null)
@@ -215,7 +222,7 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
             await StoreAsync(store, batch);
             bytes = 0;
         }
-        foreach (var journal in Folders.Select(folder => backup.Manifest.DataFile(folder, Host.Node.JournalFile)))
+        foreach (var journal in Folders.Select(backup.Manifest.JournalOf))
         {
             foreach (var blob in journal is null ? [] : await SavedJournal.ReadLoggedBlobsAsync(backup.PathOf(journal)))
                 batch.Add((JoinedHash.Of(blob), blob));

@@ -17,11 +17,14 @@ sealed class BackupWriter(string target, Func<long>? freeBytes) : IDisposable
 
     readonly string _folder = $"{target}.partial-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
     readonly Dictionary<string, BackupEntry> _files = [];
+    int _packs;
 
     /// <summary>Where the files are until <see cref="Commit"/>.</summary>
     public string Folder => _folder;
 
     public IReadOnlyList<BackupEntry> Files => [.. _files.Values];
+
+    public long ReusedBytes { get; private set; }
 
     /// <summary>Adds a small file.</summary>
     public void Add(string path, byte[] content)
@@ -30,22 +33,30 @@ sealed class BackupWriter(string target, Func<long>? freeBytes) : IDisposable
         SecretFile.Write(Path.Combine(_folder, path), content);
     }
 
+    /// <param name="layers">Files with rows that need not be written again; none for a full copy.</param>
     /// <exception cref="JournalCorruptException">It is damaged, and nothing was added.</exception>
-    public async Task AddJournalAsync(string data, JournalImage image, CancellationToken cancel)
+    public async Task AddJournalAsync(
+        string data, JournalImage image, IReadOnlyList<LinkedFile> layers, CancellationToken cancel)
     {
-        string[] paths = [$"{data}/{Node.JournalFile}", $"{data}/{KeySlotFile.Name}"];
+        var reuse = layers.Count == 0 ? null
+            : new JournalReuse([.. layers.Select(static one => one.Link)], RequiredKeys.IdentityStream, RequireRoom);
+        var name = reuse is null ? Node.JournalFile : BackupManifest.ChangesName;
+        string[] paths = [$"{data}/{name}", $"{data}/{KeySlotFile.Name}"];
         var files = Array.ConvertAll(paths, path => Path.Combine(_folder, path));
         Array.ForEach(files, static file => SecretFile.Write(file, []));
-        RequireRoom(image.Bytes);
+        if (reuse is null)
+            RequireRoom(image.Bytes);
         try
         {
-            await image.SaveAsync(files[0], files[1], cancel);
+            await image.SaveAsync(files[0], files[1], reuse, cancel);
         }
         catch (JournalCorruptException)
         {
             Directory.Delete(Path.Combine(_folder, data), recursive: true);
             throw;
         }
+        foreach (var number in reuse?.Kept ?? [])
+            Reuse(layers[number], $"{data}/{BackupManifest.LayerName(number)}");
         foreach (var (path, file) in paths.Zip(files))
         {
             using (var handle = File.OpenHandle(file, access: FileAccess.ReadWrite))
@@ -61,9 +72,9 @@ sealed class BackupWriter(string target, Func<long>? freeBytes) : IDisposable
     {
         OwnerOnly.MakeFolder(Path.Combine(_folder, "blocks"));
         using var next = blocks.GetEnumerator();
-        for (var number = 1; next.MoveNext(); number++)
+        while (next.MoveNext())
         {
-            var path = $"{BackupManifest.BlocksPrefix}{number:D8}.pack";
+            var path = NextPack();
             using var file = BackupFiles.Create(Path.Combine(_folder, path));
             using var checksum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             long length = 0, room = 0;
@@ -88,6 +99,8 @@ sealed class BackupWriter(string target, Func<long>? freeBytes) : IDisposable
         }
     }
 
+    public void ReusePack(LinkedFile pack) => Reuse(pack, NextPack());
+
     public void Commit(BackupManifest manifest)
     {
         manifest.Write(_folder);
@@ -96,6 +109,16 @@ sealed class BackupWriter(string target, Func<long>? freeBytes) : IDisposable
     }
 
     public void Dispose() => BackupFiles.TryDelete(_folder, recursive: true);
+
+    string NextPack() => $"{BackupManifest.BlocksPrefix}{++_packs:D8}.pack";
+
+    void Reuse(LinkedFile file, string path)
+    {
+        File.Move(file.Link, Path.Combine(_folder, path));
+        SecretFile.SyncName(Path.Combine(_folder, path));
+        _files.Add(path, file.Entry with { Path = path });
+        ReusedBytes += file.Entry.Bytes;
+    }
 
     // The disk may be that of a running node, whose journal needs its reserve.
     void RequireRoom(long bytes)

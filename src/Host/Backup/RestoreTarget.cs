@@ -92,6 +92,7 @@ sealed class RestoreTarget(string home) : IDisposable
             await source.CopyToAsync(copy, cancel);
             RandomAccess.FlushToDisk(copy.SafeFileHandle);
         }
+        await backup.CompleteAsync(entry, temporary);
         File.Move(temporary, path);
         Own(path);
         SecretFile.SyncName(path);

@@ -17,6 +17,9 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
     readonly HashSet<Bytes32> _collected = [], _damaged = [];
     readonly SortedSet<string> _unreadable = new(StringComparer.Ordinal), _garbled = new(StringComparer.Ordinal);
 
+    /// <summary>Asked before a blob is read. True if the caller has an intact copy, which then counts.</summary>
+    public Func<Bytes32, bool> TryReuse { get; init; } = static _ => false;
+
     public int Count => _collected.Count;
 
     /// <summary>Blobs of which only damaged copies were found so far.</summary>
@@ -133,6 +136,8 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
 
     byte[]? Take(Bytes32 hash, Func<byte[]> read)
     {
+        if (TryReuse(hash))
+            _collected.Add(hash);
         if (_collected.Contains(hash))
             return null;
         try

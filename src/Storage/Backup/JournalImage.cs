@@ -10,6 +10,9 @@ abstract class JournalImage : IAsyncDisposable
     /// <summary>The approximate size of the copy.</summary>
     public long Bytes { get; protected set; }
 
+    /// <summary>The chain level that the journal has recorded.</summary>
+    public int Level { get; protected set; }
+
     protected List<(string Id, byte[] Slot)> Slots { get; set; } = [];
 
     /// <summary>Null if there is no such slot.</summary>
@@ -17,13 +20,14 @@ abstract class JournalImage : IAsyncDisposable
 
     /// <param name="journalFile">An empty file.</param>
     /// <param name="slotsFile">An empty file.</param>
+    /// <param name="reuse">Null for a full copy.</param>
     /// <exception cref="JournalFaultException">The journal is damaged, or the copy cannot be written.</exception>
-    public async Task SaveAsync(string journalFile, string slotsFile, CancellationToken cancel)
+    public async Task SaveAsync(string journalFile, string slotsFile, JournalReuse? reuse, CancellationToken cancel)
     {
         try
         {
             await using var copy = Connect(journalFile, SqliteOpenMode.ReadWrite);
-            await CopyAsync(copy, cancel);
+            await CopyAsync(copy, reuse, cancel);
             // Without a write-ahead log it is one file, and readable on read-only media.
             await copy.Execute("PRAGMA journal_mode=DELETE");
             if (await copy.Scalar("PRAGMA quick_check(1)") is var found and not "ok")
@@ -54,5 +58,5 @@ abstract class JournalImage : IAsyncDisposable
         => await slots.Scalar("SELECT 1 FROM sqlite_schema WHERE name = 'keyslot'") is null ? []
             : await slots.Read(static row => (row.GetString(0), (byte[])row[1]), "SELECT id, slot FROM keyslot");
 
-    protected abstract Task CopyAsync(SqliteConnection copy, CancellationToken cancel);
+    protected abstract Task CopyAsync(SqliteConnection copy, JournalReuse? reuse, CancellationToken cancel);
 }

@@ -52,34 +52,19 @@ sealed class PostgresImage(PostgresSessions sessions) : JournalImage
         await sessions.DisposeAsync();
     }
 
-    protected override async Task CopyAsync(SqliteConnection copy, CancellationToken cancel)
+    protected override async Task CopyAsync(SqliteConnection copy, JournalReuse? reuse, CancellationToken cancel)
     {
         SqliteSchema.Migrate(copy, copy.DataSource, isClosedProperly: true);
-        await copy.Execute("PRAGMA journal_mode=DELETE; BEGIN");
+        var queries = Tables.Select(static table => (table.Name,
+            $"SELECT {table.Columns} FROM {table.Name}" + (table.Name == "snapshot" ? $" WHERE NOT {IsSlot}" : "")));
         try
         {
-            foreach (var (table, columns) in Tables)
-            {
-                var names = columns.Split(", ").Select(static column => "@" + column).ToArray();
-                await using var insert = copy.Statement(
-                    $"INSERT INTO {table}({columns}) VALUES({string.Join(", ", names)})",
-                    [.. names.Select(static name => (name, (object)DBNull.Value))]);
-                await using var select = _source!.Statement(
-                    $"SELECT {columns} FROM {table}" + (table == "snapshot" ? $" WHERE NOT {IsSlot}" : ""));
-                await using var rows = await select.ExecuteReaderAsync(cancel);
-                while (await rows.ReadAsync(cancel))
-                {
-                    for (var i = 0; i < names.Length; i++)
-                        insert.Parameters[i].Value = rows[i];
-                    await insert.ExecuteNonQueryAsync(cancel);
-                }
-            }
+            await new RowCopier(_source!, copy, reuse).RunAsync(queries, cancel);
         }
         catch (NpgsqlException e)
         {
             throw sessions.Typed(e);
         }
-        await copy.Execute("COMMIT");
     }
 
     async Task<bool> BeginAsync()
@@ -94,6 +79,8 @@ sealed class PostgresImage(PostgresSessions sessions) : JournalImage
                 is not long size)
                 return false;
             Bytes = size;
+            if (await _source.Scalar("SELECT to_regclass('chain_level') IS NOT NULL") is true)
+                Level = await _source.Scalar("SELECT max(level) FROM chain_level") as int? ?? 0;
             Slots = await _source.Read(
                 static row => (row.GetString(0)[SnapshotKeySlots.Prefix.Length..], (byte[])row[1]),
                 $"SELECT persistence_id, snapshot FROM snapshot WHERE {IsSlot}");

@@ -31,6 +31,17 @@ static class SavedJournal
         => UseAsync(slotsFile, SqliteOpenMode.ReadWrite, slots => slots.Scalar(
             "INSERT OR REPLACE INTO keyslot VALUES(@id, @slot)", ("id", RestoreMark.SlotId), ("slot", mark.ToArray())));
 
+    /// <summary>Turns a copy of an incremental backup's journal into a whole one.</summary>
+    /// <param name="layerOf">The file of each <see cref="JournalLayer"/>.</param>
+    public static Task CompleteAsync(string journalFile, Func<int, string> layerOf)
+        => UseAsync(journalFile, SqliteOpenMode.ReadWrite, async journal =>
+        {
+            var layers = await journal.Read(static row => row.GetInt32(0), "SELECT DISTINCT layer FROM inherited");
+            foreach (var layer in layers)
+                await JournalLayer.AbsorbAsync(journal, layer, layerOf(layer));
+            return await journal.Scalar("DROP TABLE inherited");
+        });
+
     static async Task<T> UseAsync<T>(string file, SqliteOpenMode mode, Func<SqliteConnection, Task<T>> use)
     {
         try

@@ -35,6 +35,7 @@ sealed class SqliteImage : JournalImage
             await image._source.Scalar("SELECT count(*) FROM sqlite_schema");
             image.Bytes = await image._source.Scalar(
                 "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size") as long? ?? 0;
+            image.Level = SqliteSchema.RequiredLevel(image._source);
             return image;
         }
         catch (SqliteException e)
@@ -46,7 +47,22 @@ sealed class SqliteImage : JournalImage
 
     public override ValueTask DisposeAsync() => _source?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    protected override Task CopyAsync(SqliteConnection copy, CancellationToken cancel)
+    protected override Task CopyAsync(SqliteConnection copy, JournalReuse? reuse, CancellationToken cancel)
+        => reuse is null ? CopyPagesAsync(copy, cancel) : CopyRowsAsync(_source!, copy, reuse, cancel);
+
+    static async Task CopyRowsAsync(
+        SqliteConnection source, SqliteConnection copy, JournalReuse reuse, CancellationToken cancel)
+    {
+        foreach (var pragma in (string[])["PRAGMA page_size", "PRAGMA auto_vacuum", "PRAGMA user_version"])
+            await copy.Execute($"{pragma}={await source.Scalar(pragma)}");
+        var schema = await source.Read(static row => (Type: row.Text(0), Name: row.Text(1), Sql: row.Text(2)),
+            "SELECT type, name, sql FROM sqlite_schema WHERE name NOT GLOB 'sqlite_*' ORDER BY type <> 'table'");
+        await copy.Execute($"BEGIN; {string.Concat(schema.Select(static one => one.Sql + ";"))} COMMIT");
+        await new RowCopier(source, copy, reuse).RunAsync(schema.Where(static one => one.Type == "table")
+            .Select(static table => (table.Name, $"SELECT * FROM {table.Name}")), cancel);
+    }
+
+    Task CopyPagesAsync(SqliteConnection copy, CancellationToken cancel)
     {
         using var backup = raw.sqlite3_backup_init(copy.Handle, "main", _source!.Handle, "main");
         var result = backup.IsInvalid ? raw.sqlite3_errcode(copy.Handle) : raw.SQLITE_OK;

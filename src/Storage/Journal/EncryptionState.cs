@@ -12,7 +12,9 @@ namespace QuilActors.Storage.Journal;
 /// <param name="Fingerprint">That of the <see cref="StorageKey"/>.</param>
 sealed record EncryptionState(bool IsOn, bool IsComplete, byte[] Fingerprint)
 {
-    const string Id = "encryption", Manifest = "qa.encryption/1";
+    public const string Id = "encryption";
+
+    const string Manifest = "qa.encryption/1";
 
     public static readonly EncryptionState Plain = new(IsOn: false, IsComplete: true, []);
 

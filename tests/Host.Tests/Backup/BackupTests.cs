@@ -136,7 +136,7 @@ public sealed class BackupTests : BackupFixture
         foreach (var path in (string[])["home/../x.key", At("x.key"), @"home/..\x.key", "home/n1/state.marker", ""])
             await AssertRefusedAsync(manifest with { Files = [.. manifest.Files, new(path, 0, "")] }, "invalid");
         await AssertRefusedAsync(manifest with { DataFolders = [".."] }, "invalid");
-        await AssertRefusedAsync(manifest with { Format = "quilactors-backup/2" }, "format");
+        await AssertRefusedAsync(manifest with { Format = "quilactors-backup/3" }, "format");
         Directory.Delete(At("backup/home/keys"), recursive: true);
         Directory.CreateSymbolicLink(At("backup/home/keys"), At("home/keys"));
         await AssertRefusedAsync(manifest, "symbolic link");
