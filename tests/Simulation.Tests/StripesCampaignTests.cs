@@ -15,7 +15,7 @@ public sealed class StripesCampaignTests
     {
         var result = new Campaign(Shipped(), _catalog).Run(1, 2);
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
-        Assert.Empty(result.NeverHit.Intersect([BlockLedger.Released]));
+        Assert.Empty(result.NeverHit.Intersect([BlockLedger.Released, BlockLedger.Extended]));
     }
 
     [Fact]

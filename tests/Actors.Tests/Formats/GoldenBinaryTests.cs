@@ -31,6 +31,7 @@ public sealed class GoldenBinaryTests
                 default, default, default))], 7))),
         ("1001:hg.snapshot.page/1", SnapshotPage.Of(new([new(default, 1, default)], 2, default, OpSequence.Of([])))),
         ("1001:hg.snapshot/1", new PagedSnapshot([(3, Hashes.Sha256([4])), (5, Hashes.Sha256([6]))])),
+        ("recovery.segment", new RecoverySegment { Omitted = { "docs/a" }, Removed = { 1, 2 } }),
         ("catalog.fence", AccountFence.OfMarket),
         ("database.round", new DatabaseRound(new("shop", 1, 2), new(
             new(3, 4, new(512, 5, 6)), 1, PageChunk.Encode([2], [7, .. new byte[511]]), new("db/", 8, 9))).Encode()),

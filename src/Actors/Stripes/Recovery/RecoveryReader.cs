@@ -27,6 +27,7 @@ sealed class RecoveryReader(
     public async Task<RestoreReport> ReadAsync(string account, RestoreJournal? journal, Action<long, long>? progress)
     {
         var (done, epochs) = (0L, survey.Epoch + 1 - header.Epoch);
+        var removals = new SegmentRemovals();
         for (var link = header.Last; link is not null;)
         {
             var stripes = await LocateAsync(link.Stripes);
@@ -34,6 +35,7 @@ sealed class RecoveryReader(
                 ?? throw new RecoveryException(RecoveryFault.Unavailable, $"{header} cannot be read: fewer than "
                     + $"{stripes[0].K} pieces of one of its stripes are available",
                     HintFor(Missing) + "; --list shows the other recovery points");
+            removals.Apply(segment);
             stripes.AddRange(await LocateAsync(segment.Stripes));
             _omitted.AddRange(segment.Omitted.Take(OmittedNamesMax - _omitted.Count));
             if (journal is not null)

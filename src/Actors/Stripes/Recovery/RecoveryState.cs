@@ -65,7 +65,8 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
                 Stranger = newest?.Epoch != epoch || newest.KeyEpoch < keyEpoch ? null
                     : newest.Holders.FirstOrDefault(holder => atoms.Find(StorageAtoms.HolderKey(holder.Key)) is null),
             });
-        var readable = await Task.WhenAll((state.Last?.Stripes ?? []).Select(one => CanReadAsync(scope, survey, one)));
+        var readable = await Task.WhenAll((state.Last?.Stripes ?? [])
+            .Select(async one => await state.CountPiecesAsync(scope, one) >= one.K));
         return state with { IsUnreadable = readable.Contains(false) };
     }
 
@@ -126,12 +127,13 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
             Problems = [.. Problems(failure)],
         };
 
-    static async Task<bool> CanReadAsync(StorageScope scope, HeaderSurvey survey, Stripe stripe)
+    /// <summary>How many pieces of a stripe its holders serve.</summary>
+    public async Task<int> CountPiecesAsync(StorageScope scope, Stripe stripe)
     {
         var served = await Task.WhenAll(stripe.Roots.Zip(stripe.Holders!, async (root, key)
-            => survey.Reached.FirstOrDefault(one => one.Key == key) is { } holder
+            => Survey.Reached.FirstOrDefault(one => one.Key == key) is { } holder
                 && await scope.Holders.HasAsync(holder, new PieceEntry(root, stripe.PieceLength))));
-        return served.Count(static isServed => isServed) >= stripe.K;
+        return served.Count(static isServed => isServed);
     }
 
     /// <summary>Whether a quorum of the other holders has a header that does not count on this one.</summary>

@@ -65,7 +65,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         await scope.SyncAsync();
         var pin = new StoragePin(new Bytes32(scope.Ports.RandomBytes(Bytes32.Length)),
             await scope.QueryAsync(catalog => RecoveryPins.NextNumber(catalog.Pins, state.Survey.Newest)));
-        var (header, cost) = await ExportPinnedAsync(pin, force);
+        var (header, cost) = await ExportPinnedAsync(state, pin, force);
         var stored = await new HeaderKeeper(scope).PutAsync(header, header.Holders);
         if (RecoveryState.Shortfall(stored, header.Code, header.Holders) is { } shortfall)
             throw shortfall;
@@ -74,12 +74,13 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         return TimeSpan.FromTicks(Math.Max(PauseFactor * cost.Ticks, Tuning.RecoveryInterval.Ticks));
     }
 
-    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportPinnedAsync(StoragePin pin, bool force)
+    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportPinnedAsync(
+        RecoveryState state, StoragePin pin, bool force)
     {
         try
         {
             await WriteAsync([StorageAtoms.AddPin(pin)]);
-            return await ExportAsync(pin.Number, force);
+            return await ExportAsync(state, pin, force);
         }
         catch (StorageUnavailableException)
         {
@@ -89,7 +90,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         }
     }
 
-    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportAsync(ulong number, bool force)
+    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportAsync(RecoveryState state, StoragePin pin, bool force)
     {
         var (time, keyEpoch) = (Clock.Now(system), scope.Ports.Keys.Current.Epoch);
         // Rows first: the files of an app are stored before its rows name them.
@@ -98,15 +99,24 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         if (await StripeBlocksAsync() > 0 && parts.UnstripedAppBlocks().ToList() is [_, ..] code)
             await AskStewardAsync<DataStriped>(new StripeNarrowly(code), StewardTimeout);
         var started = Clock.Steady(system);
-        var export = new RecoveryExport(cut, parts, await ViewAsync(), await ViewAsync(), table?.Rows ?? Rows.Empty);
+        var (marks, stripes) = (await ViewAsync(), await ViewAsync());
         if (table?.Rows is { } rows && DatabaseRetention.HasRows(rows)
             && DatabaseRetention.WasPrunedBetween(rows, (await ReadTableAsync())?.Rows ?? rows))
             throw new StorageUnavailableException("the history of an app was pruned meanwhile; try again");
-        var (last, bytes) = await StoreAsync(export, number, force);
+        var export = NewExport();
+        var chain = force ? null : await TryStoreChangesAsync(export, state, pin);
+        if (chain is null)
+        {
+            export = NewExport();
+            await foreach (var segment in SegmentsAsync(export, pin.Number, force))
+                chain = await AppendAsync(chain, segment);
+        }
+        if (chain!.Last.Stripes.Count > HeaderStripesMax)
+            chain = await AppendAsync(chain, new RecoverySegment());
         var header = new RecoveryHeader
         {
             Point = new RecoveryPointView(
-                number, time, bytes, export.Objects, export.Statements, export.Rows, export.Omitted),
+                pin.Number, time, chain.Bytes, export.Objects, export.Statements, export.Rows, export.Omitted),
             GenesisJson = GenesisFile.ToJson(scope.Ports.Genesis with
             {
                 MemberKeys = [scope.Ports.Identity.PublicKey],
@@ -120,45 +130,67 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
             Fingerprint = FingerprintOf(cut, table),
             Code = await scope.QueryAsync(static catalog => catalog.Code!.Value),
             Holders = await scope.QueryAsync(static catalog => catalog.Holders),
-            Last = last,
+            Last = chain.Last,
         };
         // The header may hold a new root key, which the earlier cluster key must not reveal.
         return keyEpoch == scope.Ports.Keys.Current.Epoch ? (header, Clock.Steady(system) - started)
             : throw new StorageUnavailableException("the key was rotated meanwhile; try again");
+
+        RecoveryExport NewExport() => new(cut, parts, marks, stripes, table?.Rows ?? Rows.Empty);
     }
 
-    async Task<(SegmentLink Last, long Bytes)> StoreAsync(RecoveryExport export, ulong number, bool force)
+    /// <summary>Appends only the changes to the segments of the newest recovery point.</summary>
+    /// <returns>Null if this one must be full.</returns>
+    async Task<SegmentChain?> TryStoreChangesAsync(RecoveryExport export, RecoveryState state, StoragePin pin)
     {
-        var (last, bytes) = ((SegmentLink?)null, 0L);
-        await AppendAllAsync(export.Begin(SegmentBytes));
+        if (LevelStatus.Of(system).Level < ChainLevel.Resilience || state.Current is not { } previous
+            || previous.KeyEpoch != scope.Ports.Keys.Current.Epoch
+            || RecoveryPins.ToExtend(state.Pins, previous.Point.Number, pin.Number) is not { } extended
+            || await new PreviousPoint(system, scope, state, previous).TryExtendAsync(SegmentBytes) is not { } changes)
+            return null;
+        var chain = new SegmentChain(previous.Last, previous.Point.Bytes);
+        await foreach (var segment in SegmentsAsync(export, pin.Number, force: false))
+        {
+            if (changes.Add(segment) is { } full)
+                chain = await AppendAsync(chain, full);
+        }
+        if (!changes.IsWorthwhile)
+            return null;
+        foreach (var segment in changes.End())
+            chain = await AppendAsync(chain, segment);
+        // The old pin must have kept the reused segments until the new one does.
+        await WriteAsync([StorageAtoms.SetPinBase(pin.Id, extended.Oldest)]);
+        await scope.SyncAsync();
+        return await scope.QueryAsync(catalog => catalog.Pins.Contains(extended)) ? chain : null;
+    }
+
+    async IAsyncEnumerable<RecoverySegment> SegmentsAsync(RecoveryExport export, ulong number, bool force)
+    {
+        foreach (var segment in export.Begin(SegmentBytes))
+            yield return segment;
         var carried = export.OmittedNames.Count == 0 ? null : await FindCarriedAsync(export, number, force);
         if (carried is ({ } previous, { Count: > 0 } objects))
         {
             await foreach (var old in previous.SegmentsAsync())
-                await AppendAllAsync(export.Carry(objects.AtomsIn(old), SegmentBytes));
+            {
+                foreach (var segment in export.Carry(objects.AtomsIn(old), SegmentBytes))
+                    yield return segment;
+            }
         }
-        await AppendAllAsync(export.End(SegmentBytes, carried?.Objects));
+        foreach (var segment in export.End(SegmentBytes, carried?.Objects))
+            yield return segment;
         foreach (var ops in carried?.Objects.Retirements.Chunk(RetirementsMax) ?? [])
             await WriteAsync(ops);
-        if (last!.Stripes.Count > HeaderStripesMax)
-            await AppendAsync(new RecoverySegment());
-        return (last, bytes);
+    }
 
-        async Task AppendAllAsync(IEnumerable<RecoverySegment> segments)
-        {
-            foreach (var segment in segments)
-                await AppendAsync(segment);
-        }
-
-        async Task AppendAsync(RecoverySegment segment)
-        {
-            segment.Previous = last;
-            var box = _cipher.Encrypt(segment);
-            ReadOnlyMemory<byte>[] blocks = [.. box.Chunk(Tuning.PieceBytes)];
-            var striped = await AskStewardAsync<DataStriped>(new StripeData(blocks), StewardTimeout);
-            last = new SegmentLink([.. blocks.Select(static block => Hashes.Sha256(block.Span))], striped.Stripes);
-            bytes += box.Length;
-        }
+    async Task<SegmentChain> AppendAsync(SegmentChain? chain, RecoverySegment segment)
+    {
+        segment.Previous = chain?.Last;
+        var box = _cipher.Encrypt(segment);
+        ReadOnlyMemory<byte>[] blocks = [.. box.Chunk(Tuning.PieceBytes)];
+        var striped = await AskStewardAsync<DataStriped>(new StripeData(blocks), StewardTimeout);
+        var link = new SegmentLink([.. blocks.Select(static block => Hashes.Sha256(block.Span))], striped.Stripes);
+        return new SegmentChain(link, (chain?.Bytes ?? 0) + box.Length);
     }
 
     async Task<(PreviousPoint Point, CarriedObjects Objects)?> FindCarriedAsync(
@@ -261,4 +293,6 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         var answer = await steward.Ask<object>(request, timeout);
         return answer is StorageRefused refused ? throw new StorageUnavailableException(refused.Message) : (T)answer;
     }
+
+    sealed record SegmentChain(SegmentLink Last, long Bytes);
 }

@@ -41,7 +41,7 @@ sealed class StripeSurvey(IStewardPorts ports, HolderRoster roster, HolderAudito
         await auditor.PollAsync(_changed.Count > 0 || !Catalog.Holders.SequenceEqual(before.Holders), auditsAll);
         if (roster.TakeAvailabilityChange() || !isIncremental || Catalog.Code != before.Code)
             await ResetAsync();
-        else if (Catalog.LowestPin != before.LowestPin)
+        else if (Catalog.LowestPin != before.LowestPin || Catalog.LowestBase != before.LowestBase)
             _changed.UnionWith(Backlog.Census.Unused);
         foreach (var holder in roster.All)
             await ResolvePiecesAsync(holder.Pieces);

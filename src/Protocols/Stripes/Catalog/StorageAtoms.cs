@@ -8,7 +8,12 @@ namespace QuilActors.Protocols.Stripes;
 
 /// <summary>Keeps the pieces of the stripes that are retired while it exists, for a recovery point.</summary>
 /// <param name="Id">Random and used once.</param>
-sealed record StoragePin(Bytes32 Id, ulong Number, Instant? Completed = null);
+/// <param name="Base">For an incremental recovery point, the full one with which its segments begin.</param>
+sealed record StoragePin(Bytes32 Id, ulong Number, Instant? Completed = null, ulong? Base = null)
+{
+    /// <summary>The oldest recovery point whose segments this one needs.</summary>
+    public ulong Oldest => Base ?? Number;
+}
 
 /// <summary>Writes and reads the atoms of stripes, holders, pins and the code. All need chain level 2. Setting a
 /// register of a removed stripe or pin has no effect.</summary>
@@ -17,7 +22,7 @@ static class StorageAtoms
     static readonly Bytes32 Holders = Property("holders"), Retired = Property("retired"), Record = Property("holder"),
         Code = Property("code"), Completed = Property("completed"), Choice = Property("market"),
         Fence = Property("fence"), Intent = Property("amendment"), Checkpoint = Property("checkpoint"),
-        MarketAddress = new PrefixHash("QA/os/market/v1").Of(ReadOnlySpan<byte>.Empty);
+        Base = Property("base"), MarketAddress = new PrefixHash("QA/os/market/v1").Of(ReadOnlySpan<byte>.Empty);
 
     static readonly PrefixHash HolderAddress = new("QA/os/holder/v1"), IntentAddress = new("QA/os/amendment/v1");
 
@@ -45,6 +50,10 @@ static class StorageAtoms
 
     public static OpBody CompletePin(Bytes32 pin, Instant at)
         => new SetValue(KeyOf(pin), 0, Completed, Value.OfI64(at.Ticks));
+
+    /// <summary>Needs chain level 6.</summary>
+    public static OpBody SetPinBase(Bytes32 pin, ulong number)
+        => new SetValue(KeyOf(pin), 0, Base, Value.OfI64((long)number));
 
     /// <summary>Adds or replaces a holder.</summary>
     public static IReadOnlyList<OpBody> SetHolder(HolderRecord holder)
@@ -108,7 +117,8 @@ static class StorageAtoms
     public static StoragePin? ReadPin(AtomHistory? atom)
         => atom is { IsAlive: true, Content: { TypeIri: Vocabulary.Pin } content }
             ? Parse(content.Body.Span, (ref reader) => new StoragePin(content.Id.Data, reader.U64(),
-                atom.Get(Completed) is { Tag: ValueTag.I64 } at ? new Instant(at.AsI64()) : null))
+                atom.Get(Completed) is { Tag: ValueTag.I64 } at ? new Instant(at.AsI64()) : null,
+                atom.Get(Base) is { Tag: ValueTag.I64 } first ? (ulong)first.AsI64() : null))
             : null;
 
     public static ErasureCode? ReadCode(AtomHistory? atom)

@@ -5,6 +5,9 @@ static class RecoveryPins
 {
     const int KeptPoints = 2;
 
+    /// <summary>At least one in so many recovery points is full, which frees deleted metadata.</summary>
+    const ulong ChainMax = 48;
+
     public static ulong NextNumber(IReadOnlyList<StoragePin> pins, RecoveryHeader? newest)
         => pins.Select(static pin => pin.Number).Append(newest?.Point.Number ?? 0).Max() + 1;
 
@@ -22,6 +25,12 @@ static class RecoveryPins
     /// <param name="pins">Read from a majority after the header was read.</param>
     public static bool IsAhead(RecoveryHeader header, uint epoch, IReadOnlyList<StoragePin> pins)
         => pins.Count == 0 || (header.Epoch == epoch && pins.All(pin => pin.Number < header.Point.Number));
+
+    /// <summary>The pin of the previous recovery point, if the next may reuse its segments. Of two writers with one
+    /// number, it is unknown which wrote the header.</summary>
+    public static StoragePin? ToExtend(IReadOnlyList<StoragePin> pins, ulong previous, ulong next)
+        => pins.Where(pin => pin.Number == previous).ToList() is [{ Completed: not null } only]
+            && next - only.Oldest < ChainMax ? only : null;
 
     /// <summary>The pins of older recovery points and of overtaken attempts. Higher ones may be in progress.</summary>
     public static IEnumerable<StoragePin> Obsolete(IReadOnlyList<StoragePin> pins)

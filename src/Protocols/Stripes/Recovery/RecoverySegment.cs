@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Table;
@@ -31,6 +33,8 @@ sealed record SegmentLink(IReadOnlyList<Bytes32> Blocks, IReadOnlyList<Stripe> S
 /// neither the writer nor the reader holds more than one. The contents can be restored in any order.</summary>
 sealed class RecoverySegment
 {
+    public const int DigestBytes = 16;
+
     public SegmentLink? Previous { get; set; }
 
     /// <summary>The ops of each atom, beginning with the one that adds it.</summary>
@@ -43,6 +47,9 @@ sealed class RecoverySegment
     /// <summary>The bucket and key of each object version that was left out.</summary>
     public List<string> Omitted { get; private init; } = [];
 
+    /// <summary>The digests of the items in earlier segments that no longer count. Needs chain level 6.</summary>
+    public List<UInt128> Removed { get; private init; } = [];
+
     public static RecoverySegment Read(ref CanonicalReader reader) => new()
     {
         Previous = reader.Flag() ? SegmentLink.Read(ref reader) : null,
@@ -50,7 +57,40 @@ sealed class RecoverySegment
         Stripes = [.. reader.List(int.MaxValue, Bytes32.Length, Stripe.Read)],
         Rows = [.. Row.ReadAll(ref reader)],
         Omitted = [.. reader.List(int.MaxValue, sizeof(uint), static (ref r) => r.Text(int.MaxValue))],
+        Removed = reader.Remaining == 0 ? [] : [.. reader.List(int.MaxValue, DigestBytes, static (ref r) => r.U128())],
     };
+
+    /// <summary>Identifies each item by its contents: an atom, a stripe, a row or an omitted name.</summary>
+    public IEnumerable<UInt128> Digests() => Atoms.Select(Encode).Concat(Stripes.Select(Encode))
+        .Concat(Rows.Select(Encode)).Concat(Omitted.Select(Encode)).Select(DigestOf);
+
+    /// <summary>Removes items by their digests.</summary>
+    /// <returns>The size of those that remain.</returns>
+    public long RemoveWhere(Func<UInt128, bool> isRemoved)
+    {
+        var bytes = 0L;
+        Atoms.RemoveAll(atom => IsRemoved(Encode(atom)));
+        Stripes.RemoveAll(stripe => IsRemoved(Encode(stripe)));
+        Rows.RemoveAll(row => IsRemoved(Encode(row)));
+        Omitted.RemoveAll(name => IsRemoved(Encode(name)));
+        return bytes;
+
+        bool IsRemoved(byte[] item)
+        {
+            if (isRemoved(DigestOf(item)))
+                return true;
+            bytes += item.Length;
+            return false;
+        }
+    }
+
+    public void Add(RecoverySegment other)
+    {
+        Atoms.AddRange(other.Atoms);
+        Stripes.AddRange(other.Stripes);
+        Rows.AddRange(other.Rows);
+        Omitted.AddRange(other.Omitted);
+    }
 
     public void Write(CanonicalWriter writer)
     {
@@ -58,11 +98,7 @@ sealed class RecoverySegment
         Previous?.Write(writer);
         writer.Count(Atoms.Count);
         foreach (var atom in Atoms)
-        {
-            writer.Count(atom.Length);
-            foreach (var op in atom)
-                Op.Cover(op, 0, Bytes32.Zero).WriteCovered(ref writer);
-        }
+            WriteAtom(writer, atom);
         writer.Count(Stripes.Count);
         foreach (var stripe in Stripes)
             stripe.Write(writer);
@@ -70,6 +106,28 @@ sealed class RecoverySegment
         writer.Count(Omitted.Count);
         foreach (var name in Omitted)
             writer.Text(name);
+        if (Removed.Count == 0)
+            return;
+        writer.Count(Removed.Count);
+        foreach (var digest in Removed)
+            writer.U128(digest);
+    }
+
+    static UInt128 DigestOf(byte[] item) => BinaryPrimitives.ReadUInt128BigEndian(Hashes.Sha256(item).ToArray());
+
+    static byte[] Encode(OpBody[] atom) => [1, .. Fields.Join(writer => WriteAtom(writer, atom))];
+
+    static byte[] Encode(Stripe stripe) => [2, .. Fields.Join(stripe.Write)];
+
+    static byte[] Encode(Row row) => [3, .. Fields.Join(writer => Row.WriteAll(writer, [row]))];
+
+    static byte[] Encode(string omitted) => [4, .. Fields.Join(writer => writer.Text(omitted))];
+
+    static void WriteAtom(CanonicalWriter writer, OpBody[] atom)
+    {
+        writer.Count(atom.Length);
+        foreach (var op in atom)
+            Op.Cover(op, 0, Bytes32.Zero).WriteCovered(ref writer);
     }
 
     static OpBody[] ReadAtom(ref CanonicalReader reader)

@@ -12,6 +12,9 @@ sealed record CatalogSummary(
 
     public ulong? LowestPin => Pins is [var first, ..] ? first.Number : null;
 
+    /// <summary>Takes the place of <see cref="LowestPin"/> for the stripes of segments.</summary>
+    public ulong? LowestBase => Pins.Min(static pin => (ulong?)pin.Oldest);
+
     public ulong HighestPin => Pins is [.., var last] ? last.Number : 0;
 
     public static CatalogSummary Of(StripeCatalog catalog) => new(catalog.Identity, catalog.Code, catalog.Holders,

@@ -23,8 +23,11 @@ sealed record StripeUse(Stripe Stripe, IReadOnlyList<BlobRef> Needed, bool IsPin
     /// <summary>Those of the stripes that exist.</summary>
     public static StripeUse[] Read(StripeCatalog catalog, IEnumerable<Bytes32> ids)
     {
-        var pin = CatalogSummary.Of(catalog).LowestPin;
+        var summary = CatalogSummary.Of(catalog);
         return [.. ids.Select(catalog.Find).OfType<Stripe>()
-            .Select(stripe => new StripeUse(stripe, catalog.NeededBlocks(stripe.Id), pin <= stripe.Retired?.Pin))];
+            .Select(stripe => new StripeUse(stripe, catalog.NeededBlocks(stripe.Id), IsPinned(stripe)))];
+
+        bool IsPinned(Stripe stripe)
+            => (stripe.Order == 0 ? summary.LowestBase : summary.LowestPin) <= stripe.Retired?.Pin;
     }
 }

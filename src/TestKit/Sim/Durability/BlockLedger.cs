@@ -11,6 +11,7 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// relies on neither the catalog nor the steward.</summary>
 sealed class BlockLedger(World world, IReadOnlyList<SimHolder> holders)
 {
+    public const string Extended = "recovery-point-extended";
     public const string Invariant = "blocks-stay-recoverable";
     public const string Released = "block-released", Retired = "stripe-retired", Removed = "stripe-removed";
 
@@ -35,7 +36,11 @@ sealed class BlockLedger(World world, IReadOnlyList<SimHolder> holders)
         world.On<AtomsChanged>((node, changed) =>
         {
             foreach (var fact in changed.Facts)
+            {
                 Learn(node, fact);
+                if (StorageAtoms.ReadPin(fact.History) is { Base: not null, Completed: not null })
+                    world.Hit(Extended);
+            }
         });
         if (world.Options.BuiltIn)
             world.Every(TimeSpan.FromSeconds(0.5), Check);

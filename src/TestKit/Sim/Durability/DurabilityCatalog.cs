@@ -117,7 +117,7 @@ static class DurabilityCatalog
         UpgradeOperator.Upgraded, StorageOperator.Split, BlockLedger.Released, BlockLedger.Retired, BlockLedger.Removed,
         HolderFaults.Crashed, HolderFaults.Wiped, HolderFaults.RolledBack, HolderFaults.Damaged, HolderFaults.Full,
         HolderFaults.Drained, MarketFaults.Halted, MarketFaults.Departed, MarketFaults.RanOut,
-        HolderFaults.LogLost, HolderFaults.Unmounted, StorageOperator.Pruned, StaleCopy.Wrote,
+        HolderFaults.LogLost, HolderFaults.Unmounted, StorageOperator.Pruned, StaleCopy.Wrote, BlockLedger.Extended,
         AccountIncidents.AllRestored, AccountIncidents.OldKept, AccountIncidents.NewerFound,
         AccountIncidents.PhraseUsed, AccountIncidents.TwoCopies, AccountIncidents.ListWasProof,
     ];
