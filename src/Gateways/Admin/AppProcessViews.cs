@@ -69,8 +69,9 @@ static class AppProcessViews
     public static async Task<IReadOnlyList<string>?> WarningsAsync(AppPlatform apps, AppManifest manifest)
     {
         var warnings = DiscardedFiles.Warnings(manifest.Process!, await FindWrittenAsync(apps, manifest.Name));
-        var live = apps.Client.Directory.Find(manifest.Name)?.Manifest.Process?.Stack;
-        warnings.AddRange(StackRules.Dropped(live, manifest.Process!));
+        var live = apps.Client.Directory.Find(manifest.Name);
+        warnings.AddRange(StackRules.Dropped(live?.Manifest.Process?.Stack, manifest.Process!));
+        warnings.AddRange(AddOns.Overridden(manifest, live?.Secrets.Keys ?? []));
         return warnings is [] ? null : warnings;
     }
 

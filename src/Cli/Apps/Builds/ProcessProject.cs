@@ -25,7 +25,7 @@ sealed record DeployFlags(
 
 /// <summary>What replaces the detection of a folder's commands: the services of a Compose file, or one image.</summary>
 /// <param name="Name">For the app, unless a flag or app.conf names it.</param>
-sealed record StackOrigin(string Name, AppStack? Stack = null, string? ImageReference = null);
+sealed record StackOrigin(string Name, AppStack? Stack = null, string? ImageReference = null, bool IgnoresConf = false);
 
 /// <summary>A process app on the developer's machine.</summary>
 /// <param name="Draft">The build as far as it is known beforehand, without archives.</param>
@@ -72,7 +72,7 @@ sealed partial record ProcessProject(
     public static ProcessProject? Load(string path, DeployFlags flags, StackOrigin? origin = null)
         => Read(path, (source, conf, file)
             => conf is null || origin?.Stack is not null || AppConf.DescribesProcess(conf, file)
-                ? Load(source, flags, origin, conf, file) : null);
+                ? Load(source, flags, origin, origin is { IgnoresConf: true } ? null : conf, file) : null);
 
     /// <summary>Whether the folder is an app without a Compose file or a Dockerfile.</summary>
     public static bool HasOwnApp(string path) => Read(path, static (source, conf, file)

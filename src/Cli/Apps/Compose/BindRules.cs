@@ -51,6 +51,11 @@ sealed class BindRules(ComposeFolder folder)
             field.Note("the mount of the time zone is ignored: set the variable TZ instead");
             return null;
         }
+        if (path is "/dev/random" or "/dev/urandom" && mount.Path is "/dev/random" or "/dev/urandom")
+        {
+            field.Note($"the mount of {path} is ignored: each service has its own");
+            return null;
+        }
         if (HostAccess(path, isOwn, mount) is { } reason)
         {
             field.Refuse($"{source} is {reason}");

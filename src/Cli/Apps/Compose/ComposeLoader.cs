@@ -10,7 +10,14 @@ sealed class ComposeLoader(ComposeFolder folder, Diagnostics report)
 
     readonly YamlReader _yaml = new(report);
 
+    /// <summary>The variables of the project and of those that it includes, by folder.</summary>
+    readonly Dictionary<string, Variables> _variables = [];
+
     public Interpolator Interpolator { get; } = new(report);
+
+    /// <summary>The value that a variable has in a line of the loaded project; null if it is not set.</summary>
+    public string? ValueOf(string name, SourceLine at)
+        => _variables.GetValueOrDefault(at.Folder, _variables[folder.Root])(name);
 
     /// <summary>Adds the variables of a file to <paramref name="values"/>.</summary>
     public void ReadEnvFile(
@@ -39,6 +46,7 @@ sealed class ComposeLoader(ComposeFolder folder, Diagnostics report)
             : named is not null && Interpolator.Expand(named.Text!, named.At, given) is [_, ..] written ? written
             : Path.GetFileName(folder.Root).ToLowerInvariant();
         string? Variables(string name) => name == ProjectNameVariable ? project : given(name);
+        _variables[folder.Root] = Variables;
         return (Combine(documents, Variables, depth: 0), Variables);
     }
 
@@ -87,7 +95,9 @@ sealed class ComposeLoader(ComposeFolder folder, Diagnostics report)
             include.Done();
         }
         var documents = files.SelectMany(file => Parse(file, home, include.At)).ToList();
-        return Combine(documents, WithEnvFiles(outer, envFiles, home), depth);
+        var variables = WithEnvFiles(outer, envFiles, home);
+        _variables.TryAdd(home, variables);
+        return Combine(documents, variables, depth);
     }
 
     YamlValue Extend(YamlValue service, YamlValue? siblings, Variables variables, int depth)

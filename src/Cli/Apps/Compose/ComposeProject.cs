@@ -5,10 +5,11 @@ namespace QuilActors.Cli.Apps;
 /// <summary>What a Compose project asks for.</summary>
 /// <param name="Name">As Docker Compose would call it.</param>
 /// <param name="Files">The names of the files that were merged.</param>
+/// <param name="MountsConf">Whether the folder's app.conf belongs to a service.</param>
 /// <param name="Inserted">The variables whose values were interpolated, and which may be secret.</param>
 sealed record ComposeProject(
     string Name, IReadOnlyList<string> Files, IReadOnlyList<PlannedService> Services, ServicePort? Web,
-    IReadOnlyDictionary<string, string> Inserted, Diagnostics Report)
+    bool MountsConf, IReadOnlyDictionary<string, string> Inserted, Diagnostics Report)
 {
     public AppStack Draft() => new([.. Services.Select(static service => service.Draft())]) { Web = Web };
 }

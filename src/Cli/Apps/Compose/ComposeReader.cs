@@ -1,3 +1,4 @@
+using QuilActors.Host.Apps;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -32,16 +33,18 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         var (tree, variables) = loader.Load(files, given);
         var root = new Field(tree, "", tree.At, _report);
         var active = ActiveServices(root["services"], variables);
-        var reader = new ServiceReader(root, folder, loader, variables)
+        var reader = new ServiceReader(root, folder, loader)
         {
             IsDryRun = deploy.IsDryRun,
             SkipsBuild = deploy.SkipsBuild,
         };
         var services = ShareBuilds(BindRules.Settle(active.ConvertAll(name => reader.Read(name, active))));
         ReadTopLevel(root);
-        var web = WebChoice.Choose(services, flags.Web, reason => _report.Refuse(root["services"].At, reason));
+        var mountsConf = MountsConf(services, root["configs"], home);
+        var chosen = flags.Web ?? (mountsConf ? null : ProcessProject.WebServiceIn(home));
+        var web = WebChoice.Choose(services, chosen, reason => _report.Refuse(root["services"].At, reason));
         var project = new ComposeProject(variables(ComposeLoader.ProjectNameVariable)!,
-            files.ConvertAll(folder.NameOf), services, web, loader.Interpolator.Inserted, _report);
+            files.ConvertAll(folder.NameOf), services, web, mountsConf, loader.Interpolator.Inserted, _report);
         Check(project.Draft(), root["services"]);
         if (_fromShell.Count > 0)
             _report.Note(tree.At with { Line = 0 }, $"takes {string.Join(", ", _fromShell)} from your shell");
@@ -73,6 +76,17 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         foreach (var section in (string[])["volumes", "secrets", "configs"])
             root[section].Ignore("no service uses it", root[section].UnreadKeys());
         root.Done();
+    }
+
+    /// <summary>Other programs, such as nginx, have files named app.conf too.</summary>
+    bool MountsConf(List<PlannedService> services, Field configs, string home)
+    {
+        var sources = services.SelectMany(static service => service.Mounts).Select(static mount => mount.Origin)
+            .Concat(configs.Entries().Select(static config => config.Value["file"].NonEmpty()));
+        if (!Absolute(sources.OfType<string>(), home).Contains(Path.Combine(home, AppConf.FileName)))
+            return false;
+        _report.Note(new(AppConf.FileName, home), "is mounted by a service, so it is not read as the app's settings");
+        return true;
     }
 
     string? FromShell(string name)
@@ -107,7 +121,9 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         {
             var profiles = service["profiles"].Texts();
             known.UnionWith(profiles);
-            if (profiles is [] || chosen.Contains("*") || chosen.Overlaps(profiles))
+            if (LifecycleReader.HasNoReplicas(service))
+                service.Note($"{name} has no replicas, so it does not run");
+            else if (profiles is [] || chosen.Contains("*") || chosen.Overlaps(profiles))
                 active.Add(name);
             else
                 service.Note($"{name} runs only with --profile {profiles[0]}");
@@ -118,7 +134,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         {
             0 when services.IsOff || !services.IsMap => throw _report.Fatal(
                 services.At, "the file has no services; they belong under the top-level key services"),
-            0 => throw _report.Fatal(services.At, "every service has a profile; choose one with --profile"),
+            0 => throw _report.Fatal(services.At, "every service needs a --profile, or has no replicas"),
             > AppStack.ServicesMax => throw _report.Fatal(
                 services.At, $"the stack has {active.Count} services, but may have at most {AppStack.ServicesMax}"),
             _ => active,

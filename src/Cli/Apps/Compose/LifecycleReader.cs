@@ -5,13 +5,15 @@ namespace QuilActors.Cli.Apps;
 /// <summary>Reads when a service starts, counts as healthy, restarts and stops.</summary>
 static class LifecycleReader
 {
+    /// <param name="all">The section <c>services</c>.</param>
     /// <param name="active">The names of the services that run.</param>
-    public static StackService Apply(StackService settings, Field service, IReadOnlyCollection<string> active)
+    public static StackService Apply(StackService settings, Field all, IReadOnlyCollection<string> active)
     {
+        var service = all[settings.Name];
         var (policy, most) = ReadRestart(service["restart"], service["deploy"]["restart_policy"]);
         return settings with
         {
-            DependsOn = ReadDependencies(service, active),
+            DependsOn = ReadDependencies(service, active, all),
             Health = ReadHealth(service["healthcheck"]),
             Restart = policy,
             RestartsMax = most is 0 ? null : most,
@@ -20,6 +22,9 @@ static class LifecycleReader
             StopGrace = ReadGrace(service["stop_grace_period"]),
         };
     }
+
+    public static bool HasNoReplicas(Field service)
+        => (service["scale"].Number() ?? service["deploy"]["replicas"].Number()) == 0;
 
     static TimeSpan? ReadGrace(Field period)
     {
@@ -49,7 +54,7 @@ static class LifecycleReader
         _ => null,
     };
 
-    static List<ServiceDependency> ReadDependencies(Field service, IReadOnlyCollection<string> active)
+    static List<ServiceDependency> ReadDependencies(Field service, IReadOnlyCollection<string> active, Field all)
     {
         var found = new List<ServiceDependency>();
         foreach (var (name, entry) in service["depends_on"].Entries())
@@ -68,7 +73,7 @@ static class LifecycleReader
         {
             if (active.Contains(dependency.Service))
                 found.Add(dependency);
-            else if (!dependency.IsOptional)
+            else if (!dependency.IsOptional && !HasNoReplicas(all[dependency.Service]))
                 entry.Refuse($"there is no service '{dependency.Service}', or its profile is not active");
         }
     }

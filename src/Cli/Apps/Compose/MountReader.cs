@@ -5,7 +5,7 @@ namespace QuilActors.Cli.Apps;
 
 /// <summary>Reads the <c>volumes</c>, <c>tmpfs</c>, <c>secrets</c> and <c>configs</c> of services.</summary>
 /// <param name="root">The whole project, which declares them.</param>
-sealed class MountReader(Field root, ComposeFolder folder, Variables variables)
+sealed class MountReader(Field root, ComposeFolder folder, ComposeLoader loader)
 {
     readonly BindRules _binds = new(folder);
 
@@ -161,7 +161,7 @@ sealed class MountReader(Field root, ComposeFolder folder, Variables variables)
         if (file.NonEmpty() is { } path)
             return folder.Read(ComposeFolder.Resolve(path, file.At.Folder), file.At) ?? [];
         var name = variable.NonEmpty();
-        if ((name is null ? content.Text() : variables(name)) is { } text)
+        if ((name is null ? content.Text() : loader.ValueOf(name, variable.At)) is { } text)
             return Encoding.UTF8.GetBytes(text);
         if (name is not null)
             variable.Refuse($"the variable {name} needs a value; set it in .env or in your shell");

@@ -3,12 +3,12 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Reads one service of a merged Compose project.</summary>
-sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loader, Variables variables)
+sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loader)
 {
     /// <summary>Docker grants these by default, but a sandbox does not.</summary>
     static readonly string[] WithheldCapabilities = ["AUDIT_WRITE", "MKNOD", "NET_RAW", "SETFCAP"];
 
-    readonly MountReader _mounts = new(root, folder, variables);
+    readonly MountReader _mounts = new(root, folder, loader);
 
     /// <summary>Whether no image will be built, so that a Dockerfile need not exist yet.</summary>
     public bool IsDryRun { get; init; }
@@ -41,7 +41,7 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             MemoryBytes = service["deploy"]["resources"]["limits"]["memory"].Bytes() ?? memory,
         };
         image = image with { Platform = service["platform"].NonEmpty() };
-        var planned = new PlannedService(LifecycleReader.Apply(settings, service, active), image)
+        var planned = new PlannedService(LifecycleReader.Apply(settings, root["services"], active), image)
         {
             BuildTag = image is ImageSource.Build ? service["image"].NonEmpty() : null,
             Mounts = _mounts.ReadMounts(service),
@@ -144,7 +144,9 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             }
             var path = name is null ? null : ComposeFolder.Resolve(name, item.At.Folder);
             if (path is not null && (!isOptional || File.Exists(path)))
-                loader.ReadEnvFile(path, item.At, one => variables(one) ?? own.GetValueOrDefault(one), values, isRaw);
+                loader.ReadEnvFile(path, item.At, Outer, values, isRaw);
+
+            string? Outer(string variable) => loader.ValueOf(variable, item.At) ?? own.GetValueOrDefault(variable);
         }
         foreach (var (name, _) in values.Where(static one => Field.IsGarbled(one.Value)))
             service["env_file"].Refuse($"the value of {name} is not UTF-8; save the file as UTF-8");
@@ -161,9 +163,11 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
         }
         foreach (var (name, field) in assignments.Entries())
         {
+            if (name.EndsWith(' '))
+                field.Refuse("the name ends with a space; write NAME=value");
             if (field.IsRespelled)
                 field.Note($"YAML changes the spelling of {name}'s value, as under Docker; quotes would keep it");
-            if ((field.Text() ?? variables(name)) is { } value)
+            if ((field.Text() ?? loader.ValueOf(name, field.At)) is { } value)
                 values[name] = value;
             else
                 values.Remove(name);

@@ -26,7 +26,8 @@ static class UnsupportedKeys
         service.Forbid(NoDevices, "devices", "device_cgroup_rules", "gpus");
         service.Forbid("each service has its own namespaces, and cannot join those of a node or another service",
             "pid", "ipc", "uts", "userns_mode", "cgroup");
-        service.Forbid("name the shared volumes in each service instead", "volumes_from");
+        service.Forbid("hooks are not run; use a service with depends_on", "pre_start", "post_start", "pre_stop");
+        service.Forbid("is not supported; name the shared volumes in each service", "volumes_from");
         service.Forbid("a service reaches no container outside its stack", "external_links");
         if (service["network_mode"].NonEmpty() is not (null or "bridge" or "default") and var mode)
         {
@@ -54,7 +55,7 @@ static class UnsupportedKeys
 
     static void RequireOne(Field replicas)
     {
-        if (replicas.Number() is not (null or 1) and var count)
+        if (replicas.Number() is > 1 and var count)
             replicas.Refuse($"a stack runs each service once, not {count} times");
     }
 }

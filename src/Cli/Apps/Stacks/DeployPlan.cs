@@ -1,4 +1,5 @@
 using QuilActors.Host.Apps;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
 
@@ -7,6 +8,8 @@ namespace QuilActors.Cli.Apps;
 /// <param name="Image">The app's own image, if it is pulled or built.</param>
 sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null, ImageSource? Image = null)
 {
+    const int PortsShownMax = 8;
+
     /// <summary>The absolute path of the project's folder.</summary>
     public static string FolderOf(string path, ComposeFlags compose) => FilesOf(path, compose) is [var first, ..]
         ? Path.GetDirectoryName(Path.GetFullPath(NamedFile.Require(first, "name a Compose file, or the app's folder")))!
@@ -51,9 +54,25 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
                 ? [$"{file} is not used, because the folder has an app of its own; to deploy the file, name it"] : [];
         }
         var named = Compose.Services.SelectMany(static service => service.Settings.Environment.Keys);
-        return [.. Compose.Report.Notes(), .. Project.Manifest.Vars.Keys.Except(named).Select(
-            static name => $"{AppConf.FileName}: vars.{name} has no effect, because no service's environment has it")];
+        var notes = Compose.Report.Notes();
+        foreach (var name in Project.Manifest.Vars.Keys.Except(named))
+            notes.Add($"{AppConf.FileName}: vars.{name} has no effect, because no service's environment has it");
+        if (Unpublished(Compose, Project.Manifest.Process!.Tcp ?? []) is [_, ..] ports)
+        {
+            notes.Add($"private, unlike under Docker: {string.Join(", ", ports.Take(PortsShownMax))}; `quil app "
+                + $"forward` reaches such a port, and `tcp` in {AppConf.FileName} publishes it");
+        }
+        return notes;
     }
+
+    static List<ServicePort> Unpublished(ComposeProject compose, IReadOnlyList<PublishedPort> tcp) =>
+    [
+        .. from service in compose.Services
+           from port in service.Ports
+           let target = new ServicePort(service.Name, port.Port)
+           where port.IsPublished && target != compose.Web && tcp.All(one => one.Target != target)
+           select target,
+    ];
 
     static IReadOnlyList<string> FilesOf(string path, ComposeFlags compose)
     {
@@ -87,8 +106,8 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
             throw new CliException(ExitCode.Usage, "Usage", $"{conflict} does not apply to a Compose file",
                 "list images, services and volumes in that file");
         }
-        compose = compose with { Web = compose.Web ?? ProcessProject.WebServiceIn(folder) };
         var project = new ComposeReader(flags, compose, shell.Invoke).Read(folder);
-        return new(ProcessProject.Load(folder, flags, new(project.Name, project.Draft()))!, project);
+        var origin = new StackOrigin(project.Name, project.Draft(), IgnoresConf: project.MountsConf);
+        return new(ProcessProject.Load(folder, flags, origin)!, project);
     }
 }

@@ -63,6 +63,10 @@ public sealed class ComposeKeyTests : ComposeTest
         Assert.Contains("privileged", Refused(yaml));
     }
 
+    [Fact]
+    public void Nothing_waits_for_a_service_without_replicas()
+        => Assert.True(Stack(App("depends_on: [b]") + "  b: { image: b, scale: 0 }").Services is [{ DependsOn: [] }]);
+
     [Theory]
     [InlineData("[5432, '222:22', '8080:80']", null, "app:80")]
     [InlineData("[80, 81]", "app:82", "app:82")]

@@ -63,11 +63,27 @@ public sealed class ComposeSyntaxTests : ComposeTest
     }
 
     [Theory]
-    [InlineData("""a "b c" 'd\e' h\ i "" $$(x y) #x k""", @"a|b c|d\e|h i||$(x y)")]
+    [InlineData("""a "b c" 'd\e' h\ i "" $$(x y) #x k""", @"a|b c|d\e|h i||$(x y)|#x|k")]
     [InlineData("a && b", "a")]
     [InlineData("a 2>&1", "a")]
     public void A_command_is_split_without_a_shell(string line, string words)
         => Assert.Equal(words.Split('|'), Service("command: |", $"  {line}").Command);
+
+    [Theory]
+    [InlineData("\"a\nb\n    \"#c", "a|b")]
+    [InlineData("[a, -, '[-]',\n\tb]#c", "a|-|[-]|b")]
+    public void What_only_strict_yaml_forbids_is_accepted(string written, string words)
+    {
+        var service = Service("user: |-", "  [-,", "  b]", $"command: {written}");
+        Assert.Equal(words.Split('|'), service.Command);
+        Assert.Equal("[-,\nb]", service.User);
+    }
+
+    [Theory]
+    [InlineData("services:\n\tapp:", "2: .*tabs")]
+    [InlineData("services:\n\u00A0 app:", "2: .*no-break")]
+    [InlineData("services:\n  a: [b,\n  c: d", "3: .*bracket")]
+    public void Invalid_yaml_is_located(string yaml, string pattern) => Assert.Matches(pattern, Refused(yaml));
 
     [Fact]
     public void Own_keys_win_over_merged_ones_and_earlier_aliases_over_later_ones()
@@ -91,10 +107,11 @@ public sealed class ComposeSyntaxTests : ComposeTest
     public void Paths_in_included_and_extended_files_refer_to_their_folders()
     {
         Write("shop/base/base.yaml|" + App("volumes: ['./a:/a']"), "shop/db/.env|TAG=17",
-            "shop/db/db.yaml|services: { db: { image: 'postgres:$TAG', volumes: ['./b:/b'] } }");
+            "shop/db/db.yaml|services: { db: { image: 'postgres:$TAG', volumes: ['./b:/b'], environment: [TAG] } }");
         var stack = Stack("include: [db/db.yaml]\n" + App("extends: { file: base/base.yaml, service: app }"));
         Assert.Equal(["project/db/b", "project/base/a"], stack.KeptPaths());
         Assert.Equal("postgres:17", stack.Find("db")!.Reference);
+        Assert.Equal("17", stack.Find("db")!.Environment["TAG"]);
     }
 
     [Fact]

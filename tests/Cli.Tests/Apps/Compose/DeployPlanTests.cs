@@ -36,6 +36,26 @@ public sealed class DeployPlanTests : ComposeTest
     }
 
     [Fact]
+    public void An_app_conf_that_a_service_mounts_is_not_ours()
+    {
+        Write("shop/app.conf|server { listen 80; }");
+        Flags = new() { Files = [$"{Shop}/compose.yaml"] };
+        Assert.Contains("not read", Assert.Single(Plan(App("ports: [80]", "volumes: ['./app.conf:/a']")).Notes()));
+    }
+
+    [Fact]
+    public void A_port_that_stays_private_is_named()
+        => Assert.Contains("Docker: app:22;", Assert.Single(Plan(App("ports: [80, 22]", "expose: [81]")).Notes()));
+
+    [Fact]
+    public void A_secret_that_hides_an_add_on_is_named()
+    {
+        Write(Server);
+        var manifest = Plan(flags: new() { With = ["redis", "mysql"] }).Project.Manifest;
+        Assert.Contains("URL of redis", Assert.Single(AddOns.Overridden(manifest, ["REDIS_URL", "KEY"])));
+    }
+
+    [Fact]
     public void A_service_may_run_the_image_that_another_builds()
     {
         Write("shop/Dockerfile");

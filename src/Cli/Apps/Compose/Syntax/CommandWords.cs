@@ -35,8 +35,6 @@ sealed record CommandWords(IReadOnlyList<string> Words, char? Operator)
                 (quote, word) = (c, word ?? new());
             else if (c is ' ' or '\t' or '\r' or '\n')
                 EndWord();
-            else if (c == '#' && word is null)
-                i = text.IndexOf('\n', i) is >= 0 and var lineEnd ? lineEnd : text.Length;
             else if (c is ';' or '&' or '|' or '<' or '>')
             {
                 var isDescriptor = c == '>' && word is [>= '0' and <= '9', ..];

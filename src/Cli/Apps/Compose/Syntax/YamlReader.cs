@@ -18,31 +18,24 @@ sealed class YamlReader(Diagnostics report)
     /// <exception cref="CliException">The text is not YAML, or exceeds a limit.</exception>
     public List<YamlValue> Read(string text, SourceLine file)
     {
-        _anchors.Clear();
-        var scanner = new Scanner(new StringReader(text));
-        var (parser, documents) = (new Parser(scanner), new List<YamlValue>());
         try
         {
-            parser.Consume<StreamStart>();
-            while (parser.TryConsume<DocumentStart>(out _))
+            try
             {
-                documents.Add(ReadNode(parser, file, depth: 0));
-                parser.Consume<DocumentEnd>();
+                return ReadStrict(text, file);
             }
-            return documents.FindAll(static document => !document.IsNull);
+            catch (YamlException)
+            {
+                return ReadStrict(LenientYaml.ToStrict(text), file);
+            }
         }
         catch (YamlException e)
         {
-            throw Invalid(e.End.Line, e.Message);
+            var line = (int)e.End.Line;
+            var indent = text.Split('\n').ElementAtOrDefault(line - 1)?.TakeWhile(char.IsWhiteSpace) ?? [];
+            var cause = indent.All(static c => c == ' ') ? e.Message : "indent with ordinary spaces, and no tabs";
+            throw report.Fatal(file with { Line = line }, $"this is not valid YAML: {cause}");
         }
-        catch (InvalidOperationException)
-        {
-            // The scanner fails in this way at some unclosed brackets.
-            throw Invalid(scanner.CurrentPosition.Line, "a bracket or quote is not closed");
-        }
-
-        CliException Invalid(long line, string cause)
-            => report.Fatal(file with { Line = (int)line }, $"this is not valid YAML: {cause}");
     }
 
     /// <summary>Counts a further use of a tree against the limits.</summary>
@@ -59,6 +52,28 @@ sealed class YamlReader(Diagnostics report)
             throw report.Fatal(at, $"values are nested more than {DepthMax} levels deep");
         if (++_nodes > NodesMax)
             throw report.Fatal(at, $"with its aliases expanded, the project has more than {NodesMax} values");
+    }
+
+    List<YamlValue> ReadStrict(string text, SourceLine file)
+    {
+        _anchors.Clear();
+        var scanner = new Scanner(new StringReader(text));
+        var (parser, documents) = (new Parser(scanner), new List<YamlValue>());
+        try
+        {
+            parser.Consume<StreamStart>();
+            while (parser.TryConsume<DocumentStart>(out _))
+            {
+                documents.Add(ReadNode(parser, file, depth: 0));
+                parser.Consume<DocumentEnd>();
+            }
+            return documents.FindAll(static document => !document.IsNull);
+        }
+        catch (InvalidOperationException)
+        {
+            // The scanner fails in this way at a line within brackets that is not indented.
+            throw new YamlException(scanner.CurrentPosition, scanner.CurrentPosition, "a bracket above is not closed");
+        }
     }
 
     YamlValue ReadNode(Parser parser, SourceLine parent, int depth)
@@ -105,6 +120,8 @@ sealed class YamlReader(Diagnostics report)
             var (key, value) = (ReadNode(parser, at, depth), ReadNode(parser, at, depth));
             if (key is not YamlScalar scalar || (scalar.Spelling ?? scalar.Text) is not { } name)
                 report.Refuse(key.At, "a key must be text; put a value that begins with { in quotes");
+            else if (name is ['\u00A0', ..])
+                throw report.Fatal(key.At, "the line is indented with no-break spaces; replace them by ordinary ones");
             else if (name == MergeKey)
                 merged.AddRange((value as YamlList)?.Items ?? [value]);
             else if (!entries.TryAdd(name, value with { At = key.At }))

@@ -72,6 +72,13 @@ static class AddOns
         return process with { Stack = StackOf(In(process).Select(one => one with { MemoryBytes = memory })) };
     }
 
+    /// <summary>Warnings about URLs that the app's own variables replace.</summary>
+    /// <param name="secrets">Only their names.</param>
+    public static IEnumerable<string> Overridden(AppManifest manifest, IEnumerable<string> secrets) =>
+        from service in In(manifest.Process)
+        from name in service.Exports.Keys.Intersect(manifest.Vars.Keys.Concat(secrets))
+        select $"the app's own var or secret {name} hides the URL of {service.Name}; remove it to use that service";
+
     static StackService Server(string name, string version, int port, string data, string check)
         => new(name, $"{name}:{version}")
         {
