@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Services.Apps;
+
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Requests a change of an app, and reports which nodes have applied it.</summary>
@@ -13,22 +15,25 @@ static class ChangeClient
     /// <summary>Waits for the rollout of a change that was requested with <see cref="AppRoutes.Detach"/>.</summary>
     public static async Task<AppChangeView> FollowAsync(
         CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel,
-        bool isDeploy = false)
+        bool isDeploy = false, bool isStack = false)
     {
         if (change.Rollout is not { } rollout)
             return change;
-        var follower = new RolloutFollower(context, parsed, admin, change.Name, rollout) { IsDeploy = isDeploy };
+        var follower = new RolloutFollower(context, parsed, admin, change.Name, rollout)
+        { IsDeploy = isDeploy, IsStack = isStack };
         var result = await follower.FollowAsync(cancel);
         return result with { Notes = [.. change.Notes, .. result.Notes] };
     }
 
-    /// <param name="hasUrl">False for a stack that answers no requests.</param>
+    /// <param name="manifest">The version's settings, if the caller knows them.</param>
     public static async Task ReportVersionAsync(
         CliContext context, ParseResult parsed, AdminClient admin, AppChangeView change, CancellationToken cancel,
-        bool isDeploy = false, bool hasUrl = true)
+        bool isDeploy = false, AppManifest? manifest = null)
     {
+        var isStack = manifest?.Process?.Stack is not null;
+        var hasUrl = manifest is not { Process: { IsCompose: true, HasWeb: false }, Site: null };
         var remedy = change.Rollout is null ? "app.conf has `http.public = true`" : "you deploy with --public";
-        change = await FollowAsync(context, parsed, admin, change, cancel, isDeploy);
+        change = await FollowAsync(context, parsed, admin, change, cancel, isDeploy, isStack);
         Report(context, parsed, change, $"{change.Name}, version {change.Version},", hasUrl ? change.Url : null);
         if (change.IsDisabled)
             context.Say(parsed, $"the app is disabled; resume it with `quil app enable {change.Name}`");

@@ -80,8 +80,8 @@ static class DeployVerb
         AppChangeView change;
         using (var folder = new BuildFolder(plan.Project.Draft.Name))
             change = await deploy.BeginAsync(folder, cancel);
-        var hasUrl = plan.Compose is not { Web: null } || plan.Project.Manifest.Site is not null;
-        await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true, hasUrl);
+        await ChangeClient.ReportVersionAsync(
+            context, parsed, admin, change, cancel, isDeploy: true, plan.Project.Manifest);
         new PlanPrinter(context, parsed).SayNextSteps(change.Name, deploy.Services);
     }
 

@@ -19,6 +19,8 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
     /// <summary>Only a deploy's version is new, so that all its lines in the log are this rollout's.</summary>
     public bool IsDeploy { get; init; }
 
+    public bool IsStack { get; init; }
+
     public static string WithOutput(string message, IReadOnlyCollection<string> lines)
         => lines.Count == 0 ? message : $"{message}\nits last output:\n  {string.Join("\n  ", lines)}";
 
@@ -39,9 +41,10 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
         }
     }
 
-    static string Describe(AppRolloutView progress) => progress.Step switch
+    string Describe(AppRolloutView progress) => progress.Step switch
     {
         "preparing" => $"unpacking version {progress.Version}",
+        "stopping" when IsStack => "stopping what has changed; requests wait meanwhile",
         "stopping" => "stopping the old instances; requests wait meanwhile",
         "releasing" => "running the release command",
         _ => $"{progress.Step} version {progress.Version}",

@@ -147,7 +147,8 @@ sealed partial record ProcessProject(
 
     static string DefaultName(SourceFolder source, DeployFlags flags, StackOrigin? origin)
         => NameFrom(origin?.Name ?? (flags.Image is null ? Path.GetFileName(source.Root) : ""))
-            ?? throw new CliException(ExitCode.Usage, "Usage", $"{flags.Image ?? source.Root} gives the app no name",
+            ?? throw new CliException(ExitCode.Usage, "Usage",
+                $"{origin?.Name ?? flags.Image ?? source.Root} gives the app no name",
                 "choose one with --name, as in --name my-shop");
 
     /// <returns>Null for an app that has only workers.</returns>

@@ -55,7 +55,7 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         }
         var named = Compose.Services.SelectMany(static service => service.Settings.Environment.Keys);
         var notes = Compose.Report.Notes();
-        foreach (var name in Project.Manifest.Vars.Keys.Except(named))
+        foreach (var name in Project.Manifest.Vars.Keys.Except(named).Where(_ => Compose.Web is null))
             notes.Add($"{AppConf.FileName}: vars.{name} has no effect, because no service's environment has it");
         if (Unpublished(Compose, Project.Manifest.Process!.Tcp ?? []) is [_, ..] ports)
         {

@@ -49,8 +49,9 @@ sealed record ServicePlanView(
         var mounts = ServiceRules.MountsOf(service)
             .Select(mount => MountPlanView.Of(mount, planned.FirstOrDefault(one => one.Mount.Path == mount.Path)))
             .Concat(service.Files.Select(MountPlanView.Of));
-        var variables = (service.IsApp ? manifest.Vars : service.Environment).ToDictionary(
-            static one => one.Key, one => mask.Value(manifest.Vars.GetValueOrDefault(one.Key, one.Value)));
+        var takesAll = service.IsApp || service.Name == plan.Compose?.Web?.Service;
+        var variables = manifest.Vars.Where(one => takesAll || service.Environment.ContainsKey(one.Key))
+            .UnionBy(service.Environment, one => one.Key).ToDictionary(one => one.Key, one => mask.Value(one.Value));
         var entrypoint = service.Entrypoint is [.., ProcessProject.Undecided] ? null : service.Entrypoint;
         return new(service.Name, service.Reference, mask.Command(entrypoint), mask.Command(service.Command), variables,
             [.. service.Exports.Keys], service.User, service.WorkingDirectory, [.. mounts],

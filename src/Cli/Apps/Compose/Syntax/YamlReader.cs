@@ -10,6 +10,7 @@ sealed class YamlReader(Diagnostics report)
     public const int DepthMax = 64, NodesMax = 200_000;
 
     const string MergeKey = "<<", StringTag = "tag:yaml.org,2002:str";
+    const string NoBreakSpaces = "replace the no-break spaces by ordinary ones";
 
     readonly Dictionary<AnchorName, YamlValue> _anchors = [];
     int _nodes;
@@ -32,8 +33,7 @@ sealed class YamlReader(Diagnostics report)
         catch (YamlException e)
         {
             var line = (int)e.End.Line;
-            var indent = text.Split('\n').ElementAtOrDefault(line - 1)?.TakeWhile(char.IsWhiteSpace) ?? [];
-            var cause = indent.All(static c => c == ' ') ? e.Message : "indent with ordinary spaces, and no tabs";
+            var cause = PastingFault(text.Split('\n').Take(line).TakeLast(2)) ?? e.Message;
             throw report.Fatal(file with { Line = line }, $"this is not valid YAML: {cause}");
         }
     }
@@ -45,6 +45,14 @@ sealed class YamlReader(Diagnostics report)
         foreach (var child in (value as YamlMap)?.Entries.Values ?? (value as YamlList)?.Items ?? [])
             CountCopy(child, at, depth + 1);
     }
+
+    /// <summary>What copying from a web page does to the lines at an error; null for none of that.</summary>
+    static string? PastingFault(IEnumerable<string> lines) => lines.Select(static line => line.TrimStart(' ') switch
+    {
+        ['\t', ..] => "indent with spaces, not tabs",
+        ['`', '`', '`', ..] => "remove the Markdown fences",
+        _ => line.Contains('\u00A0', StringComparison.Ordinal) ? NoBreakSpaces : null,
+    }).OfType<string>().LastOrDefault();
 
     void Count(SourceLine at, int depth)
     {
@@ -68,6 +76,10 @@ sealed class YamlReader(Diagnostics report)
                 parser.Consume<DocumentEnd>();
             }
             return documents.FindAll(static document => !document.IsNull);
+        }
+        catch (YamlException e) when (e.End.Index == 0)
+        {
+            throw new YamlException(scanner.CurrentPosition, scanner.CurrentPosition, e.Message, e);
         }
         catch (InvalidOperationException)
         {
@@ -121,7 +133,7 @@ sealed class YamlReader(Diagnostics report)
             if (key is not YamlScalar scalar || (scalar.Spelling ?? scalar.Text) is not { } name)
                 report.Refuse(key.At, "a key must be text; put a value that begins with { in quotes");
             else if (name is ['\u00A0', ..])
-                throw report.Fatal(key.At, "the line is indented with no-break spaces; replace them by ordinary ones");
+                throw report.Fatal(key.At, NoBreakSpaces);
             else if (name == MergeKey)
                 merged.AddRange((value as YamlList)?.Items ?? [value]);
             else if (!entries.TryAdd(name, value with { At = key.At }))
