@@ -30,8 +30,10 @@ public sealed class TutorialTests
     public async Task The_first_minute_of_the_readme_works()
     {
         var readme = await File.ReadAllLinesAsync(Checkout.PathOf("README.md"));
+        // The section on Compose pulls from a public registry.
         var commands = readme.SkipWhile(line => line != "## The first minute").Skip(1)
-            .TakeWhile(line => line != "## Limits").Where(line => line.StartsWith("    ", StringComparison.Ordinal));
+            .TakeWhile(line => line != "## A Compose file")
+            .Where(line => line.StartsWith("    ", StringComparison.Ordinal));
         var steps = commands.Select(line => new TutorialStep(Start, line, line.TrimStart().Split(' ') switch
         {
             ["curl", ..] => "... Hello, world! ...",
