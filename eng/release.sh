@@ -64,6 +64,7 @@ pack_debian() { # architecture, folder
   cp -r "$2"/{*.md,licences,bench,docs,hocon,samples} "$root/usr/share/doc/quil"
   install -m 644 LICENSE "$root/usr/share/doc/quil/copyright"
   install -D -m 644 -t "$root/lib/systemd/system" eng/release/quil@.service
+  install -D eng/release/enable-stacks.sh "$root/usr/sbin/quil-enable-stacks"
   install -D -m 644 -t "$root/etc/quil" eng/release/site.conf
   install -t "$root/DEBIAN" eng/release/{postinst,prerm,postrm}
   echo /etc/quil/site.conf >"$root/DEBIAN/conffiles"

@@ -1,0 +1,38 @@
+#!/bin/sh
+# Lets the nodes of the Debian package run stacks. It is installed as quil-enable-stacks, and may be repeated.
+set -eu
+count=65536
+
+if [ $# != 0 ] || [ "$(id -u)" != 0 ]; then
+  echo "usage: sudo quil-enable-stacks" >&2
+  echo "Gives the user quil subordinate ids, lets its services use them, and restarts those." >&2
+  exit 2
+fi
+
+add_range() { # file, option of usermod
+  [ -e "$1" ] || install -m 644 /dev/null "$1"
+  first=$(awk -F: -v count=$count '
+    BEGIN { free = 100000 }
+    $1 == "quil" && $3 >= count { found = 1 }
+    $2 + $3 > free { free = $2 + $3 }
+    END { if (!found) printf "%.0f", free }' "$1")
+  [ -z "$first" ] || usermod "$2" "$first-$((first + count - 1))" quil
+}
+
+for program in bwrap ip newuidmap; do
+  command -v $program >/dev/null || apt-get install -y bubblewrap iproute2 uidmap
+done
+add_range /etc/subuid --add-subuids
+add_range /etc/subgid --add-subgids
+
+install -d /etc/systemd/system/quil@.service.d
+cat >/etc/systemd/system/quil@.service.d/stacks.conf <<'END'
+# newuidmap and newgidmap are set-user-id programs. Apps still run without new privileges.
+[Service]
+NoNewPrivileges=no
+END
+if [ -d /run/systemd/system ]; then
+  systemctl daemon-reload
+  systemctl try-restart 'quil@*.service'
+fi
+echo "stacks are enabled; check with: sudo -u quil quil doctor"
