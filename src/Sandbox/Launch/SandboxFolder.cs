@@ -16,6 +16,9 @@ sealed class SandboxFolder
     /// <summary>The folder in the sandbox that has links to the runtimes.</summary>
     public const string CommandsPath = "/run/quil/bin";
 
+    /// <summary>The only part of sysfs that a container sees. Some allocators do not start without it.</summary>
+    public const string ProcessorsPath = "/sys/devices/system/cpu";
+
     const string TopLayer = "top";
     const int TextBytesMax = 1 << 20;
 
@@ -141,7 +144,8 @@ sealed class SandboxFolder
     {
         const UnixFileMode forAll = (UnixFileMode)0b1_111_111_111;
         // Bubblewrap passes through these as the image's user, whatever the node's umask.
-        foreach (var path in (string[])["", $"{TopLayer}/proc", $"{TopLayer}/dev"])
+        string[] kernel = ["/proc", "/dev", "/sys", "/sys/devices", "/sys/devices/system", ProcessorsPath];
+        foreach (var path in kernel.Select(path => TopLayer + path).Prepend(""))
             Tree.Add(new(path, EntryKind.Directory, ArchiveEntry.Executable, default));
         string[] promised = container.IsService ? [] : ["tmp", "data"];
         foreach (var name in promised.Where(name => !_archives.Any(root => Path.Exists($"{root}/{name}"))))

@@ -28,7 +28,8 @@ sealed class OutboundRelay(
 
     public async Task StartAsync(CancellationToken cancel)
     {
-        foreach (var refusal in names.Refusals)
+        // A stack asks for everything by default, so a service hears only of what it tries to reach.
+        foreach (var refusal in spec.Container is { IsService: true } ? [] : names.Refusals)
             Refuse(refusal);
         foreach (var route in names.Fixed)
             await OpenAsync(route, isInHub: false, cancel);

@@ -30,6 +30,7 @@ public sealed class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolu
 
         Assert.Equal(["33", "33 8", .. rest], await RunAsync(Spec(script, new() { User = "web" })));
         Assert.Equal(["1000", "8", .. rest], await RunAsync(Spec(script, new() { User = "1000:mail" })));
+        Assert.Single(await RunAsync(Spec("cat /sys/devices/system/cpu/possible", new() { User = "4321" })));
         await Assert.ThrowsAsync<Refusal>(() => StartAsync(Spec(script, new() { User = "absent" })));
     }
 

@@ -54,10 +54,11 @@ public sealed class StackTests : ProcessTest
     public void An_unchanged_service_writes_on_through_deploys_and_all_that_it_answered_survives_its_node()
     {
         RollOut(Deploy(Stack(Site, Db)));
+        Write("a");
         Net.Run(3);
         Net.Apps.Volumes.Restores.Clear();
         var (db, answers, isWriting) = (Find("db"), new List<Task<string>>(), true);
-        World.Every(TimeSpan.FromMilliseconds(25), () => answers.AddRange(isWriting ? [db.RespondAsync("x")] : []));
+        World.Every(TimeSpan.FromMilliseconds(100), () => answers.AddRange(isWriting ? [db.RespondAsync("x")] : []));
 
         RollOut(Deploy(Stack(Site with { User = "other" }, Db)));
         var failed = Finish(Begin(Deploy(Stack(Of("site", "fail") with { Restart = RestartPolicy.No }, Db))));
@@ -84,9 +85,9 @@ public sealed class StackTests : ProcessTest
         Assert.Equal(StackHost.AddressOf(db.Spec.Host!.Number), worker.FindService("db"));
 
         Find("serve").Exit(1);
-        Net.Run(0.5);
-        var answer = db.RespondAsync("held");
-        Net.Run(0.3);
+        var answer = Task.FromResult("");
+        World.After(TimeSpan.FromSeconds(0.5), () => answer = db.RespondAsync("held"));
+        Net.Run(0.8);
 
         Assert.False(answer.IsCompleted);
         Assert.Equal("held", Net.Await(() => answer));

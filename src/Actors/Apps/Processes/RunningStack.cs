@@ -6,10 +6,11 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>The services of an app on its primary, with their network and output gate. One instance owns it at a time.
-/// Between two instances it is parked: the services run on, and their output waits for the next one's gate.</summary>
+/// Between two instances it is parked: the services run on, and their output waits for the next one's gate.
+/// Thread-safe.</summary>
 /// <param name="network">Identifies it on this node.</param>
 [Secret]
-sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, string password) : IRunningStack
+sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, string password)
 {
     /// <summary>A service keeps its address through restarts and deploys, since other programs cache it.</summary>
     readonly Dictionary<string, int> _numbers = [];
@@ -39,8 +40,11 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
 
     public LocalService? Find(string name) => _services.FirstOrDefault(service => service.Name == name);
 
+    /// <summary>The service's process, behind the stack's output gate; null while it has none.</summary>
     public IInstanceLink? LinkOf(string service) => Find(service)?.Link;
 
+    /// <summary>Begins to stop and start a service.</summary>
+    /// <returns>False if there is no such service.</returns>
     public bool Restart(string service)
     {
         if (Find(service) is not { } found)

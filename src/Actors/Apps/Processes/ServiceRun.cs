@@ -75,6 +75,7 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
                 service.Output.Add(line);
                 Log(ColorCodes.Remove(line));
             },
+            OnDiscarded = folders => Log(DiscardedFiles.Report(folders, "only a volume")),
         };
         return await ports.Links.StartAsync(
             ports.Sandbox, spec, service.WebPort, stack.PassGateAsync, Background.Stopping);

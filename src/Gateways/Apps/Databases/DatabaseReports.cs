@@ -113,7 +113,7 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         return view with
         {
             LimitBytes = limit,
-            Paths = app?.Manifest.Process is { } process ? VolumeRules.PathsOf(process) : [],
+            Paths = app?.Manifest.Process is { } process ? VolumeRules.KeptPathsOf(process) : [],
             Files = head.Image.Files,
             Standby = standby is null ? null : await apps.NameOfAsync(standby.Member),
             IsStandbyReady = standby?.IsReady,

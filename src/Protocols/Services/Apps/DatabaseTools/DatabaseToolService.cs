@@ -139,6 +139,8 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
             Process = source.Process is { } process ? process with { Tcp = null } : null,
             Bindings = [],
             Triggers = [],
+            // With the origin's credentials, its services would repeat the origin's work.
+            Outbound = source.Process!.IsCompose ? [] : source.Outbound,
         };
         var deploy = AppCalls.Deploy(manifest, options: new() { MustBeNew = true, IsBranch = true });
         // The rollout must see whether the database lies in a volume.

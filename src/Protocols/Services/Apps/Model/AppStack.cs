@@ -56,7 +56,7 @@ sealed record StackService(string Name, string Reference)
 
     public IReadOnlyList<string>? Command { get; init; }
 
-    /// <summary>Overrides the image's variables. A var or secret of the app overrides one that is named here.</summary>
+    /// <summary>Overrides the image's variables. The app's vars and secrets override these.</summary>
     public IReadOnlyDictionary<string, string> Environment { get => field ?? new Dictionary<string, string>(); init; }
 
     /// <summary>Variables for the app's own processes, such as <c>DATABASE_URL</c>.</summary>

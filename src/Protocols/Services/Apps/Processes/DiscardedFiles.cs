@@ -49,9 +49,9 @@ static class DiscardedFiles
     }
 
     /// <summary>For the app's log.</summary>
-    public static string Report(IEnumerable<WrittenFolder> discarded)
+    public static string Report(IEnumerable<WrittenFolder> discarded, string setting = "`volume` in app.conf")
         => $"its files in {string.Join(", ", Outermost(discarded).Select(one => $"{one.Path} ({one.Example})"))} "
-            + "are discarded; `volume` in app.conf keeps a folder";
+            + $"are discarded; {setting} keeps a folder";
 
     public static List<WrittenFolder> Outermost(IEnumerable<WrittenFolder> written)
     {

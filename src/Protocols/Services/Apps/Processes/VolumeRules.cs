@@ -27,6 +27,10 @@ static class VolumeRules
         return VolumeFolders.Normalize(process.HasDatabase ? named.Append(ProcessSpec.DataPath) : named) ?? [];
     }
 
+    /// <summary>Those folders, and the paths in the volume that its services mount.</summary>
+    public static IReadOnlyList<string> KeptPathsOf(AppProcess process)
+        => [.. PathsOf(process), .. process.Stack?.KeptPaths().Select(path => $"/{path}") ?? []];
+
     /// <summary>A database that has moved into the volume stays there for every version.</summary>
     /// <param name="log">Null if the app has no history yet.</param>
     public static bool NeedsVolume(AppProcess process, DatabaseRow? log)
@@ -43,7 +47,7 @@ static class VolumeRules
     /// <param name="kept">The folders that the live generation mounts.</param>
     public static IEnumerable<string> Notes(IReadOnlyList<string> kept, AppManifest next, DatabaseRow? log)
     {
-        var paths = NeedsVolume(next.Process!, log) ? PathsOf(next.Process!) : [];
+        var paths = NeedsVolume(next.Process!, log) ? KeptPathsOf(next.Process!) : [];
         foreach (var dropped in kept.Where(path => !VolumeFolders.Covers(paths, path)))
             yield return $"this version does not keep {dropped}; its files stay in the volume for a version that does";
         if (paths.Count > 0 && log?.Head.Image is { IsVolume: false, PageCount: > 0 })

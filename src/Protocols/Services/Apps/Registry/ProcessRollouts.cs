@@ -71,7 +71,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         var isFirst = app.Version == 0 || (Plan.Live is null && AppRows.Manifest(tx, app).Process is not null);
         var update = isFirst ? change.Activate(version with { Previous = 0 }, manifest)
             : change.Stage(version, manifest);
-        foreach (var worker in deploy is { IsBranch: true } ? process.Workers.Keys : [])
+        foreach (var worker in deploy is { IsBranch: true } ? process.Types().Except([AppProcess.WebType]) : [])
             Plan = Plan with { Scale = Plan.Scale.SetItem(worker, 0) };
         update = Begin(update, deploy is null ? tx.NextNumber() : version.ManifestId, deploy is { IsBranch: false });
         // A branch must not repeat its origin's work, not even to show that it starts.
