@@ -14,6 +14,9 @@ sealed partial class PinnedPath(SafeFileHandle handle) : IDisposable
     /// <summary>Leads to it, also in a child process of the same user.</summary>
     public string Path => $"/proc/{Environment.ProcessId}/fd/{Descriptor}";
 
+    /// <summary>Its path without links.</summary>
+    public string Location => new FileInfo(Path).LinkTarget!;
+
     public bool IsDirectory => (Status().Mode & KindBits) == DirectoryKind;
 
     public bool IsFile => (Status().Mode & KindBits) == FileKind;
@@ -59,8 +62,8 @@ sealed partial class PinnedPath(SafeFileHandle handle) : IDisposable
     /// <returns>The root of the new mount.</returns>
     public PinnedPath MountAt(PinnedPath target)
     {
-        const long openTree = 428, moveMount = 429, clone = 1, byDescriptors = 0x44;
-        var copy = Check(syscall(openTree, Descriptor, "", clone | CloseOnExec | EmptyPath, "", 0), "copy a mount");
+        const long openTree = 428, moveMount = 429, cloneAll = 0x8001, byDescriptors = 0x44;
+        var copy = Check(syscall(openTree, Descriptor, "", cloneAll | CloseOnExec | EmptyPath, "", 0), "copy a mount");
         var mount = new PinnedPath(new(copy, ownsHandle: true));
         if (syscall(moveMount, copy, "", target.Descriptor, "", byDescriptors) == 0)
             return mount;

@@ -50,6 +50,9 @@ static partial class ThreadNamespaces
         return visit;
     }
 
+    public static void AllowPing(int firstGroup, int lastGroup)
+        => File.WriteAllText("/proc/sys/net/ipv4/ping_group_range", $"{firstGroup} {lastGroup}");
+
     /// <param name="alias">A different number for each address.</param>
     public static void AddLoopbackAddress(IPAddress address, int alias)
     {

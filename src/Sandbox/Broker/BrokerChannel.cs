@@ -90,5 +90,6 @@ sealed class BrokerChannel(SafeFileHandle socket) : IDisposable
 [JsonSerializable(typeof(BrokerFailure))]
 [JsonSerializable(typeof(ProcessExit))]
 [JsonSerializable(typeof(TreeOwners))]
+[JsonSerializable(typeof(Dictionary<string, ShippedFile>))]
 [JsonSerializable(typeof(SandboxUsage))]
 sealed partial class BrokerJson : JsonSerializerContext;

@@ -37,8 +37,9 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
             foreach (var request in node.Receive())
                 Handle(request.Verb);
         }
-        catch (Exception fault) when (FileTree.IsFileError(fault))
+        catch (Exception fault)
         {
+            // The files of one app must not end the broker, and with it all others.
             Report(new(ExitCause.SandboxLost, 1, $"has no sandbox: {fault.Message}"));
             // Closing a channel with unread requests would discard the report.
             _ = node.Receive().Count();

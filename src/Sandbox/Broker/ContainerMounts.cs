@@ -5,10 +5,15 @@ namespace QuilActors.Sandbox;
 
 /// <summary>Completes a container's file tree, which bubblewrap then takes whole. Mount points are resolved inside
 /// that tree, so they may lie behind the image's links, or in each other.</summary>
+/// <remarks>Bubblewrap follows links on the machine, and uses the root, /proc, /dev and the entries of /dev by path.
+/// Neither the image nor a mount may therefore decide what those are.</remarks>
 [SupportedOSPlatform("linux")]
 sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposable
 {
     const int TmpfsMode = 0b1_111_111_111;
+
+    // The only part of sysfs that a container sees. Some allocators do not start without it.
+    const string ProcessorsPath = "/sys/devices/system/cpu";
 
     readonly FileRights _ofRoot = plan.Ids.Rights(0, 0, ConfinedTree.FolderMode);
     readonly PinnedPath _root = PinnedPath.Of(LaunchPlan.Merged);
@@ -23,10 +28,10 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
     string NextSource => $"{LaunchPlan.SharedMemory}/{_mounted.Count}";
 
     /// <summary>Call this first: a mount would hide the image's files, and a mount point would fill a folder.</summary>
-    public void FillVolume()
+    public void FillVolume(Action<string> note)
     {
         foreach (var mount in plan.Mounts.Where(one => one.Kind == MountKind.Bind))
-            new VolumeFiller(Volume, plan).Update(mount.Source!, mount.Archive);
+            new VolumeFiller(Volume, plan).Update(mount, note);
         foreach (var mount in plan.Mounts.Where(one => one.Kind == MountKind.Volume))
         {
             using var image = Tree.Find(mount.Path);
@@ -37,6 +42,10 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
     public void MountAll()
     {
         _root.Rights = _ofRoot;
+        using (var devices = PinnedPath.Of($"{LaunchPlan.Merged}/dev"))
+            ThreadNamespaces.Mount("tmpfs", devices.Path, "size=64k,mode=755");
+        if (Directory.Exists(ProcessorsPath))
+            Attach(PinnedPath.Of(ProcessorsPath), ProcessorsPath, isReadOnly: true);
         foreach (var mount in plan.Mounts)
             Attach(SourceOf(mount), mount.Path, mount.IsReadOnly || mount.Kind == MountKind.Project);
         foreach (var file in plan.SystemFiles)
@@ -86,6 +95,8 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
     {
         using var owned = source;
         using var target = Tree.Ensure(path, _ofRoot, source.IsDirectory);
+        if (Path.GetRelativePath(_root.Location, target.Location) is "." or "dev" or "proc")
+            throw new IOException($"cannot mount at {path}, which leads to the root, /dev or /proc");
         if (target.IsDirectory != source.IsDirectory)
             throw new IOException($"cannot mount a {KindOf(source)} at {path}, which is a {KindOf(target)}");
         _mounted.Add((source.MountAt(target), isReadOnly));

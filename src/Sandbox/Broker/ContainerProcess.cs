@@ -31,7 +31,9 @@ sealed class ContainerProcess(string folder, ContainerPlan plan)
             : Running.GetValueOrDefault(folder) ?? throw new IOException("its container has ended");
         if (host is not null)
             ThreadNamespaces.Join(host._monitor);
-        using var users = host?.Open("user") ?? SystemTool.CreateUserNamespace(plan.Unshare, MapIds);
+        // From namespaces of its own, a container could replace the mount points that a further command uses.
+        using var users = host?.Open("user")
+            ?? SystemTool.CreateUserNamespace(plan.Unshare, MapIds, allowsNesting: false);
         using var processes = host?.Open("pid");
         var (ours, theirs) = Descriptors.SocketPair(isStream: true);
         using var info = new FileStream(ours, FileAccess.Read);

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
 using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
@@ -40,13 +42,22 @@ static class SandboxMounts
             ThreadNamespaces.BindWithoutLinks(Path.Combine(plan.VolumeRoot!, mount.Folder), target);
         if (plan.Container is { } container)
         {
+            ThreadNamespaces.AllowPing(
+                Math.Min(container.Ids.App, container.Ids.First), container.Ids.Outside(ServiceRules.IdCount - 1));
             using var mounts = new ContainerMounts(plan, container);
             lock (hub?.VolumeTurn ?? new())
-                mounts.FillVolume();
+                mounts.FillVolume(line => WriteLine(streams[^1], line));
             mounts.MountAll();
         }
         ThreadNamespaces.Bind(".", LaunchPlan.Stage);
         Directory.SetCurrentDirectory("/");
+    }
+
+    static void WriteLine(SafeHandle pipe, string line)
+    {
+        using var borrowed = new SafeFileHandle(pipe.DangerousGetHandle(), ownsHandle: false);
+        using var stream = new FileStream(borrowed, FileAccess.Write, bufferSize: 0);
+        stream.Write(Encoding.UTF8.GetBytes(line + '\n'));
     }
 
     /// <summary>Some file systems, such as NFS and overlayfs itself, cannot hold an overlay's changes.</summary>

@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
@@ -12,18 +11,19 @@ namespace QuilActors.Sandbox;
 [SupportedOSPlatform("linux")]
 sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
 {
-    const string Staged = "staged", ShippedFile = "shipped.json";
-    const string StagedPath = $"{ServiceRules.NodeFolder}/{Staged}";
+    public const string Staged = "staged";
 
     readonly FileRights _ofRoot = plan.Ids.Rights(0, 0, ConfinedTree.FolderMode);
     readonly FileRights _ofUser = plan.Ids.Rights(plan.User.Id, plan.User.Group, ConfinedTree.FolderMode);
+
+    public static bool IsEmpty(PinnedPath folder) => !Directory.EnumerateFileSystemEntries(folder.Path).Any();
 
     /// <summary>Gives an empty folder the image's files and owners.</summary>
     /// <param name="image">What the image has at the mount point, if anything.</param>
     public void Seed(string source, PinnedPath? image)
     {
         using var target = volume.Ensure(source, _ofRoot);
-        var seed = $"seed-{HashOf(source)}";
+        var seed = $"seed-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(source)))}";
         Complete(seed, target);
         if (image is not { IsDirectory: true } || !target.IsDirectory || !IsEmpty(target))
             return;
@@ -40,51 +40,21 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
         Complete(seed, target);
     }
 
-    /// <summary>Copies the project's files that differ from those of the last deploy. It deletes none.</summary>
-    public void Update(string source, AppFile? archive)
+    /// <summary>Creates a bind, or brings it up to date with the project.</summary>
+    public void Update(ServiceMount bind, Action<string> note)
     {
-        if (archive is null)
+        if (bind.Archive is not { } archive)
         {
-            volume.Ensure(source, _ofUser).Dispose();
+            using var folder = volume.Ensure(bind.Source!, _ofRoot);
+            if (!bind.IsReadOnly && folder.IsDirectory && folder.Rights == _ofRoot && IsEmpty(folder))
+                folder.Rights = _ofUser;
             return;
         }
-        // Hashes by path in the volume. That of a whole archive has a slash at the end.
-        var shipped = ReadShipped();
-        using var existing = volume.Find(source);
-        if (existing is not null && shipped.GetValueOrDefault($"{source}/") == archive.Sha256)
-            return;
+        // Root can write anyway, and other services expect the owner that a developer's files usually have.
+        var rights = plan.User.Id != 0 && !bind.IsReadOnly ? _ofUser
+            : plan.Ids.Rights(IdRange.AppId, IdRange.AppId, ConfinedTree.FolderMode);
         using var staging = OpenStaging();
-        Visit(new($"{plan.Archives[archive.Sha256]}/{ServiceMount.Content}"), source);
-        shipped[$"{source}/"] = archive.Sha256;
-        File.WriteAllBytes($"{staging.Path}/{Staged}", BrokerChannel.Encode(shipped));
-        staging.Move(Staged, staging, ShippedFile);
-
-        void Visit(FileInfo entry, string path)
-        {
-            if (entry.LinkTarget is null && Directory.Exists(entry.FullName))
-            {
-                volume.Ensure(path, _ofUser with { Mode = (int)entry.UnixFileMode }).Dispose();
-                foreach (var child in Directory.GetFileSystemEntries(entry.FullName))
-                    Visit(new(child), $"{path}/{Path.GetFileName(child)}");
-                return;
-            }
-            var hash = HashOf(entry);
-            if (existing is null || shipped.GetValueOrDefault(path) != hash)
-                Replace(path, entry, staging);
-            shipped[path] = hash;
-        }
-    }
-
-    static bool IsEmpty(PinnedPath folder) => !Directory.EnumerateFileSystemEntries(folder.Path).Any();
-
-    static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-
-    static string HashOf(FileInfo file)
-    {
-        if (file.LinkTarget is { } target)
-            return HashOf(target);
-        using var content = file.OpenRead();
-        return $"{Convert.ToHexStringLower(SHA256.HashData(content))}-{(int)file.UnixFileMode}";
+        new BindUpdate(volume, staging, bind.Source!, rights, note).Run(archive, plan.Archives[archive.Sha256]);
     }
 
     static void Delete(PinnedPath folder, string name) => SystemTool.Run(["/bin/rm", "-rf", $"{folder.Path}/{name}"]);
@@ -110,43 +80,5 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
 
         static IEnumerable<string> Names(PinnedPath folder)
             => Directory.GetFileSystemEntries(folder.Path).Select(path => Path.GetFileName(path));
-    }
-
-    void Replace(string path, FileInfo file, PinnedPath staging)
-    {
-        using var parent = volume.Ensure(Path.GetDirectoryName(path)!, _ofUser);
-        var (name, staged) = (Path.GetFileName(path), $"{staging.Path}/{Staged}");
-        using var old = new FileInfo($"{parent.Path}/{name}").LinkTarget is null ? volume.Find(path) : null;
-        var owner = (old ?? parent).Rights;
-        // A bind of a file that the project did not have yet has left an empty folder.
-        if (old is { IsDirectory: true } && IsEmpty(old))
-            Directory.Delete($"{parent.Path}/{name}");
-        if (file.LinkTarget is { } target)
-        {
-            File.CreateSymbolicLink(staged, target);
-        }
-        else
-        {
-            file.CopyTo(staged);
-            using var copy = volume.Require(StagedPath);
-            var isMountPoint = Array.Exists(plan.Mounts, mount => mount.Source == path);
-            copy.Rights = (old is null && isMountPoint ? _ofUser : owner) with { Mode = (int)file.UnixFileMode };
-        }
-        staging.Move(Staged, parent, name);
-    }
-
-    Dictionary<string, string> ReadShipped()
-    {
-        const string path = $"{ServiceRules.NodeFolder}/{ShippedFile}";
-        using var file = volume.Find(path);
-        try
-        {
-            return file is not { IsFile: true } ? []
-                : BrokerChannel.Decode<Dictionary<string, string>?>(File.ReadAllBytes(file.Path)) ?? [];
-        }
-        catch (JsonException)
-        {
-            throw new IOException($"the volume's {path} is damaged; import the volume without that file");
-        }
     }
 }

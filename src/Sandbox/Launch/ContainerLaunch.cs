@@ -72,7 +72,6 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
             "--uid", $"{_user.Id}", "--gid", $"{_user.Group}", "--cap-drop", "ALL", "--unshare-cgroup-try",
             "--unshare-uts", "--hostname", _container.HostName, "--clearenv", "--chdir", WorkingDirectory,
             "--bind", Root, "/", "--proc", "/proc", "--dev", "/dev",
-            "--ro-bind-try", SandboxFolder.ProcessorsPath, SandboxFolder.ProcessorsPath,
         ];
         // Bubblewrap's /dev covers the broker's mounts there. It is kept in memory, without a limit.
         var covered = MountPoints.Select(path => path.Split('/')).Where(names => names is [_, "dev", _, ..]);

@@ -4,11 +4,13 @@ namespace QuilActors.Sandbox;
 /// the machine, and be killed for garbage alone.</summary>
 static class MemoryHints
 {
+    public const string Workers = "WEB_CONCURRENCY";
+
     const long BytesPerWorker = 512 << 20;
 
     public static IEnumerable<(string Name, string Value)> Variables(long limit) =>
     [
-        ("WEB_CONCURRENCY", $"{Math.Clamp(limit / BytesPerWorker, 1, Environment.ProcessorCount)}"),
+        (Workers, $"{Math.Clamp(limit / BytesPerWorker, 1, Environment.ProcessorCount)}"),
         ("NODE_OPTIONS", $"--max-old-space-size={(limit * 3 / 4) >> 20}"),
         ("GOMEMLIMIT", $"{limit * 3 / 4}"),
         // Not a hard limit, at which a leaking app would fail its requests and never be restarted.

@@ -16,9 +16,6 @@ sealed class SandboxFolder
     /// <summary>The folder in the sandbox that has links to the runtimes.</summary>
     public const string CommandsPath = "/run/quil/bin";
 
-    /// <summary>The only part of sysfs that a container sees. Some allocators do not start without it.</summary>
-    public const string ProcessorsPath = "/sys/devices/system/cpu";
-
     const string TopLayer = "top";
     const int TextBytesMax = 1 << 20;
 
@@ -87,6 +84,12 @@ sealed class SandboxFolder
         var variables = new Dictionary<string, string>(Spec.Environment);
         variables.TryAdd("PATH", string.Join(':', path));
         variables.TryAdd("HOME", User?.Home ?? (Spec.IsImage || Spec.IsReadOnly ? "/tmp" : Spec.MountPoint));
+        foreach (var (name, value) in MemoryHints.Variables(Spec.Limits.MemoryBytes))
+        {
+            // Some images change their mode of operation with a number of workers.
+            if (name != MemoryHints.Workers || Spec.Container is not { IsService: true })
+                variables.TryAdd(name, value);
+        }
         if (Spec.Container is { IsService: true } service)
         {
             variables.TryAdd("HOSTNAME", service.HostName);
@@ -99,8 +102,6 @@ sealed class SandboxFolder
         variables.TryAdd("DOTNET_EnableWriteXorExecute", "0");
         if (!Spec.IsImage && _runtimes.Find(InstalledRuntime.Dotnet) is { } dotnet)
             variables.TryAdd("DOTNET_ROOT", Path.GetDirectoryName(dotnet.Program)!);
-        foreach (var (name, value) in MemoryHints.Variables(Spec.Limits.MemoryBytes))
-            variables.TryAdd(name, value);
         return variables;
     }
 
@@ -144,8 +145,7 @@ sealed class SandboxFolder
     {
         const UnixFileMode forAll = (UnixFileMode)0b1_111_111_111;
         // Bubblewrap passes through these as the image's user, whatever the node's umask.
-        string[] kernel = ["/proc", "/dev", "/sys", "/sys/devices", "/sys/devices/system", ProcessorsPath];
-        foreach (var path in kernel.Select(path => TopLayer + path).Prepend(""))
+        foreach (var path in (string[])["", $"{TopLayer}/proc", $"{TopLayer}/dev"])
             Tree.Add(new(path, EntryKind.Directory, ArchiveEntry.Executable, default));
         string[] promised = container.IsService ? [] : ["tmp", "data"];
         foreach (var name in promised.Where(name => !_archives.Any(root => Path.Exists($"{root}/{name}"))))

@@ -34,11 +34,13 @@ static class SystemTool
     /// <summary>Creates a user namespace, which lasts while the handle or a process in it does.</summary>
     /// <param name="unshare">The command <c>unshare</c>, after whatever chooses the namespace's owner.</param>
     /// <param name="map">Writes the id maps of this process.</param>
-    public static SafeFileHandle CreateUserNamespace(string[] unshare, Action<int> map)
+    /// <param name="allowsNesting">Whether its processes may create further ones.</param>
+    public static SafeFileHandle CreateUserNamespace(string[] unshare, Action<int> map, bool allowsNesting = true)
     {
         var (ours, theirs) = Descriptors.SocketPair(isStream: true);
         using var owned = ours;
-        string[] command = [.. unshare, "--user", .. ProcessSpec.Shell("echo; read -r _")];
+        var limit = allowsNesting ? ":" : "echo 0 > /proc/sys/user/max_user_namespaces";
+        string[] command = [.. unshare, "--user", "--keep-caps", .. ProcessSpec.Shell($"{limit} && echo && read -r _")];
         int holder;
         using (theirs)
             holder = NativeProcesses.Spawn(command, [], theirs, theirs, theirs);

@@ -110,19 +110,39 @@ public sealed class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolu
     {
         using var volume = volumes.Open();
 
-        await DeployAsync("1", "for f in /site/same /site/in/changed /site/own /one; do echo app > $f; done");
+        await DeployAsync("1", "for f in /site/same /site/in/changed /site/v2; do echo app > $f; done");
 
-        Assert.Equal(["app", "2", "app", "2"], await DeployAsync("2", "cd /site; cat same in/changed own /one"));
+        var lines = await DeployAsync("2", "cd /site; cat same in/changed v2 /one");
+
+        Assert.Equal(["app", "2", "app", "2"], lines[2..]);
+        Assert.Matches("replaces p/site/in/changed.*keeps its own p/site/v2", string.Concat(lines[..2].Order()));
+        Assert.Equal("app\n".Length, await volume.SizeOfAsync(".quil/replaced/p/site/in/changed"));
 
         async Task<List<string>> DeployAsync(string version, string script)
         {
-            var folder = await UnpackAsync("content/same=1\n", $"content/in/changed={version}\n");
+            var folder = await UnpackAsync(
+                "content/same=1\n", $"content/in/changed={version}\n", $"content/v{version}=");
             ServiceMount[] mounts =
             [
                 new(MountKind.Bind, "/one") { Source = "p/one", Archive = await UnpackAsync($"content={version}\n") },
                 new(MountKind.Bind, "/site") { Source = "p/site", Archive = folder },
             ];
             return await RunAsync(Spec(script, new() { User = "web", Mounts = mounts }, volume));
+        }
+    }
+
+    [ContainerFact]
+    public async Task The_links_of_an_image_lead_to_nothing_of_the_machine()
+    {
+        var links = TestArchive.Tar($"dev/shm -> {volumes.Host.Folder}", "devices -> /dev", "top -> /");
+        var spec = Spec("ls /dev/shm; unshare -U sh -c : 2> /dev/null || echo refused", new() { User = "1000" });
+
+        Assert.Equal(["refused"], await volumes.Host.RunAsync(spec, await TestImage.BusyBox, links));
+        foreach (var path in (string[])["/devices", "/top"])
+        {
+            var refusal = await Assert.ThrowsAsync<Refusal>(async () => await volumes.Host.StartAsync(
+                Spec(":", new() { Mounts = [new(MountKind.Tmpfs, path)] }), await TestImage.BusyBox, links));
+            Assert.Contains("leads to the root, /dev", refusal.Message);
         }
     }
 

@@ -27,7 +27,7 @@ public sealed class StackTests : ProcessTest
     IEnumerable<string> Started => Processes.Started.Select(one => one.Command).Where(command => command != "check");
 
     [Fact]
-    public void Services_start_in_order_restart_alone_and_stop_in_reverse()
+    public void Services_start_in_order_restart_alone_stop_in_reverse_and_complete_only_once()
     {
         var site = Site with { DependsOn = [new("job", DependencyCondition.Completed), new("db")] };
         _isDbHealthy = false;
@@ -48,6 +48,11 @@ public sealed class StackTests : ProcessTest
         Assert.True(db.IsRunning);
         Net.Run(7);
         Assert.Empty(Processes.Running);
+
+        Net.Call(Scale(1)).Open();
+        Net.Run(2);
+        Assert.Equal("a b", Write("b"));
+        Assert.Single(Started, "migrate");
     }
 
     [Fact]
@@ -130,7 +135,7 @@ public sealed class StackTests : ProcessTest
         var image = Of("", "serve").Image! with { HasOwners = true, Health = check, StopSignal = "SIGQUIT" };
 
         Assert.Contains("no such table", Finish(Begin(Deploy(new() { Image = image }))).Note);
-        Assert.Equal((3, ContainerInit.None), (Find("serve").Spec.StopSignal, Find("serve").Spec.Container!.Init));
+        Assert.Equal((3, ContainerInit.Reaper), (Find("serve").Spec.StopSignal, Find("serve").Spec.Container!.Init));
     }
 
     string Write(string record) => Net.Await(() => Processes.RequestAsync(World.Nodes[Via], App, record)).Text;

@@ -48,8 +48,10 @@ sealed class InstanceRun(
         {
             var services = await stack.StartAsync(ThrowIfInterrupted)
                 ? new StackWatch(instance, stack.Running!, UntilAsync) : null;
-            if (services is not null)
-                await (_settings.HasOwnCode ? services.AwaitStartAsync(TimeSpan.Zero) : ServeStackAsync(services));
+            if (services is not null && !_settings.HasOwnCode)
+                await ServeStackAsync(services);
+            else if (services is not null)
+                await (IsLive() ? services.AwaitStartOrErrorAsync() : services.AwaitStartAsync(TimeSpan.Zero));
             if (runsRelease)
                 await ReleaseAsync();
             await (instance.Console is { } console ? RunCommandAsync(console) : ServeAsync());
@@ -122,6 +124,7 @@ sealed class InstanceRun(
             await services.AwaitStartAsync(Probation);
             Log(instance.Name, $"version {app.Version} is ready after {(Now - began).TotalSeconds:0.0} s");
             _note = services.Error;
+            await services.RecordCompletedAsync();
             instance.Enter(InstanceState.Ready);
             await SwitchAsync();
         }
@@ -168,7 +171,7 @@ sealed class InstanceRun(
         };
         var ports = scope.Ports.Processes!.Value;
         if (await ports.RunsContainerAsync(_settings))
-            return stack.Place(InstanceSpecs.AsContainer(spec, _settings.Image!, instance.Assigned.IsOneOff));
+            return stack.Place(InstanceSpecs.AsContainer(spec, _settings.Image!));
         if (_settings.Image?.HasOwners == true)
         {
             var cause = (await ports.Sandbox.SupportAsync(Background.Stopping)).ContainerProblem ?? "it has a database";
@@ -216,7 +219,8 @@ sealed class InstanceRun(
     /// <summary>Returns once its generation is live.</summary>
     async Task SwitchAsync()
     {
-        var call = ProcessCalls.Switch(instance.Caller, await database.StageAsync(), _note);
+        var caller = instance.Caller with { Status = instance.Status };
+        var call = ProcessCalls.Switch(caller, await database.StageAsync(), _note);
         // Servers such as Gunicorn listen before they load the app, and exit if that fails.
         if (_settings is { Health: null, HasOwnCode: true } && instance.Plan?.Live is { } live
             && live.Version != app.Version)

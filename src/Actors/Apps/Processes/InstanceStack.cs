@@ -67,7 +67,8 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
         Running.OpenGate(session.Gate);
         if (CommandService is not null)
             return false;
-        await Running.ApplyAsync(service => isRestart && service.Exports.Count == 0, throwIfInterrupted);
+        var completed = instance.IsCandidate ? [] : instance.Plan?.Completed?.Split(' ') ?? [];
+        await Running.ApplyAsync(service => isRestart && service.Exports.Count == 0, completed, throwIfInterrupted);
         return true;
     }
 

@@ -108,10 +108,13 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
 
     /// <summary>Stops the services that differ from <see cref="Specs"/>, and then lets the new ones start.</summary>
     /// <param name="restarts">Whether an unchanged service restarts too.</param>
+    /// <param name="completed">Those that have run for this generation, and do not start again.</param>
     /// <param name="throwIfInterrupted">Is called while it waits.</param>
-    public async Task ApplyAsync(Func<StackService, bool> restarts, Action throwIfInterrupted)
+    public async Task ApplyAsync(Func<StackService, bool> restarts, string[] completed, Action throwIfInterrupted)
     {
         var wanted = Specs.Stack.Services.Select(one => new LocalService(Specs.Resolve(one), Specs)).ToList();
+        foreach (var job in wanted.Where(service => completed.Contains(service.Name)))
+            job.Supervision.Enter(ServiceState.Completed);
         var kept = StackOrder.Kept(
             from next in wanted
             where Find(next.Name)?.RunsAs(next) == true && !restarts(next.Settings)

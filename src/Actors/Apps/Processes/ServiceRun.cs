@@ -19,8 +19,8 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
         await changes.UntilAsync(service.TryActivate);
         try
         {
-            await changes.UntilAsync(() => IsInterrupted || StackOrder.MayStart(_settings, stack.Statuses));
-            _rules.Enter(ServiceState.Starting);
+            await changes.UntilAsync(() => IsInterrupted
+                || (_rules.Status.State != ServiceState.Completed && StackOrder.MayStart(_settings, stack.Statuses)));
             while (!service.IsStopping)
             {
                 if (!service.IsRestartWanted && await RunOnceAsync() is { } exit)
@@ -32,7 +32,8 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
         }
         finally
         {
-            _rules.Enter(ServiceState.Stopped);
+            if (_rules.Status.State != ServiceState.Completed)
+                _rules.Enter(ServiceState.Stopped);
             service.Deactivate();
             changes.Notify();
         }
@@ -66,6 +67,7 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
 
     async Task<IInstanceLink> StartAsync()
     {
+        _rules.Enter(ServiceState.Starting);
         var ports = scope.Ports.Processes!.Value;
         await ports.UnpackAsync(_settings);
         var spec = stack.Place(service.Spec, service.Name) with

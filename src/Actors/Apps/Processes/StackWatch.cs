@@ -50,10 +50,26 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
     /// <summary>A live version serves with whichever services work.</summary>
     public async Task AwaitLiveAsync() => await until(() => HasStarted, StackStart.LiveWaitMax);
 
+    /// <summary>A broken service must not keep the app's own processes down.</summary>
+    public async Task AwaitStartOrErrorAsync()
+        => await until(() => HasStarted || Error is not null, ProcessRules.ReleaseMax);
+
+    /// <summary>Reports the services that have completed, once their writes are replicated.</summary>
+    public async Task RecordCompletedAsync()
+    {
+        var completed = stack.Statuses.Where(one => one.State == ServiceState.Completed);
+        var names = string.Join(' ', completed.Select(one => one.Name));
+        if (names == (instance.Status.Completed ?? ""))
+            return;
+        await stack.PassGateAsync();
+        instance.Status = instance.Status with { Completed = names };
+    }
+
     /// <summary>Routes requests to the web service's current process once that answers, and waits for a change.
     /// </summary>
     public async Task RouteAsync(TimeSpan waitMax)
     {
+        await RecordCompletedAsync();
         var link = WebLink;
         if (link != _routed)
         {

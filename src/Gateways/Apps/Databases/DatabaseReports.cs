@@ -74,7 +74,11 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         },
     };
 
-    static string? ProblemOf(DeployedApp app) => app.Plan?.Primary()?.Status.Error
+    /// <summary>The error of a stack that is ready is that of a service, and says nothing of its volume.</summary>
+    static string? ProblemOf(DeployedApp app)
+        => app.Plan?.Primary() is { Generation.HasStack: true, State: InstanceState.Ready } ? null : FailureOf(app);
+
+    static string? FailureOf(DeployedApp app) => app.Plan?.Primary()?.Status.Error
         ?? (StateOf(app) == Failing ? $"no node can run it; see `quil app ps {app.Name}`" : null);
 
     async Task<DatabaseSummary?> DescribeAsync(string app, CancellationToken cancel)

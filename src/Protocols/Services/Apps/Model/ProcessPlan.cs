@@ -23,6 +23,10 @@ sealed record ProcessPlan
 
     public bool IsAsleep { get; init; }
 
+    /// <summary>The live generation's <see cref="InstanceStatus.Completed"/>. A failover does not repeat them.
+    /// </summary>
+    public string? Completed { get; init; }
+
     /// <summary>The members that last ran its main instances. They have its files, so they are preferred.</summary>
     public ImmutableList<Bytes32> LastMembers { get => field ?? []; init; }
 
@@ -175,6 +179,9 @@ sealed record InstanceStatus(InstanceState State)
     public static InstanceStatus Pending { get; } = new(InstanceState.Pending);
 
     public int Restarts { get; init; }
+
+    /// <summary>The names of the services that have run to completion, separated by spaces.</summary>
+    public string? Completed { get; init; }
 
     /// <summary>The latest failure, as in <c>Exited: web.1 exited with code 1</c>, until it has run steadily.
     /// </summary>

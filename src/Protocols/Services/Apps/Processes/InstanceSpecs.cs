@@ -35,20 +35,26 @@ static class InstanceSpecs
     }
 
     /// <summary>Runs the app's own image as under Docker.</summary>
-    public static ProcessSpec AsContainer(ProcessSpec spec, ImageConfig image, bool isOneOff) => spec with
+    public static ProcessSpec AsContainer(ProcessSpec spec, ImageConfig image) => spec with
     {
         Volume = spec.Volume is { } kept ? new(kept.Volume, []) : null,
         Container = new()
         {
             User = image.User,
-            Init = isOneOff ? ContainerInit.SignalsAll : InitOf(spec.Command),
+            Init = InitOf(spec.Command, image),
             Mounts = [.. (spec.Volume?.Mounts ?? [])
                 .Select(mount => new ServiceMount(MountKind.Volume, mount.Path) { Source = mount.Folder })],
         },
     };
 
-    public static ContainerInit InitOf(IReadOnlyList<string> command)
-        => command is ["/bin/sh" or "sh", "-c", _] ? ContainerInit.SignalsAll : ContainerInit.None;
+    /// <summary>Process 1 ignores the signals that it does not handle, so only an init gets that place.</summary>
+    static ContainerInit InitOf(IReadOnlyList<string> command, ImageConfig image) => command switch
+    {
+        [var program, ..] when Path.GetFileName(program) is "init" or "dumb-init" or "tini" or "s6-svscan"
+            => ContainerInit.None,
+        not ["/bin/sh", "-c", _] when image.StopSignal is not null => ContainerInit.Reaper,
+        _ => ContainerInit.SignalsAll,
+    };
 
     public static int SignalOf(string? name) => ServiceRules.SignalOf(name ?? "") ?? ProcessSpec.DefaultStopSignal;
 

@@ -49,6 +49,7 @@ static class RolloutRules
         Live = plan.Rollout!.Generation,
         Rollout = null,
         IsAsleep = false,
+        Completed = null,
         Scale = plan.Scale.RemoveRange(plan.Scale.Keys.Where(type => !next.Types().Contains(type)
             || (type == AppProcess.WebType && old is not null && old.Instances != next.Instances))),
     };

@@ -11,6 +11,8 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
     /// <summary>In the volume.</summary>
     public const string PasswordFile = ServiceRules.NodeFolder + "/password";
 
+    const int ThreadsMax = 4_096;
+
     public DeployedApp App => app;
 
     public AppStack Stack => app.Manifest.Process!.Stack!;
@@ -33,7 +35,8 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
 
     /// <summary>Changes with anything for which a resolved service must restart. It contains secrets.</summary>
     public string FingerprintOf(StackService resolved)
-        => JsonSerializer.Serialize(resolved, AppJson.Default.StackService) + string.Join(' ', app.Manifest.Outbound);
+        => JsonSerializer.Serialize(resolved with { Reference = "", Digest = null }, AppJson.Default.StackService)
+            + string.Join(' ', app.Manifest.Outbound);
 
     public ProcessSpec SpecOf(StackService resolved)
         => new([.. resolved.Archives.Select(archive => archive.Sha256)], ServiceRules.CommandOf(resolved))
@@ -42,7 +45,7 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
             IsReadOnly = resolved.IsReadOnly,
             WorkingDirectory = resolved.WorkingDirectory ?? resolved.Image?.WorkingDirectory,
             Environment = resolved.Environment,
-            Limits = new(resolved.MemoryBytes!.Value),
+            Limits = new(resolved.MemoryBytes!.Value, Threads: ThreadsMax),
             Outbound = app.Manifest.Outbound,
             StopSignal = InstanceSpecs.SignalOf(resolved.StopSignal ?? resolved.Image?.StopSignal),
             Container = new()
@@ -55,7 +58,8 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
                 Files = resolved.Files,
                 SharedMemoryBytes = resolved.SharedMemoryBytes ?? ContainerSpec.DefaultSharedMemoryBytes,
                 Capabilities = [.. ServiceRules.Capabilities.Except(resolved.DroppedCapabilities)],
-                Init = resolved.IsApp ? InstanceSpecs.InitOf(ServiceRules.CommandOf(resolved))
+                Init = resolved.IsApp && ServiceRules.CommandOf(resolved) is ["/bin/sh", "-c", _]
+                    ? ContainerInit.SignalsAll
                     : resolved.HasInit ? ContainerInit.Reaper : ContainerInit.None,
             },
         };

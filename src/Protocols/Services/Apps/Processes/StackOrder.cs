@@ -38,6 +38,6 @@ static class StackOrder
         {
             DependencyCondition.Healthy => other.State == ServiceState.Healthy,
             DependencyCondition.Completed => other.HasSucceeded,
-            _ => other.StartedAt != 0,
+            _ => other.StartedAt != 0 || other.HasSucceeded,
         };
 }

@@ -152,6 +152,8 @@ sealed class ProcessService(TableTransaction tx, Input input)
             return Decline(instance, status);
         if (hasEnded)
             Plan = CommandScheduler.OnStopped(Plan, instance.Id, status.Error, tx.Now);
+        if (status.Completed is not null && instance.Generation == Plan.Live)
+            Plan = Plan with { Completed = status.Completed };
         var since = status.State == instance.State ? instance.Since : tx.Now;
         return Commit(hasEnded ? Plan.Without(instance) : Plan.With(instance with { Status = status, Since = since }));
     }
@@ -215,6 +217,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
         if (_request.Migration is { } migration)
             DatabaseLog.Commit(tx, migration);
         Rollouts.Switch(_request.Note);
+        Plan = Plan with { Completed = _request.Status?.Completed };
         return Commit(Plan.With(instance with { Status = new(InstanceState.Ready), Since = tx.Now }));
     }
 }

@@ -26,7 +26,7 @@ sealed record ContainerSpec
 
     public ContainerInit Init { get; init; }
 
-    /// <summary>A service gets only Docker's default variables, and not the sandbox's.</summary>
+    /// <summary>A service gets only Docker's default variables, and those that announce its memory limit.</summary>
     public bool IsService { get; init; }
 }
 
