@@ -45,17 +45,19 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         var app = AppCalls.ReadDescription(await AskAsync(http, AppCalls.Describe(name)));
         var members = await apps.Client.StatusAsync(name, http.RequestAborted);
         var detail = AppViews.DetailOf(app, apps, members);
+        var schedules = apps.Client.Directory.Find(name)?.Plan?.Commands?.ConvertAll(AppProcessViews.ScheduleOf);
         if (AdminCaller.Of(http).Token?.Scope == AdminToken.ReadOnly)
         {
-            // Lambda functions keep their secrets in variables.
+            // Lambda functions keep their secrets in variables, and a command may name a password.
             var names = app.Manifest.Vars.ToDictionary(static one => one.Key, static _ => "<redacted>");
             detail = detail with { Settings = detail.Settings with { Vars = names } };
+            schedules = schedules?.ConvertAll(static one => one with { Command = "<redacted>" });
         }
         return app.Manifest.Process is null ? detail : detail with
         {
             Ports = AppPortViews.Of(app.Manifest, members),
             Forwards = AppPortViews.ForwardsOf(members),
-            Schedules = apps.Client.Directory.Find(name)?.Plan?.Commands?.ConvertAll(AppProcessViews.ScheduleOf),
+            Schedules = schedules,
             Warnings = await AppProcessViews.WarningsAsync(apps, app.Manifest),
             Instances = await AppProcessViews.ListAsync(apps, await AppRequests.FindAsync(context, http, apps)),
             Volume = await apps.Databases.FindAsync(ImageKind.Volume, name, http.RequestAborted),

@@ -32,6 +32,7 @@ static class AppProcessViews
             { Live: null } => "failed",
             { IsAsleep: true } => "asleep",
             _ when wanted.IsEmpty => "stopped",
+            { Live.HasStack: true } when ready > 0 && plan.Primary()?.Status.Error is not null => "degraded",
             _ => ready == wanted.Count ? "running" : ready == 0 ? "down" : "degraded",
         };
         return new(state, ready, wanted.Count);

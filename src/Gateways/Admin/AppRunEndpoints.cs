@@ -76,19 +76,6 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
         }
     }
 
-    /// <returns>Null for a new sandbox with the app's own code.</returns>
-    static string? ServiceOf(AppRunRequest request, AppProcess process)
-    {
-        var names = ServiceTargets.NamesOf(process);
-        var name = request.Service is { } given ? ServiceTargets.Require(given, names) : process.Stack?.Web?.Service;
-        if (name is null && !process.HasOwnCode)
-            throw AdminException.BadRequest($"the app has no web service; add --service {string.Join(" or ", names)}");
-        if (name is null || process.Stack?.Find(name) is null)
-            return null;
-        return !request.IsExclusive ? name
-            : throw AdminException.BadRequest($"the command runs inside {name}, which --exclusive would stop");
-    }
-
     async Task RunAsync(HttpContext http, AppPlatform apps)
     {
         var request = await AdminRequest.ReadJsonAsync(http.Request.Body, AppViewJson.Default.AppRunRequest,
@@ -96,7 +83,8 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
         if (request is not { Command: [_, ..] command } || command.Any(static word => word?.Contains('\0') != false))
             throw AdminException.BadRequest("""the body must be like {"command":["ls","-l"]}""");
         var app = await AppRequests.FindProcessAppAsync(context, http, apps);
-        var service = ServiceOf(request, app.Manifest.Process!);
+        var service = request.Service is { } name
+            ? ServiceTargets.Require(name, ServiceTargets.NamesOf(app.Manifest.Process!)) : null;
         var processes = await apps.Client.ProcessesAsync();
         var (id, input) = (RandomNumberGenerator.GetHexString(32, lowercase: true), new Pipe());
         if (request.HasInput)

@@ -12,8 +12,8 @@ sealed record AppProcessView(
     double? IdleSeconds, bool HasDatabase, long ArchiveBytes);
 
 /// <summary>A summary of a process app's instances.</summary>
-/// <param name="State">running, degraded (some instances are not ready), down, asleep, stopped, deploying, or failed
-/// if no deploy has succeeded yet.</param>
+/// <param name="State">running, degraded (some instances are not ready, or a service fails), down, asleep, stopped,
+/// deploying, or failed if no deploy has succeeded yet.</param>
 sealed record AppFormationView(string State, int Ready, int Wanted);
 
 /// <summary>The instances of a process app.</summary>
@@ -91,7 +91,7 @@ sealed record AppScaleRequest(IReadOnlyDictionary<string, int> Counts);
 /// <param name="Command">The program and its arguments.</param>
 /// <param name="IsExclusive">Stops the app meanwhile, so that the command may lock its database.</param>
 /// <param name="HasInput">Whether the client will send standard input.</param>
-/// <param name="Service">Runs it inside this running service of a stack.</param>
+/// <param name="Service">Runs it inside this service of a stack.</param>
 sealed record AppRunRequest(
     IReadOnlyList<string> Command, bool IsExclusive = false, bool HasInput = false, string? Service = null);
 

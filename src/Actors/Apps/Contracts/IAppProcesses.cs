@@ -29,6 +29,9 @@ interface IInstanceUse : IDisposable
     IInstanceLink Link { get; }
 
     int Version { get; }
+
+    /// <summary>Whether it is a service that may not have opened its ports yet.</summary>
+    bool IsStarting => false;
 }
 
 /// <param name="Local">The caller disposes of it. If it is null, the request is forwarded to the member.</param>

@@ -21,6 +21,9 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
     /// <summary>A node without a majority would not learn of a new instance.</summary>
     static readonly TimeSpan MinorityWaitMax = TimeSpan.FromSeconds(5);
 
+    /// <summary>Without a health check, nothing shows when a service has opened all its ports.</summary>
+    static readonly TimeSpan ServiceListenMax = TimeSpan.FromSeconds(30);
+
     public IInstanceUse? TryEnter(DeployedApp app, string? service = null)
         => service is null ? EndpointOf(apps.Of(app))?.TryEnter() : TryEnterService(apps.Of(app), service);
 
@@ -48,14 +51,24 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
 
     static Refusal Unavailable(string why) => new(Refusal.Unavailable, why);
 
-    /// <summary>It counts as a request only to keep an app awake, because that also delays each deploy.</summary>
-    static ServiceUse? TryEnterService(LocalApp app, string service)
+    /// <summary>A candidate's writes may be discarded with its rollout, although they pass the gate. It is ready
+    /// before it becomes live, and shares the volume only once they are replicated.</summary>
+    static bool KeepsWrites(LocalApp app, ProcessPlan plan) => app.Database.Shared is not null
+        || app.Instances.Where(one => one.Assigned.OwnsDatabase)
+            .All(one => one.Assigned.Generation == plan.Live && one.Status.State != InstanceState.Ready);
+
+    ServiceUse? TryEnterService(LocalApp app, string service)
     {
-        if (app.Current is not { } current || app.Stack?.LinkOf(service) is not { } link)
+        if (app.Stack?.Find(service) is not { Link: { } link, Status: var status }
+            || app.Current is not { Plan: { } plan } current || !KeepsWrites(app, plan))
             return null;
-        if (current.Manifest.Process is not { Idle: not null, HasWeb: true })
-            return new(link, current.Version, null);
-        return EndpointOf(app)?.TryEnter() is { } awake ? new(link, current.Version, awake) : null;
+        // It counts as a request only to keep an app awake, because that also delays each deploy.
+        var maySleep = current.Manifest.Process is { Idle: not null, HasWeb: true };
+        var awake = maySleep ? EndpointOf(app)?.TryEnter() : null;
+        if (maySleep && awake is null && plan.Primary()?.Status.Error is null)
+            return null;
+        var age = system.Scheduler.Now - DateTimeOffset.FromUnixTimeMilliseconds(status.StartedAt);
+        return new(link, current.Version, status.State == ServiceState.Starting || age < ServiceListenMax, awake);
     }
 
     ProcessRoute? TryRoute(LocalApp app, string? service, Bytes32? avoided)
@@ -138,7 +151,7 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         }
     }
 
-    sealed record ServiceUse(IInstanceLink Link, int Version, IInstanceUse? Awake) : IInstanceUse
+    sealed record ServiceUse(IInstanceLink Link, int Version, bool IsStarting, IInstanceUse? Awake) : IInstanceUse
     {
         public void Dispose() => Awake?.Dispose();
     }

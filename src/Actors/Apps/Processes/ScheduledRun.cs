@@ -25,11 +25,11 @@ sealed class ScheduledRun(AppScope scope, LocalInstance instance, AppTrigger sch
         if (instance.Goal == InstanceGoal.Stop)
             return;
         var began = _changes.Now;
-        Log($"schedule {schedule.Source}: {schedule.Command}");
+        Log($"schedule {schedule.Source}: starting its command");
         await _console.ServeAsync(new(instance.Assigned.Id, InstanceOperation.Begin)
         {
             Command = ProcessSpec.Shell(schedule.Command!),
-            Service = instance.App.Current?.Manifest.Process?.Stack?.Find(schedule.Service ?? "")?.Name,
+            Service = schedule.Service,
         });
         await AskAsync(InstanceOperation.CloseInput);
         Background.Run(StopWhenLateAsync);

@@ -28,7 +28,7 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
             try
             {
                 using var server = await (use is null ? ForwardAsync(route.Member, app, target, cancel)
-                    : ConnectAsync(use, app, target, cancel));
+                    : ConnectAsync(use, target, cancel));
                 await new TunnelRelay(client, server, time).RunAsync(cancel);
                 return;
             }
@@ -51,7 +51,7 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
                 throw new ProcessFailure(CallOutcome.Unavailable, "the member does not know the app");
             using var use = (await network.RouterAsync()).TryEnter(app, ServiceOf(app, target))
                 ?? throw new ProcessFailure(CallOutcome.Unavailable, "the member has no ready instance");
-            using var server = await ConnectAsync(use, app, target, http.RequestAborted);
+            using var server = await ConnectAsync(use, target, http.RequestAborted);
             http.Response.Headers.Upgrade = WebSocketEnd.Protocol;
             var stream = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
             using var client = new WebSocketEnd(WebSocket.CreateFromStream(stream, new() { IsServer = true }));
@@ -66,7 +66,7 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
     static string? ServiceOf(DeployedApp app, ServicePort target)
         => app.Manifest.Process?.Stack?.Find(target.Service)?.Name;
 
-    async Task<ITunnelEnd> ConnectAsync(IInstanceUse use, DeployedApp app, ServicePort target, CancellationToken cancel)
+    static async Task<ITunnelEnd> ConnectAsync(IInstanceUse use, ServicePort target, CancellationToken cancel)
     {
         try
         {
@@ -77,9 +77,8 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
         {
             throw new ProcessFailure(CallOutcome.TimedOut, fault.Message);
         }
-        var isStarting = network.Directory.Find(app.Name)?.Plan?.Primary() is { State: not InstanceState.Ready };
         throw new ProcessFailure(
-            isStarting ? CallOutcome.Unavailable : CallOutcome.BadAnswer, $"nothing listens on {target}");
+            use.IsStarting ? CallOutcome.Unavailable : CallOutcome.BadAnswer, $"nothing listens on {target}");
     }
 
     async Task<ITunnelEnd> ForwardAsync(Bytes32 member, DeployedApp app, ServicePort target, CancellationToken cancel)

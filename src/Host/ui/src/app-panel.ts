@@ -1,5 +1,5 @@
 import { get, post } from "./api";
-import { AppActor, AppDetail, AppJob, AppNode, AppSettings, AppVersion, Paged, totals } from "./app-api";
+import { AppActor, AppDetail, AppJob, AppNode, AppVersion, Paged, totals } from "./app-api";
 import { AppLog } from "./app-log";
 import { DatabaseCard, instancesOf } from "./app-processes";
 import { portsOf, schedulesOf, servicesOf } from "./app-stacks";
@@ -72,7 +72,7 @@ export class AppPanel {
       trigger.isDisabled || detail.app.isDisabled ? "paused" : "active"]));
     const [before, after] = [this.detail, detail].map(one => JSON.stringify([one?.settings, one?.secrets]));
     if (before !== after)
-      this.settings.rows(settingRows(detail.settings, detail.secrets));
+      this.settings.rows(settingRows(detail));
     this.selectCards(detail);
     this.detail = detail;
   }
@@ -159,7 +159,7 @@ function nodeRow({ node, state, version, running, calls, errors }: AppNode): (st
       : [group(version), group(running), group(calls), failures ? el("span", { class: "error" }, failures) : "0"]];
 }
 
-function settingRows(settings: AppSettings, secrets: string[]): (string | undefined)[][] {
+function settingRows({ settings, secrets, instances }: AppDetail): (string | undefined)[][] {
   const { fuel, memoryBytes, seconds } = settings.limits;
   const { process } = settings;
   return [
@@ -167,7 +167,7 @@ function settingRows(settings: AppSettings, secrets: string[]): (string | undefi
     ...process ? [
       ...Object.entries(process.commands), ["needs", process.requirements.join(", ")], ["health", process.health],
       ["sleeps after", process.idleSeconds ? duration(process.idleSeconds) : ""],
-      ["memory", `${bytes(memoryBytes)} per instance`],
+      ["memory", `${bytes(memoryBytes)} per ${instances?.services ? "service" : "instance"}`],
     ] : [],
     ["main", settings.main], ["site", settings.site], ["hosts", settings.hosts.join(", ")],
     ["routes", settings.routes.join(", ")], ["outbound", settings.outbound.join(", ")],

@@ -11,7 +11,8 @@ export function servicesOf(app: string, detail: () => AppDetail, reload: () => v
     columns: ["service", "state", "image", "ports", "started", "restarts", "memory", "latest error"],
     from: async () => [detail().instances?.services ?? [], undefined],
     cells: one => [
-      one.name, stateLabel(one.state), one.image, one.ports.join(", ") || "–", one.started ? time(one.started) : "–",
+      el("span", { class: "figure" }, one.name), stateLabel(one.state), el("div", { class: "app-image" }, one.image),
+      one.ports.join(", ") || "–", one.started ? time(one.started) : "–",
       group(one.restarts), one.memoryBytes ? bytes(one.memoryBytes) : "–", errorCell(one.problem),
     ],
     acts: ({ name }) => [{
