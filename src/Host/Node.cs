@@ -167,7 +167,7 @@ public sealed class Node : IAsyncDisposable
             Genesis = genesis,
             Transport = transport,
             Blobs = cluster?.Disks.Blobs ?? (IBlobStore)disk,
-            Indexes = DataFolder.OpenIndexes(settings.Node.Data, isEncrypted: storageKey is not null),
+            Indexes = DataFolder.OpenIndexes(settings.Node.Data, storageKey),
             Shelves = ShelfFolder.In(settings.Node.Data, storageKey),
             StateMarker = await StateMarkerFile.OpenAsync(
                 settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots),

@@ -23,7 +23,7 @@ public sealed class DurabilityCampaignTests
 
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
         Assert.Empty(result.NeverHit.Intersect(["conditional-write-won", "message-delivered", "key-used",
-            "lease-granted", "chat-delivered", "lsm-merged", "lsm-reopened", "snapshot-paged"]));
+            "lease-granted", "chat-delivered", "lsm-merged", "lsm-reopened", "snapshot-paged", "index-resumed"]));
     }
 
     [Fact]

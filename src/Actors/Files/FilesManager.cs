@@ -32,7 +32,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     /// <summary>The most open uploads and part attempts; more are Busy. Finished ones do not count.</summary>
     public const int UploadsMax = 256;
 
-    readonly AtomFollower<ObjectCatalog> _atoms;
+    readonly ProjectionFollower<ObjectCatalog> _atoms;
     readonly IActorRef _multipart;
     readonly IActorRef _garbage;
     readonly SortedDictionary<Bytes32, IActorRef> _uploads = [];
@@ -60,7 +60,11 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     FilesManager(FilesSettings settings)
     {
         _settings = settings;
-        _atoms = new(settings.Placement, known => new ObjectCatalog(known.Find, settings.Indexes));
+        _atoms = new(settings.Placement, settings.Indexes,
+            new("catalog", static (known, index) => new ObjectCatalog(known.Find, index), Apply)
+            {
+                IsResident = IsResident,
+            });
         _catalog = _atoms.Now;
         _shards = new ShardClient(settings.Shards, settings.Placement);
         _multipart = Context.ActorOf(MultipartStore.Props(settings), "multipart");
@@ -113,6 +117,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     {
         ["buckets"] = _catalog.Buckets().Select(bucket => bucket.Name),
         ["objects"] = _catalog.ObjectCount,
+        ["index"] = _atoms.Origin,
         ["uploads"] = _uploads.Keys.Select(upload => upload.ToShortString()),
         ["shared multipart uploads"] = _catalog.Uploads.Count,
         ["uploads remembered"] = _finished.Count,
@@ -123,25 +128,27 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         ["settings"] = _settings,
     };
 
-    protected override void PreStart() => _settings.Shards.Tell(new SubscribeAtoms(Self));
+    protected override void PreStart() => _settings.Shards.Tell(_atoms.Subscription(Self));
+
+    protected override void PostStop() => _atoms.Close();
 
     protected override bool AroundReceive(Receive receive, object message)
         => _timeGate.Intercepts(message, Sender) || base.AroundReceive(receive, message);
 
     void OnAtoms(AtomsChanged message)
     {
-        var isOther = _atoms.Take(message.Shard, message.Atoms, catalog =>
-        {
-            foreach (var fact in message.Facts)
-                Apply(catalog, fact);
-        });
+        var isOther = _atoms.Take(message);
+        _catalog = _atoms.Now;
         if (!isOther)
             return;
-        (_catalog, _settings) = (_atoms.Now, _settings with { Placement = _atoms.Known.Placement });
+        _settings = _settings with { Placement = _atoms.Known.Placement };
         _shards = new ShardClient(_settings.Shards, _settings.Placement);
         if (Context.Child(SharedUploadsActor.Name) is var uploads && !uploads.IsNobody())
             uploads.Tell(_settings.Placement);
     }
+
+    static bool IsResident(AtomFact fact) => ObjectCatalog.IsResident(fact)
+        || fact is { Alive: true, Content.TypeIri: Vocabulary.BucketEvent or UploadAtoms.UploadType };
 
     void Apply(ObjectCatalog catalog, AtomFact fact)
     {
@@ -155,9 +162,14 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         {
             SharedUploads();
         }
+        else if (fact is { Alive: true, Content.TypeIri: StorageQuota.Type })
+        {
+            // Its stored index can be resumed only soon after the start.
+            Quotas();
+        }
         else if (fact.Settings.Count > 0 && fact.Settings.ContainsKey(Vocabulary.Lifecycle))
         {
-            Lifecycle().Tell(new LifecycleActor.RulesChanged());
+            Lifecycle().Tell(new LifecycleActor.RulesChanged(_atoms.HasStarted ? 0 : catalog.ObjectCount));
         }
     }
 
@@ -360,7 +372,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             static changed => changed.Info!));
         Receive<FindName>(message =>
         {
-            if (message.IsSynced) Find(message, Sender);
+            if (message.IsSynced && _atoms.HasStarted) Find(message, Sender);
             else AfterSync(sender => Find(message, sender));
         });
         Receive<FindIntents>(message => AfterSync(

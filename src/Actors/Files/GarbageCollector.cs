@@ -3,6 +3,7 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
@@ -27,7 +28,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     static readonly TimeSpan CountAfter = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    readonly AtomFollower<FileGarbage> _atoms;
+    readonly ProjectionFollower<FileGarbage> _atoms;
     readonly FilesSettings _settings;
     readonly ShardClient _shards;
     readonly IActorRef _files;
@@ -39,17 +40,16 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     GarbageCollector(FilesSettings settings, IActorRef multipart)
     {
         _settings = settings;
-        _atoms = new(settings.Placement, known
-            => new FileGarbage(settings.Author, settings.Members, settings.GarbageGrace, known.Find, settings.Indexes));
+        _atoms = new(settings.Placement, settings.Indexes,
+            new("garbage", NewGarbage, static (garbage, fact) => garbage.Apply(fact, Now))
+            {
+                Parameter = settings.Author,
+            });
         _shards = new ShardClient(settings.Shards, settings.Placement);
         (_files, _multipart) = (Context.Parent, multipart);
         Receive<AtomsChanged>(message =>
         {
-            _atoms.Take(message.Shard, message.Atoms, garbage =>
-            {
-                foreach (var fact in message.Facts)
-                    garbage.Apply(fact, Now);
-            });
+            _atoms.Take(message);
             if (_atoms.Known.AreWhole)
                 Garbage.Settle();
             if (settings.Quota.Bytes is not null && !Timers.IsTimerActive(nameof(Count)))
@@ -85,17 +85,23 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
         ["suspects"] = Garbage.SuspectCount,
+        ["index"] = _atoms.Origin,
         ["at work"] = _isAtWork,
         ["blocks"] = Garbage.Totals(),
     };
 
     protected override void PreStart()
     {
-        _settings.Shards.Tell(new SubscribeAtoms(Self));
+        _settings.Shards.Tell(_atoms.Subscription(Self));
         var look = _settings.GarbageGrace / 4;
         Timers.StartPeriodicTimer(
             nameof(Look), Look.Instance, look < LookMin ? LookMin : look > LookMax ? LookMax : look);
     }
+
+    protected override void PostStop() => _atoms.Close();
+
+    FileGarbage NewGarbage(KnownAtoms known, IndexDatabase index)
+        => new(_settings.Author, _settings.Members, _settings.GarbageGrace, known.Find, index);
 
     void Add(CollectGarbage message)
     {
@@ -128,7 +134,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
 
     void Collect(HashSet<Bytes32>? open)
     {
-        if (open is null)
+        if (open is null || !_atoms.HasStarted)
         {
             End(new RoundEnded([], new FilesFailed(FilesError.NoQuorum, "no majority of the replicas answered")));
             return;

@@ -25,15 +25,18 @@ public sealed record ObjectsExpired(long Versions, long Uploads);
 sealed record ScanVersions(string Bucket, string Prefix, (string Key, string Version) After)
     : IFilesRequest<VersionPage>;
 
-/// <summary>/user/os/files/lifecycle: applies each bucket's <see cref="Lifecycle"/> hourly and soon after one is set.
-/// It starts with the first such bucket and persists nothing. All nodes run it, staggered; each version is checked
-/// again under its key's lock, so concurrent runs are harmless.</summary>
+/// <summary>/user/os/files/lifecycle: applies each bucket's <see cref="Lifecycle"/> soon after one is set, and then
+/// hourly to daily. It starts with the first such bucket and persists nothing. All nodes run it, staggered; each
+/// version is checked again under its key's lock, so concurrent runs are harmless.</summary>
 sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
 {
     /// <summary>Keys that are changed at once.</summary>
     const int KeysMax = 8;
 
     const int AskersMax = 16;
+
+    /// <summary>A round that scans this many versions delays the next one by an hour, up to a day.</summary>
+    const int VersionsPerHour = 10_000;
 
     static readonly TimeSpan Every = TimeSpan.FromHours(1);
     static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);
@@ -44,14 +47,17 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
     readonly TimeSpan _wait;
     readonly Queue<(IActorRef Sender, Instant? At)> _askers = new();
     object? _last;
+    long _scanned;
 
     LifecycleActor(FilesSettings settings)
     {
         _shards = new ShardClient(settings.Shards, settings.Placement);
         _wait = Soon + Turn * settings.Members.Count(member => member.CompareTo(settings.Author) < 0);
-        Receive<RulesChanged>(_ =>
+        Receive<RulesChanged>(changed =>
         {
-            if (!Timers.IsTimerActive(nameof(Soon)))
+            if (changed.ObjectsAtStart > VersionsPerHour)
+                Timers.StartSingleTimer(nameof(Every), new Look(), Every + _wait);
+            else if (!Timers.IsTimerActive(nameof(Soon)))
                 Timers.StartSingleTimer(nameof(Soon), new Look(), _wait);
         });
         Receive<Look>(_ => Add(ActorRefs.Nobody, null));
@@ -61,7 +67,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
             if (_askers.Dequeue().Sender is var asker && !asker.IsNobody())
                 asker.Tell(round.Result.Message);
             _last = round.Result.Message;
-            Timers.StartSingleTimer(nameof(Every), new Look(), round.Result.IsOk ? Every : Turn + _wait);
+            Timers.StartSingleTimer(nameof(Every), new Look(), round.Result.IsOk ? PauseAfter(_scanned) : Turn + _wait);
             if (_askers.Count > 0)
                 Begin();
         });
@@ -76,6 +82,8 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
         ["at work"] = _askers.Count > 0,
         ["last round"] = _last,
     };
+
+    public static TimeSpan PauseAfter(long scanned) => Every * Math.Clamp(scanned / VersionsPerHour, 1, 24);
 
     void Add(IActorRef sender, Instant? at)
     {
@@ -102,6 +110,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
     // What fails does not hold up the rest; the round is tried again soon.
     async Task<FilesResult<ObjectsExpired>> RoundAsync(Instant at)
     {
+        _scanned = 0;
         var answers = new Tally();
         var buckets = answers.Take(await _files.AskFilesAsync(new ListBuckets()));
         foreach (var bucket in buckets?.Items ?? [])
@@ -143,6 +152,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
             var asked = new ScanVersions(bucket, prefix, after);
             if (answers.Take(await _files.AskFilesAsync(asked)) is not { } page)
                 return;
+            _scanned += page.Versions.Count;
             foreach (var some in page.Versions.Where(row => lifecycle.IsDue(row, at)).Chunk(KeysMax))
             {
                 var changes = await Task.WhenAll(some.Select(row => FileCommit.MakeAsync(_shards, _files,
@@ -161,7 +171,8 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
     }
 
     /// <summary>A bucket has a lifecycle that may be new.</summary>
-    public sealed record RulesChanged;
+    /// <param name="ObjectsAtStart">0 unless the node is starting.</param>
+    public sealed record RulesChanged(int ObjectsAtStart);
 
     sealed record Look;
 

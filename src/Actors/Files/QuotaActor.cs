@@ -4,7 +4,6 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Quotas;
-using QuilActors.Protocols.Os;
 
 namespace QuilActors.Actors.Files;
 
@@ -33,16 +32,20 @@ sealed class QuotaActor : ReceiveActor
 {
     public const string Name = "quotas";
 
-    readonly AtomFollower<QuotaLedger> _atoms;
+    readonly ProjectionFollower<QuotaLedger> _atoms;
     readonly ShardClient _shards;
     readonly Dictionary<IActorRef, QuotaReservation> _reserved = [];
     readonly List<(object Request, IActorRef Sender)> _early = [];
 
     QuotaActor(FilesSettings settings)
     {
-        _atoms = new(settings.Placement, _ => new QuotaLedger(settings.Indexes));
+        _atoms = new(settings.Placement, settings.Indexes,
+            new(Name, static (_, index) => new QuotaLedger(index), static (ledger, fact) => ledger.Apply(fact))
+            {
+                IsResident = QuotaLedger.IsResident,
+            });
         _shards = new ShardClient(settings.Shards, settings.Placement);
-        settings.Shards.Tell(new SubscribeAtoms(Self));
+        settings.Shards.Tell(_atoms.Subscription(Self));
         Receive<AtomsChanged>(OnAtoms);
         Receive<ReleaseQuota>(release => Release(release.Upload));
         Receive<Terminated>(stopped => Release(stopped.ActorRef));
@@ -55,13 +58,11 @@ sealed class QuotaActor : ReceiveActor
 
     public static Props Props(FilesSettings settings) => NodeProps.Of(() => new QuotaActor(settings));
 
+    protected override void PostStop() => _atoms.Close();
+
     void OnAtoms(AtomsChanged changed)
     {
-        _atoms.Take(changed.Shard, changed.Atoms, ledger =>
-        {
-            foreach (var fact in changed.Facts)
-                ledger.Apply(fact);
-        });
+        _atoms.Take(changed);
         if (!_atoms.Known.AreHeard)
             return;
         foreach (var (request, sender) in _early)

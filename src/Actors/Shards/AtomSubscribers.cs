@@ -13,7 +13,7 @@ sealed class AtomSubscribers(ShardGeneration shards)
 
     public void Add(SubscribeAtoms subscriber)
     {
-        _subscribers.Remove(subscriber);
+        _subscribers.RemoveAll(known => known.Subscriber.Equals(subscriber.Subscriber));
         _subscribers.Add(subscriber);
         foreach (var shard in shards.Placement.Numbers)
             Ask(shard, subscriber);

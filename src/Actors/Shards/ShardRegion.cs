@@ -54,7 +54,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         (_settings, _subscriptions) = (settings, subscriptions);
         _ring = new ReplicaRing(settings.Signer.PublicKey, settings.CurrentMembers);
         _blobs = Context.ActorOf(BlobManager.Props(settings), "blobs");
-        _sweeper = Context.ActorOf(BlobSweeper.Props(settings.Blobs), "sweeper");
+        var self = Self;
+        Func<BlobWalk>? newWalk = settings.Indexes.IsPersistent ? () => new BlobWalk(settings, self) : null;
+        _sweeper = Context.ActorOf(BlobSweeper.Props(settings.Blobs, newWalk), "sweeper");
         _claims = Context.ActorOf(AtomLockActor.Props(settings), "claims");
         _rounds = new QuorumReadCoordinator(settings, Context, () => (Serving, _ring),
             time => Timers.StartSingleTimer(nameof(NextRound), new NextRound(), time));
@@ -347,7 +349,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<AtomVisibility>(message => Of(message.Watcher)?[message.Watcher].Tell(message));
         Receive<SubscribeAtoms>(message =>
         {
-            _subscriptions.Remove(message);
+            _subscriptions.RemoveAll(known => known.Subscriber.Equals(message.Subscriber));
             _subscriptions.Add(message);
             Serving.Subscribers.Add(message);
         });

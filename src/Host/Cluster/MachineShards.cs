@@ -129,7 +129,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         return system.ActorOf(ShardHall.Props(shards with
         {
             Shelves = ShelfFolder.In(settings.Node.Data, storageKey),
-            Indexes = DataFolder.OpenIndexes(settings.Node.Data, isEncrypted: storageKey is not null),
+            Indexes = DataFolder.OpenIndexes(settings.Node.Data, storageKey),
         }), "shards");
     }
 

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Encryption;
+using QuilActors.Storage.Indexes;
 using QuilActors.Storage.Journal;
 
 namespace QuilActors.Host.Setup;
@@ -15,8 +16,10 @@ static class DataFolder
     /// <exception cref="IOException">The folder is locked by another process or cannot be read.</exception>
     public static BlobFolder OpenBlobs(string data) => new(BlobsOf(data), new BlobDisk());
 
-    internal static IndexStore OpenIndexes(string data, bool isEncrypted)
-        => new(new ScratchFile(data) { Cipher = isEncrypted ? FileCipher.Ephemeral() : null });
+    /// <param name="key">Null if the node's data is not encrypted.</param>
+    internal static IndexStore OpenIndexes(string data, StorageKey? key) => new(
+        new ScratchFile(data) { Cipher = key is null ? null : FileCipher.Ephemeral() },
+        new IndexFolder(Path.Combine(data, "index", "objects"), key));
 
     /// <summary>Creates the folder or restricts it to its owner. Call it before writing anything there.</summary>
     public static void Make(string data)

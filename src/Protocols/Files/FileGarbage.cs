@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
@@ -47,20 +48,25 @@ public sealed class FileGarbage
     readonly TrackedFiles _files;
     readonly OrderedIndex _suspects;
 
+    /// <summary>Counts the users of the stored index. Monotonic times of earlier ones mean nothing here.</summary>
+    readonly long _run;
+    Instant? _firstLook;
+
     /// <param name="self">This node.</param>
     /// <param name="members">All nodes that hold the shards.</param>
     /// <param name="grace">How long readers may go on reading what was removed.</param>
     /// <param name="known">An atom as it was before the newest facts.</param>
     public FileGarbage(Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace, Func<AtomKey, AtomFact?> known)
-        : this(self, members, grace, known, IndexStore.InMemory)
+        : this(self, members, grace, known, new IndexDatabase())
     {
     }
 
-    internal FileGarbage(
-        Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace, Func<AtomKey, AtomFact?> known, IndexStore store)
+    internal FileGarbage(Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace, Func<AtomKey, AtomFact?> known,
+        IndexDatabase database)
     {
         (_self, _members, _grace, _known) = (self, [.. members.Order()], grace, known);
-        (_files, _suspects) = (new TrackedFiles(store), store.CreateIndex());
+        (_files, _suspects) = (new TrackedFiles(database), database.Table("suspects"));
+        _run = ++database.Counter("runs").Value;
     }
 
     /// <summary>Files that may have garbage.</summary>
@@ -103,7 +109,7 @@ public sealed class FileGarbage
     public void Settle() => _files.RemoveGone();
 
     /// <summary>Whether any garbage has waited long enough, without checking for open uploads.</summary>
-    public bool IsDue(Instant now) => Suspects().Any(one => IsDue(one.File, one.Suspicion, now));
+    public bool IsDue(Instant now) => Suspects(now).Any(one => IsDue(one.File, one.Suspicion, now));
 
     /// <summary>The atoms to remove now. They are returned again until their shards report them gone.</summary>
     /// <param name="now">The time.</param>
@@ -113,12 +119,12 @@ public sealed class FileGarbage
     public IReadOnlyList<GarbageAtom> Take(Instant now, IReadOnlySet<Bytes32> open, int max, bool atOnce = false)
     {
         var due = new List<GarbageAtom>();
-        foreach (var (address, file, suspicion) in Suspects().TakeWhile(_ => due.Count < max))
+        foreach (var (address, file, suspicion) in Suspects(now).TakeWhile(_ => due.Count < max))
         {
             if (file.State != TrackedState.Removed && (open.Contains(address) || !suspicion.IsClosed))
-                _suspects.PutRow(address.ToArray(), new GarbageCandidate(now, IsClosed: !open.Contains(address)));
+                _suspects.PutRow(address.ToArray(), new GarbageCandidate(_run, now, IsClosed: !open.Contains(address)));
             else if (IsDue(file, suspicion, now) || (atOnce && file.State == TrackedState.Removed))
-                due.AddRange(GarbageOf(address, file));
+                due.AddRange(IsContradicted(address, file) ? [] : GarbageOf(address, file));
         }
         return due;
     }
@@ -169,20 +175,32 @@ public sealed class FileGarbage
         var (before, key) = (_files.Set(address, file), address.ToArray());
         if (file.MayHaveGarbage
             && ((before.State, before.Names) != (file.State, file.Names) || _suspects.Find(key) is null))
-            _suspects.PutRow(key, new GarbageCandidate(now, IsClosed: false));
+            _suspects.PutRow(key, new GarbageCandidate(_run, now, IsClosed: false));
         else if (before.MayHaveGarbage && !file.MayHaveGarbage)
             _suspects.Remove(key);
     }
 
     // The files with garbage, by address.
-    IEnumerable<(Bytes32 Address, TrackedFile File, GarbageCandidate Suspicion)> Suspects()
+    IEnumerable<(Bytes32 Address, TrackedFile File, GarbageCandidate Suspicion)> Suspects(Instant now)
     {
+        var restarted = new GarbageCandidate(_run, _firstLook ??= now, IsClosed: false);
         foreach (var (key, suspicion) in _suspects.ScanRows<GarbageCandidate>([]))
         {
             var address = new Bytes32(key);
             if (_files.Find(address) is { } file && GarbageOf(address, file).Any())
-                yield return (address, file, suspicion);
+                yield return (address, file, suspicion.Run == _run ? suspicion : restarted);
         }
+    }
+
+    // The index only finds candidates. The atoms decide, so that an outdated row cannot remove an object.
+    bool IsContradicted(Bytes32 address, TrackedFile file)
+    {
+        if (_known(AtomKey.Vertex(Vocabulary.App, address)) is not { Alive: true } fact)
+            return false;
+        if (file.State != TrackedState.Alive || !FileBody.TryRead(fact.Content.Body.Span, out var body))
+            return true;
+        var name = _known(AtomKey.Vertex(Vocabulary.App, Vocabulary.ObjectAddress(body.Bucket, body.Name)));
+        return !file.IsReferenced && (name?.Target == address || VersionMark.Of(fact.Settings) is { IsNull: false });
     }
 
     bool IsDue(TrackedFile file, GarbageCandidate suspicion, Instant now) => now - suspicion.Since
@@ -222,10 +240,12 @@ public sealed class FileGarbage
         }
         var unlisted = parts.Where(part => part.Atom.Kind == AtomKind.Vertex && !listed.Contains(part.Atom.Id.Data))
             .ToList();
-        return file.Blocks - unlisted.Count(static part => part.Bytes > 0) < file.BlockCount ? [] : unlisted;
+        var present = file.Blocks - unlisted.Count(static part => part.Bytes > 0);
+        return Math.Min(present, listed.Count) < file.BlockCount ? [] : unlisted;
     }
 
     /// <param name="Since">When it may have become garbage, or when its upload was last looked for.</param>
     /// <param name="IsClosed">Whether no such upload was open then.</param>
-    readonly record struct GarbageCandidate(Instant Since, bool IsClosed);
+    [StructLayout(LayoutKind.Sequential, Pack = 1)]
+    readonly record struct GarbageCandidate(long Run, Instant Since, bool IsClosed);
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Files.Objects;
@@ -22,7 +23,7 @@ public sealed record CatalogPage(
     IReadOnlyList<FileRow> Files, IReadOnlyList<string> Prefixes, bool IsTruncated, string Next);
 
 /// <summary>The buckets, names, files and blocks of one node. Point reads go to the shards' atoms. Listings use an
-/// ordered index, which is rebuilt when the shards recover. Facts may come in any order and more than once.</summary>
+/// ordered index. Facts may come in any order and more than once.</summary>
 public sealed class ObjectCatalog
 {
     readonly Func<AtomKey, AtomFact?> _known;
@@ -30,7 +31,8 @@ public sealed class ObjectCatalog
     readonly Dictionary<string, IReadOnlyDictionary<Bytes32, string>> _bucketSettings = [];
     readonly Dictionary<string, BucketRules> _rules = [];
     readonly SortedDictionary<string, VersionIndex> _names = new(Utf8Order.Instance);
-    readonly OrderedIndex _keys;
+    readonly IndexDatabase _database;
+    readonly OrderedIndex _bucketsWithKeys;
     readonly FileEdges _edges;
     readonly RemovedFiles _removed = new(1 << 18);
 
@@ -40,14 +42,21 @@ public sealed class ObjectCatalog
     /// <param name="known">Looks up an atom as it was before the newest facts. Names, files and blocks are read through
     /// it instead of being copied here.</param>
     public ObjectCatalog(Func<AtomKey, AtomFact?> known)
-        : this(known, IndexStore.InMemory)
+        : this(known, new IndexDatabase())
     {
     }
 
-    internal ObjectCatalog(Func<AtomKey, AtomFact?> known, IndexStore store)
+    internal ObjectCatalog(Func<AtomKey, AtomFact?> known, IndexDatabase database)
     {
-        (_known, _keys, _edges) = (known, store.CreateIndex(), new FileEdges(store.CreateIndex(), known));
-        Uploads = new UploadIndex(store, known, bucket => TryGetBucket(bucket, out var created) ? created : null);
+        (_known, _database, _edges) = (known, database, new FileEdges(database.Table("edges"), known));
+        Uploads = new UploadIndex(database, known, bucket => TryGetBucket(bucket, out var created) ? created : null);
+        _bucketsWithKeys = database.Table("buckets");
+        foreach (var (key, _) in _bucketsWithKeys.Scan([]))
+        {
+            var bucket = Encoding.UTF8.GetString(key);
+            if (new VersionIndex(database, bucket) is { HasRows: true } names) _names.Add(bucket, names);
+            else _bucketsWithKeys.Remove(key);
+        }
     }
 
     internal UploadIndex Uploads { get; }
@@ -56,6 +65,10 @@ public sealed class ObjectCatalog
 
     /// <summary>By subject.</summary>
     internal Dictionary<string, StorageQuota> Quotas { get; } = [];
+
+    /// <summary>Whether the fact is kept in memory, and so must be applied again after a restart.</summary>
+    internal static bool IsResident(AtomFact fact)
+        => fact is { Alive: true, Content.TypeIri: Vocabulary.Bucket or StorageQuota.Type or WriteIntent.Type };
 
     /// <summary>Takes what a shard says about an atom. Other types are ignored.</summary>
     public void Apply(AtomFact fact)
@@ -132,13 +145,13 @@ public sealed class ObjectCatalog
     public NameState StateOf(string bucket, string key, string? version = null, Bytes32? own = null)
     {
         var rules = RulesOf(bucket);
-        if (HistoryOf(bucket, key) is not { Count: > 0 } history)
+        if (HistoryOf(bucket, key) is not { Newest: { } newest } history)
             return new NameState(rules, null, false, null);
-        var (newer, isThere) = version is null ? (0, true) : history.Find(version);
-        var meant = isThere ? RowOf(history, newer) : null;
+        var isThere = version is null || history.Contains(version);
+        var meant = isThere ? RowOf(history.From(version).First()) : null;
         return new NameState(rules, meant, isThere && meant is null, history.Named)
         {
-            Order = history[0].Order,
+            Order = newest.Order,
             NamedEdges = history.Named is { } named ? EdgesOf(named) : [],
             MeantEdges = meant is null ? [] : EdgesOf(meant.File.Address),
             Own = own is { } file ? File(file) : null,
@@ -251,8 +264,10 @@ public sealed class ObjectCatalog
         while (key is not null)
         {
             var (rolled, history) = (RolledUp(key, prefix, delimiter), names.HistoryOf(key));
-            var (from, isThere) = isInside ? history.Find(after.Version) : (0, false);
-            for (var i = isThere ? from + 1 : from; i < history.Count && rolled != last.Key; i++)
+            var versions = isInside
+                ? history.From(after.Version).Skip(history.Contains(after.Version) ? 1 : 0)
+                : history.From(null);
+            foreach (var version in versions.TakeWhile(_ => rolled != last.Key))
             {
                 if (rows.Count + prefixes.Count >= max)
                     return new VersionPage(rows, prefixes, true, last.Key, last.Version);
@@ -261,19 +276,19 @@ public sealed class ObjectCatalog
                     prefixes.Add(rolled);
                     last = (rolled, "");
                 }
-                else if (RowOf(history, i) is { } row)
+                else if (RowOf(version) is { } row)
                 {
                     rows.Add(row);
                     last = (key, row.File.VersionId);
                 }
                 else
                 {
-                    missing.Add(history[i].File);
+                    missing.Add(version.File);
                 }
             }
             isInside = false;
-            key = names.NextAfter(
-                rolled is null || history.Count == 0 ? key : NameIndex.Later(key, rolled + NameIndex.Beyond), prefix);
+            var skipsPrefix = rolled is not null && history.Newest is not null;
+            key = names.NextAfter(skipsPrefix ? NameIndex.Later(key, rolled + NameIndex.Beyond) : key, prefix);
         }
         return new VersionPage(rows, prefixes, false, "", "");
     }
@@ -286,8 +301,8 @@ public sealed class ObjectCatalog
         for (var key = names.NextAfter("", ""); key is not null; key = names.NextAfter(key, ""))
         {
             var history = names.HistoryOf(key);
-            for (var i = 0; i < history.Count; i++)
-                yield return (key, history[i].File, history[i].File == history.Named);
+            foreach (var version in history.From(null))
+                yield return (key, version.File, version.File == history.Named);
         }
     }
 
@@ -324,12 +339,15 @@ public sealed class ObjectCatalog
     VersionIndex NamesOf(string bucket)
     {
         if (!_names.TryGetValue(bucket, out var names))
-            _names.Add(bucket, names = new VersionIndex(_keys, _names.Count));
+        {
+            _names.Add(bucket, names = new VersionIndex(_database, bucket));
+            _bucketsWithKeys.Put(Encoding.UTF8.GetBytes(bucket), []);
+        }
         return names;
     }
 
-    VersionRow? RowOf(KeyHistory history, int newer) => File(history[newer].File) is { } file
-        ? new VersionRow(file, newer, newer > 0 ? history[newer - 1].Order : 0, history.Count == 1)
+    VersionRow? RowOf(ListedVersion version) => File(version.File) is { } file
+        ? new VersionRow(file, version.Newer, version.ReplacedMs, version.IsOnly)
         : null;
 
     void ApplyFile(AtomFact fact)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -14,9 +15,11 @@ enum TrackedState : byte
 /// <summary>A block or hyperedge of a file, or a record of its shared upload.</summary>
 /// <param name="Size">The bytes of a block; otherwise 0.</param>
 /// <param name="IsOwn">This node wrote it.</param>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
 readonly record struct TrackedPart(uint Size, bool IsOwn);
 
 /// <summary>What garbage collection knows about a file.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
 readonly record struct TrackedFile
 {
     /// <summary>The bytes of <see cref="Blocks"/>.</summary>
@@ -82,14 +85,18 @@ readonly record struct TrackedFile
 }
 
 /// <summary>The garbage collector's rows of all files and their parts, with running totals.</summary>
-sealed class TrackedFiles(IndexStore store)
+sealed class TrackedFiles(IndexDatabase database)
 {
-    readonly OrderedIndex _files = store.CreateIndex(), _parts = store.CreateIndex(), _gone = store.CreateIndex();
+    readonly OrderedIndex _files = database.Table("files"), _parts = database.Table("parts");
+    readonly OrderedIndex _gone = database.Table("gone");
+    readonly IndexCounter _liveBlocks = database.Counter("live blocks"), _liveBytes = database.Counter("live bytes");
+    readonly IndexCounter _otherBlocks = database.Counter("other blocks");
+    readonly IndexCounter _otherBytes = database.Counter("other bytes"), _heldBytes = database.Counter("held bytes");
 
-    public BlockTotals Totals { get; private set; }
+    public BlockTotals Totals => new(_liveBlocks.Value, _liveBytes.Value, _otherBlocks.Value, _otherBytes.Value);
 
     /// <summary>The size of the files that are not removed.</summary>
-    public long BytesHeld { get; private set; }
+    public long BytesHeld => _heldBytes.Value;
 
     public TrackedFile? Find(Bytes32 address) => _files.FindRow<TrackedFile>(address.ToArray());
 
@@ -131,9 +138,9 @@ sealed class TrackedFiles(IndexStore store)
     {
         var only = file.State == TrackedState.Alive ? file.OnlyBlock : 0;
         var (blocks, bytes) = (sign * (file.Blocks + (only > 0 ? 1 : 0)), sign * (file.BlockBytes + only));
-        Totals = file is { State: TrackedState.Alive, IsReferenced: true }
-            ? Totals with { LiveBlocks = Totals.LiveBlocks + blocks, LiveBytes = Totals.LiveBytes + bytes }
-            : Totals with { OtherBlocks = Totals.OtherBlocks + blocks, OtherBytes = Totals.OtherBytes + bytes };
-        BytesHeld += file.State == TrackedState.Removed ? 0 : bytes;
+        var isLive = file is { State: TrackedState.Alive, IsReferenced: true };
+        (isLive ? _liveBlocks : _otherBlocks).Value += blocks;
+        (isLive ? _liveBytes : _otherBytes).Value += bytes;
+        _heldBytes.Value += file.State == TrackedState.Removed ? 0 : bytes;
     }
 }

@@ -1,6 +1,8 @@
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Crypto.Files;
 using QuilActors.Crypto.Memory;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Storage.Indexes;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;
@@ -19,4 +21,7 @@ sealed record BlobDisk
 
     /// <summary>Frees the disk space of a range, which then reads as zeros. False if that is not possible.</summary>
     public Func<SafeFileHandle, long, long, bool> TryPunchHole { get; init; } = SparseFiles.TryPunchHole;
+
+    /// <summary>Opens the indexes in a folder. They hold only hashes that the packs and segments show too.</summary>
+    public Func<string, IndexStore> OpenIndexes { get; init; } = static folder => new(null, new IndexFolder(folder));
 }

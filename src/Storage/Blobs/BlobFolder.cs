@@ -52,8 +52,9 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         var diskBytes = new DriveInfo(_root).TotalSize;
         _reserveBytes = reserveBytes ?? DiskPolicy.ReserveOf(DiskUse.NewData, diskBytes);
         _metadataReserveBytes = reserveBytes / 2 ?? DiskPolicy.ReserveOf(DiskUse.Metadata, diskBytes);
-        _packs = new BlobPacks(Path.Combine(_root, "packs"), LackOfRoom, TimeProvider.System, disk);
-        _segments = new BlobSegments(_root, disk, LackOfRoom);
+        var indexes = disk.OpenIndexes(Path.Combine(_root, "index"));
+        _packs = new BlobPacks(Path.Combine(_root, "packs"), LackOfRoom, TimeProvider.System, disk, indexes);
+        _segments = new BlobSegments(_root, disk, LackOfRoom, indexes);
         _notes = new BlobNotes(Path.Combine(_root, "notes"), LackOfRoom);
     }
 
@@ -111,6 +112,8 @@ public sealed class BlobFolder : IBlobStore, IDisposable
             throw Fault(first.Hash, e);
         }
     }
+
+    async ValueTask<bool> IBlobStore.MayHaveLostBlobsAsync() => _packs.WasRebuilt || await _segments.WasRebuiltAsync();
 
     public async ValueTask<bool> ContainsAsync(Bytes32 hash)
         => _packs.Find(hash) is not null || await _segments.LengthAsync(hash) is not null || _files.Contains(hash);

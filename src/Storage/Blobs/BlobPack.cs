@@ -30,6 +30,8 @@ sealed class BlobPack : IDisposable
 
     public delegate int ReadAt(SafeFileHandle file, Span<byte> buffer, long offset);
 
+    public string Path => _path;
+
     /// <summary>Where the next record goes.</summary>
     public long End { get; private set; }
 
@@ -68,11 +70,13 @@ sealed class BlobPack : IDisposable
     /// one.</param>
     /// <param name="onUnreadable">Called for each unreadable sector, which is skipped. If null, the error is
     /// thrown.</param>
-    public IEnumerable<(Bytes32 Hash, BlobLocation Place, long GivenMs)> Scan(bool isTail, Action? onUnreadable = null)
+    /// <param name="from">The end of the records that the caller knows already.</param>
+    public IEnumerable<(Bytes32 Hash, BlobLocation Place, long GivenMs)> Scan(
+        bool isTail, Action? onUnreadable = null, long from = 0)
     {
         var length = RandomAccess.GetLength(_file);
         var header = new byte[HeaderBytes];
-        for (var offset = 0L; offset + HeaderBytes <= length;)
+        for (var offset = End = from; offset + HeaderBytes <= length;)
         {
             try
             {
@@ -97,6 +101,19 @@ sealed class BlobPack : IDisposable
         }
         if (isTail) RandomAccess.SetLength(_file, End);
         else End = length;
+    }
+
+    /// <summary>The readable records before an offset. Others may be appended meanwhile.</summary>
+    public IEnumerable<(Bytes32 Hash, BlobLocation Place, long GivenMs)> RecordsBefore(long end)
+        => ForReading(_path, _file, _read).Scan(isTail: false, static () => { })
+            .TakeWhile(record => record.Place.Offset < end)
+            .Select(record => (record.Hash, record.Place with { Pack = this }, record.GivenMs));
+
+    /// <returns>Null if no record begins there.</returns>
+    public BlobHeader? HeaderAt(long offset)
+    {
+        Span<byte> header = stackalloc byte[HeaderBytes];
+        return _read(_file, header, offset) == HeaderBytes ? BlobHeader.Read(header) : null;
     }
 
     /// <summary>Appends records without a sync; truncates them on failure.</summary>

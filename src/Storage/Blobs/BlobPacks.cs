@@ -6,8 +6,8 @@ using QuilActors.Storage.Ports;
 namespace QuilActors.Storage.Blobs;
 
 /// <summary>A log-structured store for small blobs. Pending writes are appended to the newest pack in a group commit.
-/// The index is in a scratch file and is rebuilt at startup. Deletion marks a record; once a quarter of a pack is
-/// deleted, compaction moves its live blobs to the newest pack.</summary>
+/// Deletion marks a record; once a quarter of a pack is deleted, compaction moves its live blobs to the newest pack.
+/// </summary>
 sealed class BlobPacks : IDisposable
 {
     /// <summary>The size at which a new pack is started.</summary>
@@ -19,9 +19,6 @@ sealed class BlobPacks : IDisposable
     /// <summary>Less garbage than this is not worth compacting, unless it is the whole pack.</summary>
     const long DeletedBytesMin = 256 << 10;
     const int MovedAtOnce = 64;
-
-    /// <summary>Records are indexed in sorted groups, so that several share one write of a page.</summary>
-    const int LoadedAtOnce = 1 << 15;
 
     readonly string _folder;
     readonly Func<long, Exception?> _lackOfRoom;
@@ -45,18 +42,26 @@ sealed class BlobPacks : IDisposable
     /// <param name="folder">Created if missing.</param>
     /// <param name="lackOfRoom">Returns an error if the disk lacks space for that many bytes, otherwise null.</param>
     /// <param name="time">The clock for blob timestamps.</param>
-    public BlobPacks(string folder, Func<long, Exception?> lackOfRoom, TimeProvider time, BlobDisk? disk = null)
+    /// <param name="indexes">Null to keep the index in memory.</param>
+    public BlobPacks(string folder, Func<long, Exception?> lackOfRoom, TimeProvider time, BlobDisk? disk = null,
+        IndexStore? indexes = null)
     {
         (_folder, _lackOfRoom, _time, _disk) = (folder, lackOfRoom, time, disk ?? new BlobDisk());
         _compactionTimer = time.CreateTimer(
             _ => _work.Run(CompactAsync), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Directory.CreateDirectory(folder);
-        _index = new PackIndex(new IndexStore(new ScratchFile(folder), bufferedPages: 256).CreateIndex());
-        var paths = Directory.GetFiles(folder, "*.pack").Order(StringComparer.Ordinal).ToList();
-        foreach (var path in paths)
-            Load(path, isNewest: path == paths[^1]);
+        // The packs' locks keep a second process away from the index.
+        _packs.AddRange(Directory.GetFiles(folder, "*.pack").Order(StringComparer.Ordinal).Select(BlobPack.Open));
+        _index = new PackIndex((indexes ?? IndexStore.InMemory).Open(new IndexName("packs")));
+        foreach (var pack in _packs)
+        {
+            _number = int.Parse(Path.GetFileNameWithoutExtension(pack.Path), CultureInfo.InvariantCulture);
+            _index.Add(_number, pack);
+        }
+        _index.Load();
         // The last process may have ended before it synced.
         _unsynced = _packs.LastOrDefault();
+        CommitIndex();
         if (_packs.Exists(NeedsCompaction))
             ScheduleCompaction();
     }
@@ -69,6 +74,9 @@ sealed class BlobPacks : IDisposable
                 return (_index.Count, _index.Bytes);
         }
     }
+
+    /// <inheritdoc cref="PackIndex.WasRebuilt"/>
+    public bool WasRebuilt => _index.WasRebuilt;
 
     long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -156,17 +164,15 @@ sealed class BlobPacks : IDisposable
     /// <returns>Whether it was here.</returns>
     public bool Delete(Bytes32 hash)
     {
-        BlobLocation place;
         lock (_gate)
         {
-            if (_index.Remove(hash) is not { } removed)
+            if (_index.Remove(hash) is not { } place)
                 return false;
-            place = removed;
-            if (NeedsCompaction(place.Pack))
+            place.Pack.MarkDeleted(place);
+            if (NeedsCompaction(place.Pack) || _index.IsCommitDue)
                 ScheduleCompaction();
+            return true;
         }
-        place.Pack.MarkDeleted(place);
-        return true;
     }
 
     public List<StoredBlob> List(byte first)
@@ -181,7 +187,7 @@ sealed class BlobPacks : IDisposable
     {
         while (!_work.IsStopped && await RetireOneAsync() is { } pack)
         {
-            foreach (var some in BlobsIn(pack).Chunk(MovedAtOnce))
+            foreach (var some in BlobsIn(pack).Chunk(MovedAtOnce).Concat(BlobsLeftIn(pack).Chunk(MovedAtOnce)))
             {
                 var faults = await Task.WhenAll(some.Select(one => MoveAsync(one.Hash, one.Blob)));
                 if (!Array.Exists(faults, static fault => fault is not null))
@@ -190,7 +196,7 @@ sealed class BlobPacks : IDisposable
                 return;
             }
             await TrySyncAsync();
-            Remove(pack);
+            await RemoveAsync(pack);
         }
     }
 
@@ -199,9 +205,11 @@ sealed class BlobPacks : IDisposable
         _work.Stop();
         _compactionTimer.Dispose();
         _writing.Wait();
+        CommitIndex();
         lock (_gate)
         {
             _isClosed = true;
+            _index.Close();
             _packs.ForEach(static pack => pack.Dispose());
         }
         _writing.Release();
@@ -217,18 +225,27 @@ sealed class BlobPacks : IDisposable
     bool Touch(Bytes32 hash)
     {
         lock (_gate)
-            return _index.Touch(hash, Now);
+            return _index.Find(hash) is { } blob && _index.Put(hash, blob with { GivenMs = Now }) is not null;
     }
 
-    void Load(string path, bool isNewest)
+    // The caller holds the write lock. The index may cover only records that a power loss cannot take away.
+    void CommitIndex(bool onlyIfDue = false)
     {
-        _number = int.Parse(Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture);
-        var pack = BlobPack.Open(path);
-        _packs.Add(pack);
-        // The sort is stable, so the later of two records of a blob wins.
-        foreach (var (hash, place, givenMs) in pack.Scan(isNewest).Where(static record => record.GivenMs != 0)
-            .Chunk(LoadedAtOnce).SelectMany(static some => some.OrderBy(static record => record.Hash.Prefix)))
-            _index.Put(hash, new PackedBlob(place, givenMs));
+        lock (_gate)
+        {
+            if (_isClosed || _hasSyncFailed || !(onlyIfDue ? _index.IsCommitDue : _index.IsWorthKeeping))
+                return;
+        }
+        try
+        {
+            Sync();
+            lock (_gate)
+                _index.Commit();
+        }
+        catch (IOException)
+        {
+            // The next start reads more records.
+        }
     }
 
     async Task<Exception?> StoreAsync(PendingBlobWrite arrival)
@@ -316,6 +333,7 @@ sealed class BlobPacks : IDisposable
         if (deleted.Count > 0)
             Sync();
         deleted.ForEach(static place => place.Pack.MarkDeleted(place));
+        CommitIndex(onlyIfDue: true);
     }
 
     BlobPack Newest()
@@ -331,7 +349,10 @@ sealed class BlobPacks : IDisposable
         var pack = BlobPack.Open(path);
         _disk.SyncName(path);
         lock (_gate)
+        {
             _packs.Add(pack);
+            _index.Add(_number, pack);
+        }
         return pack;
     }
 
@@ -355,6 +376,7 @@ sealed class BlobPacks : IDisposable
         await _writing.WaitAsync();
         try
         {
+            CommitIndex(onlyIfDue: true);
             lock (_gate)
             {
                 var pack = _isClosed ? null : _packs.Where(NeedsCompaction).MinBy(static pack => pack.LiveBytes);
@@ -369,7 +391,20 @@ sealed class BlobPacks : IDisposable
         }
     }
 
-    IEnumerable<(Bytes32 Hash, PackedBlob Blob)> BlobsIn(BlobPack pack) => Enumerable.Range(0, byte.MaxValue + 1)
+    // The pack itself says what must be kept. Only a record with a damaged header needs a search of the index.
+    IEnumerable<(Bytes32 Hash, PackedBlob Blob)> BlobsIn(BlobPack pack)
+    {
+        foreach (var (hash, place, givenMs) in pack.RecordsBefore(pack.End))
+        {
+            PackedBlob? live;
+            lock (_gate)
+                live = _index.Reconcile(hash, new PackedBlob(place, givenMs));
+            if (live is { } blob)
+                yield return (hash, blob);
+        }
+    }
+
+    IEnumerable<(Bytes32 Hash, PackedBlob Blob)> BlobsLeftIn(BlobPack pack) => Enumerable.Range(0, byte.MaxValue + 1)
         .TakeWhile(_ => pack.LiveBytes > 0).SelectMany(first => BlobsLike((byte)first))
         .Where(one => one.Blob.Place.Pack == pack);
 
@@ -392,15 +427,24 @@ sealed class BlobPacks : IDisposable
         return null;
     }
 
-    void Remove(BlobPack pack)
+    async Task RemoveAsync(BlobPack pack)
     {
-        lock (_gate)
+        await _writing.WaitAsync();
+        try
         {
-            Invariant.Require(pack.LiveBytes == 0, "only an empty pack may be deleted");
-            _packs.Remove(pack);
-            _index.Remove(pack);
+            lock (_gate)
+            {
+                _packs.Remove(pack);
+                _index.Remove(pack);
+            }
+            // An index that names a missing pack would be rebuilt.
+            CommitIndex();
+            pack.Delete();
         }
-        pack.Delete();
+        finally
+        {
+            _writing.Release();
+        }
     }
 
     /// <summary>A pending write to a pack.</summary>

@@ -6,13 +6,9 @@ using QuilActors.Storage.Ports;
 namespace QuilActors.Storage.Blobs;
 
 /// <summary>Stores full blocks in <see cref="SegmentFile"/>s, with one sync for all pending writes. Deletion punches a
-/// hole, so it needs no compaction and no free space. One thread makes all changes to the files. The index is in a
-/// scratch file, and is rebuilt from the segments' tables in the background at startup.</summary>
+/// hole, so it needs no compaction and no free space. One thread makes all changes to the files.</summary>
 sealed class BlobSegments : IDisposable
 {
-    /// <summary>Segments are indexed in sorted groups, so that several blocks share one write of a page.</summary>
-    const int LoadedAtOnce = 128;
-
     readonly string _folder;
     readonly BlobDisk _disk;
     readonly Func<long, Exception?> _lackOfRoom;
@@ -21,25 +17,25 @@ sealed class BlobSegments : IDisposable
     readonly Task _loaded;
 
     readonly Lock _gate = new();
-    readonly OrderedIndex _index;
+    readonly SegmentIndex _index;
     List<PendingBlock> _waiting = [];
-    List<Place> _deleted = [];
-    long _bytes;
+    List<SegmentPlace> _deleted = [];
+    bool _wasRebuilt, _isDamaged;
 
     // The rest belongs to the thread, which holds this lock while it works.
     readonly Lock _working = new();
     readonly Dictionary<int, int> _usedSlots = [];
+    readonly HashSet<int> _faulty = [];
     int _newest, _nextSlot = SegmentFile.Slots;
     bool _isClosed;
 
     /// <param name="root">The blob folder.</param>
     /// <param name="lackOfRoom">Returns an error if the disk lacks space for that many bytes, otherwise null.</param>
-    public BlobSegments(string root, BlobDisk disk, Func<long, Exception?> lackOfRoom)
+    public BlobSegments(string root, BlobDisk disk, Func<long, Exception?> lackOfRoom, IndexStore indexes)
     {
         (_folder, _disk, _lackOfRoom) = (Path.Combine(root, SegmentFile.Folder), disk, lackOfRoom);
-        _index = new IndexStore(new ScratchFile(root), bufferedPages: 256).CreateIndex();
-        var paths = Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + SegmentFile.Extension) : [];
-        _loaded = paths.Length == 0 ? Task.CompletedTask : RunAsync(() => Load(paths));
+        _index = new SegmentIndex(indexes.Open(new IndexName("segments")), PathOf);
+        _loaded = Directory.Exists(_folder) || _index.HasFile ? RunAsync(Load) : Task.CompletedTask;
     }
 
     static long Now => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
@@ -61,11 +57,10 @@ sealed class BlobSegments : IDisposable
     }
 
     /// <returns>Null if the block is not here.</returns>
-    public async ValueTask<int?> LengthAsync(Bytes32 hash)
-    {
-        await _loaded;
-        return Find(hash)?.Length;
-    }
+    public async ValueTask<int?> LengthAsync(Bytes32 hash) => (await FindAsync(hash))?.Length;
+
+    /// <summary>Whether the start found no usable index of many blocks, or a segment missing or damaged.</summary>
+    public ValueTask<bool> WasRebuiltAsync() => WithIndexAsync(() => _wasRebuilt);
 
     /// <summary>The whole block, unchecked; null when it is not here.</summary>
     public async ValueTask<byte[]?> ReadAsync(Bytes32 hash)
@@ -75,50 +70,35 @@ sealed class BlobSegments : IDisposable
     /// <summary>Reads from an offset. Returns the byte count, or -1 if the block is missing.</summary>
     public async ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
     {
-        await _loaded;
-        while (Find(hash) is { Place: var place } row)
+        while (await FindAsync(hash) is { Place: var place } row)
         {
             var read = await BlobFiles.ReadAsync(PathOf(place.Segment), SegmentFile.OffsetOf(place.Slot) + offset,
                 destination[..(int)Math.Clamp(row.Length - offset, 0, destination.Length)]);
             // A slot that was freed meanwhile reads as zeros.
-            if (Find(hash)?.Place == place)
+            if ((await FindAsync(hash))?.Place == place)
                 return read;
         }
         return -1;
     }
 
     /// <summary>The space is freed in the background. After a crash before that, the block is back.</summary>
-    public async ValueTask DeleteAsync(Bytes32 hash)
-    {
-        await _loaded;
-        lock (_gate)
-            Release(_index.RemoveRow<Row>(hash.ToArray()));
-    }
+    public async ValueTask DeleteAsync(Bytes32 hash) => await WithIndexAsync(() => Release(_index.Remove(hash)));
 
-    public async ValueTask<List<StoredBlob>> ListAsync(byte first)
-    {
-        await _loaded;
-        var now = Now;
-        lock (_gate)
-        {
-            return [.. _index.ScanRows<Row>([first]).Select(one => new StoredBlob(
-                new Bytes32(one.Key), one.Row.Length, TimeSpan.FromMilliseconds(now - one.Row.GivenMs)))];
-        }
-    }
+    public ValueTask<List<StoredBlob>> ListAsync(byte first) => WithIndexAsync(() => _index.List(first)
+        .Select(static one
+            => new StoredBlob(one.Hash, one.Row.Length, TimeSpan.FromMilliseconds(Now - one.Row.GivenMs))).ToList());
 
-    public async ValueTask<(long Blobs, long Bytes)> CountAsync()
-    {
-        await _loaded;
-        lock (_gate)
-            return (_index.Count, _bytes);
-    }
+    public ValueTask<(long Blobs, long Bytes)> CountAsync() => WithIndexAsync(() => _index.Totals);
 
     public void Dispose()
     {
         lock (_working)
         {
             FreeDeleted();
+            if (_loaded.IsCompletedSuccessfully)
+                CommitIndex();
             _isClosed = true;
+            _index.Close();
         }
     }
 
@@ -127,60 +107,137 @@ sealed class BlobSegments : IDisposable
     Task RunAsync(Action work) => _thread.RunAsync(() =>
     {
         lock (_working)
+        {
+            RebuildIfDamaged();
             work();
+            CommitIndex(onlyIfDue: true);
+        }
     });
 
-    string PathOf(int segment) => Path.Combine(_folder, $"{segment:D8}{SegmentFile.Extension}");
-
-    Row? Find(Bytes32 hash)
+    async ValueTask<T> WithIndexAsync<T>(Func<T> use)
     {
-        lock (_gate)
-            return _index.FindRow<Row>(hash.ToArray());
-    }
-
-    void Index(BlobHeader block, Place place)
-    {
-        lock (_gate)
+        await _loaded;
+        try
         {
-            _bytes += block.Length;
-            Release(_index.PutRow(block.Hash.ToArray(), new Row(block.GivenMs, place, block.Length)));
+            return WithIndex(use);
+        }
+        catch (IndexDamagedException)
+        {
+            await RunAsync(RebuildIfDamaged);
+            return WithIndex(use);
         }
     }
 
-    void Release(Row? removed)
-    {
-        if (removed is not { } row)
-            return;
-        _bytes -= row.Length;
-        FreeLater(row.Place);
-    }
-
-    void FreeLater(Place place)
+    T WithIndex<T>(Func<T> use)
     {
         lock (_gate)
         {
+            try
+            {
+                return use();
+            }
+            catch (IndexDamagedException)
+            {
+                _isDamaged = true;
+                throw;
+            }
+        }
+    }
+
+    // Readers wait meanwhile. Blocks whose deletion was pending are back.
+    void RebuildIfDamaged()
+    {
+        lock (_gate)
+        {
+            if (!_isDamaged || _isClosed)
+                return;
+            _index.Clear();
+            _usedSlots.Clear();
+            (_deleted, _nextSlot, _wasRebuilt) = ([], SegmentFile.Slots, true);
+            ReadUnknownSegments();
+            _isDamaged = false;
+            CommitIndex();
+        }
+    }
+
+    void CommitIndex(bool onlyIfDue = false)
+    {
+        lock (_gate)
+        {
+            try
+            {
+                if (!_isClosed && !_isDamaged && (!onlyIfDue || _index.IsCommitDue))
+                    _index.Commit(_usedSlots, [.. _faulty, .. _deleted.Select(static place => place.Segment)]);
+            }
+            catch (IndexDamagedException)
+            {
+                _isDamaged = true;
+            }
+        }
+    }
+
+    string PathOf(int segment) => Path.Combine(_folder, $"{segment:D8}{SegmentFile.Extension}");
+
+    ValueTask<SegmentRow?> FindAsync(Bytes32 hash) => WithIndexAsync(() => _index.Find(hash));
+
+    // The later of two copies wins.
+    void Index(BlobHeader block, SegmentPlace place) => WithIndex(() =>
+    {
+        var row = new SegmentRow(block.GivenMs, place, block.Length);
+        return Release(_index.Find(block.Hash)?.Place.Segment > place.Segment ? row : _index.Put(block.Hash, row));
+    });
+
+    bool Release(SegmentRow? removed)
+    {
+        if (removed is { } row)
+            FreeLater(row.Place);
+        return removed is not null;
+    }
+
+    void FreeLater(SegmentPlace place)
+    {
+        lock (_gate)
+        {
+            _index.OnChanged(place.Segment);
             _deleted.Add(place);
             if (_deleted.Count == 1)
                 _work.Run(() => RunAsync(FreeDeleted));
         }
     }
 
-    void Load(string[] paths)
+    void Load()
     {
+        if (_isClosed)
+            return;
+        try
+        {
+            var (hadFile, isComplete) = WithIndex(() => (_index.HasFile, _index.Resume(_usedSlots)));
+            ReadUnknownSegments();
+            CommitIndex();
+            _wasRebuilt = !isComplete || _faulty.Count > 0 || (!hadFile && _index.HasFile);
+        }
+        catch (IndexDamagedException)
+        {
+            RebuildIfDamaged();
+        }
+    }
+
+    void ReadUnknownSegments()
+    {
+        var paths = Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + SegmentFile.Extension) : [];
         var numbers = paths.Select(static path => int.TryParse(
             Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture, out var number) ? number : 0);
-        foreach (var segments in numbers.Where(number => number > 0 && !_isClosed).Order().Chunk(LoadedAtOnce))
+        foreach (var segment in numbers.Where(static number => number > 0).Order())
         {
-            _newest = segments[^1];
-            // The sort is stable, so the later of two copies wins.
-            foreach (var (block, place) in segments.SelectMany(Recover).OrderBy(static one => one.Block.Hash.Prefix))
+            _newest = Math.Max(_newest, segment);
+            foreach (var (block, place) in _usedSlots.ContainsKey(segment) ? [] : Recover(segment))
                 Index(block, place);
         }
     }
 
-    List<(BlobHeader Block, Place Place)> Recover(int segment)
+    List<(BlobHeader Block, SegmentPlace Place)> Recover(int segment)
     {
-        var found = new List<(BlobHeader, Place)>();
+        var found = new List<(BlobHeader, SegmentPlace)>();
         try
         {
             using var file = SegmentFile.Open(PathOf(segment));
@@ -194,12 +251,12 @@ sealed class BlobSegments : IDisposable
                     continue;
                 if (block.GivenMs == 0 || !(isSynced || BlobPack.HasHash(block.Hash, file.Read(slot, block.Length))))
                 {
-                    FreeLater(new Place(segment, slot));
+                    FreeLater(new SegmentPlace(segment, slot));
                     continue;
                 }
                 if (!isSynced)
                     _disk.Sync(file.Handle, PathOf(segment));
-                found.Add((block, new Place(segment, slot)));
+                found.Add((block, new SegmentPlace(segment, slot)));
                 if (!isSynced)
                     file.MarkSynced(slot);
             }
@@ -208,6 +265,7 @@ sealed class BlobSegments : IDisposable
         catch (Exception e) when (IsDiskFault(e))
         {
             // The node reports the other blocks of this segment as missing, and fetches them again.
+            _faulty.Add(segment);
         }
         return found;
     }
@@ -254,24 +312,25 @@ sealed class BlobSegments : IDisposable
     // Keeps an existing intact block, whatever the new bytes are. A corrupt one is repaired by writing it again.
     bool TryKeep(BlobHeader block)
     {
-        if (Find(block.Hash) is not { } row)
+        if (WithIndex(() => _index.Find(block.Hash)) is not { } row)
             return false;
         try
         {
             using var file = SegmentFile.Open(PathOf(row.Place.Segment));
-            if (!BlobPack.HasHash(block.Hash, file.Read(row.Place.Slot, row.Length)))
+            if (!LiveSlotsOf(file).Contains(row.Place.Slot)
+                || !BlobPack.HasHash(block.Hash, file.Read(row.Place.Slot, row.Length)))
                 return false;
         }
         catch (Exception e) when (IsDiskFault(e))
         {
             return false;
         }
-        lock (_gate)
-        {
-            return Find(block.Hash) == row
-                && _index.PutRow(block.Hash.ToArray(), row with { GivenMs = block.GivenMs }) is not null;
-        }
+        return WithIndex(() => _index.Find(block.Hash) == row
+            && _index.Put(block.Hash, row with { GivenMs = block.GivenMs }) is not null);
     }
+
+    static IEnumerable<int> LiveSlotsOf(SegmentFile file)
+        => file.ReadTable().Where(static entry => entry.Header?.GivenMs > 0).Select(static entry => entry.Slot);
 
     /// <returns>How many of the blocks fitted into the newest segment.</returns>
     int Append(PendingBlock[] blocks)
@@ -295,12 +354,12 @@ sealed class BlobSegments : IDisposable
             // After a failed sync, the next one of this file could succeed without having written its table.
             _nextSlot = SegmentFile.Slots;
             foreach (var (_, slot) in group)
-                FreeLater(new Place(_newest, slot));
+                FreeLater(new SegmentPlace(_newest, slot));
             throw;
         }
         foreach (var (block, slot) in group)
         {
-            Index(block.Header, new Place(_newest, slot));
+            Index(block.Header, new SegmentPlace(_newest, slot));
             if (!block.IsReadSoon)
                 _disk.Forget(file.Handle, SegmentFile.OffsetOf(slot), SegmentFile.SlotBytes);
         }
@@ -319,9 +378,10 @@ sealed class BlobSegments : IDisposable
 
     void FreeDeleted()
     {
-        List<Place> places;
+        List<SegmentPlace> places;
         lock (_gate)
             (places, _deleted) = (_isClosed ? [] : _deleted, []);
+        var segments = _usedSlots.Count;
         foreach (var slots in places.GroupBy(static place => place.Segment, static place => place.Slot))
         {
             try
@@ -331,20 +391,26 @@ sealed class BlobSegments : IDisposable
             catch (Exception e) when (IsDiskFault(e))
             {
                 // The next start finds the slots again.
+                _faulty.Add(slots.Key);
             }
         }
+        // The next start would take a deleted file for a lost one.
+        if (_usedSlots.Count < segments)
+            CommitIndex();
     }
 
     void Free(int segment, List<int> slots)
     {
-        if ((_usedSlots[segment] -= slots.Count) == 0)
+        using var file = SegmentFile.Open(PathOf(segment));
+        _usedSlots[segment] = _usedSlots.GetValueOrDefault(segment, SegmentFile.Slots) - slots.Count;
+        // The count may come from the stored index, so the file must confirm it.
+        if (_usedSlots[segment] == 0 && !LiveSlotsOf(file).Except(slots).Any())
         {
             _usedSlots.Remove(segment);
             _nextSlot = segment == _newest ? SegmentFile.Slots : _nextSlot;
             File.Delete(PathOf(segment));
             return;
         }
-        using var file = SegmentFile.Open(PathOf(segment));
         slots.ForEach(file.MarkDeleted);
         // Otherwise a power loss could leave a live entry for a hole.
         _disk.Sync(file.Handle, PathOf(segment));
@@ -354,10 +420,6 @@ sealed class BlobSegments : IDisposable
                 file.Clear(slot);
         }
     }
-
-    readonly record struct Place(int Segment, int Slot);
-
-    readonly record struct Row(long GivenMs, Place Place, int Length);
 
     sealed record PendingBlock(BlobHeader Header, ReadOnlyMemory<byte> Data, bool IsReadSoon)
     {

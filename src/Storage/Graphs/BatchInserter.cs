@@ -1,3 +1,5 @@
+using QuilActors.Storage.Indexes;
+
 namespace QuilActors.Storage.Graphs;
 
 /// <summary>Batches rows into multi-row INSERT OR IGNORE statements, which halves the time. Existing rows are ignored,

@@ -2,6 +2,7 @@ using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Storage.Encryption;
+using QuilActors.Storage.Indexes;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Graphs.Pages;
+using QuilActors.Storage.Indexes;
 using QuilActors.Storage.Sparql;
 using SQLitePCL;
 

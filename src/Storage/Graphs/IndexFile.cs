@@ -1,4 +1,5 @@
 using QuilActors.Storage.Encryption;
+using QuilActors.Storage.Indexes;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using QuilActors.Storage.Indexes;
 
 namespace QuilActors.Storage.Graphs;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Graphs.Pages;
+using QuilActors.Storage.Indexes;
 using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;

@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Storage.Indexes;
 using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;

@@ -1,3 +1,5 @@
+using QuilActors.Storage.Indexes;
+
 namespace QuilActors.Storage.Graphs;
 
 /// <summary>Updates index files in place, in transactions of sorted rows with removals first. After an interruption,

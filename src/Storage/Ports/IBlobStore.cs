@@ -69,6 +69,9 @@ public interface IBlobStore
     internal async ValueTask StageAsync(IReadOnlyList<SmallBlob> blobs, bool usesReserve = false)
         => await Task.WhenAll(blobs.Select(blob => PutAsync(blob.Hash, blob.Data).AsTask()));
 
+    /// <summary>False if the store has found its files as it left them before this start.</summary>
+    internal ValueTask<bool> MayHaveLostBlobsAsync() => new(true);
+
     /// <summary>Whether the blob is there. Its bytes are not checked.</summary>
     ValueTask<bool> ContainsAsync(Bytes32 hash);
 

@@ -54,6 +54,7 @@ public sealed class SimNode
         Snapshots = new SimSnapshots(Disk, Journal);
         Blobs = new SimBlobStore(Disk, _database is null ? Journal : null);
         Shelves = new SimLsmStore(world, Disk);
+        Indexes = new SimIndexFolder(world, Disk);
         States = new RecoveredStates(world, this);
         Key = KeyOf(world, index);
     }
@@ -115,6 +116,8 @@ public sealed class SimNode
 
     internal SimLsmStore Shelves { get; }
 
+    internal SimIndexFolder Indexes { get; }
+
     internal SimStateMarker StateMarker => field ??= new SimStateMarker(this);
 
     internal NodeClock ClockState { get; }
@@ -170,7 +173,8 @@ public sealed class SimNode
 
     /// <summary>Takes a point-in-time copy of the disk, whether or not the node is running.</summary>
     internal DiskBackup Backup()
-        => new(_world.Now, Journal.Backup() + Snapshots.Backup() + Blobs.Backup() + Shelves.Backup());
+        => new(_world.Now,
+            Journal.Backup() + Snapshots.Backup() + Blobs.Backup() + Shelves.Backup() + Indexes.Backup());
 
     /// <summary>Kills the process, if there is one, and replaces the disk.</summary>
     /// <param name="backup">Null for an empty disk.</param>
@@ -196,6 +200,7 @@ public sealed class SimNode
         Journal.Crash(mode);
         Blobs.Crash(mode);
         Shelves.Crash(mode);
+        Indexes.Crash(mode);
     }
 
     internal void Remove()

@@ -216,6 +216,19 @@ public sealed class BlobRepairTests : VirtualTest
         Assert.Equal(Blocks, _disks[0].Count);
     }
 
+    [Fact]
+    public void A_start_looks_for_a_sample_of_the_blocks_and_a_change_of_members_for_all()
+    {
+        const int Blocks = 5000;
+        Store(Blocks, 100, 0);
+        (_scrub, _disks[0].IsUnchanged) = (new ScrubSettings(), true);
+        Start(0);
+        Assert.InRange(_disks[0].Lookups, 1, 4096);
+        Ask<ShardFailed>(0, new CountMissingBlocks());
+        Run(TimeSpan.FromSeconds(1));
+        Assert.Equal((new MissingBlockCount(0, 0), Blocks), (Count(), _disks[0].Lookups));
+    }
+
     MissingBlockCount Count() => Ask<MissingBlockCount>(0, new CountMissingBlocks());
 
     T Ask<T>(int node, object question)

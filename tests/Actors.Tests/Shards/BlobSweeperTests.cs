@@ -3,9 +3,12 @@ using Akka.Actor;
 using Akka.TestKit;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
+using QuilActors.TestKit;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -85,6 +88,40 @@ public sealed class BlobSweeperTests : VirtualTest
         Assert.Equal(0, _blobs.Count);
     }
 
+    [Fact]
+    public async Task A_step_of_the_sweep_visits_a_limited_number_of_blobs_and_the_next_one_continues()
+    {
+        foreach (var data in Enumerable.Range(0, BlobSweeper.StepBlobs + 2000).Select(BitConverter.GetBytes))
+            await _blobs.PutAsync(new Bytes32(SHA256.HashData(data)), data);
+        StartWithShards(BlobStanding.Gone, AtomMap.Empty());
+        Run(TimeSpan.FromMinutes(11));
+        Assert.InRange(_blobs.Count, 1500, 2001);
+        Run(TimeSpan.FromMinutes(10));
+        Assert.Equal(0, _blobs.Count);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_blob_that_a_stored_index_lacks_stays_if_an_atom_names_it(bool isNamed)
+    {
+        var block = FileAtoms.Block(Hash, 0, 1, new SealedBlock(Hash, default, 0));
+        StartWithShards(
+            BlobStanding.Unknown, AtomMap.Empty().With(isNamed ? [Op.Cover(new AddAtom(block), 1, Hash)] : (Op[])[]));
+        foreach (var minutes in (int[])[100, 110, 120])
+        {
+            _blobs.Age = TimeSpan.FromMinutes(minutes);
+            Run(TimeSpan.FromMinutes(10.1));
+        }
+        Assert.Equal(isNamed ? 1 : 0, _blobs.Count);
+    }
+
+    void StartWithShards(BlobStanding standing, AtomMap atoms)
+    {
+        Sys.Stop(_sweeper);
+        Sys.ActorOf(NodeProps.Of(() => new Region(_blobs, standing, atoms)));
+    }
+
     void Sweep(int ageMinutes, bool hasQuorum = true)
     {
         _blobs.Age = TimeSpan.FromMinutes(ageMinutes);
@@ -100,5 +137,25 @@ public sealed class BlobSweeperTests : VirtualTest
         Assert.Equal([Hash], question.Hashes);
         _region.Reply(new BlobStandings([standing], null));
         Run(TimeSpan.FromSeconds(1));
+    }
+
+    sealed class Region : ReceiveActor
+    {
+        public Region(MemoryBlobs blobs, BlobStanding standing, AtomMap atoms)
+        {
+            var (self, settings) = (Self, new ShardSettings
+            {
+                Signer = new OpSigner(new byte[32]),
+                Blobs = blobs,
+                Leases = new MemoryPlacement((_, _) => { }),
+                Net = ActorRefs.Nobody,
+                Members = [],
+            });
+            Context.ActorOf(BlobSweeper.Props(blobs, () => new BlobWalk(settings, self)));
+            Receive<SyncShards>(_ => Sender.Tell(new ShardsSynced()));
+            Receive<GetAtomMap>(_ => Sender.Tell(atoms));
+            Receive<FindStandings>(find => Sender.Tell(
+                new BlobStandings([.. find.Hashes.Select(_ => standing)], Instant.FromUnixMilliseconds(0))));
+        }
     }
 }

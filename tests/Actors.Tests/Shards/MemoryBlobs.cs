@@ -25,6 +25,11 @@ sealed class MemoryBlobs : IBlobStore
     /// <summary>Since all of them were stored, as they tell it.</summary>
     public TimeSpan Age { get; set; }
 
+    /// <summary>Says that it has found its files as it left them.</summary>
+    public bool IsUnchanged { get; set; }
+
+    public int Lookups { get; private set; }
+
     public int Reads => _reads;
 
     public int Count => _blobs.Count;
@@ -59,7 +64,13 @@ sealed class MemoryBlobs : IBlobStore
         return ValueTask.CompletedTask;
     }
 
-    public ValueTask<bool> ContainsAsync(Bytes32 hash) => new(_blobs.ContainsKey(hash));
+    public ValueTask<bool> ContainsAsync(Bytes32 hash)
+    {
+        Lookups++;
+        return new(_blobs.ContainsKey(hash));
+    }
+
+    ValueTask<bool> IBlobStore.MayHaveLostBlobsAsync() => new(!IsUnchanged);
 
     public ValueTask<byte[]?> GetAsync(Bytes32 hash)
     {

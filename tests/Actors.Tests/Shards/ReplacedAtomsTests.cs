@@ -12,8 +12,8 @@ public sealed class ReplacedAtomsTests : VirtualTest
         var (kept, dropped, added) = (Add(1), Add(2), Add(3));
         var (before, state) = (AtomMap.Empty().With([kept, dropped]), new ShardState { IsHeard = false });
         state.Begin(before);
-        var feed = new AtomFeed(0, state, new ShardPlacement(Vocabulary.App, 0), new OsSchema());
-        Do(() => feed.Subscribe(new SubscribeAtoms(TestActor)));
+        var feed = new AtomFeed(0, state, new ShardPlacement(Vocabulary.App, 0), new OsSchema(), () => []);
+        Do(() => feed.Subscribe(new SubscribeAtoms(TestActor), delta: null));
         Expect<AtomsChanged>();
         feed.Watch(new WatchAtom(kept.Key, 1));
         feed.Watch(new WatchAtom(added.Key, 1));

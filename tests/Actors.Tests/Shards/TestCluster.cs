@@ -123,6 +123,8 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
     /// <summary>Stands in for the queues from the next start on.</summary>
     public Props? Services { get; set; }
 
+    public IndexStore Indexes { get; set; } = IndexStore.InMemory;
+
     public FilesQuota Quota { get; set; } = new();
 
     public void Start(StateVerdict? verdict = null, IShelfStore? lsm = null)
@@ -134,6 +136,7 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
         Shards = _system.ActorOf(ShardRegion.Props(Tune(new ShardSettings
         {
             Signer = signer,
+            Indexes = Indexes,
             Blobs = Blobs,
             Shelves = Shelves is null ? lsm : new ShelfFolder(Shelves),
             LooseBytes = 64 << 10,
@@ -154,6 +157,7 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
             ClusterKey = Enumerable.Repeat((byte)7, 32).ToArray(),
             RandomBytes = RandomNumberGenerator.GetBytes,
             Author = signer.PublicKey,
+            Indexes = Indexes,
             Quota = Quota,
             Members = cluster.Members,
         }), "files");

@@ -49,7 +49,7 @@ sealed class ScriptedHolders
     public IActorRef Attach(TestNode node)
     {
         var catalog = node.System.ActorOf(
-            CatalogActor.Props(node.Shards, Placement, static () => IndexStore.InMemory.CreateIndex(), node.Blobs));
+            CatalogActor.Props(node.Shards, Placement, IndexStore.InMemory, node.Blobs));
         node.System.ActorOf(NodeProps.Of(
             () => new StripeReadActor(node.Shards, catalog, ReaderOn(node.System), static () => new())));
         return catalog;

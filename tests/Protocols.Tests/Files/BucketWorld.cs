@@ -1,7 +1,6 @@
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Versions;
-using QuilActors.Protocols.Tests.Hypergraph;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Files;
@@ -17,7 +16,7 @@ sealed class BucketWorld
 
     public BucketWorld()
     {
-        Catalog = new ObjectCatalog(_known.GetValueOrDefault, new MemoryPageFile().Store);
+        Catalog = new ObjectCatalog(_known.GetValueOrDefault);
         var bucket = AtomContent.ChosenVertex(
             Vocabulary.App, Vocabulary.BucketAddress("docs"), 0, Vocabulary.Bucket, new BucketBody("docs").ToArray());
         _bucket = bucket.Key;

@@ -126,6 +126,33 @@ public sealed class FileGarbageTests
         Assert.Equal(new BlockTotals(1, 5, 0, 0), garbage.Totals());
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void An_index_that_has_missed_an_atom_removes_nothing_of_an_object(int missed)
+    {
+        AtomFact[] facts = [Fact(File(9), Nodes[0]), Fact(Block(9, 0), Nodes[0]), NameFact("k", Address(9))];
+        var garbage = new FileGarbage(Nodes[0], Nodes, Grace, key => Array.Find(facts, one => one.Content.Key == key));
+        foreach (var fact in facts.Where((_, position) => position != missed))
+            garbage.Apply(fact, Start);
+        Assert.Equal(1, garbage.SuspectCount);
+        for (var day = 1; day <= 3; day++)
+            Assert.Empty(garbage.Take(Start + TimeSpan.FromDays(day), new HashSet<Bytes32>(), 10));
+    }
+
+    [Theory]
+    [InlineData(-10)]
+    [InlineData(10)]
+    public void The_grace_period_begins_again_on_the_clock_of_a_new_process(int minutes)
+    {
+        var (index, now) = (new IndexDatabase(), Start + Minute * minutes);
+        var before = new FileGarbage(Nodes[0], Nodes, Grace, static _ => null, index);
+        before.Apply(Fact(Block(9, 0), Nodes[0]), Start);
+        before.Apply(Fact(File(9), Nodes[0], alive: false), Start);
+        var after = new FileGarbage(Nodes[0], Nodes, Grace, static _ => null, index);
+        Assert.Equal((false, true), (after.IsDue(now), after.IsDue(now + Grace)));
+    }
+
     static KnownGarbage Garbage(Bytes32 self) => new(self, Nodes, Grace);
 
     static AtomFact Fact(AtomContent content, Bytes32 author, bool alive = true)

@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Tests.Hypergraph;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Files;
@@ -12,7 +11,7 @@ sealed class KnownGarbage
     readonly FileGarbage _garbage;
 
     public KnownGarbage(Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace)
-        => _garbage = new FileGarbage(self, members, grace, _known.GetValueOrDefault, new MemoryPageFile().Store);
+        => _garbage = new FileGarbage(self, members, grace, _known.GetValueOrDefault);
 
     public int SuspectCount => _garbage.SuspectCount;
 

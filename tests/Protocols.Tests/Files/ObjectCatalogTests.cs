@@ -88,7 +88,7 @@ public sealed class ObjectCatalogTests
         => Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
         {
             var random = new Random(seed);
-            var index = new NameIndex(IndexStore.InMemory.CreateIndex(), [1]);
+            var index = new NameIndex(new IndexDatabase().Table("keys"), [1], new IndexCounter());
             var expected = new SortedDictionary<string, Bytes32>(Utf8Order.Instance);
             for (var i = 0; i < 1500; i++)
             {

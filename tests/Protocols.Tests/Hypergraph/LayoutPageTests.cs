@@ -62,6 +62,17 @@ public sealed class LayoutPageTests
         Assert.Equal(tree.Root, again.Build(tree.Layout).Root);
     }
 
+    [Fact]
+    public void A_note_of_an_earlier_cut_is_joined_with_the_layout_without_an_index()
+    {
+        Move([.. Enumerable.Range(0, 9000)], []);
+        var (parts, scratch) = (_trees.ToParts().ToList(), new IndexDatabase());
+        var (tree, again) = (Move([], [1, 2, 3]), new BlobTrees(_file.Store, scratch));
+        var end = parts.Aggregate(0, (next, part) => again.Recall(tree.Layout, next, BlobTrees.Read(part)));
+        Assert.Equal((8997, 3L), (end, scratch.Table("trees").Count));
+        Assert.Equal(tree.Root, again.Build(tree.Layout).Root);
+    }
+
     ChunkTree Move(int[] added, int[] removed)
     {
         foreach (var number in added)

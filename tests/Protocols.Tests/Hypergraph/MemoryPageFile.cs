@@ -14,8 +14,7 @@ sealed class MemoryPageFile : IPageFile
 
     public long Bytes => _pages.Values.Sum(static page => (long)page.Length);
 
-    /// <summary>A store that evicts every page as early as possible.</summary>
-    public IndexStore Store => new(this, bufferedPages: 0);
+    public IndexStore Store => new(this);
 
     public int? TryWrite(ReadOnlySpan<byte> page)
     {

@@ -13,7 +13,7 @@ public sealed class StripeCatalogTests
     static readonly Bytes32[] Holders = [Id(1), Id(1)];
 
     readonly ShardReplica _replica = new(new ShardName(Vocabulary.App, 0), Rules, static _ => false);
-    readonly StripeCatalog _catalog = new(IndexStore.InMemory.CreateIndex());
+    readonly StripeCatalog _catalog = new(new IndexDatabase());
 
     [Fact]
     public void Only_a_higher_living_stripe_supersedes_another()

@@ -1,5 +1,6 @@
 using System.Text;
 using QuilActors.Storage.Graphs;
+using QuilActors.Storage.Indexes;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Tests.Sparql;

@@ -176,6 +176,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             => Sender.Tell(new BlockHealth(Missing.Count - Missing.Lost, Missing.Lost, _repairs.Repaired, _scrub)));
         Receive<CountMissingBlocks>(message =>
         {
+            Context.Child("inventory").Tell(new CompleteInventory());
             var lost = message.Among is { } nodes ? Missing.DeniedBy(Others(nodes)) : Missing.Lost;
             if (_hasInventory) Sender.Tell(new MissingBlockCount(Missing.Count - lost, lost));
             else Sender.Tell(new ShardFailed(ShardFault.Busy, "the stored blocks are still being counted"));

@@ -11,7 +11,7 @@ using QuilActors.Storage.Ports;
 namespace QuilActors.Actors.Shards;
 
 /// <summary>/user/shards/sweeper, the blob garbage collector. Blobs that the shards release are deleted immediately; a
-/// periodic scan finds the orphans of crashes and abandoned uploads.</summary>
+/// slow sweep, in steps of limited size, finds the orphans of crashes and abandoned uploads.</summary>
 sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
 {
     /// <summary>The grace period for unreferenced blobs. An upload references its blob within a minute. This also
@@ -25,38 +25,42 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Blobs in one question to the shards.</summary>
     const int PageMax = 1024;
 
+    /// <summary>A periodic step ends with the first hash prefix that reaches this many blobs.</summary>
+    public const int StepBlobs = 1 << 15;
+
+    const int Prefixes = byte.MaxValue + 1;
+
     readonly IBlobStore _store;
     readonly IActorRef _region;
     readonly OrphanWatch _orphans = new(UnnamedMax * 0.8);
     readonly Instant _started = NetworkTime.Of(Context.System).Wall;
-    OrphanFloor? _floor;
-    long _deleted, _kept;
+    readonly Func<BlobWalk>? _newWalk;
 
-    public BlobSweeper(IBlobStore store)
+    /// <summary>Released blobs that the shards could not be asked about yet.</summary>
+    readonly List<Bytes32> _released = [];
+
+    /// <summary>Orphans according to the stored indexes.</summary>
+    readonly HashSet<Bytes32> _unconfirmed = [];
+    OrphanFloor? _floor;
+    long _deleted, _kept, _keptBefore;
+    int _prefix;
+
+    BlobSweeper(IBlobStore store, Func<BlobWalk>? newWalk)
     {
-        _store = store;
-        _region = Context.Parent;
-        ReceiveAsync(Background.Handler<BlobsReleased>(async message =>
-        {
-            foreach (var page in message.Hashes.Chunk(PageMax))
-            {
-                if (!await DeleteAsync(page, static (_, _) => false))
-                {
-                    PlanSweep();
-                    return;
-                }
-            }
-        }));
+        (_store, _newWalk, _region) = (store, newWalk, Context.Parent);
+        ReceiveAsync(Background.Handler<BlobsReleased>(message => ReleaseAsync(message.Hashes)));
         ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => UpdateFloorAsync(_ => new OrphanFloor(Episode, default))));
         Receive<SweepSoon>(_ => PlanSweep());
-        ReceiveAsync(Background.Handler<Sweep>(_ => SweepAsync()));
+        ReceiveAsync(Background.Handler<Sweep>(SweepAsync));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     static ulong Episode => RollbackStatus.Of(Context.System).Verdict.Episode;
 
-    public static Props Props(IBlobStore store) => NodeProps.Of(() => new BlobSweeper(store));
+    /// <param name="newWalk">Reads the atoms before an orphan is deleted; null if no index is stored.</param>
+    public static Props Props(IBlobStore store, Func<BlobWalk>? newWalk = null)
+        => NodeProps.Of(() => new BlobSweeper(store, newWalk));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -64,56 +68,123 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     };
 
     protected override void PreStart()
-        => Timers.StartPeriodicTimer(nameof(Sweep), Sweep.Instance, SweepEvery, SweepEvery);
+        => Timers.StartPeriodicTimer(nameof(Sweep), new Sweep(IsFull: false), SweepEvery, SweepEvery);
 
-    void PlanSweep() => Timers.StartSingleTimer(nameof(SweepSoon), Sweep.Instance, SweepAfter);
+    void PlanSweep() => Timers.StartSingleTimer(nameof(SweepSoon), new Sweep(IsFull: true), SweepAfter);
 
-    async Task SweepAsync()
+    async Task ReleaseAsync(IReadOnlyList<Bytes32> hashes)
+    {
+        _released.AddRange(hashes);
+        while (_released.Count > 0 && await DeleteAsync([.. _released.Take(PageMax)], static (_, _) => false))
+            _released.RemoveRange(0, Math.Min(PageMax, _released.Count));
+        if (_released.Count > 4 * StepBlobs)
+        {
+            _released.Clear();
+            PlanSweep();
+        }
+        else if (_released.Count > 0)
+            Timers.StartSingleTimer(nameof(BlobsReleased), new BlobsReleased([]), SweepAfter);
+    }
+
+    async Task SweepAsync(Sweep sweep)
     {
         // A member that is behind has not heard of the atoms of new blobs.
         var isCurrent = !_orphans.IsEmpty && await AskAsync(new SyncShards()) is ShardsSynced;
         if (isCurrent)
             await UpdateFloorAsync(floor => floor.Episode == Episode ? floor : new OrphanFloor(Episode, _started));
-        var kept = 0L;
-        for (var first = 0; first <= byte.MaxValue; first++)
+        if (sweep.IsFull)
+            (_prefix, _kept) = (0, 0);
+        for (var visited = 0L; _prefix < Prefixes && (sweep.IsFull || visited < StepBlobs); _prefix++)
         {
-            try
+            var count = await SweepAsync((byte)_prefix,
+                (hash, written) => isCurrent && IsAboveFloor(written) && !NeedsConfirmation(hash));
+            if (count is null)
             {
-                var stored = await _store.ListAsync((byte)first);
-                // Ages are measured on the wall clock. If that is wrong, the earlier of the two times keeps more.
-                var time = NetworkTime.Of(Context.System);
-                var (now, steady) = (time.Wall < time.Now ? time.Wall : time.Now, time.Steady);
-                foreach (var page in stored.Chunk(PageMax))
-                {
-                    // A blob that is older than every known op may belong to a journal that was moved away.
-                    bool IsOrphan(int i, Instant? begun) => now - page[i].Age > begun
-                        && _orphans.Observe(page[i].Hash, page[i].Age, steady) && page[i].Age >= UnnamedMax
-                        && isCurrent && IsAboveFloor(now - page[i].Age);
-                    if (!await DeleteAsync([.. page.Select(blob => blob.Hash)], IsOrphan))
-                    {
-                        PlanSweep();
-                        return;
-                    }
-                }
+                Timers.StartSingleTimer(sweep, sweep, SweepAfter);
+                return;
             }
-            catch (BlobStoreException e)
+            visited += count.Value;
+        }
+        if (_prefix < Prefixes)
+            return;
+        if (isCurrent && _unconfirmed.Count > 0)
+            await DeleteConfirmedAsync(_newWalk!());
+        EndSweep();
+    }
+
+    /// <param name="mayGo">Decides on an old blob without an atom, given when it was written.</param>
+    /// <returns>The number of blobs with this prefix; null if nothing may be deleted yet.</returns>
+    async Task<int?> SweepAsync(byte prefix, Func<Bytes32, Instant, bool> mayGo)
+    {
+        try
+        {
+            var stored = await _store.ListAsync(prefix);
+            // Ages are measured on the wall clock. If that is wrong, the earlier of the two times keeps more.
+            var time = NetworkTime.Of(Context.System);
+            var (now, steady) = (time.Wall < time.Now ? time.Wall : time.Now, time.Steady);
+            foreach (var page in stored.Chunk(PageMax))
             {
-                ShardLog.NotSwept(Context, e.Message);
+                // A blob that is older than every known op may belong to a journal that was moved away.
+                bool IsOrphan(int i, Instant? begun) => now - page[i].Age > begun
+                    && _orphans.Observe(page[i].Hash, page[i].Age, steady) && page[i].Age >= UnnamedMax
+                    && mayGo(page[i].Hash, now - page[i].Age);
+                if (!await DeleteAsync([.. page.Select(blob => blob.Hash)], IsOrphan))
+                    return null;
+            }
+            return stored.Count;
+        }
+        catch (BlobStoreException e)
+        {
+            ShardLog.NotSwept(Context, e.Message);
+            return 0;
+        }
+    }
+
+    bool IsAboveFloor(Instant written)
+    {
+        var isAbove = written >= _floor?.Since;
+        _kept += isAbove ? 0 : 1;
+        return isAbove;
+    }
+
+    bool NeedsConfirmation(Bytes32 orphan)
+    {
+        if (_newWalk is not null)
+            _unconfirmed.Add(orphan);
+        return _newWalk is not null;
+    }
+
+    // The lack of a row in a stored index justifies no deletion, so all atoms are read once for a sweep's orphans.
+    async Task DeleteConfirmedAsync(BlobWalk walk)
+    {
+        try
+        {
+            while (walk.Cursor is not null)
+            {
+                if ((await walk.PeekAsync())?.ToList() is not { } named)
+                    return;
+                _unconfirmed.ExceptWith(named.Select(static blob => blob.Hash));
+                walk.Advance(named.Count);
             }
         }
+        catch (AskTimeoutException)
+        {
+            return;
+        }
+        foreach (var prefix in _unconfirmed.Select(static hash => hash.ToArray()[0]).Distinct().Order())
+            await SweepAsync(prefix, (hash, written) => _unconfirmed.Contains(hash) && IsAboveFloor(written));
+    }
+
+    void EndSweep()
+    {
         _orphans.EndSweep();
-        if (kept > _kept)
+        _unconfirmed.Clear();
+        if (_kept > _keptBefore)
         {
             Context.GetLogger().Warning("{0} blocks of no known object are kept, since a newer journal may name them; "
-                + "if there is none, run `quil fs gc --orphans`", _kept = kept);
+                + "if there is none, run `quil fs gc --orphans`", _keptBefore = _kept);
         }
-
-        bool IsAboveFloor(Instant written)
-        {
-            var isAbove = written >= _floor?.Since;
-            kept += isAbove ? 0 : 1;
-            return isAbove;
-        }
+        (_prefix, _kept) = (0, 0);
     }
 
     async Task UpdateFloorAsync(Func<OrphanFloor, OrphanFloor> change)
@@ -167,8 +238,5 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         return true;
     }
 
-    sealed class Sweep
-    {
-        public static readonly Sweep Instance = new();
-    }
+    sealed record Sweep(bool IsFull);
 }

@@ -6,7 +6,8 @@ namespace QuilActors.Actors.Shards;
 
 /// <summary>The change feed of a shard: sends changed atoms to subscribers, and visibility changes to the shards whose
 /// edges contain those atoms.</summary>
-sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, ISchemaRules rules)
+sealed class AtomFeed(
+    uint shard, ShardState state, ShardPlacement placement, ISchemaRules rules, Func<IReadOnlyList<LogEnd>> logEnds)
 {
     /// <summary>Facts in one message.</summary>
     public const int FactsMax = 512;
@@ -17,38 +18,40 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     readonly List<SubscribeAtoms> _subscribers = [];
 
     // The key is an atom followed by the shard that watches it.
-    readonly OrderedIndex _watchers = state.Indexes.CreateIndex();
+    readonly OrderedIndex _watchers = state.Index.Table("watchers");
 
     /// <summary>Sends a subscriber all atoms. The facts are decoded lazily; materialised in its mailbox they would take
     /// several times the shard's memory.</summary>
-    public static void TellAll(SubscribeAtoms to, uint shard, AtomMap atoms, ISchemaRules rules)
+    public static void TellAll(SubscribeAtoms to, uint shard, AtomMap atoms, ISchemaRules rules,
+        IReadOnlyList<LogEnd>? ends = null, ShardDelta? delta = null)
     {
         var parts = atoms.Parts(FactsMax, to.WithStatements ? AtomFilter.All : AtomFilter.NoStatements).ToList();
         foreach (var (number, part) in parts.Index())
         {
-            to.Subscriber.Tell(new AtomsChanged(shard, part.Select(atom => AtomFact.Of(shard, atom, rules))
-                .OfType<AtomFact>(), number == parts.Count - 1 ? atoms : null));
+            var facts = part.Select(atom => AtomFact.Of(shard, atom, rules)).OfType<AtomFact>();
+            var page = new AtomsChanged(shard, facts, number == parts.Count - 1 ? atoms : null);
+            to.Subscriber.Tell(page with { Page = number, Ends = ends, Delta = delta });
         }
     }
 
-    public void Subscribe(SubscribeAtoms subscriber)
+    public void Subscribe(SubscribeAtoms subscriber, ShardDelta? delta)
     {
         Forget(subscriber.Subscriber);
         _subscribers.Add(subscriber);
         state.AreStatementsHeard |= subscriber.WithStatements;
-        TellAll(subscriber, shard, state.Atoms, rules);
+        TellAll(subscriber, shard, state.Atoms, rules, logEnds(), delta);
     }
 
     public void Forget(IActorRef subscriber) => _subscribers.RemoveAll(known => known.Subscriber.Equals(subscriber));
 
     /// <summary>Publishes the map after an LSM flush, so that subscribers release the old one's memory and
     /// files.</summary>
-    public void PublishMap() => Tell([]);
+    public void PublishMap() => Tell(new AtomsChanged(shard, [], state.Atoms) { IsFlushed = true });
 
     /// <summary>Another shard wants to know whether an atom of this one is visible.</summary>
     public AtomVisibility Watch(WatchAtom message)
     {
-        _watchers.Put([.. message.Key.ToArray(), .. BitConverter.GetBytes(message.Watcher)], []);
+        _watchers.Put(KeyOf(message.Key, message.Watcher), []);
         return new AtomVisibility(message.Key, state.IsVisible(message.Key), message.Watcher);
     }
 
@@ -82,7 +85,11 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
         foreach (var key in touched)
         {
             foreach (var watcher in WatchersOf(key))
+            {
                 region.Tell(new AtomVisibility(key, state.IsVisible(key), watcher));
+                if (state.Atoms.FindPacked(key) is null)
+                    _watchers.Remove(KeyOf(key, watcher));
+            }
         }
         for (; watches > 0 && state.TryTakeWatch(out var key); watches--)
             region.Tell(new WatchAtom(key, shard));
@@ -150,8 +157,11 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
         Tell(new AtomsChanged(shard, page, state.Atoms) { Gone = gone });
     }
 
+    static byte[] KeyOf(AtomKey atom, uint watcher) => [.. atom.ToArray(), .. BitConverter.GetBytes(watcher)];
+
     void Tell(AtomsChanged message)
     {
+        message = message with { Ends = logEnds() };
         foreach (var subscriber in _subscribers)
             subscriber.Subscriber.Tell(message);
     }

@@ -81,7 +81,11 @@ sealed record ShardsSynced;
 /// <summary>To /user/shards: send all atoms, then every change, as <see cref="AtomsChanged"/>.</summary>
 /// <param name="Subscriber">The receiving actor.</param>
 /// <param name="WithStatements">Whether it wants facts of statements too, of which there may be millions.</param>
-sealed record SubscribeAtoms(IActorRef Subscriber, bool WithStatements = false);
+sealed record SubscribeAtoms(IActorRef Subscriber, bool WithStatements = false)
+{
+    /// <summary>By shard: where its logs ended when the subscriber last committed its index.</summary>
+    public IReadOnlyDictionary<uint, IReadOnlyList<LogEnd>>? Marks { get; init; }
+}
 
 /// <summary>From a shard to its region: the subscriber has been sent the initial atoms.</summary>
 sealed record InitialAtomsSent(uint Shard, IActorRef Subscriber);
@@ -91,6 +95,18 @@ sealed record InitialAtomsSent(uint Shard, IActorRef Subscriber);
 /// <param name="Atoms">The shard's current map on the last page of an update; otherwise null.</param>
 sealed record AtomsChanged(uint Shard, IEnumerable<AtomFact> Facts, AtomMap? Atoms)
 {
+    /// <summary>The page's number in the listing of all atoms that begins a subscription; null for a change.</summary>
+    public int? Page { get; init; }
+
+    /// <summary>In a listing: the changes since the subscriber's mark, if the shard can tell them.</summary>
+    public ShardDelta? Delta { get; init; }
+
+    /// <summary>Where the logs end once the update is complete; null from a shard on another machine.</summary>
+    public IReadOnlyList<LogEnd>? Ends { get; init; }
+
+    /// <summary>The shard has flushed, and after a restart may not know the changes since an earlier mark.</summary>
+    public bool IsFlushed { get; init; }
+
     /// <summary>Purged atoms, which were already not alive.</summary>
     public IEnumerable<AtomKey> Gone { get; init; } = [];
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
@@ -25,6 +26,7 @@ sealed class ContentHasher : ReceiveActor
     const long NewMin = 1024;
     const long NewShare = 8;
 
+    readonly IndexDatabase _scratch;
     readonly BlobTrees _trees;
     readonly IBlobStore _store;
     readonly BlobTreeCache _fresh;
@@ -35,7 +37,8 @@ sealed class ContentHasher : ReceiveActor
 
     public ContentHasher(ShardSettings settings, uint shard, IActorRef blobs)
     {
-        (_note, _trees) = (NoteOf(settings, shard), new BlobTrees(settings.Indexes));
+        _scratch = settings.Indexes.Open(new IndexName("trees", shard));
+        (_note, _trees) = (NoteOf(settings, shard), new BlobTrees(settings.Indexes, _scratch));
         (_store, _fresh, _blobs) = (settings.Blobs, settings.Fresh, blobs);
         ReceiveAsync(Background.Handler<HashContent>(async message =>
         {
@@ -50,6 +53,12 @@ sealed class ContentHasher : ReceiveActor
     /// <summary>Clears the saved hashes of a retired shard.</summary>
     public static Task ForgetAsync(ShardSettings settings, uint shard)
         => ClearAsync(settings.Blobs, NoteOf(settings, shard), 0);
+
+    protected override void PostStop()
+    {
+        _scratch.Clear();
+        _scratch.Close();
+    }
 
     static async Task ClearAsync(IBlobStore store, string note, int firstPart)
     {
@@ -73,11 +82,16 @@ sealed class ContentHasher : ReceiveActor
         {
             return new ContentHashed(message.Cut, null, e.Message);
         }
+        catch (IndexDamagedException e)
+        {
+            _scratch.Clear();
+            return new ContentHashed(message.Cut, null, e.Message);
+        }
     }
 
     async Task<ContentHashed> HashAsync(HashContent message)
     {
-        await RecallAsync();
+        await RecallAsync(message.Layout);
         // One reused buffer; an array per blob would allocate as much as the whole shard.
         byte[]? buffer = null;
         foreach (var blob in _trees.Lacking(message.Layout))
@@ -100,21 +114,24 @@ sealed class ContentHasher : ReceiveActor
         return new ContentHashed(message.Cut, content, "");
     }
 
-    async Task RecallAsync()
+    async Task RecallAsync(ChunkLayout layout)
     {
         if (_isRecalled)
             return;
         _isRecalled = true;
         try
         {
+            var (next, mayBeLost) = (0, await _store.MayHaveLostBlobsAsync());
             for (var part = 0; await _store.NoteAsync(PartOf(_note, part)) is { Length: > 0 } bytes; part++)
             {
+                var trees = new List<(BlobRef, PrunedTree)>();
                 foreach (var (blob, tree) in BlobTrees.Read(bytes))
                 {
                     // A missing blob is left out, so that reading it triggers a repair.
-                    if (await _store.ContainsAsync(blob.Hash))
-                        _trees.Add(blob, tree);
+                    if (!mayBeLost || await _store.ContainsAsync(blob.Hash))
+                        trees.Add((blob, tree));
                 }
+                next = _trees.Recall(layout, next, trees);
             }
         }
         catch (BlobStoreException)

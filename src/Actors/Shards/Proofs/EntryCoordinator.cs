@@ -27,6 +27,10 @@ sealed class EntryCoordinator(
 
     public EntryDesk Proposer { get; } = new(replica.Shard, settings.Signer.PublicKey, isHeir: settings.Generation > 0);
 
+    /// <summary>The shard's blobs are being listed after a start. Nothing is proposed, signed or proved meanwhile.
+    /// </summary>
+    public bool IsListing { get; set; }
+
     public void SetMembers(IReadOnlyList<Bytes32> members)
     {
         _members = members;
@@ -37,7 +41,7 @@ sealed class EntryCoordinator(
     {
         var own = replica.Versions;
         if (!Proposer.OnHead(frame, own, _trees.BlobCount, isClosing, replica.State.Atoms.StatementCount)
-            || settings.Chain is null)
+            || settings.Chain is null || IsListing)
             return;
         Proposer.OnSeen(own, frame);
         WithTree(own, tree =>
@@ -55,6 +59,12 @@ sealed class EntryCoordinator(
         // After a restart nothing is hashed yet: be ready for the next challenge.
         if (message.Entry is { Entry: { LeafCount: > 0 } entry } && replica.Has(message.Cut))
             WithTree(message.Cut, tree => Proposer.OnHashed(entry, tree));
+    }
+
+    public void OnListed()
+    {
+        IsListing = false;
+        HashCommitted();
     }
 
     public void OnHashed(ContentHashed message, IActorContext context)
@@ -113,7 +123,7 @@ sealed class EntryCoordinator(
     public void Prove(ProveStorage challenge, IActorRef replyTo)
     {
         var cut = EntryDesk.VersionsOf(challenge.Cut);
-        if (challenge.Entry.LeafCount == 0 || !replica.Has(cut))
+        if (challenge.Entry.LeafCount == 0 || IsListing || !replica.Has(cut))
         {
             Missing(challenge.Entry.LeafCount == 0 ? "the shard is empty" : "this node is still catching up");
             return;
@@ -135,6 +145,11 @@ sealed class EntryCoordinator(
         if (_nextUnheld is null || !_trees.TryClear())
             return;
         (_unheld, _nextUnheld) = (_nextUnheld, null);
+        HashCommitted();
+    }
+
+    void HashCommitted()
+    {
         if (Proposer.Committed is { } entry)
             WithTree(Proposer.CommittedCut, tree => Proposer.OnHashed(entry, tree));
     }
@@ -167,7 +182,7 @@ sealed class EntryCoordinator(
 
     void WithTree(VersionVector cut, Action<ChunkTree?> then)
     {
-        if (replica.Has(cut)) _trees.With(cut, () => replica.ContentAt(cut).Without(_unheld).Provable(), then);
-        else then(null);
+        if (IsListing || !replica.Has(cut)) then(null);
+        else _trees.With(cut, () => replica.ContentAt(cut).Without(_unheld).Provable(), then);
     }
 }

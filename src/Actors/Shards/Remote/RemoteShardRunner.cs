@@ -116,7 +116,10 @@ sealed class RemoteShardRunner : ReceiveActor, IWithTimers, IWithUnboundedStash,
     void OnServing()
     {
         if (!_serves)
+        {
             _settings.Shelves?.RemoveBefore(_placement.First);
+            _settings.Indexes.Remove(ShardIndex.Owner, shard => shard < _placement.First);
+        }
         _serves = true;
     }
 

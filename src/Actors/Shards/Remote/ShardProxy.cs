@@ -57,7 +57,7 @@ sealed class ShardProxy : ReceiveActor, IInspectable
         Receive<LineEnded>(_ => Context.Stop(Self));
         Receive<SubscribeAtoms>(message =>
         {
-            _subscribers.Remove(message);
+            _subscribers.RemoveAll(known => known.Subscriber.Equals(message.Subscriber));
             _subscribers.Add(message);
             if (_isWhole)
                 TellAll(message);

@@ -9,6 +9,7 @@ using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
@@ -20,6 +21,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 {
     const string Wake = "wake";
 
+    /// <summary>After a start, log compaction waits for subscribers that need the batches since their marks.</summary>
+    static readonly TimeSpan SubscribersWait = TimeSpan.FromSeconds(10);
+
     readonly ShardSettings _settings;
     readonly ShardPlacement _placement;
     readonly ShardName _name;
@@ -27,6 +31,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly ReplicationClient _replication;
     readonly ShardReplica _replica;
     readonly AtomFeed _feed;
+    readonly ShardIndex _index;
     readonly EntryCoordinator _entries;
     readonly PastKeeper _compactor;
     readonly SnapshotSender _snapshotSender;
@@ -40,6 +45,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     BlobHolds _holds;
     Instant? _wake;
     Instant _pausedUntil;
+    Instant? _compactsFrom;
     bool _isCommitting;
     bool _isLeaving;
     bool _isClosed;
@@ -56,12 +62,14 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _name = new ShardName(settings.App, shard);
         _replica = Replica;
         _replica.State.IsHeard = false;
+        _replica.State.IsIndexed = false;
+        _index = new ShardIndex(_replica);
         _compactor = new PastKeeper(_replica);
         _snapshotSender = new SnapshotSender(_replica);
         _holds = Holds();
         _askers = new ShardWaiters(shard);
         _writes = new WriteGroup(settings, _replica);
-        _feed = new AtomFeed(shard, _replica.State, _placement, settings.Rules);
+        _feed = new AtomFeed(shard, _replica.State, _placement, settings.Rules, () => [.. _replica.Ends]);
         var client = new HgClient(settings.Net, settings.RequestDeadline);
         _replication = new ReplicationClient(settings, _replica, client, blobs, Self);
         _entries = new EntryCoordinator(settings, _replica, client, Self,
@@ -86,7 +94,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     protected override long Epoch => _lease.Epoch;
 
     public static Props Props(ShardSettings settings, uint shard, Lease lease, IActorRef blobs)
-        => NodeProps.Of(() => new ShardActor(settings.For(shard), shard, lease, blobs));
+        => NodeProps.Of(() => new ShardActor(Isolated(settings.For(shard)), shard, lease, blobs));
 
     public IReadOnlyDictionary<string, object?> Inspect()
         => ShardViews.StateOf(_replica, _entries.Proposer, _plan, _members, Own, _askers.Writers, _askers.Readers);
@@ -101,6 +109,10 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     bool LacksBase => _placement.Generation > 0 && !Heritage.HasBase(_replica.Versions);
 
+    // A replay for inspection must leave the files of the running shard alone.
+    static ShardSettings Isolated(ShardSettings settings)
+        => Context.System.Events().IsCopy ? settings with { Indexes = IndexStore.InMemory } : settings;
+
     static ShardReplica ReplicaOf(ShardSettings settings, uint shard)
     {
         var placement = settings.Placement();
@@ -110,8 +122,15 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     BlobHolds Holds() => new(_replica.State, _settings.Rules, isCommitted: _settings.Chain is not null);
 
+    protected override void PostStop()
+    {
+        _replica.State.Index.Close();
+        base.PostStop();
+    }
+
     protected override void OnFlushed()
     {
+        _index.Commit();
         _feed.PublishMap();
         _pausedUntil = default;
         Pump();
@@ -122,12 +141,22 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         RequireManifestEvent();
         ResumeTrimming();
         _links.OnJournalled(_replica.Versions[Own]);
-        _holds.OnRecovered(_replica.Versions);
+        if (_index.Restore(_holds))
+            OnResumed();
         TellReleased();
         _replica.State.IsHeard = true;
         _feed.Flush(Context.Parent);
         Context.Parent.Tell(new ShardRecovered(_name.Number, Tips));
         Pump();
+    }
+
+    // Only storage proofs still need all atoms, and no request waits for them.
+    void OnResumed()
+    {
+        (_compactsFrom, _entries.IsListing) = (Now + SubscribersWait, true);
+        var work = _replica.ListContent();
+        Background.Pipe(() => RunAsync(work), Self,
+            success: install => new ContentListed(install), failure: _ => new ContentListed(null));
     }
 
     // Own batches.
@@ -194,6 +223,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         if (batch.Author == Own)
             _links.OnJournalled(batch.Sequence);
         _plan.OnOwn(_replica.Versions);
+        _index.CommitIfDue();
     }
 
     // Reports the blobs that no atom or challenge needs any more.
@@ -557,7 +587,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             TellReleased();
             _entries.OnHead(message.Frame, message.IsClosing);
             _snapshotSender.OnFrame();
+            _index.Rewatch();
             CompactLog(message.Frame);
+            _index.CommitIfDue();
         });
         Command<EntryCommitted>(message =>
         {
@@ -568,6 +600,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _entries.OnCommitted(message);
         });
         Command<ContentHashed>(message => _entries.OnHashed(message, Context));
+        Command<ContentListed>(listed =>
+        {
+            listed.Install?.Invoke();
+            _entries.OnListed();
+        });
         Command<BlobsUnheld>(_entries.OnUnheld);
         Command<EntryAnswered>(_entries.OnAnswered);
         Command<RequestAccepted>(_ => { });
@@ -579,7 +616,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     // Log compaction: drops the batches that all members hold and purges old tombstones.
     void CompactLog(ulong head)
     {
-        var forgotten = _compactor.OnHead(head, [.. _members.Select(member
+        var isEarly = Now < _compactsFrom || _entries.IsListing;
+        var forgotten = isEarly ? [] : _compactor.OnHead(head, [.. _members.Select(member
             => (member, member == Own ? _replica.Versions : _plan.VersionsOf(member)))], _entries.IsAgreed);
         foreach (var content in forgotten)
             _holds.Forget(content, head);
@@ -660,7 +698,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Command<SubscribeAtoms>(message =>
         {
             Context.Watch(message.Subscriber);
-            _feed.Subscribe(message);
+            var mark = message.Marks?.GetValueOrDefault(_name.Number);
+            _feed.Subscribe(message, mark is null ? null : _replica.Since(mark));
             Context.Parent.Tell(new InitialAtomsSent(_name.Number, message.Subscriber));
         });
         Command<Terminated>(message => _feed.Forget(message.ActorRef));
@@ -683,6 +722,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     static readonly TimeSpan MinimumDelay = TimeSpan.FromMilliseconds(1);
 
     static void Answer(IActorRef to, HgReply reply) => to.Tell(new SendResponse(reply.Encode()));
+
+    sealed record ContentListed(Action? Install);
 
     sealed class CommitWrites
     {

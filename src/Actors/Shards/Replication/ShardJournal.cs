@@ -188,6 +188,10 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// <inheritdoc cref="ShelfPace.PauseAfter"/>
     protected TimeSpan PauseAfter(Batch batch) => _flusher?.Policy.PauseAfter(batch.Length) ?? TimeSpan.Zero;
 
+    /// <summary>Runs work that may read LSM files on another thread.</summary>
+    protected async Task<T> RunAsync<T>(Func<T> work)
+        => _flusher is null ? work() : await _flusher.Files.RunAsync(work);
+
     protected SnapshotReceiver NewReceiver(VersionVector cut) => new(cut, _flusher?.Files, _settings);
 
     /// <summary>Journals and installs a snapshot that supersedes all earlier events. No command runs in
@@ -282,7 +286,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     }
 
     void EncodeNext(SnapshotWriter writer) => Background.Pipe(
-        async () => _flusher is null ? writer.Next() : await _flusher.Files.RunAsync(writer.Next), Self,
+        () => RunAsync(writer.Next), Self,
         success: next => new SnapshotStep(writer, next), failure: fault => new SnapshotStep(writer, fault));
 
     // A restart leaves the stashed steps of the previous writer in the mailbox.

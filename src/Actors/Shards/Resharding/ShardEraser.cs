@@ -57,6 +57,7 @@ sealed class ShardEraser : EventSourcedActor
                     end = await eraser.Ask<bool>(new DeleteUpTo(end), Deadlines.Shards) ? null : end;
                 await eraser.Ask<bool>(new DeleteUpTo(null), Deadlines.Shards);
                 settings.Shelves?.Remove(shard.Number);
+                settings.Indexes.Remove(ShardIndex.Owner, number => number == shard.Number);
                 await ContentHasher.ForgetAsync(settings, shard.Number);
             }
             finally

@@ -47,11 +47,11 @@ sealed class CatalogActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(NodePorts ports, IActorRef shards)
-        => Props(shards, ports.Genesis.Placement, () => ports.Indexes.CreateIndex(), ports.Blobs);
+        => Props(shards, ports.Genesis.Placement, ports.Indexes, ports.Blobs);
 
-    public static Props Props(IActorRef shards, ShardPlacement first, Func<IOrderedIndex> newIndex, IBlobStore blobs)
+    public static Props Props(IActorRef shards, ShardPlacement first, IndexStore indexes, IBlobStore blobs)
         => NodeProps.Of(() => new CatalogActor(
-            shards, first, blobs, NodeProps.Of(() => new CatalogIndexer(shards, first, newIndex, blobs))));
+            shards, first, blobs, NodeProps.Of(() => new CatalogIndexer(shards, first, indexes, blobs))));
 
     protected override void PreStart()
     {
@@ -59,7 +59,7 @@ sealed class CatalogActor : ReceiveActor, IWithTimers
         _shards.Tell(new SubscribeAtoms(Self));
     }
 
-    // A restarted indexer would keep its mailbox, and mistake a small update in it for a whole shard.
+    // The indexer starts again after a pause.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
     void OnRoot(AtomHistory? root)

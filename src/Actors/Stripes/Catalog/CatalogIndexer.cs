@@ -2,7 +2,6 @@ using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Ports;
 
@@ -15,16 +14,20 @@ sealed class CatalogIndexer : ReceiveActor, IWithTimers, IInspectable
     static readonly TimeSpan NoteRetry = TimeSpan.FromSeconds(10);
 
     readonly Queue<(CatalogQuery Query, IActorRef Sender, TimeSpan Expires)> _waiting = new();
-    readonly AtomFollower<StripeCatalog> _follower;
+    readonly ProjectionFollower<StripeCatalog> _follower;
     readonly IActorRef _shards;
     readonly IBlobStore _blobs;
     IReadOnlyList<HolderRecord>? _noted;
     bool _isNoting;
 
-    public CatalogIndexer(IActorRef shards, ShardPlacement first, Func<IOrderedIndex> newIndex, IBlobStore blobs)
+    public CatalogIndexer(IActorRef shards, ShardPlacement first, IndexStore indexes, IBlobStore blobs)
     {
         (_shards, _blobs) = (shards, blobs);
-        _follower = new AtomFollower<StripeCatalog>(first, _ => new StripeCatalog(newIndex()));
+        _follower = new(first, indexes,
+            new("stripes", static (_, index) => new StripeCatalog(index), static (catalog, fact) => catalog.Apply(fact))
+            {
+                IsResident = StripeCatalog.IsResident,
+            });
         Receive<AtomsChanged>(OnChanged);
         Receive<CatalogQuery>(query =>
         {
@@ -47,21 +50,20 @@ sealed class CatalogIndexer : ReceiveActor, IWithTimers, IInspectable
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
+        ["index"] = _follower.Origin,
         ["stripes"] = _follower.Now.StripeCount,
         ["striped bytes"] = _follower.Now.StripedBytes,
         ["unstriped bytes"] = _follower.Now.UnstripedBytes,
         ["queries waiting"] = _waiting.Count,
     };
 
-    protected override void PreStart() => _shards.Tell(new SubscribeAtoms(Self));
+    protected override void PreStart() => _shards.Tell(_follower.Subscription(Self));
+
+    protected override void PostStop() => _follower.Close();
 
     void OnChanged(AtomsChanged changed)
     {
-        _follower.Take(changed.Shard, changed.Atoms, catalog =>
-        {
-            foreach (var fact in changed.Facts)
-                catalog.Apply(fact);
-        });
+        _follower.Take(changed);
         Answer();
         NoteHolders();
     }

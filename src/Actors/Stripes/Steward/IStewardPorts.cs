@@ -44,6 +44,9 @@ interface IStewardPorts
     /// <summary>Waits until a majority has everything that earlier queries saw.</summary>
     Task ReplicateAsync();
 
+    /// <summary>Throws if the catalog takes one of these blocks for deleted although a shard has its atom.</summary>
+    Task ConfirmDeletedAsync(IEnumerable<BlobRef> blocks);
+
     /// <summary>Returns once a majority has the ops. After a failure, each may still take effect at any time.</summary>
     Task WriteAsync(IReadOnlyList<OpBody> ops);
 

@@ -49,6 +49,19 @@ sealed class NodeStewardPorts(ActorSystem system, StorageScope scope) : ISteward
             throw new StorageUnavailableException("no majority of the members has caught up with this one");
     }
 
+    public async Task ConfirmDeletedAsync(IEnumerable<BlobRef> blocks)
+    {
+        foreach (var page in blocks.Select(static block => block.Hash).Chunk(StripeSurvey.PageKeys))
+        {
+            if (await QueryAsync(catalog => Array.FindAll(page, hash => !catalog.IsLive(hash))) is not [_, ..] deleted)
+                continue;
+            if (await scope.Shards.TryAsk(new FindStandings(deleted), Deadlines.Shards) is not BlobStandings standings)
+                throw new StorageUnavailableException("the shards are restarting");
+            var striped = deleted.Where((_, position) => standings.Items[position] == BlobStanding.Striped).ToList();
+            await QueryAsync(catalog => catalog.ConfirmLive(striped));
+        }
+    }
+
     public async Task WriteAsync(IReadOnlyList<OpBody> ops)
     {
         if (ops.Count > 0 && LevelStatus.Of(system).Level < ChainLevel.Stripes)

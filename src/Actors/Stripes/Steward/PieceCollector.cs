@@ -50,6 +50,7 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
             return false;
         Stripe[] stripes = [.. (await DecideAsync(() => survey.ReadAsync(ids)))
             .Where(static use => use.IsExpired).Select(static use => use.Stripe)];
+        await ports.ConfirmDeletedAsync(stripes.SelectMany(static stripe => stripe.Blocks));
         await DropAsync(holder => stripes.SelectMany(static stripe => stripe.Roots).Where(holder.Lists));
         Array.ForEach(ids, id => queue.Defer(id, HolderFailed));
         Bytes32[] empty = [.. stripes.Where(survey.Backlog.HasNoPieces).Select(static stripe => stripe.Id)];

@@ -41,7 +41,7 @@ public static class VersionIds
 
 /// <summary>A version among the others of its key.</summary>
 /// <param name="File">The version's File.</param>
-/// <param name="Newer">The number of newer versions.</param>
+/// <param name="Newer">The number of newer versions; above 1,000, a lower bound.</param>
 /// <param name="ReplacedMs">When the next newer version was written.</param>
 /// <param name="IsOnly">The key has no other version.</param>
 public sealed record VersionRow(FileRow File, int Newer, long ReplacedMs, bool IsOnly)

@@ -1,3 +1,4 @@
+using System.Text;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
@@ -20,20 +21,22 @@ sealed record QuotaReservation(string Bucket, string? Owner, Bytes32 File, strin
 
 /// <summary>Sums the sizes of all Files, and of the parts of open uploads, by bucket and by owner. Facts may come in
 /// any order and more than once.</summary>
-sealed class QuotaLedger(IndexStore store)
+sealed class QuotaLedger(IndexDatabase database)
 {
     // Files by address, and the sizes of parts by attempt.
-    readonly OrderedIndex _files = store.CreateIndex(), _parts = store.CreateIndex();
-    readonly Dictionary<Bytes32, Multipart> _uploads = [];
+    readonly OrderedIndex _files = database.Table("files"), _parts = database.Table("parts");
+    readonly OrderedIndex _uploads = database.Table("uploads");
     readonly Dictionary<string, StorageQuota> _quotas = [];
 
     // Subjects are numbered, so that a row of the index has a fixed size.
-    readonly Dictionary<string, int> _numbers = [];
-    readonly List<long> _used = [];
+    readonly OrderedIndex _numbers = database.Table("subjects");
 
     public IEnumerable<StorageQuota> Quotas => _quotas.Values;
 
-    public long UsedBy(string subject) => _used[NumberOf(subject)];
+    public long UsedBy(string subject) => Used(NumberOf(subject)).Value;
+
+    /// <inheritdoc cref="ObjectCatalog.IsResident"/>
+    public static bool IsResident(AtomFact fact) => fact is { Alive: true, Content.TypeIri: StorageQuota.Type };
 
     public void Apply(AtomFact fact)
     {
@@ -44,16 +47,17 @@ sealed class QuotaLedger(IndexStore store)
                 StorageQuota.Apply(_quotas, fact);
                 break;
             case Vocabulary.File when FileBody.TryRead(body, out var file):
-                Change(fact.Content.Id.Data, _ => Set(_files, fact.Content.Id.Data.ToArray(), ChargeOf(file), fact));
+                Change(fact.Content.Id.Data, () => Set(_files, fact.Content.Id.Data.ToArray(), ChargeOf(file), fact));
                 break;
             case UploadAtoms.UploadType when UploadBody.Read(body) is { } opened:
-                Change(opened.File, upload
-                    => upload.Open = UploadRow.Of(fact) is { IsEnded: false } ? ChargeOf(opened.Template) : null);
+                var payer = UploadRow.Of(fact) is { IsEnded: false } ? ChargeOf(opened.Template) : default;
+                ChangeUpload(opened.File, upload => payer with { Bytes = upload.Bytes });
                 break;
             case UploadAtoms.PartType when PartBody.Read(body) is { } part:
                 var size = (long)part.Attempt.Size;
                 var before = Set(_parts, ETags.Bytes(part.Attempt.Id), size, fact) ?? 0;
-                Change(part.File, upload => upload.Bytes += (fact.Alive ? size : 0) - before);
+                var growth = (fact.Alive ? size : 0) - before;
+                ChangeUpload(part.File, upload => upload with { Bytes = upload.Bytes + growth });
                 break;
             default:
                 break;
@@ -96,23 +100,29 @@ sealed class QuotaLedger(IndexStore store)
         => FileAt(upload.File) is not null || _parts.FindRow<long>(ETags.Bytes(upload.Attempt)) is not null;
 
     /// <summary>Keeps the sums right across a change of a File or its upload. A File replaces its parts.</summary>
-    void Change(Bytes32 file, Action<Multipart> change)
+    void Change(Bytes32 file, Action change)
     {
-        var upload = _uploads.GetValueOrDefault(file) ?? new Multipart();
         Count(-1);
-        change(upload);
+        change();
         Count(1);
-        if (upload is { Open: null, Bytes: 0 }) _uploads.Remove(file);
-        else _uploads[file] = upload;
 
         void Count(int sign)
         {
-            if ((FileAt(file) ?? upload.Charge) is not { } charge)
+            if ((FileAt(file) ?? _uploads.FindRow<Charge>(file.ToArray())) is not { Bucket: > 0 } charge)
                 return;
-            _used[charge.Bucket] += sign * charge.Bytes;
-            _used[charge.Owner] += sign * charge.Bytes;
+            Used(charge.Bucket).Value += sign * charge.Bytes;
+            Used(charge.Owner).Value += sign * charge.Bytes;
         }
     }
+
+    void ChangeUpload(Bytes32 file, Func<Charge, Charge> change) => Change(file, () =>
+    {
+        var upload = change(_uploads.FindRow<Charge>(file.ToArray()) ?? default);
+        if (upload == default) _uploads.Remove(file.ToArray());
+        else _uploads.PutRow(file.ToArray(), upload);
+    });
+
+    IndexCounter Used(int subject) => database.Counter($"used by {subject}");
 
     Charge? FileAt(Bytes32 address) => _files.FindRow<Charge>(address.ToArray());
 
@@ -121,20 +131,12 @@ sealed class QuotaLedger(IndexStore store)
 
     int NumberOf(string subject)
     {
-        if (_numbers.TryAdd(subject, _used.Count))
-            _used.Add(0);
-        return _numbers[subject];
+        var key = Encoding.UTF8.GetBytes(subject);
+        if (_numbers.FindRow<int>(key) is not { } number)
+            _numbers.PutRow(key, number = (int)_numbers.Count + 1);
+        return number;
     }
 
+    /// <summary>The subjects are 0 for the parts of an upload that is not open.</summary>
     readonly record struct Charge(int Bucket, int Owner, long Bytes);
-
-    sealed class Multipart
-    {
-        /// <summary>Who pays for the parts; null unless the upload is open.</summary>
-        public Charge? Open { get; set; }
-
-        public long Bytes { get; set; }
-
-        public Charge? Charge => Open is { } open ? open with { Bytes = Bytes } : null;
-    }
 }

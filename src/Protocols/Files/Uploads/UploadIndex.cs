@@ -9,10 +9,11 @@ namespace QuilActors.Protocols.Files.Uploads;
 /// <summary>Finds the multipart uploads in the shards, and their parts. Facts may come in any order and more than once.
 /// </summary>
 /// <param name="createdMsOf">When a bucket was created; null if it does not exist.</param>
-sealed class UploadIndex(IndexStore store, Func<AtomKey, AtomFact?> known, Func<string, long?> createdMsOf)
+sealed class UploadIndex(IndexDatabase database, Func<AtomKey, AtomFact?> known, Func<string, long?> createdMsOf)
 {
     // Uploads by id, and by bucket, key and id. Parts by File and number, the latest attempt first.
-    readonly OrderedIndex _byId = store.CreateIndex(), _byKey = store.CreateIndex(), _parts = store.CreateIndex();
+    readonly OrderedIndex _byId = database.Table("uploads"), _byKey = database.Table("uploads_by_key");
+    readonly OrderedIndex _parts = database.Table("parts");
 
     public long Count => _byId.Count;
 

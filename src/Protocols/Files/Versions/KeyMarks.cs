@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
@@ -7,7 +8,11 @@ namespace QuilActors.Protocols.Files.Versions;
 
 /// <summary>A version of a key. Versions are ordered by <paramref name="Order"/>, then <paramref name="Tie"/>.
 /// </summary>
-readonly record struct KeyVersion(long Order, ulong Tie, Bytes32 File, bool IsMarker);
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+readonly record struct KeyVersion(long Order, ulong Tie, Bytes32 File, bool IsMarker)
+{
+    public (long Order, ulong Tie) Rank => (Order, Tie);
+}
 
 /// <summary>The index rows of one key's Files that have a version mark: those with ids, newest first, and then the
 /// null versions by address.</summary>
@@ -17,13 +22,12 @@ sealed class KeyMarks(OrderedIndex index, byte[] scope)
 
     public bool IsEmpty => !index.Scan(scope).Any();
 
-    /// <summary>The number of versions with ids.</summary>
-    public int Count => index.CountBetween(_withIds, _nulls);
+    /// <summary>The versions with ids up to a rank, newest first.</summary>
+    public IEnumerable<KeyVersion> UpTo(long order, ulong tie) => Read(new ScanRange(RowKey(order, tie), _nulls));
 
-    /// <param name="newer">The number of newer versions with ids.</param>
-    public KeyVersion this[int newer] => index.RowAt<KeyVersion>(_withIds, newer);
-
-    public int CountNewer(long order, ulong tie) => index.CountBetween(_withIds, RowKey(order, tie));
+    /// <summary>The versions with ids above a rank, oldest first.</summary>
+    public IEnumerable<KeyVersion> Above(long order, ulong tie)
+        => Read(new ScanRange(_withIds, RowKey(order, tie), IsDescending: true));
 
     public bool Contains(long order, ulong tie) => index.Find(RowKey(order, tie)) is not null;
 
@@ -37,6 +41,8 @@ sealed class KeyMarks(OrderedIndex index, byte[] scope)
             ? index.PutRow(key, new KeyVersion(mark.Order, file.Prefix, file, mark.IsMarker)) is null
             : index.Remove(key) is not null;
     }
+
+    IEnumerable<KeyVersion> Read(ScanRange range) => index.ScanRows<KeyVersion>(range).Select(static one => one.Row);
 
     byte[] NullKey(Bytes32 file) => [.. _nulls, .. file.ToArray()];
 

@@ -9,15 +9,16 @@ namespace QuilActors.Protocols.Files.Versions;
 
 /// <summary>The keys of one bucket with their versions. An unversioned key takes only a row of
 /// <see cref="Current"/>.</summary>
-/// <param name="bucket">Distinguishes the buckets that share the index.</param>
-sealed class VersionIndex(OrderedIndex index, int bucket)
+sealed class VersionIndex(IndexDatabase database, string bucket)
 {
+    const string Table = "keys";
+
     /// <summary>The keys that have a File with a version mark.</summary>
-    readonly NameIndex _marked = new(index, ScopeOf(bucket, Rows.Marked));
+    readonly NameIndex _marked = NamesOf(database, bucket, Rows.Marked);
 
     /// <summary>The Files that the name vertices of those keys point to.</summary>
-    readonly NameIndex _named = new(index, ScopeOf(bucket, Rows.Named));
-    long _withIds;
+    readonly NameIndex _named = NamesOf(database, bucket, Rows.Named);
+    readonly IndexCounter _withIds = database.Counter($"{Rows.Versions} in {bucket}");
 
     enum Rows : byte
     {
@@ -28,9 +29,11 @@ sealed class VersionIndex(OrderedIndex index, int bucket)
     }
 
     /// <summary>Each key's newest version, unless that is a delete marker.</summary>
-    public NameIndex Current { get; } = new(index, ScopeOf(bucket, Rows.Current));
+    public NameIndex Current { get; } = NamesOf(database, bucket, Rows.Current);
 
-    public bool IsEmpty => Current.Count == 0 && _named.Count == 0 && _withIds == 0;
+    public bool IsEmpty => Current.Count == 0 && _named.Count == 0 && _withIds.Value == 0;
+
+    public bool HasRows => Current.Count > 0 || _marked.Count > 0;
 
     /// <summary>No File has a version mark, so the name vertex alone describes the key.</summary>
     public bool IsPlain(string key) => _marked.Get(key) is null;
@@ -55,7 +58,7 @@ sealed class VersionIndex(OrderedIndex index, int bucket)
     {
         var (marks, named) = (MarksOf(key), (IsPlain(key) ? Current : _named).Get(key));
         if (marks.Set(file, mark, isThere) && !mark.IsNull)
-            _withIds += isThere ? 1 : -1;
+            _withIds.Value += isThere ? 1 : -1;
         var isPlain = marks.IsEmpty;
         _marked.Set(key, isPlain ? null : Bytes32.Zero);
         _named.Set(key, isPlain ? null : named);
@@ -69,9 +72,13 @@ sealed class VersionIndex(OrderedIndex index, int bucket)
         return one is null || (other is not null && Utf8Order.Instance.Compare(other, one) < 0) ? other : one;
     }
 
-    static byte[] ScopeOf(int bucket, Rows rows) => [.. BitConverter.GetBytes(bucket), (byte)rows];
+    static NameIndex NamesOf(IndexDatabase database, string bucket, Rows rows)
+        => new(database.Table(Table), ScopeOf(bucket, rows), database.Counter($"{rows} in {bucket}"));
 
-    // The terminator does not occur in UTF-8, so no key's scope is a prefix of another's.
-    KeyMarks MarksOf(string key)
-        => new(index, [.. ScopeOf(bucket, Rows.Versions), .. Encoding.UTF8.GetBytes(key), byte.MaxValue]);
+    static byte[] ScopeOf(string bucket, Rows rows) => [.. Terminated(bucket), (byte)rows];
+
+    // The terminator does not occur in UTF-8, so no scope is a prefix of another.
+    static byte[] Terminated(string name) => [.. Encoding.UTF8.GetBytes(name), byte.MaxValue];
+
+    KeyMarks MarksOf(string key) => new(database.Table(Table), [.. ScopeOf(bucket, Rows.Versions), .. Terminated(key)]);
 }

@@ -2,158 +2,160 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>A B+ tree of two levels. The leaves are in a page file, and the root in memory takes about 100 bytes for
-/// each. A lookup therefore reads at most one page.</summary>
-sealed class OrderedIndex : IOrderedIndex
+/// <summary>A table of an <see cref="IndexDatabase"/>: an ordered map of byte strings. Changes wait in a sorted buffer,
+/// which reads merge with the file. Callers must not change the arrays that they pass or receive.</summary>
+sealed class OrderedIndex
 {
-    readonly List<IndexPage> _pages = [new([])];
-    readonly IndexBuffers? _buffers;
-    long _changes;
+    /// <summary>The memory of a buffered row besides its key and value.</summary>
+    const int RowOverheadBytes = 136;
 
-    public OrderedIndex(IPageFile? file, int bufferedPages)
-        => _buffers = file is null ? null : new IndexBuffers(file, bufferedPages, _pages);
+    /// <summary>Most scans want one row, so their reads start small and double.</summary>
+    const int FirstReadRows = 2, ReadRowsMax = 256;
 
-    public long Count { get; private set; }
+    readonly IndexDatabase _database;
+    readonly string _name;
+    readonly IndexCounter _count;
+    readonly SortedSet<BufferedRow> _buffer = new(BufferedRow.ByKey);
+    bool _hasStoredRows, _isCleared;
+    long _version;
 
-    public byte[]? Find(ReadOnlySpan<byte> key)
-        => Open(PageOf(key)) is var page && page.Seek(key) is (var at, _, true) ? page.ValueAt(at).ToArray() : null;
+    /// <summary>A lookup often precedes a change of the same row.</summary>
+    (byte[] Key, byte[]? Value)? _lastRead;
+
+    public OrderedIndex(IndexDatabase database, string name)
+    {
+        (_database, _name, _count) = (database, name, database.Counter($"rows of {name}"));
+        _hasStoredRows = Count > 0;
+    }
+
+    public long Count => _count.Value;
+
+    public long BufferedBytes { get; private set; }
+
+    /// <summary>Null if the file is up to date.</summary>
+    public TableChanges? Changes => _isCleared || _buffer.Count > 0 ? new(_name, _isCleared, _buffer) : null;
+
+    public byte[]? Find(byte[] key)
+        => _buffer.TryGetValue(new BufferedRow(key), out var row) ? row.Value : FindStored(key);
+
+    /// <returns>The value that was replaced, if any.</returns>
+    public byte[]? Put(byte[] key, ReadOnlySpan<byte> value) => Set(key, value.ToArray());
+
+    /// <returns>The value that was removed, if any.</returns>
+    public byte[]? Remove(byte[] key) => Set(key, null);
 
     /// <summary>Reads a value of <see cref="PutRow"/>.</summary>
-    public T? FindRow<T>(ReadOnlySpan<byte> key) where T : unmanaged => RowOf<T>(Find(key));
+    public T? FindRow<T>(byte[] key) where T : unmanaged => RowOf<T>(Find(key));
 
-    /// <summary>Stores a struct in its memory layout, which only this process will read.</summary>
-    /// <returns>The value that was replaced, if any.</returns>
-    public T? PutRow<T>(ReadOnlySpan<byte> key, T row) where T : unmanaged
+    /// <summary>Stores a struct in its memory layout, which is thereby part of <see cref="IndexDatabase.Format"/>. It
+    /// must have no padding.</summary>
+    public T? PutRow<T>(byte[] key, T row) where T : unmanaged
         => RowOf<T>(Put(key, MemoryMarshal.AsBytes(new ReadOnlySpan<T>(in row))));
 
-    public T? RemoveRow<T>(ReadOnlySpan<byte> key) where T : unmanaged => RowOf<T>(Remove(key));
+    public T? RemoveRow<T>(byte[] key) where T : unmanaged => RowOf<T>(Remove(key));
 
     public IEnumerable<(byte[] Key, T Row)> ScanRows<T>(byte[] prefix, byte[]? from = null) where T : unmanaged
-        => Scan(prefix, from).Select(static entry => (entry.Key, MemoryMarshal.Read<T>(entry.Value)));
+        => ScanRows<T>(ScanRange.Under(prefix, from));
 
-    public byte[]? Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-    {
-        var number = PageOf(key);
-        var page = Open(number);
-        var (at, _, isFound) = page.Seek(key);
-        if (isFound && page.ValueAt(at).SequenceEqual(value))
-            return value.ToArray();
-        MarkDirty(page);
-        var replaced = isFound ? page.RemoveAt(at) : null;
-        if (page.Count > 1 && page.Length + IndexPage.SizeOf(key, value) > IPageFile.SlotBytes)
-        {
-            _pages.Insert(number + 1, page.Split());
-            _buffers?.Add(_pages[number + 1]);
-            page = _pages[PageOf(key)];
-            at = page.Seek(key).At;
-        }
-        page.Insert(at, key, value);
-        Count += isFound ? 0 : 1;
-        return replaced;
-    }
-
-    public byte[]? Remove(ReadOnlySpan<byte> key)
-    {
-        var number = PageOf(key);
-        var page = Open(number);
-        if (page.Seek(key) is not (var at, _, true))
-            return null;
-        MarkDirty(page);
-        var removed = page.RemoveAt(at);
-        Count--;
-        if (!TryMerge(number))
-            TryMerge(number + 1);
-        return removed;
-    }
+    public IEnumerable<(byte[] Key, T Row)> ScanRows<T>(ScanRange range) where T : unmanaged
+        => Scan(range).Select(static entry => (entry.Key, MemoryMarshal.Read<T>(entry.Value)));
 
     public IEnumerable<(byte[] Key, byte[] Value)> Scan(byte[] prefix, byte[]? from = null)
+        => Scan(ScanRange.Under(prefix, from));
+
+    /// <summary>Reads rows lazily. The table may change meanwhile.</summary>
+    public IEnumerable<(byte[] Key, byte[] Value)> Scan(ScanRange range)
     {
-        var (number, at) = Seek(from.AsSpan().SequenceCompareTo(prefix) > 0 ? from : prefix);
-        while (number < _pages.Count)
+        for (long? version = null; version != _version && Count > 0;)
         {
-            if (at == _pages[number].Length)
+            version = _version;
+            foreach (var row in Merge(range))
             {
-                (number, at) = (number + 1, 0);
-                continue;
+                yield return row;
+                if (version == _version)
+                    continue;
+                range = range.After(row.Key);
+                break;
             }
-            var (page, changes) = (Open(number), _changes);
-            if (!page.KeyAt(at).StartsWith(prefix))
-                yield break;
-            var (key, value) = (page.KeyAt(at).ToArray(), page.ValueAt(at).ToArray());
-            at = page.After(at);
-            yield return (key, value);
-            if (changes != _changes)
-                (number, at) = Seek([.. key, 0]);
         }
     }
 
-    /// <summary>The number of keys from one key up to, but excluding, a later one. Reads at most two pages.</summary>
-    public int CountBetween(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
+    public void Clear()
     {
-        var (first, last) = (PageOf(from), PageOf(to));
-        var count = Open(last).Seek(to).Before - Open(first).Seek(from).Before;
-        for (; first < last; first++)
-            count += _pages[first].Count;
-        return count;
+        var isCleared = _isCleared || _hasStoredRows;
+        _count.Value = 0;
+        DropBuffer();
+        _isCleared = isCleared;
     }
 
-    /// <summary>The value that a scan from a key would return at this position. Reads at most two pages.</summary>
-    public T RowAt<T>(ReadOnlySpan<byte> from, int position) where T : unmanaged
+    /// <summary>The file now has exactly the table's rows.</summary>
+    public void DropBuffer()
     {
-        var number = PageOf(from);
-        for (position += Open(number).Seek(from).Before; position >= _pages[number].Count; number++)
-            position -= _pages[number].Count;
-        var page = Open(number);
-        return MemoryMarshal.Read<T>(page.ValueAt(page.OffsetOf(position)));
+        _buffer.Clear();
+        (_hasStoredRows, _isCleared, BufferedBytes, _lastRead) = (Count > 0, false, 0, null);
+        _version++;
     }
 
     static T? RowOf<T>(byte[]? value) where T : unmanaged => value is null ? null : MemoryMarshal.Read<T>(value);
 
-    (int Number, int At) Seek(ReadOnlySpan<byte> key)
+    static int SizeOf(BufferedRow row) => RowOverheadBytes + row.Key.Length + (row.Value?.Length ?? 0);
+
+    byte[]? FindStored(byte[] key)
     {
-        var number = PageOf(key);
-        return (number, Open(number).Seek(key).At);
+        if (_hasStoredRows && _lastRead?.Key.AsSpan().SequenceEqual(key) != true)
+            _lastRead = (key, _database.File!.Find(_name, key));
+        return _lastRead?.Value;
     }
 
-    int PageOf(ReadOnlySpan<byte> key)
+    byte[]? Set(byte[] key, byte[]? value)
     {
-        var (low, high) = (1, _pages.Count);
-        while (low < high)
+        var fresh = new BufferedRow(key);
+        var before = _buffer.TryGetValue(fresh, out var row) ? row.Value : FindStored(key);
+        if (before is null ? value is null : value is not null && before.AsSpan().SequenceEqual(value))
+            return before;
+        if (row is null)
         {
-            var middle = (low + high) >>> 1;
-            if (key.SequenceCompareTo(_pages[middle].LowerBound) >= 0) low = middle + 1;
-            else high = middle;
+            fresh.IsStored = before is not null;
+            _buffer.Add(row = fresh);
         }
-        return low - 1;
+        else
+            BufferedBytes -= SizeOf(row);
+        row.Value = value;
+        if (value is null && !row.IsStored) _buffer.Remove(row);
+        else BufferedBytes += SizeOf(row);
+        _count.Value += (value is null ? 0 : 1) - (before is null ? 0 : 1);
+        _version++;
+        _database.SpillIfFull();
+        return before;
     }
 
-    // The page stays loaded until the next call.
-    IndexPage Open(int number)
+    IEnumerable<(byte[] Key, byte[] Value)> Merge(ScanRange range)
     {
-        _buffers?.Trim();
-        _buffers?.Load(_pages[number]);
-        return _pages[number];
+        using var stored = ReadStored(range).GetEnumerator();
+        var hasStored = stored.MoveNext();
+        foreach (var row in range.Of(_buffer))
+        {
+            for (; hasStored && range.Compare(stored.Current.Key, row.Key) < 0; hasStored = stored.MoveNext())
+                yield return stored.Current;
+            if (row.Value is not null)
+                yield return (row.Key, row.Value);
+            if (hasStored && range.Compare(stored.Current.Key, row.Key) == 0)
+                hasStored = stored.MoveNext();
+        }
+        for (; hasStored; hasStored = stored.MoveNext())
+            yield return stored.Current;
     }
 
-    void MarkDirty(IndexPage page)
+    IEnumerable<(byte[] Key, byte[] Value)> ReadStored(ScanRange range)
     {
-        _buffers?.Load(page);
-        _buffers?.MarkDirty(page);
-        _changes++;
-    }
-
-    // Merges a page into the one before it, if either is empty or both are sparse.
-    bool TryMerge(int number)
-    {
-        if (number == 0 || number == _pages.Count)
-            return false;
-        var (lower, upper) = (_pages[number - 1], _pages[number]);
-        if (lower.Count > 0 && upper.Count > 0 && lower.Length + upper.Length > IPageFile.SlotBytes / 2)
-            return false;
-        MarkDirty(lower);
-        MarkDirty(upper);
-        upper.MoveTo(lower, kept: 0);
-        _pages.RemoveAt(number);
-        return true;
+        for (var max = FirstReadRows; _hasStoredRows; max = Math.Min(2 * max, ReadRowsMax))
+        {
+            var rows = _database.File!.Read(_name, range, max);
+            foreach (var row in rows)
+                yield return row;
+            if (rows.Count < max)
+                yield break;
+            range = range.After(rows[^1].Key);
+        }
     }
 }

@@ -1,21 +1,23 @@
+using System.Runtime.InteropServices;
+
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>An atom's node in the visibility graph.</summary>
 /// <param name="InvisibleMembers">Distinct members of the current record that are invisible.</param>
 /// <param name="Edges">Edges of this shard whose current record has this atom as a member.</param>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
 readonly record struct LinkedAtom(bool Alive, bool Visible, int InvisibleMembers = 0, int Edges = 0);
 
 /// <summary>The visibility graph of a shard: edges and their members. Other atoms have no entry.</summary>
-sealed class AtomLinks(IndexStore store)
+sealed class AtomLinks(IndexDatabase database)
 {
-    readonly OrderedIndex _atoms = store.CreateIndex();
+    readonly OrderedIndex _atoms = database.Table("linked");
 
     // The key is a member followed by its edge.
-    readonly OrderedIndex _edges = store.CreateIndex();
+    readonly OrderedIndex _edges = database.Table("edges");
 
     /// <summary>In ascending order.</summary>
-    public IEnumerable<(AtomKey Key, LinkedAtom Atom)> All
-        => _atoms.ScanRows<LinkedAtom>([]).Select(static entry => (AtomKey.Read(entry.Key), entry.Row));
+    public IEnumerable<(AtomKey Key, LinkedAtom Atom)> All => After(null);
 
     public LinkedAtom this[AtomKey key]
     {
@@ -27,6 +29,16 @@ sealed class AtomLinks(IndexStore store)
         => content is { Members: { Count: > 0 } members }
             ? [.. members.Select(static member => member.Target).Order().Distinct()]
             : [];
+
+    public IEnumerable<(AtomKey Key, LinkedAtom Atom)> After(AtomKey? key)
+        => _atoms.ScanRows<LinkedAtom>([], key is { } last ? [.. last.ToArray(), 0] : null)
+            .Select(static entry => (AtomKey.Read(entry.Key), entry.Row));
+
+    public void Clear()
+    {
+        _atoms.Clear();
+        _edges.Clear();
+    }
 
     public LinkedAtom? Find(AtomKey key) => _atoms.Count == 0 ? null : _atoms.FindRow<LinkedAtom>(key.ToArray());
 

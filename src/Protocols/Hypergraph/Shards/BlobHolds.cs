@@ -35,6 +35,9 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
 
     const ulong AskedFrames = 120;
 
+    /// <summary>More removed blobs than this are left to a sweep after a restart.</summary>
+    const int ReleasedAgainMax = 1 << 15;
+
     readonly BlobReferenceIndex _names = new(state, rules);
     readonly HashSet<Bytes32> _leaving = [], _leavingStriped = [];
     readonly List<Group> _groups = [];
@@ -87,14 +90,20 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
     /// by <see cref="TakeLeftovers"/> instead of one by one.</summary>
     public void OnRecovered(VersionVector versions)
     {
-        foreach (var removed in _names.AddAll())
-            Leave(removed, versions);
-        _leftovers = _released.Count > 0;
-        _released.Clear();
-        _groups.Clear();
-        _recoveredAt = isCommitted ? versions : null;
-        if (_leaving.Count > 0)
-            _groups.Add(new Group(versions, [.. _leaving], IsOld: true));
+        _names.Rebuild();
+        LeaveRemoved(versions);
+        LeaveToSweep(versions);
+    }
+
+    /// <summary>The same for a stored index. Earlier removals are reported again, which costs less than a sweep.
+    /// </summary>
+    internal void OnResumed(ShardDelta delta, VersionVector versions)
+    {
+        foreach (var atom in delta.Changed)
+            _names.Add(atom);
+        LeaveRemoved(versions);
+        if (_leaving.Count + _released.Count > ReleasedAgainMax)
+            LeaveToSweep(versions);
     }
 
     /// <summary>Sets the cut of the chain's newest entry; empty if the branch has none. Each entry of a branch covers
@@ -138,6 +147,28 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
 
     /// <summary>The next blob that this shard no longer needs.</summary>
     public bool TryTakeReleased(out Bytes32 hash) => _released.TryDequeue(out hash);
+
+    void LeaveRemoved(VersionVector versions)
+    {
+        _recoveredAt = isCommitted ? versions : null;
+        foreach (var atom in state.Atoms.All(AtomFilter.MayBeGone))
+        {
+            if (atom is not { IsAlive: false, Content: { } content } || rules.BlobOf(content) is not { } blob)
+                continue;
+            // The restart may have undone its purge.
+            _names.Add(atom);
+            Leave(blob.Hash, versions);
+        }
+    }
+
+    void LeaveToSweep(VersionVector versions)
+    {
+        _leftovers = _released.Count > 0;
+        _released.Clear();
+        _groups.Clear();
+        if (_leaving.Count > 0)
+            _groups.Add(new Group(versions, [.. _leaving], IsOld: true));
+    }
 
     void LeaveIfUnneeded(AtomKey key, VersionVector versions)
     {

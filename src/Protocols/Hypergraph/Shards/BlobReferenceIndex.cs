@@ -6,14 +6,20 @@ namespace QuilActors.Protocols.Hypergraph;
 /// 64-bit prefixes of the blob hash and the trie key, and confirms a match by reading the atom.</summary>
 sealed class BlobReferenceIndex(ShardState state, ISchemaRules rules)
 {
-    readonly OrderedIndex _references = state.Indexes.CreateIndex();
+    readonly OrderedIndex _references = state.Index.Table("blob_references");
 
     public void Add(Bytes32 hash, AtomKey atom) => _references.Put(KeyOf(hash, atom), []);
 
-    /// <summary>Indexes all atoms of the state.</summary>
-    /// <returns>Blobs of atoms that were removed.</returns>
-    public IEnumerable<Bytes32> AddAll()
+    public void Add(AtomHistory atom)
     {
+        foreach (var named in BlobsOf(atom))
+            Add(named, atom.Key);
+    }
+
+    /// <summary>Indexes all atoms of the state.</summary>
+    public void Rebuild()
+    {
+        _references.Clear();
         var words = state.Atoms.Words;
         foreach (var atom in state.Atoms.Top.Atoms(words, AtomFilter.NoStatements))
         {
@@ -24,11 +30,7 @@ sealed class BlobReferenceIndex(ShardState state, ISchemaRules rules)
                     Add(blob.Hash, atom.Key);
                 continue;
             }
-            var history = atom.Read(words);
-            foreach (var named in BlobsOf(history))
-                Add(named, atom.Key);
-            if (history is { IsAlive: false, Content: { } content } && rules.BlobOf(content) is { } removed)
-                yield return removed.Hash;
+            Add(atom.Read(words));
         }
     }
 

@@ -18,7 +18,8 @@ public sealed class BlobTrees
     readonly IndexStore _store;
 
     // Trees that no layout uses yet: the root, then the runs.
-    OrderedIndex _others;
+    readonly OrderedIndex _others;
+    readonly IndexDatabase _scratch;
     HashedPage[] _last = [];
     ChunkLayout? _followed;
 
@@ -27,7 +28,12 @@ public sealed class BlobTrees
     {
     }
 
-    internal BlobTrees(IndexStore store) => (_store, _others) = (store, store.CreateIndex());
+    /// <param name="scratch">Is never committed; null to use memory.</param>
+    internal BlobTrees(IndexStore store, IndexDatabase? scratch = null)
+    {
+        (_store, _scratch) = (store, scratch ?? new IndexDatabase());
+        _others = _scratch.Table("trees");
+    }
 
     /// <summary>The blobs of a layout that are not hashed yet. They may be added during the enumeration.</summary>
     public IEnumerable<BlobRef> Lacking(ChunkLayout layout)
@@ -42,7 +48,7 @@ public sealed class BlobTrees
     public void Add(BlobRef blob, PrunedTree tree)
     {
         Invariant.Require(tree.LeafCount == ChunkLayout.ChunksOf(blob.Size), "a blob has the size its vertex says");
-        AddOther(blob, new HashedBlob(tree.Root, tree.Runs.Length > 1 ? tree.Runs.ToArray() : default));
+        AddOther(blob, HashedOf(tree));
     }
 
     /// <summary>Hashes the chunks of a blob.</summary>
@@ -65,7 +71,7 @@ public sealed class BlobTrees
             ?? new HashedPage(_store, page, [.. Enumerable.Range(0, page.Count).Select(_ => NextTree())]));
         used.ForEach(blob => _others.Remove(KeyOf(blob)));
         if (_others.Count > SpareMax)
-            _others = _store.CreateIndex();
+            _scratch.Clear();
         return new ChunkTree(layout, _last);
 
         HashedBlob NextTree()
@@ -85,6 +91,29 @@ public sealed class BlobTrees
 
     /// <summary>The same in parts of at most a few megabytes, each of which <see cref="Read"/> decodes.</summary>
     internal IEnumerable<byte[]> ToParts() => _last.Chunk(PartPages).Select(Encode);
+
+    /// <summary>Takes the trees of one of <see cref="ToParts"/>, before any other call. The parts are in the order of
+    /// an earlier layout, so they are joined with this one in a single pass.</summary>
+    /// <param name="from">0, and then the result for the previous part.</param>
+    internal int Recall(ChunkLayout layout, int from, IEnumerable<(BlobRef Blob, PrunedTree Tree)> part)
+    {
+        var noted = part.DistinctBy(static one => one.Blob).ToDictionary();
+        var found = new List<(NamedBlob Row, HashedBlob Tree)>();
+        var (at, (page, first)) = (from, layout.Locate(from));
+        foreach (var row in layout.Pages.Skip(page).SelectMany(static one => one.Read()).Skip(first))
+        {
+            if (noted.Count == 0 || at++ - from > SpareMax)
+                break;
+            if (!noted.Remove(row.Blob, out var tree))
+                continue;
+            found.Add((row, HashedOf(tree)));
+            from = at;
+        }
+        _last = [.. _last, .. found.Chunk(LayoutPage.RowsMax).Select(PageOf)];
+        foreach (var (blob, tree) in noted)
+            Add(blob, tree);
+        return from;
+    }
 
     /// <summary>Decodes the output of <see cref="ToArray"/>; empty for invalid input.</summary>
     public static IReadOnlyList<(BlobRef Blob, PrunedTree Tree)> Read(ReadOnlySpan<byte> bytes)
@@ -130,6 +159,11 @@ public sealed class BlobTrees
     }
 
     static byte[] KeyOf(BlobRef blob) => [.. blob.Hash.ToArray(), .. BitConverter.GetBytes(blob.Size)];
+
+    static HashedBlob HashedOf(PrunedTree tree) => new(tree.Root, tree.Runs.Length > 1 ? tree.Runs.ToArray() : default);
+
+    HashedPage PageOf((NamedBlob Row, HashedBlob Tree)[] rows) => new(_store,
+        new LayoutPage(_store, [.. rows.Select(static one => one.Row)]), [.. rows.Select(static one => one.Tree)]);
 
     void AddOther(BlobRef blob, HashedBlob tree)
     {

@@ -37,10 +37,14 @@ public sealed class ShardReplica
     /// <summary>The most atoms purged in one pass.</summary>
     const int PurgeMax = 32_768;
 
+    /// <summary>The batches of a <see cref="ShardDelta"/>, whose keys must fit in memory.</summary>
+    const long DeltaBytesMax = 32 << 20;
+
     readonly SortedDictionary<Bytes32, AuthorLog> _logs = [];
     readonly List<ShardCut> _cuts = [];
     readonly List<(VersionVector Cut, Bytes32 Root)> _roots = [];
     readonly ISchemaRules _rules;
+    readonly IndexStore _indexes;
     ShardCut _snapshot;
     WeakReference<ShardCut>? _searched;
     ShardContent? _content;
@@ -53,7 +57,8 @@ public sealed class ShardReplica
 
     internal ShardReplica(ShardName shard, ISchemaRules rules, Func<AtomKey, bool> isForeign, IndexStore indexes)
     {
-        (Shard, State, _rules) = (shard, new ShardState(isForeign, indexes), rules);
+        (Shard, _rules, _indexes) = (shard, rules, indexes);
+        State = new ShardState(isForeign, indexes.Open(new IndexName(ShardIndex.Owner, shard.Number)));
         _snapshot = new ShardCut(VersionVector.Empty, State.Atoms, rules);
     }
 
@@ -231,6 +236,18 @@ public sealed class ShardReplica
     /// <summary>Whether the state at this cut can be reconstructed.</summary>
     public bool Has(VersionVector cut) => Versions.Covers(cut) && cut.Covers(Past);
 
+    /// <summary>The changes since the logs ended there.</summary>
+    /// <returns>Null if that state is compacted, long ago, in the future or on another branch.</returns>
+    internal ShardDelta? Since(IReadOnlyList<LogEnd> ends)
+    {
+        var cut = VersionVector.Of(ends.Select(static end => (end.Author, end.Sequence)));
+        if (!Has(cut) || ends.Any(Contradicts)
+            || Between(cut, Versions).Sum(static batch => (long)batch.Length) > DeltaBytesMax)
+            return null;
+        AtomKey[] keys = [.. OpsBetween(cut, Versions).Select(static op => op.Key).Distinct().Order()];
+        return new ShardDelta(ends, At(cut).Atoms, State.Atoms, keys);
+    }
+
     /// <summary>The Merkle root of the live atoms at a cut.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
     public Bytes32 RootAt(VersionVector cut)
@@ -253,12 +270,26 @@ public sealed class ShardReplica
     public ChunkLayout ContentAt(VersionVector cut)
     {
         Invariant.Require(Has(cut), "the cut is between the snapshot and the newest batches");
-        _content ??= new ShardContent(At(cut), State.Indexes);
+        _content ??= new ShardContent(At(cut), _indexes);
         var changed = Between(_content.Cut, cut).Concat(Between(cut, _content.Cut))
             .Where(static batch => batch.MayChangeBlobs).SelectMany(static batch => batch.Read().Ops)
             .Where(MayChangeBlob).Select(static op => op.Key).Where(static key => key.Kind == AtomKind.Vertex);
         _content.MoveTo(cut, changed.Select(key => (key.Id, At(cut).BlobOf(key))));
         return _content.Layout;
+    }
+
+    /// <summary>Prepares the pass over all atoms that the first <see cref="ContentAt"/> needs, to run on any thread.
+    /// </summary>
+    /// <returns>That work, whose result installs the content on the replica's thread.</returns>
+    internal Func<Action> ListContent()
+    {
+        var cut = At(Versions);
+        return () =>
+        {
+            var content = new ShardContent(cut, _indexes);
+            // A snapshot that was installed meanwhile has another dictionary.
+            return () => _content ??= cut.Atoms.Words == State.Atoms.Words && Has(cut.Versions) ? content : null;
+        };
     }
 
     /// <summary>A snapshot at a cut, entirely in memory.</summary>

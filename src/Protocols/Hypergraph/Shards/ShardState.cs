@@ -16,7 +16,11 @@ public sealed class ShardState
     readonly Func<AtomKey, bool> _isForeign;
     readonly OrderedIndex _watches;
     readonly Queue<AtomKey> _touched = new();
-    AtomLinks _links;
+    readonly AtomLinks _links;
+
+    /// <summary>The atoms whose ops have arrived before their record.</summary>
+    readonly OrderedIndex _unrecorded;
+    byte[]? _lastWatch;
 
     /// <summary>A state in which every member is in the same shard.</summary>
     public ShardState()
@@ -25,18 +29,22 @@ public sealed class ShardState
     }
 
     public ShardState(Func<AtomKey, bool> isForeign)
-        : this(isForeign, IndexStore.InMemory)
+        : this(isForeign, new IndexDatabase())
     {
     }
 
-    internal ShardState(Func<AtomKey, bool> isForeign, IndexStore indexes)
+    internal ShardState(Func<AtomKey, bool> isForeign, IndexDatabase index)
     {
-        (_isForeign, Atoms, Indexes) = (isForeign, AtomMap.Empty(), indexes);
-        (_links, _watches) = (new AtomLinks(indexes), indexes.CreateIndex());
+        (_isForeign, Atoms, Index) = (isForeign, AtomMap.Empty(), index);
+        (_links, _watches, _unrecorded) = (new AtomLinks(index), index.Table("watches"), index.Table("unrecorded"));
     }
 
     /// <summary>Holds the shard's derived data.</summary>
-    internal IndexStore Indexes { get; }
+    internal IndexDatabase Index { get; }
+
+    /// <summary>While it is off, ops change only <see cref="Atoms"/>. <see cref="Reindex"/> and <see cref="Resume"/>
+    /// turn it on.</summary>
+    internal bool IsIndexed { get; set; } = true;
 
     /// <summary>Atoms that are alive: added, and their newest incarnation not removed.</summary>
     public int AliveCount { get; private set; }
@@ -53,6 +61,8 @@ public sealed class ShardState
     /// <summary>An immutable map of all atoms, without visibility.</summary>
     public AtomMap Atoms { get; private set; }
 
+    AtomFilter HeardAtoms => AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements;
+
     /// <summary>merge(S, {op}).</summary>
     public void Apply(Op op)
     {
@@ -60,7 +70,7 @@ public sealed class ShardState
         var after = before?.With(op) ?? AtomHistory.Of(op);
         if (!ReferenceEquals(before, after))
             Atoms = Atoms.With(op.Key, after);
-        if (op.Body is AddAtom or RemoveAtom)
+        if (IsIndexed && (op.Body is AddAtom or RemoveAtom || after.Record is null))
             Refresh(op.Key, before, after);
         Touch(op.Key);
     }
@@ -98,14 +108,22 @@ public sealed class ShardState
     /// <summary>Replaces all atoms.</summary>
     internal void Begin(AtomMap atoms)
     {
-        var filter = AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements;
-        var unseen = atoms.Count - atoms.Top.Counts[filter];
-        foreach (var atom in IsHeard ? Atoms.Top.Atoms(Atoms.Words, filter) : [])
+        foreach (var atom in IsHeard ? Atoms.Top.Atoms(Atoms.Words, HeardAtoms) : [])
             Touch(atom.Key);
-        _links = new AtomLinks(Indexes);
-        (Atoms, AliveCount, VisibleCount) = (atoms, unseen, unseen);
-        var edges = Indexes.CreateIndex();
-        foreach (var packed in atoms.Top.Atoms(atoms.Words, filter))
+        Atoms = atoms;
+        if (IsIndexed)
+            Reindex();
+    }
+
+    /// <summary>Computes the visibility and the counts from all atoms.</summary>
+    internal void Reindex()
+    {
+        var unseen = Atoms.Count - Atoms.Top.Counts[HeardAtoms];
+        (AliveCount, VisibleCount, IsIndexed) = (unseen, unseen, true);
+        _links.Clear();
+        _unrecorded.Clear();
+        var edges = Index.Table("unlinked");
+        foreach (var packed in Atoms.Top.Atoms(Atoms.Words, HeardAtoms))
         {
             // An edge counts as not alive until it is refreshed below.
             if (packed.Key.Kind == AtomKind.Hyperedge)
@@ -113,12 +131,35 @@ public sealed class ShardState
                 edges.Put(packed.Key.ToArray(), []);
                 _links[packed.Key] = default;
             }
-            else if (packed.Traits.HasFlag(AtomTraits.IsOneRecord) || packed.Read(atoms.Words).IsAlive)
+            else if (packed.Traits.HasFlag(AtomTraits.IsOneRecord) || packed.Read(Atoms.Words).IsAlive)
                 Count(alive: 1, visible: 1);
+            else if (!packed.Traits.HasFlag(AtomTraits.MayBeGone))
+                _unrecorded.Put(packed.Key.ToArray(), []);
             Touch(packed.Key);
         }
         foreach (var edge in edges.Scan([]).Select(static entry => AtomKey.Read(entry.Key)))
             Refresh(edge, null, Find(edge)!);
+        edges.Clear();
+    }
+
+    /// <summary>Continues from a stored index, reading only the changed and the removed atoms.</summary>
+    /// <param name="dangling">The atoms that were alive but invisible then.</param>
+    internal void Resume(ShardDelta delta, int dangling)
+    {
+        (Atoms, AliveCount, VisibleCount, IsIndexed) = (delta.Before, dangling, 0, true);
+        foreach (var atom in delta.Changed)
+        {
+            var before = Find(atom.Key);
+            Atoms = Atoms.With(atom.Key, atom);
+            Refresh(atom.Key, before, atom);
+        }
+        Atoms = delta.After;
+        // A restart undoes purges, so a stored count of the live atoms would not hold.
+        var removed = Atoms.All(AtomFilter.MayBeGone).Count(static atom => !atom.IsAlive);
+        var unrecorded = _unrecorded.Scan([]).Select(entry => Find(AtomKey.Read(entry.Key)))
+            .Count(static atom => atom is { IsAlive: false } && !atom.Traits.HasFlag(AtomTraits.MayBeGone));
+        var uncounted = Atoms.Count - removed - unrecorded - AliveCount;
+        Count(uncounted, uncounted);
     }
 
     /// <summary>Rebases the state on the result of an LSM flush.</summary>
@@ -138,7 +179,7 @@ public sealed class ShardState
             foreach (var member in AtomLinks.MembersOf(atom.Content))
             {
                 _links.Unlink(member, key);
-                if (_links[member].Edges == 0 && Atoms.FindPacked(member) is null)
+                if (_links.Find(member)?.Edges == 0 && Atoms.FindPacked(member) is null)
                     _links.Remove(member);
             }
             if (_links[key].Edges is > 0 and var edges) _links[key] = new LinkedAtom(false, false, Edges: edges);
@@ -149,6 +190,7 @@ public sealed class ShardState
             Count(alive: 0, visible: -1);
         }
         Count(alive: atom.IsAlive ? -1 : 0, visible: 0);
+        _unrecorded.Remove(key.ToArray());
         Atoms = Atoms.With(key, null);
         Touch(key);
     }
@@ -195,13 +237,25 @@ public sealed class ShardState
     /// <summary>The next foreign atom to watch; each is returned once.</summary>
     public bool TryTakeWatch(out AtomKey key)
     {
-        var first = _watches.Count == 0 ? null : _watches.Scan([]).First().Key;
+        // A scan from the start would pass over all rows that were removed since the last commit.
+        var first = _lastWatch = _watches.Count == 0 ? null
+            : _watches.Scan([], _lastWatch).Concat(_watches.Scan([])).FirstOrDefault().Key;
         key = first is null ? default : AtomKey.Read(first);
         return first is not null && _watches.Remove(first) is not null;
     }
 
     /// <summary>Queues a foreign atom for <see cref="TryTakeWatch"/>.</summary>
     internal void Watch(AtomKey key) => _watches.Put(key.ToArray(), []);
+
+    /// <summary>Queues the foreign atoms among some rows of the visibility graph.</summary>
+    /// <returns>Where to continue; null at the end.</returns>
+    internal AtomKey? WatchAgain(AtomKey? after, int max)
+    {
+        var rows = _links.After(after).Take(max).ToList();
+        foreach (var (key, _) in rows.Where(one => one.Atom.Edges > 0 && _isForeign(one.Key)))
+            Watch(key);
+        return rows.Count == max ? rows[^1].Key : null;
+    }
 
     /// <summary>The next atom whose record, registers or visibility changed. An atom may come more than once.</summary>
     public bool TryTakeTouched(out AtomKey key)
@@ -216,7 +270,7 @@ public sealed class ShardState
     // No edge waits for it, so it changes the visibility of nothing else.
     bool IsNewStatement(Op op)
         => op.Body is AddAtom { Content: { Kind: AtomKind.Vertex, TypeIri: Rdf.Statements.Type } }
-            && Atoms.FindPacked(op.Key) is null && _links.Find(op.Key) is null;
+            && Atoms.FindPacked(op.Key) is null && (!IsIndexed || _links.Find(op.Key) is null);
 
     void Touch(AtomKey key)
     {
@@ -234,6 +288,10 @@ public sealed class ShardState
     // a single step a cycle could keep itself visible.
     void Refresh(AtomKey key, AtomHistory? before, AtomHistory after)
     {
+        if (after.Record is null)
+            _unrecorded.Put(key.ToArray(), []);
+        else if (before is { Record: null })
+            _unrecorded.Remove(key.ToArray());
         var wasAlive = before?.IsAlive == true;
         var isSame = ReferenceEquals(before?.Record, after.Record);
         if (isSame && wasAlive == after.IsAlive)

@@ -8,16 +8,17 @@ namespace QuilActors.Protocols.Stripes;
 readonly record struct UnstripedBlock(BlobRef Blob, Instant Written);
 
 /// <summary>The catalog's rows of the live atoms that name a block.</summary>
-sealed class BlockRows(IOrderedIndex index)
+sealed class BlockRows(IndexDatabase index)
 {
     const int TimeBytes = sizeof(ulong);
 
     readonly CatalogTable _atoms = new(index, CatalogRow.BlockAtom);
     readonly CatalogTable _unstriped = new(index, CatalogRow.Unstriped);
+    readonly IndexCounter _stripedBytes = index.Counter("striped"), _unstripedBytes = index.Counter("unstriped");
 
-    public long StripedBytes { get; private set; }
+    public long StripedBytes => _stripedBytes.Value;
 
-    public long UnstripedBytes { get; private set; }
+    public long UnstripedBytes => _unstripedBytes.Value;
 
     /// <param name="atom">Null if it is not alive.</param>
     /// <returns>Whether the atom appeared or disappeared.</returns>
@@ -50,8 +51,8 @@ sealed class BlockRows(IOrderedIndex index)
 
     void Count(byte[]? row, long bytes)
     {
-        if (row is []) StripedBytes += bytes;
-        else if (row is not null) UnstripedBytes += bytes;
+        if (row is []) _stripedBytes.Value += bytes;
+        else if (row is not null) _unstripedBytes.Value += bytes;
     }
 
     static byte[] BigEndian(ulong value)

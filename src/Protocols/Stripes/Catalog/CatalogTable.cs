@@ -18,21 +18,23 @@ enum CatalogRow : byte
 }
 
 /// <summary>The rows of one kind in an index.</summary>
-readonly struct CatalogTable(IOrderedIndex index, CatalogRow kind)
+readonly struct CatalogTable(IndexDatabase database, CatalogRow kind)
 {
+    readonly OrderedIndex _rows = database.Table("catalog");
+
     public static byte[] Pair(Bytes32 first, Bytes32 second) => [.. first.ToArray(), .. second.ToArray()];
 
-    public byte[]? Get(byte[] key) => index.Find([(byte)kind, .. key]);
+    public byte[]? Get(byte[] key) => _rows.Find([(byte)kind, .. key]);
 
-    public void Set(byte[] key, byte[] value) => index.Put([(byte)kind, .. key], value);
+    public void Set(byte[] key, byte[] value) => _rows.Put([(byte)kind, .. key], value);
 
-    public void Remove(byte[] key) => index.Remove([(byte)kind, .. key]);
+    public void Remove(byte[] key) => _rows.Remove([(byte)kind, .. key]);
 
     /// <summary>The rows with a prefix, which the returned keys and <paramref name="from"/> omit.</summary>
     public IEnumerable<(byte[] Key, byte[] Value)> Under(byte[] prefix, byte[]? from = null)
     {
         byte[] start = [(byte)kind, .. prefix];
-        return index.Scan(start, from is null ? null : [.. start, .. from])
+        return _rows.Scan(start, from is null ? null : [.. start, .. from])
             .Select(row => (row.Key[start.Length..], row.Value));
     }
 }

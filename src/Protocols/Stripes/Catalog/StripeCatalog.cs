@@ -9,8 +9,7 @@ namespace QuilActors.Protocols.Stripes;
 /// valid only until the next change.</summary>
 /// <remarks>A block that has not arrived yet looks like a deleted one. Before acting on a block's absence, catch up
 /// with a majority <i>after</i> seeing its stripe.</remarks>
-/// <param name="index">Empty, and not shared.</param>
-sealed class StripeCatalog(IOrderedIndex index)
+sealed class StripeCatalog(IndexDatabase index)
 {
     const int RemovedPiecesMax = 8_192;
 
@@ -19,6 +18,7 @@ sealed class StripeCatalog(IOrderedIndex index)
     readonly BlockRows _blocks = new(index);
     readonly StripeRows _stripes = new(index);
     readonly CatalogTable _changed = new(index, CatalogRow.Changed);
+    readonly IndexCounter _highestOrder = index.Counter("highest order");
     readonly SortedDictionary<Bytes32, HolderRecord> _holders = [];
     readonly SortedDictionary<Bytes32, StoragePin> _pins = [];
     readonly SortedDictionary<Bytes32, AmendmentIntent> _intents = [];
@@ -40,7 +40,7 @@ sealed class StripeCatalog(IOrderedIndex index)
     public IReadOnlyList<StoragePin> Pins => [.. _pins.Values.OrderBy(static pin => pin.Number)];
 
     /// <summary>At least the order of every stripe, including unconfirmed and retired ones.</summary>
-    public ulong HighestOrder { get; private set; }
+    public ulong HighestOrder => unchecked((ulong)_highestOrder.Value);
 
     public long StripeCount => _stripes.Count;
 
@@ -49,9 +49,18 @@ sealed class StripeCatalog(IOrderedIndex index)
 
     public long UnstripedBytes => _blocks.UnstripedBytes;
 
-    /// <summary>Differs between catalogs. After resharding or a restart a new one reports all stripes as changed,
-    /// but not those that were removed before.</summary>
+    /// <summary>Differs between catalogs. After resharding or a restart, a new one may not report earlier changes.
+    /// </summary>
     public object Identity { get; } = new();
+
+    /// <summary>Whether the fact is kept in memory, and so must be applied again after a restart.</summary>
+    public static bool IsResident(AtomFact fact) => fact.Content.TypeIri switch
+    {
+        Vocabulary.Stripe => !fact.Alive,
+        Vocabulary.Holder or Vocabulary.Pin or Vocabulary.Storage or Vocabulary.Amendment or Vocabulary.StorageMarket
+            => fact.Alive,
+        _ => false,
+    };
 
     public void Apply(AtomFact fact)
     {
@@ -121,6 +130,16 @@ sealed class StripeCatalog(IOrderedIndex index)
 
     public bool IsLive(Bytes32 block) => _blocks.AtomsOf(block).Any();
 
+    /// <summary>Checks the index against blocks whose live atoms a shard has just read.</summary>
+    /// <exception cref="IndexDamagedException">It lacks one of them, and has been cleared.</exception>
+    public bool ConfirmLive(IEnumerable<Bytes32> blocks)
+    {
+        if (blocks.All(IsLive))
+            return true;
+        index.Clear();
+        throw new IndexDamagedException("the index of stripes lacks a block that is in use, and will be rebuilt");
+    }
+
     /// <summary>Whether a live atom of the block is marked, so that members may have released it.</summary>
     public bool IsStriped(Bytes32 block) => _blocks.AtomsOf(block).Any(static atom => atom.IsStriped);
 
@@ -151,7 +170,7 @@ sealed class StripeCatalog(IOrderedIndex index)
     {
         if (!_stripes.Set(id, stripe, out var before))
             return;
-        HighestOrder = Math.Max(HighestOrder, stripe?.Order ?? 0);
+        _highestOrder.Value = unchecked((long)Math.Max(HighestOrder, stripe?.Order ?? 0));
         _changed.Set(id.ToArray(), []);
         if (before is { IsLiving: true } != stripe is { IsLiving: true })
             TouchStripesOf((stripe ?? before!).Blocks);

@@ -5,13 +5,14 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Stripes;
 
 /// <summary>The catalog's rows of stripes, with reverse indexes from their blocks and pieces.</summary>
-sealed class StripeRows(IOrderedIndex index)
+sealed class StripeRows(IndexDatabase index)
 {
     readonly CatalogTable _stripes = new(index, CatalogRow.Stripe);
     readonly CatalogTable _blocks = new(index, CatalogRow.StripeOfBlock);
     readonly CatalogTable _pieces = new(index, CatalogRow.StripeOfPiece);
+    readonly IndexCounter _count = index.Counter("stripes");
 
-    public long Count { get; private set; }
+    public long Count => _count.Value;
 
     public Stripe? Find(Bytes32 id) => _stripes.Get(id.ToArray()) is { } row ? Decode(row) : null;
 
@@ -41,7 +42,7 @@ sealed class StripeRows(IOrderedIndex index)
 
     void Link(Stripe stripe, bool isAdded)
     {
-        Count += isAdded ? 1 : -1;
+        _count.Value += isAdded ? 1 : -1;
         foreach (var (table, name) in stripe.Blocks.Select(block => (_blocks, block.Hash))
             .Concat(stripe.Roots.Select(root => (_pieces, root))))
         {

@@ -110,6 +110,7 @@ static class DurabilityCatalog
         GraphClient.Overlaid,
         AuditWorkload.Expired, AuditWorkload.LossReported,
         SimLsmStore.Flushed, SimLsmStore.Merged, SimLsmStore.Reopened,
+        SimIndexFolder.Resumed, SimIndexFolder.Rebuilt,
         Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
         Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
         Incidents.Left, Incidents.PowerLost,

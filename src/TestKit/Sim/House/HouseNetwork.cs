@@ -290,6 +290,7 @@ public sealed class HouseNetwork
                 Turn = _settings.AdminTurn,
                 Disk = () => context.Node.Blobs.Room,
             },
+            Indexes = _settings.FlushBytes is { } bytes ? new(null, context.Node.Indexes, bytes) : IndexStore.InMemory,
             Topics = Topics,
             Net = new NetSettings
             {

@@ -69,7 +69,7 @@ sealed class ModelShards
     {
         member.Atoms.Clear();
         member.Lacks.Clear();
-        member.Catalog = new StripeCatalog(IndexStore.InMemory.CreateIndex());
+        member.Catalog = new StripeCatalog(new IndexDatabase());
         Ops.ToList().ForEach(op => Deliver(member, op));
     }
 
@@ -104,7 +104,7 @@ sealed class ModelShards
 
     public sealed class Replica
     {
-        public StripeCatalog Catalog { get; set; } = new(IndexStore.InMemory.CreateIndex());
+        public StripeCatalog Catalog { get; set; } = new(new IndexDatabase());
 
         public Dictionary<AtomKey, AtomHistory> Atoms { get; } = [];
 

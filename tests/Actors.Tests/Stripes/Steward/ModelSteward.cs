@@ -107,6 +107,8 @@ sealed class ModelSteward(StewardWorld world, ModelShards.Replica member) : ISte
         await StepAsync(risk: 2);
     }
 
+    public Task ConfirmDeletedAsync(IEnumerable<BlobRef> blocks) => Task.CompletedTask;
+
     public async Task ReplicateAsync()
     {
         if (world.Without != SafetyRule.ReplicateBeforeActing)

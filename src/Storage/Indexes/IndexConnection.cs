@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 using QuilActors.Storage.Encryption;
 using SQLitePCL;
 
-namespace QuilActors.Storage.Graphs;
+namespace QuilActors.Storage.Indexes;
 
 /// <summary>A raw SQLite connection to an index file; not thread-safe. A join does one lookup per row, so it caches
 /// prepared statements and bypasses ADO.NET, whose overhead exceeds SQLite's own time.</summary>
