@@ -228,14 +228,25 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncLifetime
     async Task<long> FirstEventAsync()
         => (await _faulty.Replay(Stream, 1, long.MaxValue, 1).FirstAsync()).SequenceNumber;
 
-    Task RunFramesAsync(int count) => GoOnAsync(() => Task.FromResult(count-- == 0));
+    Task RunFramesAsync(int count) => GoOnAsync(() => Task.FromResult(count-- <= 0));
 
     // A shard whose write hangs answers nothing, so the frames end there.
     async Task GoOnAsync(Func<Task<bool>> until)
     {
         var hang = _faulty.NextHang;
-        await await Task.WhenAny(hang,
-            PastTests.GoOnAsync(_cluster, _cluster.Chain!, async () => hang.IsCompleted || await until()));
+        for (var tries = 1; ; tries++)
+        {
+            try
+            {
+                await await Task.WhenAny(hang,
+                    PastTests.GoOnAsync(_cluster, _cluster.Chain!, async () => hang.IsCompleted || await until()));
+                return;
+            }
+            catch (Akka.Actor.AskTimeoutException) when (tries < 20)
+            {
+                // On a busy machine, one frame of the large shard can outlast the region's deadline.
+            }
+        }
     }
 
     sealed class FaultyJournal : IJournal

@@ -29,9 +29,8 @@ static class ShardLog
         => context.GetLogger().Warning("shard {0}: the flush to disk failed, so its atoms stay in memory for now: {1}",
             shard.Number, fault.Message);
 
-    public static void NotCompacted(IActorContext context, ShardName shard, Exception fault)
-        => context.GetLogger().Warning("shard {0}: its journal cannot be compacted now: {1}",
-            shard.Number, fault.Message);
+    public static void NotCompacted(IActorContext context, ShardName shard, string reason)
+        => context.GetLogger().Warning("shard {0}: its journal cannot be compacted now: {1}", shard.Number, reason);
 
     public static void Stopped(IActorContext context, uint shard)
         => context.GetLogger().Error("shard {0} failed three times in a minute and stays stopped", shard);

@@ -52,6 +52,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     int _pausedFrames;
     bool _isLoading;
     bool _isDeleting;
+    bool _hasReportedSize;
 
     protected ShardJournal(ShardReplica replica, ShardSettings settings)
     {
@@ -274,7 +275,12 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     {
         var mayPage = LevelStatus.Of(Context.System).Level >= ChainLevel.Resilience;
         if (!mayPage && Replica.PastAtoms > SinglePageAtomsMax)
+        {
+            if (!_hasReportedSize)
+                ShardLog.NotCompacted(Context, Replica.Shard, "it is too large for 0.4.0; run `quil upgrade finish`");
+            _hasReportedSize = true;
             return;
+        }
         var pageBytes = mayPage ? _settings.PastEventBytes : int.MaxValue;
         _writer = new SnapshotWriter(Replica.PagesAt(Replica.Past), pageBytes, _settings.Disk)
         {
@@ -319,7 +325,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     void Postpone(Exception fault)
     {
         (_writer, _pausedFrames) = (null, RetryFrames);
-        ShardLog.NotCompacted(Context, Replica.Shard, fault);
+        ShardLog.NotCompacted(Context, Replica.Shard, fault.Message);
     }
 
     void Begin(SnapshotOffer offer)
