@@ -48,6 +48,22 @@ public sealed class IncrementalPointTests(ITestOutputHelper output) : IDisposabl
         Assert.Equal("2", _sim.Get("2"));
     }
 
+    [Fact]
+    public void The_loss_of_the_full_point_is_reported_and_an_idle_account_replaces_it()
+    {
+        var full = Fill(10);
+        _sim.Backup();
+        var lost = _sim.Backup().Number;
+        foreach (var holder in _sim.Holders)
+            full.ForEach(root => holder.Disk.Pieces.Remove(root));
+        Assert.Contains(_sim.Status.Problems, problem => problem.Contains("the phrase would not"));
+        _sim.Run(60);
+        _sim.KillMembers();
+
+        Assert.True(_sim.Restore().RecoveryPoint.Number > lost);
+        Assert.Equal("2", _sim.Get("2"));
+    }
+
     List<Bytes32> Fill(int objects)
     {
         for (var i = 0; i < objects; i++)

@@ -55,6 +55,8 @@ public sealed class RecoveryIncrementTests
     {
         var increment = new RecoveryIncrement([.. Read().SelectMany(segment => segment.Digests())],
             Read().Sum(segment => segment.Removed.Count), segmentBytes: 100);
+        increment.Add(SegmentOf([1, 999]));
+        increment.Restart();
         var added = items.Chunk(7).Select(SegmentOf).Select(increment.Add).OfType<RecoverySegment>();
         foreach (var segment in added.Concat(increment.End()))
             _stored.Push(Fields.Join(segment.Write));

@@ -31,7 +31,7 @@ sealed class PreviousPoint(ActorSystem system, StorageScope scope, RecoveryState
         var (digests, removed) = (new List<UInt128>(), 0L);
         try
         {
-            if (!await IsWholeAsync(header.Last))
+            if (!await IsWholeAsync(header.Last.WithoutBase()))
                 return null;
             await foreach (var segment in SegmentsAsync())
             {

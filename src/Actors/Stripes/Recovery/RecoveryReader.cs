@@ -28,7 +28,7 @@ sealed class RecoveryReader(
     {
         var (done, epochs) = (0L, survey.Epoch + 1 - header.Epoch);
         var removals = new SegmentRemovals();
-        for (var link = header.Last; link is not null;)
+        for (var link = header.Last.WithoutBase(); link is not null;)
         {
             var stripes = await LocateAsync(link.Stripes);
             var (segment, bytes) = await segments.ReadAsync(link with { Stripes = stripes })

@@ -9,6 +9,8 @@ namespace QuilActors.Actors.Stripes;
 /// <summary>Compares what the holders and the members know of an account's recovery points.</summary>
 sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? Code, IReadOnlyList<StoragePin> Pins)
 {
+    const int ProbedAtOnce = 4;
+
     uint Epoch => Ports.Genesis.AccountEpoch;
 
     /// <summary>The newest header, if these members completed it with their current key.</summary>
@@ -21,7 +23,7 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
     public RecoveryHeader? Renewal
         => Last is not null && Survey.Newest!.Epoch == Epoch && Obstacle() is null ? Survey.Newest.For(Holders) : null;
 
-    /// <summary>Too few holders serve the last segment of the newest recovery point.</summary>
+    /// <summary>Too few holders serve the last segment of the newest recovery point, or of one it extends.</summary>
     public bool IsUnreadable { get; private init; }
 
     public PhraseStanding Phrase => new([.. Holders.Where(IsSpare).Select(static holder => holder.Key)], PhraseProblem);
@@ -65,9 +67,13 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
                 Stranger = newest?.Epoch != epoch || newest.KeyEpoch < keyEpoch ? null
                     : newest.Holders.FirstOrDefault(holder => atoms.Find(StorageAtoms.HolderKey(holder.Key)) is null),
             });
-        var readable = await Task.WhenAll((state.Last?.Stripes ?? [])
-            .Select(async one => await state.CountPiecesAsync(scope, one) >= one.K));
-        return state with { IsUnreadable = readable.Contains(false) };
+        foreach (var some in (state.Last?.Stripes ?? []).Chunk(ProbedAtOnce))
+        {
+            var probes = some.Select(async stripe => await state.CountPiecesAsync(scope, stripe) >= stripe.K);
+            if ((await Task.WhenAll(probes)).Contains(false))
+                return state with { IsUnreadable = true };
+        }
+        return state;
     }
 
     /// <summary>Why no recovery point can be made now; null if one can.</summary>

@@ -23,8 +23,11 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
 {
     const int SegmentBytes = 8 << 20, RetirementsMax = 256;
 
-    /// <summary>The most stripes that a header links to directly.</summary>
+    /// <summary>The most stripes of one segment that a header links to directly.</summary>
     const int HeaderStripesMax = 2;
+
+    /// <summary>The most pieces of earlier points in a header. Every check of the header probes them.</summary>
+    const int InheritedPiecesMax = 128;
 
     /// <summary>Writing metadata takes at most a twentieth of the time.</summary>
     const int PauseFactor = 19;
@@ -103,20 +106,18 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         if (table?.Rows is { } rows && DatabaseRetention.HasRows(rows)
             && DatabaseRetention.WasPrunedBetween(rows, (await ReadTableAsync())?.Rows ?? rows))
             throw new StorageUnavailableException("the history of an app was pruned meanwhile; try again");
-        var export = NewExport();
-        var chain = force ? null : await TryStoreChangesAsync(export, state, pin);
+        RecoveryExport? export = null;
+        var chain = force ? null : await TryStoreChangesAsync(Export, state, pin);
         if (chain is null)
         {
-            export = NewExport();
-            await foreach (var segment in SegmentsAsync(export, pin.Number, force))
+            await foreach (var segment in Export())
                 chain = await AppendAsync(chain, segment);
+            chain = await FitHeaderAsync(chain!);
         }
-        if (chain!.Last.Stripes.Count > HeaderStripesMax)
-            chain = await AppendAsync(chain, new RecoverySegment());
         var header = new RecoveryHeader
         {
             Point = new RecoveryPointView(
-                pin.Number, time, chain.Bytes, export.Objects, export.Statements, export.Rows, export.Omitted),
+                pin.Number, time, chain.Bytes, export!.Objects, export.Statements, export.Rows, export.Omitted),
             GenesisJson = GenesisFile.ToJson(scope.Ports.Genesis with
             {
                 MemberKeys = [scope.Ports.Identity.PublicKey],
@@ -136,33 +137,49 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         return keyEpoch == scope.Ports.Keys.Current.Epoch ? (header, Clock.Steady(system) - started)
             : throw new StorageUnavailableException("the key was rotated meanwhile; try again");
 
-        RecoveryExport NewExport() => new(cut, parts, marks, stripes, table?.Rows ?? Rows.Empty);
+        IAsyncEnumerable<RecoverySegment> Export()
+        {
+            export = new RecoveryExport(cut, parts, marks, stripes, table?.Rows ?? Rows.Empty);
+            return SegmentsAsync(export, pin.Number, force);
+        }
     }
 
     /// <summary>Appends only the changes to the segments of the newest recovery point.</summary>
     /// <returns>Null if this one must be full.</returns>
-    async Task<SegmentChain?> TryStoreChangesAsync(RecoveryExport export, RecoveryState state, StoragePin pin)
+    async Task<SegmentChain?> TryStoreChangesAsync(
+        Func<IAsyncEnumerable<RecoverySegment>> export, RecoveryState state, StoragePin pin)
     {
         if (LevelStatus.Of(system).Level < ChainLevel.Resilience || state.Current is not { } previous
             || previous.KeyEpoch != scope.Ports.Keys.Current.Epoch
+            || previous.Last.Stripes.Sum(static stripe => stripe.Roots.Count) > InheritedPiecesMax
             || RecoveryPins.ToExtend(state.Pins, previous.Point.Number, pin.Number) is not { } extended
             || await new PreviousPoint(system, scope, state, previous).TryExtendAsync(SegmentBytes) is not { } changes)
             return null;
-        var chain = new SegmentChain(previous.Last, previous.Point.Bytes);
-        await foreach (var segment in SegmentsAsync(export, pin.Number, force: false))
-        {
-            if (changes.Add(segment) is { } full)
-                chain = await AppendAsync(chain, full);
-        }
+        // Nothing is stored before the decision, so changes that fill a segment take a second pass.
+        var isLarge = false;
+        await foreach (var segment in export())
+            isLarge |= changes.Add(segment) is not null;
         if (!changes.IsWorthwhile)
             return null;
+        var chain = new SegmentChain(previous.Last.WithoutBase(), previous.Point.Bytes);
+        if (isLarge)
+        {
+            changes.Restart();
+            await foreach (var segment in export())
+                chain = changes.Add(segment) is { } full ? await AppendAsync(chain, full) : chain;
+        }
         foreach (var segment in changes.End())
             chain = await AppendAsync(chain, segment);
+        chain = await FitHeaderAsync(chain);
         // The old pin must have kept the reused segments until the new one does.
         await WriteAsync([StorageAtoms.SetPinBase(pin.Id, extended.Oldest)]);
         await scope.SyncAsync();
-        return await scope.QueryAsync(catalog => catalog.Pins.Contains(extended)) ? chain : null;
+        var last = chain.Last with { Stripes = [.. chain.Last.Stripes, .. previous.Last.Stripes] };
+        return await scope.QueryAsync(catalog => catalog.Pins.Contains(extended)) ? chain with { Last = last } : null;
     }
+
+    async Task<SegmentChain> FitHeaderAsync(SegmentChain chain)
+        => chain.Last.Stripes.Count > HeaderStripesMax ? await AppendAsync(chain, new RecoverySegment()) : chain;
 
     async IAsyncEnumerable<RecoverySegment> SegmentsAsync(RecoveryExport export, ulong number, bool force)
     {

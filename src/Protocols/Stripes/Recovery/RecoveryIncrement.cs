@@ -10,9 +10,10 @@ sealed class RecoveryIncrement
 
     readonly List<UInt128> _previous;
     readonly BitArray _isKept;
+    readonly long _stored;
     readonly int _segmentBytes;
     RecoverySegment _added = new();
-    long _addedBytes, _live, _obsolete;
+    long _addedBytes, _live, _kept;
 
     /// <param name="previous">The digests of the previous point's items. The list is sorted in place and kept.</param>
     /// <param name="removed">How many items its segments have removed already.</param>
@@ -20,11 +21,11 @@ sealed class RecoveryIncrement
     {
         previous.Sort();
         (_previous, _isKept, _segmentBytes) = (previous, new BitArray(previous.Count), segmentBytes);
-        _obsolete = removed + previous.Count;
+        _stored = removed + previous.Count;
     }
 
     /// <summary>After the whole export: false if so much is obsolete that a full point should free it.</summary>
-    public bool IsWorthwhile => LivePerObsoleteMin * _obsolete <= _live;
+    public bool IsWorthwhile => LivePerObsoleteMin * (_stored - _kept) <= _live;
 
     /// <summary>Takes the new items out of a segment of the export.</summary>
     /// <returns>A segment to store, once there are enough of them.</returns>
@@ -36,6 +37,13 @@ sealed class RecoveryIncrement
             return null;
         (var full, _added, _addedBytes) = (_added, new RecoverySegment(), 0);
         return full;
+    }
+
+    /// <summary>Forgets what was added, for another pass over the export.</summary>
+    public void Restart()
+    {
+        _isKept.SetAll(false);
+        (_added, _addedBytes, _live, _kept) = (new RecoverySegment(), 0, 0, 0);
     }
 
     /// <summary>The remaining new items and the removals, in at least one segment.</summary>
@@ -58,7 +66,7 @@ sealed class RecoveryIncrement
         _live++;
         if (_previous.BinarySearch(digest) is not (>= 0 and var at))
             return false;
-        _obsolete--;
+        _kept++;
         _isKept[at] = true;
         return true;
     }

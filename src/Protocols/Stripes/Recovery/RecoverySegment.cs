@@ -9,10 +9,15 @@ namespace QuilActors.Protocols.Stripes;
 
 /// <summary>Where an encrypted segment is stored.</summary>
 /// <param name="Blocks">The hashes of its blocks, in order.</param>
+/// <param name="Stripes">Those with the blocks. The header of an incremental point also lists those of the header
+/// before, so that a probe notices the loss of any point that it builds on.</param>
 sealed record SegmentLink(IReadOnlyList<Bytes32> Blocks, IReadOnlyList<Stripe> Stripes)
 {
     public static SegmentLink Read(ref CanonicalReader reader)
         => new(Canonical.ReadHashes(ref reader, int.MaxValue), reader.List(int.MaxValue, Bytes32.Length, Stripe.Read));
+
+    /// <summary>The link with only the stripes of its own segment.</summary>
+    public SegmentLink WithoutBase() => this with { Stripes = [.. Stripes.Where(IsOwn)] };
 
     /// <summary>The same link with the holders that have its pieces now.</summary>
     public SegmentLink Locate(StripeCatalog catalog) => this with
@@ -27,6 +32,8 @@ sealed record SegmentLink(IReadOnlyList<Bytes32> Blocks, IReadOnlyList<Stripe> S
         foreach (var stripe in Stripes)
             stripe.Write(writer);
     }
+
+    bool IsOwn(Stripe stripe) => stripe.Blocks.Any(block => Blocks.Contains(block.Hash));
 }
 
 /// <summary>A part of a recovery point. Each segment links to the one written before, and the header to the last, so
