@@ -7,7 +7,7 @@ services:
     command: httpd -f -p 8080 -h /site
     init: true
     ports:
-      - "127.0.0.1:8080:8080"
+      - "8080:8080"
     environment:
       GREETING: ${GREETING:-Hello}
     volumes:

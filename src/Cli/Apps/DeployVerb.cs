@@ -36,12 +36,13 @@ static class DeployVerb
         var image = new Option<string?>("--image")
         { Description = "a registry's image, a Dockerfile, or an archive", HelpName = "image" };
         var noBuild = new Option<bool>("--no-build") { Description = "deploy the folder without building it" };
-        var pull = new Option<bool>("--pull") { Description = "update the images of --with" };
+        var pull = new Option<bool>("--pull") { Description = "look up the tags of the services' images again" };
+        var force = new Option<bool>("--force") { Description = "even if a service may start without its data" };
         var dryRun = new Option<bool>("--dry-run") { Description = "only show what would run; needs no node" };
         var showSecrets = new Option<bool>("--show-secrets") { Description = "with --dry-run: show variables' values" };
         Symbol[] all =
         [
-            folder, name, isPublic, isPrivate, database, volumes, image, noBuild, .. stack.All, pull, dryRun,
+            folder, name, isPublic, isPrivate, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
             showSecrets,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
@@ -57,6 +58,7 @@ static class DeployVerb
             {
                 With = stack.AddOnsOf(parsed),
                 Pulls = parsed.GetValue(pull),
+                IsForced = parsed.GetValue(force),
                 IsDryRun = parsed.GetValue(dryRun),
             };
             if (parsed.GetValue(showSecrets) && !flags.IsDryRun)

@@ -7,9 +7,9 @@ namespace QuilActors.Cli.Apps;
 sealed record DevApp(string Path, DeployFlags Flags, ComposeFlags Compose)
 {
     /// <summary>It is public, because the node listens only on loopback, and a browser cannot sign its requests.
-    /// </summary>
+    /// Its data is temporary.</summary>
     public DeployPlan? Load(CliContext context)
-        => DeployPlan.Load(Path, Flags with { IsPublic = true }, Compose, context.Environment);
+        => DeployPlan.Load(Path, Flags with { IsPublic = true, IsForced = true }, Compose, context.Environment);
 }
 
 /// <summary>Deploys an app after each edit and prints its log. A failed deploy is reported, and the session continues.

@@ -95,7 +95,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             if (!Project.Manifest.Process!.HasOwnCode)
                 builder.SayWhatImagesIgnore();
             if (plan.Compose is { } compose)
-                return await stack.AddServicesAsync(Project.Draft, compose.Services, cancel);
+                return await stack.AddServicesAsync(Project.Draft, Pin(compose, check), cancel);
             context.Say(parsed, $"building {Project.Draft.Name}");
             var build = plan.Image is { } image ? await stack.ImportAppAsync(Project, image, cancel)
                 : await builder.BuildAsync(check.HasDatabase, cancel);
@@ -106,6 +106,15 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         {
             throw new CliException(e.ExitCode, e.Code, RolloutFollower.WithOutput(e.Message, _lastLines), e.Hint);
         }
+    }
+
+    /// <summary>A moved tag must not restart a database, or upgrade its data, unasked.</summary>
+    List<PlannedService> Pin(ComposeProject compose, AppCheckView check)
+    {
+        var services = compose.Services.Select(one => Project.Flags.Pulls ? one : one.PinnedTo(check.Digests)).ToList();
+        if (services.Except(compose.Services).Select(static one => one.Name).ToList() is [_, ..] kept)
+            Log($"keeping the live images of {string.Join(", ", kept)}; --pull looks up their tags again");
+        return services;
     }
 
     void Log(string line)

@@ -57,6 +57,8 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             HasVolume = manifest.Process.HasVolumes,
             Platform = support?.Platform,
             Warnings = await AppProcessViews.WarningsAsync(apps, manifest),
+            Digests = manifest.Process.IsCompose
+                ? await apps.ProcessDeployer.LiveDigestsAsync(manifest.Name, http.RequestAborted) : null,
             AddOns = [.. AddOns.In(manifest.Process)
                 .Select(static one => new AppAddOnView(one.Name, one.Reference, one.Image is not null))],
         };

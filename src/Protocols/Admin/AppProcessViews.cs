@@ -70,6 +70,9 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
 
     /// <summary>The services that `--with` has given the app, in this deploy or an earlier one.</summary>
     public IReadOnlyList<AppAddOnView>? AddOns { get; init; }
+
+    /// <summary>The digests of the images that the live services run, by the images' names.</summary>
+    public IReadOnlyDictionary<string, string>? Digests { get; init; }
 }
 
 /// <param name="Image">Its name in a registry. The major version stays as it was when the service was added.</param>

@@ -17,8 +17,11 @@ sealed record DeployFlags(
     /// <summary>The names of <see cref="AddOns"/>.</summary>
     public IReadOnlyList<string> With { get; init; } = [];
 
-    /// <summary>Whether the add-ons get the newest images of their major versions.</summary>
+    /// <summary>Whether services get the images that their tags name now, instead of the live ones.</summary>
     public bool Pulls { get; init; }
+
+    /// <inheritdoc cref="ProcessBuild.IsForced"/>
+    public bool IsForced { get; init; }
 
     public bool IsDryRun { get; init; }
 }
@@ -121,7 +124,8 @@ sealed partial record ProcessProject(
         var volumes = VolumeFolders.Normalize(flags.Volumes ?? []);
         process = process with { PublicFlag = flags.IsPublic, HasDatabase = flags.HasDatabase, Volumes = volumes };
         var name = flags.Name ?? AppConf.NameIn(conf ?? [], file) ?? DefaultName(source, flags, origin);
-        var draft = new ProcessBuild(name, process) { Conf = conf, ImageReference = origin?.ImageReference };
+        var draft = new ProcessBuild(name, process)
+        { Conf = conf, ImageReference = origin?.ImageReference, IsForced = flags.IsForced };
         string? build = null;
         var manifest = draft.Resolve(live: null, Parse);
         if (flags.HasDatabase && !manifest.Process!.HasDatabase)

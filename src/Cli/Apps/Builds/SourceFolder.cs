@@ -62,6 +62,9 @@ sealed record TreeEntry(string Path, FileSystemInfo Info)
 {
     public string? LinkTarget { get; } = Info.LinkTarget;
 
+    /// <summary>Whether it is a folder that is packed as writable by every user.</summary>
+    public bool IsShared { get; init; }
+
     public bool IsFolder => Info is DirectoryInfo && LinkTarget is null;
 
     /// <summary>Also 0 for named pipes and sockets, which must not be opened.</summary>

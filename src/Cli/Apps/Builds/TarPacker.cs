@@ -60,7 +60,8 @@ static class TarPacker
         var header = new GnuTarEntry(type, entry.Path)
         {
             ModificationTime = DateTimeOffset.UnixEpoch,
-            Mode = type != TarEntryType.RegularFile || OperatingSystem.IsWindows() ? Executable
+            Mode = entry.IsShared ? Permissions
+                : type != TarEntryType.RegularFile || OperatingSystem.IsWindows() ? Executable
                 : entry.Info.UnixFileMode & Permissions,
         };
         using var content = entry.Length > 0 ? File.OpenRead(entry.Info.FullName) : null;

@@ -69,7 +69,7 @@ sealed class BindRules(ComposeFolder folder)
         }
         else if (files?.Find(DatabaseFiles) is { } database && !mount.IsReadOnly)
         {
-            field.Warn($"whenever {database} in {source} has changed on your machine, a deploy replaces the live "
+            field.Warn($"whenever {database} in {source} has changed on your machine, a deploy may replace the live "
                 + $"file; list it in {IgnoreRules.FileName} unless you want that");
         }
         return new(mount with { Kind = MountKind.Bind, Source = PlaceOf(source, path, isOwn) }, source, files);
@@ -85,7 +85,7 @@ sealed class BindRules(ComposeFolder folder)
             : "a system path, and a service cannot mount those of a node; use a named volume, or the project's files";
     }
 
-    /// <summary>The path in the volume. It must not depend on where the project is checked out, or by whom.</summary>
+    /// <summary>The path in the volume. For a relative source, it is the same in every checkout.</summary>
     string PlaceOf(string source, string path, bool isOwn)
     {
         var home = ComposeFolder.Resolve("~", folder.Root);
@@ -140,7 +140,7 @@ sealed class BindRules(ComposeFolder folder)
         if (files.Entries.FirstOrDefault(one => one.LinkTarget is not null && files.Source.RelativeTarget(one) is null)
             is { } link)
             field.Warn($"the link {link.Info.Name} leads out of the mounted folder, so its target is not uploaded");
-        return files.Entries is [{ IsFolder: true }] ? null : files;
+        return files.Entries is [{ IsFolder: true, IsShared: false }] ? null : files;
 
         bool Omits(TreeEntry entry)
         {

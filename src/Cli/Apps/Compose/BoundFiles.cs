@@ -18,11 +18,15 @@ sealed record BoundFiles(SourceFolder Source, IReadOnlyList<TreeEntry> Entries)
             return new(source, TarPacker.WithinLimits([new(ServiceMount.Content, new FileInfo(path))]));
         var below = TarPacker.WithinLimits(source.Walk(omits))
             .Select(static entry => entry with { Path = $"{ServiceMount.Content}/{entry.Path}" });
-        return new(source, [new(ServiceMount.Content, new DirectoryInfo(path)), .. below]);
+        return new(source, [.. below.Prepend(new(ServiceMount.Content, new DirectoryInfo(path))).Select(WithMode)]);
     }
 
     /// <summary>The name of the first file that has one of these names or extensions; null if there is none.</summary>
     public string? Find(params string[] kinds) => Entries.Where(static entry => entry.Length > 0)
         .Select(static entry => entry.Info.Name)
         .FirstOrDefault(name => kinds.Contains(name) || kinds.Contains(Path.GetExtension(name)));
+
+    /// <summary>Keeps <c>chmod 777</c>, for a server that switches its user. Other modes vary with the umask.</summary>
+    static TreeEntry WithMode(TreeEntry entry)
+        => entry with { IsShared = entry.IsFolder && entry.Info.UnixFileMode.HasFlag(UnixFileMode.OtherWrite) };
 }

@@ -42,7 +42,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         ReadTopLevel(root);
         var mountsConf = MountsConf(services, root["configs"], home);
         var chosen = flags.Web ?? (mountsConf ? null : ProcessProject.WebServiceIn(home));
-        var web = WebChoice.Choose(services, chosen, reason => _report.Refuse(root["services"].At, reason));
+        var web = WebChoice.Choose(services, chosen, root["services"]);
         var project = new ComposeProject(variables(ComposeLoader.ProjectNameVariable)!,
             files.ConvertAll(folder.NameOf), services, web, mountsConf, loader.Interpolator.Inserted, _report);
         Check(project.Draft(), root["services"]);

@@ -53,18 +53,22 @@ static partial class NetworkReader
     [GeneratedRegex(@"^((.*:)?[0-9-]*:)?(?<first>[0-9]{1,5})(-(?<last>[0-9]{1,5}))?(/(?<protocol>tcp|udp|sctp)?)?$")]
     private static partial Regex Port();
 
+    [GeneratedRegex(@"^(127\.|\[?::1\]?:)")]
+    private static partial Regex Loopback();
+
     static IEnumerable<DeclaredPort> PortsOf(Field item, bool isPublished)
     {
         var text = item.IsMap ? ShortForm(item) : item.Text() ?? "";
         var parts = Port().Match(text.Trim().ToLowerInvariant()).Groups;
         var first = NumberOf(parts["first"]) ?? 0;
         var last = NumberOf(parts["last"]) ?? first;
+        var isLocal = Loopback().IsMatch(text);
         if (first == 0 || last < first || last > ushort.MaxValue)
             item.Refuse($"'{text}' is not a port such as 80 or 8080:80");
         else if (parts["protocol"].Value is not ("" or "tcp") and var protocol)
             item.Note($"{protocol.ToUpperInvariant()} ports are ignored: only other services reach them");
         else
-            return Enumerable.Range(first, last - first + 1).Select(port => new DeclaredPort(port, isPublished));
+            return Enumerable.Range(first, last - first + 1).Select(one => new DeclaredPort(one, isPublished, isLocal));
         return [];
 
         static int? NumberOf(Group digits)
@@ -77,6 +81,6 @@ static partial class NetworkReader
         var protocol = port["protocol"].NonEmpty() ?? "tcp";
         port.Ignore("the nodes route connections", "mode", "name", "app_protocol");
         port.Done();
-        return $"{text.TrimStart(':')}/{protocol}";
+        return $"{text}/{protocol}";
     }
 }

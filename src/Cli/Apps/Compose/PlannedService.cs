@@ -11,6 +11,8 @@ sealed record PlannedService(StackService Settings, ImageSource Image)
     /// <summary>The name under which other services may use the image that it builds; null for none.</summary>
     public string? BuildTag { get; init; }
 
+    public bool AlwaysPulls { get; init; }
+
     public IReadOnlyList<PlannedMount> Mounts { get; init; } = [];
 
     public IReadOnlyList<DeclaredPort> Ports { get; init; } = [];
@@ -21,6 +23,12 @@ sealed record PlannedService(StackService Settings, ImageSource Image)
         Mounts = [.. service.Mounts.Select(static mount => new PlannedMount(mount))],
         Ports = [.. service.Ports.Select(static port => new DeclaredPort(port, IsPublished: false))],
     };
+
+    /// <param name="digests">Those of the live images, by name.</param>
+    public PlannedService PinnedTo(IReadOnlyDictionary<string, string>? digests)
+        => !AlwaysPulls && Image is ImageSource.Registry(var name) registry
+            && ImageName.TryParse(name) is { Digest: null } && digests?.GetValueOrDefault(name) is { } digest
+            ? this with { Image = registry with { Name = $"{name.Trim()}@{digest}" } } : this;
 
     public StackService Draft() => Settings with
     {
@@ -35,4 +43,5 @@ sealed record PlannedMount(ServiceMount Mount, string? Origin = null, BoundFiles
 
 /// <summary>A TCP port of a service.</summary>
 /// <param name="IsPublished">Whether it is under <c>ports</c>, and not only under <c>expose</c>.</param>
-sealed record DeclaredPort(int Port, bool IsPublished);
+/// <param name="IsLocal">Whether Docker would publish it only on loopback.</param>
+sealed record DeclaredPort(int Port, bool IsPublished, bool IsLocal = false);

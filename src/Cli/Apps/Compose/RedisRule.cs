@@ -18,7 +18,14 @@ static class RedisRule
         var command = settings.Command ?? [$"{OfficialName(settings)}-server"];
         var words = string.Join(' ', [.. settings.Entrypoint ?? [], .. command]).ToLowerInvariant().Split(' ', '\n');
         var missing = Array.FindAll(Durable, one => ValueOf(one.Option, words) != one.Value);
-        if (missing is [] || words[0] is "redis-cli" or "valkey-cli" or "redis-sentinel" or "valkey-sentinel")
+        if (words[0] is "redis-cli" or "valkey-cli" or "redis-sentinel" or "valkey-sentinel")
+            return service;
+        if (OfficialName(settings) is not null && UnkeptFolder(service, command) is { } folder)
+        {
+            field.Warn($"a restart or failover loses its data, because {folder} is not in a writable volume");
+            return service;
+        }
+        if (missing is [])
             return service;
         string[] added = [.. missing.SelectMany(static one => new[] { one.Option, one.Value })];
         var isChosen = Array.Exists(missing, one => words.Contains(one.Option))
@@ -48,6 +55,16 @@ static class RedisRule
     static string? ValueOf(string option, string[] words) => Array.LastIndexOf(words, option) is >= 0 and var at
         ? words.ElementAtOrDefault(at + 1)?.Trim('"', '\'') : null;
 
+    /// <returns>The folder of the server's files; null if that is kept.</returns>
+    static string? UnkeptFolder(PlannedService service, IReadOnlyList<string> command)
+    {
+        var folder = ValueOf("--dir", string.Join(' ', command).Split(' ')) is ['/', ..] named ? named
+            : service.Settings.WorkingDirectory ?? DataFolder;
+        var mount = service.Mounts.Select(static one => one.Mount).Append(new(MountKind.Volume, DataFolder))
+            .Where(one => VolumeFolders.Covers([one.Path], folder)).MaxBy(static one => one.Path.Length);
+        return mount is null or { Kind: MountKind.Tmpfs } or { IsReadOnly: true } ? folder : null;
+    }
+
     static string? Obstacle(PlannedService service, IReadOnlyList<string> command)
     {
         if (OfficialName(service.Settings) is null)
@@ -61,9 +78,6 @@ static class RedisRule
             return "it has a configuration file";
         if (service.Settings.Environment.ContainsKey("VALKEY_EXTRA_FLAGS"))
             return "VALKEY_EXTRA_FLAGS has its options";
-        var data = service.Mounts.FirstOrDefault(static one => one.Mount.Path == DataFolder)?.Mount;
-        if (data is { Kind: MountKind.Tmpfs } or { IsReadOnly: true })
-            return $"{DataFolder} is temporary or read-only";
         return service.Mounts.Any(static one => one.Files?.Find(".rdb") is not null)
             ? "the server would then not load the project's dump" : null;
     }

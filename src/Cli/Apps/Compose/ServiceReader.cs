@@ -44,6 +44,7 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
         var planned = new PlannedService(LifecycleReader.Apply(settings, root["services"], active), image)
         {
             BuildTag = image is ImageSource.Build ? service["image"].NonEmpty() : null,
+            AlwaysPulls = service["pull_policy"].Text() == "always",
             Mounts = _mounts.ReadMounts(service),
             Ports = NetworkReader.ReadPorts(service),
         };
@@ -123,6 +124,8 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             Network = build["network"].NonEmpty(),
             Args = Assign(build["args"], []),
         };
+        if (source.Network == "host")
+            build["network"].Warn("the build's commands reach the local services of your machine");
         build.Ignore("the image is built for this deploy, with the builder's defaults",
             "cache_from", "cache_to", "labels", "no_cache", "platforms", "pull", "shm_size", "tags");
         build.Done();

@@ -15,7 +15,8 @@ static class UnsupportedKeys
         service.Ignore("the node configures the sandbox", "ulimits", "sysctls", "security_opt");
         service.Ignore("the node resolves names", "dns", "dns_search", "dns_opt");
         service.Ignore("a service has no terminal or input", "tty", "stdin_open");
-        service.Ignore("each deploy pulls or builds the image", "pull_policy");
+        if (service["pull_policy"].Text() is not ("always" or "missing" or "if_not_present"))
+            service.Ignore("a deploy builds what has build, and pulls what is new", "pull_policy");
         service.Ignore("it is for `docker compose watch`", "develop");
         service.Ignore(OnlyMemory,
             "cpus", "cpu_count", "cpu_percent", "cpu_shares", "cpu_period", "cpu_quota", "cpuset",

@@ -22,7 +22,7 @@ static class WebChoice
 
     /// <param name="chosen"><c>SERVICE:PORT</c>, a service with one port, <c>none</c>, or null.</param>
     /// <returns>Null if the stack serves no HTTP, or after a refusal.</returns>
-    public static ServicePort? Choose(IReadOnlyList<PlannedService> services, string? chosen, Action<string> refuse)
+    public static ServicePort? Choose(IReadOnlyList<PlannedService> services, string? chosen, Field field)
     {
         if (chosen is "none" or "off")
             return null;
@@ -30,23 +30,29 @@ static class WebChoice
         var named = services.Where(one => parts is null || one.Name == parts[0]).ToList();
         if (named is [])
         {
-            refuse($"the web service '{parts![0]}' is none of {string.Join(", ", services.Select(one => one.Name))}");
+            var names = string.Join(", ", services.Select(static one => one.Name));
+            field.Refuse($"the web service '{parts![0]}' is none of {names}");
             return null;
         }
         if (parts is [var name, var number])
         {
             if (ushort.TryParse(number, CultureInfo.InvariantCulture, out var port) && port > 0)
                 return new(name, port);
-            refuse($"the web port '{number}' is not a number from 1 to {ushort.MaxValue}");
+            field.Refuse($"the web port '{number}' is not a number from 1 to {ushort.MaxValue}");
             return null;
         }
         var found = Candidates(named, port => port.IsPublished || parts is not null);
         if (found is [var only])
+        {
+            // Beside a site that a proxy serves, a port on loopback is often a tool for administrators.
+            if (named.Count > 1 && Candidates(named, static port => port.IsLocal) is [_, ..])
+                field.Warn($"the URL leads to {only}, which Docker publishes only on loopback; confirm it with --web");
             return only;
+        }
         var example = found.Concat(Candidates(named, static _ => true)).FirstOrDefault()?.ToString() ?? "SERVICE:PORT";
         var cause = found is [] ? "no published port is likely to serve a site"
             : $"several ports may serve the site ({string.Join(", ", found.Take(ShownMax))})";
-        refuse($"{cause}; say where the app's URL leads with --web {example}, or --web none");
+        field.Refuse($"{cause}; say where the app's URL leads with --web {example}, or --web none");
         return null;
     }
 

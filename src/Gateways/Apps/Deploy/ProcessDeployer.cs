@@ -41,6 +41,11 @@ sealed class ProcessDeployer(
         return [.. missing.Union(await UnprovenAsync(user, manifest, cancel))];
     }
 
+    /// <inheritdoc cref="Protocols.Admin.AppCheckView.Digests"/>
+    public async Task<Dictionary<string, string>> LiveDigestsAsync(string name, CancellationToken cancel)
+        => ((await FindLiveAsync(name, cancel))?.Process?.Stack?.Services ?? []).Where(one => one.Digest is not null)
+            .DistinctBy(one => one.Reference).ToDictionary(one => one.Reference, one => one.Digest!);
+
     /// <param name="next">Yields the site if the manifest has one, then archives by hash, and then null.</param>
     public async Task<AppUpdate> DeployAsync(
         Signer user, AppManifest manifest, Func<Task<UploadPart?>> next, CancellationToken cancel)

@@ -1,3 +1,6 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using QuilActors.Cli.Apps;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Tests.Apps;
@@ -20,6 +23,19 @@ public sealed class ComposeFileTests : ComposeTest
         var plan = Plan(App("volumes:", $"- {written}") + "volumes: { db: }");
         var (mount, _, files) = Assert.Single(plan.Compose!.Services[0].Mounts);
         Assert.Equal(("/x", expected), (mount.Path, $"{mount.Kind} {mount.Source} {files?.Count ?? 0}"));
+    }
+
+    [Fact]
+    public void A_folder_that_everyone_may_write_stays_so()
+    {
+        const UnixFileMode Everyone = (UnixFileMode)0b111_111_111;
+        var storage = Directory.CreateDirectory($"{Shop}/storage");
+        if (!OperatingSystem.IsWindows())
+            storage.UnixFileMode = Everyone;
+        var files = Plan(App("volumes: ['./storage:/x']")).Compose!.Services[0].Mounts[0].Files!;
+        TarPacker.Pack(files.Source, files.Entries, $"{Folder}/a.tgz", CancellationToken.None);
+        using var tar = new TarReader(new GZipStream(File.OpenRead($"{Folder}/a.tgz"), CompressionMode.Decompress));
+        Assert.Equal(Everyone, tar.GetNextEntry()!.Mode);
     }
 
     [Fact]

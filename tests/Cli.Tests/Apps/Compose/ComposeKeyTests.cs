@@ -63,6 +63,16 @@ public sealed class ComposeKeyTests : ComposeTest
         Assert.Contains("privileged", Refused(yaml));
     }
 
+    [Theory]
+    [InlineData("'127.0.0.1:81:80'")]
+    [InlineData("{ host_ip: '::1', target: 80 }")]
+    public void A_site_on_loopback_gets_a_warning(string port)
+    {
+        Flags = new();
+        var plan = Plan(App() + $"  adminer: {{ image: a, ports: [{port}] }}");
+        Assert.Contains("only on loopback", Assert.Single(plan.Warnings()));
+    }
+
     [Fact]
     public void Nothing_waits_for_a_service_without_replicas()
         => Assert.True(Stack(App("depends_on: [b]") + "  b: { image: b, scale: 0 }").Services is [{ DependsOn: [] }]);
@@ -96,6 +106,8 @@ public sealed class ComposeKeyTests : ComposeTest
     [InlineData("image: redis, command: sh -c redis-server", "shell")]
     [InlineData("image: redis, command: redis-server /etc/redis.conf", "configuration file")]
     [InlineData("image: redis, volumes: ['./data:/data']", "not load")]
+    [InlineData("image: redis, command: --dir /tmp", "/tmp is not in")]
+    [InlineData("image: redis, tmpfs: /data", "/data is not in")]
     [InlineData("image: bitnami/redis", "not the official")]
     public void Otherwise_redis_gets_a_warning(string keys, string reason)
     {

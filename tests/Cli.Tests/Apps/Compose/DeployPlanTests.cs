@@ -90,6 +90,28 @@ public sealed class DeployPlanTests : ComposeTest
         Assert.Contains("would drop its services", Assert.Throws<Refusal>(() => Next(live, new())).Message);
     }
 
+    [Theory]
+    [InlineData("volumes: ['./old:/data']", "in project/old, but would now get project/db")]
+    [InlineData("volumes: ['./db:/data'], command: sh -c redis-server", "config set appendonly yes")]
+    public void A_change_that_may_hide_data_needs_force(string before, string reason)
+    {
+        var live = Plan(App("ports: [80]") + $"  db: {{ image: redis, {before} }}").Project.Manifest;
+        var next = Plan(App("ports: [80]") + "  db: { image: redis, volumes: ['./db:/data'] }").Project.Manifest;
+        Assert.Contains(reason, Assert.Throws<Refusal>(() => Next(live, new())).Message);
+        Assert.Equal(Next(next, new()).Stack!.KeptPaths(), Next(live, new() { IsForced = true }).Stack!.KeptPaths());
+    }
+
+    [Theory]
+    [InlineData("shop", "missing", "shop@sha256:1")]
+    [InlineData("shop", "always", "shop")]
+    [InlineData("shop:1", "missing", "shop")]
+    public void An_unchanged_tag_keeps_its_live_digest(string live, string policy, string pulled)
+    {
+        var service = Plan(App("ports: [80]", $"pull_policy: {policy}")).Compose!.Services[0];
+        var digests = new Dictionary<string, string> { [live] = "sha256:1" };
+        Assert.Equal(new ImageSource.Registry(pulled), service.PinnedTo(digests).Image);
+    }
+
     [Fact]
     public void A_registrys_image_becomes_a_service_that_keeps_its_flags()
     {

@@ -8,14 +8,14 @@ namespace QuilActors.Protocols.Tests.Services.Apps;
 public sealed class DeployTokenFieldTests
 {
     static readonly ImageConfig Image = new([], ["run"], new Dictionary<string, string>(), "/", null, "linux-x64");
-    static readonly ServiceMount Data = new(MountKind.Volume, "/data") { Source = "volumes/data" };
+    static readonly ServiceMount Data = new(MountKind.Volume, "/data") { Source = "volumes/data", IsReadOnly = true };
     static readonly AppBinding Photos = new("PHOTOS", BindingKind.Bucket, "photos", "shop/");
     static readonly AppTrigger Uploads = new(TriggerKind.Bucket, "photos", "shop/");
 
     static readonly StackService App = new("app", "shop:1")
     { Image = Image, Mounts = [Data], DroppedCapabilities = ["KILL"] };
 
-    static readonly AppStack Stack = new([App]) { Web = new("app", 80) };
+    static readonly AppStack Stack = new([App, new("proxy", "nginx")]) { Web = new("app", 80) };
     static readonly AppProcess Process = new() { Stack = Stack, Tcp = [new(2222, new("app", 22))] };
 
     static readonly AppManifest Live = new()
@@ -54,9 +54,11 @@ public sealed class DeployTokenFieldTests
         ("PublishedPort.Target ServicePort.Service", With(Process with { Tcp = [new(2222, new("db", 22))] })),
         ("AppStack.Web ServicePort.Port", With(Process with { Stack = Stack with { Web = new("app", 81) } })),
         ("AppProcess.Stack AppStack.Services StackService.Name", With(App, App with { Name = "miner" })),
+        ("StackService.Mounts", With(App, App with { Name = "proxy" })),
         ("StackService.IsApp", With(App with { IsApp = true })),
         ("StackService.DroppedCapabilities", With(App with { DroppedCapabilities = [] })),
-        ("StackService.Mounts ServiceMount.Source", With(App with { Mounts = [Data with { Source = "volumes" }] })),
+        ("ServiceMount.Source", With(App with { Mounts = [Data with { Source = "volumes" }] })),
+        ("ServiceMount.IsReadOnly", With(App with { Mounts = [Data with { IsReadOnly = false }] })),
         ("ServiceMount.Kind ServiceMount.Path", With(App with { Mounts = [new(MountKind.Volume, "/more")] })),
         ("StackService.Image ImageConfig.Volumes", With(App with { Image = Image with { Volumes = ["/more"] } })),
     ];
@@ -80,7 +82,7 @@ public sealed class DeployTokenFieldTests
         (nameof(StackService), "Reference Digest Archives Entrypoint Command Environment Exports User Files Ports"),
         (nameof(StackService), "WorkingDirectory SharedMemoryBytes IsReadOnly HostName Aliases ExtraHosts DependsOn"),
         (nameof(StackService), "Health Restart RestartsMax HasInit StopSignal StopGrace MemoryBytes"),
-        (nameof(ServiceMount), "Archive IsReadOnly SizeBytes Mode"),
+        (nameof(ServiceMount), "Archive SizeBytes Mode"),
         (nameof(ServiceFile), "Path Content Mode User Group"),
         (nameof(ServiceDependency), "Service Condition IsOptional Restarts"),
     ];

@@ -13,6 +13,9 @@ sealed record ProcessBuild(string Name, AppProcess Process)
     /// <summary>The name of the process's image, if that is to run as a service, as under Docker.</summary>
     public string? ImageReference { get; init; }
 
+    /// <summary>Accepts changes after which a service may start without its data.</summary>
+    public bool IsForced { get; init; }
+
     /// <summary>False if a client's JSON has left out a field, or has a null in a list.</summary>
     public bool IsComplete() => this is { Name: not null, Process: not null }
         && HasNoNull([.. Process.Workers.Values, .. Process.Defaults.Values, .. Process.Volumes ?? []])
@@ -42,6 +45,8 @@ sealed record ProcessBuild(string Name, AppProcess Process)
             var process = AddOns.Complete(manifest.Process!, manifest.Limits);
             manifest = manifest with { Process = ImageReference is { } name ? ImageStack.Of(process, name) : process };
         }
+        if (!IsForced && live?.Process?.Stack is { } running && manifest.Process!.Stack is { } next)
+            StackHazards.RequireNone(Name, running, next);
         // Where an earlier flag and app.conf disagree, the app is private.
         var isPublic = Process.PublicFlag ?? (flag != false && manifest.Http.IsPublic);
         return manifest with { Name = Name, Http = manifest.Http with { IsPublic = isPublic } };

@@ -56,9 +56,9 @@ static class DeployTokenRules
                 yield return $"services.{service.Name}";
             else if (had.DroppedCapabilities.Except(service.DroppedCapabilities).Any())
                 yield return $"services.{service.Name}.cap_drop";
+            else if (ServiceRules.MountsOf(service).Any(mount => mount.Source is not null && !Covers(had, mount)))
+                yield return $"services.{service.Name}.volumes";
         }
-        foreach (var path in next.KeptPaths().Except(live.KeptPaths()))
-            yield return $"the volume {path}";
         // The port of the app's own image is a part of its code.
         var isOwnImage = next.Web?.Service == live.Web?.Service && live.Find($"{live.Web?.Service}") is { IsApp: true };
         if (next.Web is not null && next.Web != live.Web && !isOwnImage)
@@ -66,6 +66,9 @@ static class DeployTokenRules
     }
 
     static bool RunsProcesses(AppManifest manifest) => manifest.Process is not null || manifest.IsProcessFunction;
+
+    static bool Covers(StackService had, ServiceMount next)
+        => ServiceRules.MountsOf(had).Any(one => one.Source == next.Source && (next.IsReadOnly || !one.IsReadOnly));
 
     static bool Covers(AppBinding had, AppBinding next) => (had.Kind, had.Target) == (next.Kind, next.Target)
         && Covers(had.Prefix, next.Prefix) && (had.CanWrite || !next.CanWrite);
