@@ -8,7 +8,7 @@ public sealed class DurabilityCampaignTests
     static readonly string[] Incidents =
     [
         "crashes", "partitions", "wiped-disks", "restored-disks", "damaged-blocks", "wrong-clocks", "member-changes",
-        "old-backups", "power-losses",
+        "old-backups", "power-losses", "lagging-members",
     ];
 
     readonly SimCatalog _catalog = new();
@@ -34,6 +34,7 @@ public sealed class DurabilityCampaignTests
     [InlineData("damaged-blocks", 1, "block-damaged")]
     [InlineData("wrong-clocks", 3, "clock-ahead")]
     [InlineData("member-changes", 10, "member-left")]
+    [InlineData("lagging-members", 1, "read-forwarded")]
     [InlineData("old-backups", 1, "all-members-restored")]
     [Trait("speed", "slow")]
     public void Acknowledged_data_survives(string incident, ulong seed, string hit)

@@ -33,6 +33,7 @@ sealed class HealthProbes(
     readonly AdminViews _views = new(settings);
     readonly HgClient _client = new(actors.Net, Deadlines.Replica);
     readonly ReplicationLag _lag = new();
+    readonly CatchUpMeter _catchUp = new();
     readonly OlderMembers _older = new();
     readonly CounterWindow _repairs = new(HealthModel.RepairWindow);
     readonly CounterWindow _accepted = new(HealthModel.ProofWindow), _missed = new(HealthModel.ProofWindow);
@@ -44,6 +45,7 @@ sealed class HealthProbes(
     })];
     BlockHealth _blocks = NodeVitals.None.Blocks;
     DiskSpace _space;
+    long _committedBytes;
     string[] _olderNames = [];
     TimeSpan? _leaderlessSince;
     string? _tableProblem;
@@ -90,6 +92,7 @@ sealed class HealthProbes(
             ReadFailure = _readFailure,
             LagBatches = _lag.Batches,
             Lag = _lag.Time,
+            CatchUp = _catchUp.Progress,
             Leaderless = Now - _leaderlessSince,
             TableProblem = _tableProblem,
             AppsProblem = _appsProblem,
@@ -137,16 +140,30 @@ sealed class HealthProbes(
                 break;
             case (Kind.Space, var space):
                 _space = space as DiskSpace? ?? _space;
+                if (_lag.Time > TimeSpan.Zero)
+                    _catchUp.Measure(_lag.Batches, _space.BlobBytes, _committedBytes, Now);
                 pause = SpaceEvery + SpacePerBlock * _space.Blobs;
                 break;
             case (Kind.Lag, Versions versions):
                 _lag.Measure(versions.Own.Items.Where(static shard => shard.Epoch != 0).Select(static shard
                     => (shard.ShardId, VersionVector.Of(shard.Versions.Select(one => (one.Author, one.Sequence))))),
                     versions.Others, Now);
+                FollowCatchUp(versions.Own);
                 pause = _lag.Batches > 0 ? Every : LagEvery;
                 break;
         }
         _due[probed.Kind] = Now + pause;
+    }
+
+    /// <summary>While the node lags, it asks for the stored bytes after each measurement of the lag. The store limits
+    /// how often it really counts them.</summary>
+    void FollowCatchUp(ShardList own)
+    {
+        _committedBytes = own.Items.Sum(static shard => (long)shard.Bytes);
+        if (_lag.Time == TimeSpan.Zero)
+            _catchUp.OnCaughtUp();
+        else if (_due.GetValueOrDefault(Kind.Space) != TimeSpan.MaxValue)
+            _due[Kind.Space] = Now;
     }
 
     /// <summary>Finds members on an older release, and logs a warning when a new one appears.</summary>

@@ -26,7 +26,7 @@ public sealed record DeleteBucket(string Bucket) : IFilesRequest<BucketDeleted>;
 public sealed record BucketDeleted(string Bucket) : IBucketReply;
 
 /// <summary>Asks whether a bucket exists. Answer: <see cref="BucketInfo"/>.</summary>
-public sealed record HeadBucket(string Bucket) : IFilesRequest<BucketInfo>
+public sealed record HeadBucket(string Bucket) : IFilesRequest<BucketInfo>, IForwardableRead
 {
     /// <summary>For a bucket without a policy the answer may be stale by up to <see cref="LagMax"/>, which saves a busy
     /// node the quorum read.</summary>
@@ -101,7 +101,7 @@ public sealed record SetBucket(string Bucket, BucketSetting Setting, string? Tex
 public sealed record BucketSet(string Bucket) : IBucketReply;
 
 /// <summary>Asks for all buckets. Answer: <see cref="BucketList"/>.</summary>
-public sealed record ListBuckets : IFilesRequest<BucketList>
+public sealed record ListBuckets : IFilesRequest<BucketList>, IForwardableRead
 {
     /// <inheritdoc cref="GetStaleness"/>
     public bool IsEventual { get; init; }

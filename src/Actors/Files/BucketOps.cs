@@ -66,14 +66,15 @@ static class BucketOps
     public static BucketInfo InfoOf(ObjectCatalog catalog, string bucket)
     {
         catalog.TryGetBucket(bucket, out var created);
-        var rules = catalog.RulesOf(bucket);
-        return new BucketInfo(bucket, Instant.FromUnixMilliseconds(created))
-        {
-            Tags = rules.TextOf(Vocabulary.Tags),
-            Cors = rules.TextOf(Vocabulary.Cors),
-            Rules = rules,
-        };
+        return InfoOf(bucket, Instant.FromUnixMilliseconds(created), catalog.RulesOf(bucket));
     }
+
+    public static BucketInfo InfoOf(string bucket, Instant created, BucketRules rules) => new(bucket, created)
+    {
+        Tags = rules.TextOf(Vocabulary.Tags),
+        Cors = rules.TextOf(Vocabulary.Cors),
+        Rules = rules,
+    };
 
     static bool IsSmall(string? text) => text is null || Vocabulary.ByteCount(text) <= FilesLimits.SettingBytesMax;
 

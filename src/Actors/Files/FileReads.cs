@@ -41,7 +41,7 @@ static class FileReads
         if (!keys.Any())
             return UnknownKey(ring);
         if (!file.Body.TryLocate(number, out var attempt, out var inAttempt))
-            return new FilesFailed(FilesError.InvalidBlock, $"the object has no block {number}");
+            return NoBlock(number);
         // After a failure the buffer is not returned to the pool: the read may still be writing to it.
         var lent = block.Body.Size is >= LentFromBytes and <= BlockCipher.BlockBytes ? LentBytes.Take() : null;
         var read = new ReadBlob(block.Body.Hash)
@@ -61,7 +61,7 @@ static class FileReads
                     return plain;
             }
         }
-        return new FilesFailed(FilesError.Integrity, $"cannot decrypt block {number} with the object's key");
+        return Undecryptable(number);
 
         BlockRead? Decrypt(ReadOnlyMemory<byte> blob, byte[] key)
         {
@@ -72,6 +72,27 @@ static class FileReads
                 ? new BlockRead(number, lent.Memory[..(blob.Length - BlockCipher.TagBytes)]) { Lent = lent }
                 : null;
         }
+    }
+
+    public static async Task<FilesResult<EncryptedBlock>> ReadEncryptedAsync(
+        ShardClient shards, FileRow file, uint number, BlockRow block)
+    {
+        if (!file.Body.TryLocate(number, out var attempt, out var inAttempt))
+            return NoBlock(number);
+        var stored = await shards.AskAsync(new ReadBlob(block.Body.Hash));
+        return stored.Map(blob => new EncryptedBlock(file.Body.WrappedKey, attempt.Id, inAttempt, blob.Data));
+    }
+
+    public static FilesResult<BlockRead> Decrypt(NodeKeyRing ring, ReadBlock read, EncryptedBlock block)
+    {
+        var keys = ObjectKeys.Of(ring.Current, read.Info.FileAddress, block.WrappedKey.Span);
+        foreach (var key in keys)
+        {
+            using var cipher = new BlockCipher(read.Info.DataKey?.JoinedWith(key) ?? key, block.Attempt);
+            if (cipher.TryOpen(block.InAttempt, block.Blob.Span, out var text))
+                return new BlockRead(read.Number, text);
+        }
+        return keys.Any() ? Undecryptable(read.Number) : UnknownKey(ring);
     }
 
     public static async Task<FilesResult<ObjectStat>> StatAsync(
@@ -99,4 +120,9 @@ static class FileReads
                 Stripe = copies.Striped?.Stripes.GetValueOrDefault(block.Body.Hash),
             })]);
     }
+
+    static FilesFailed NoBlock(uint number) => new(FilesError.InvalidBlock, $"the object has no block {number}");
+
+    static FilesFailed Undecryptable(uint number)
+        => new(FilesError.Integrity, $"cannot decrypt block {number} with the object's key");
 }

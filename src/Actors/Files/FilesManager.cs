@@ -19,8 +19,9 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Os;
 
 /// <summary>/user/os/files: manages buckets and objects, with a catalogue derived from the shards' atoms. Reads are
-/// answered after the shards have caught up with a majority; changes are ops in the shards. Each upload is a child
-/// actor, and the children <c>shared-uploads</c> and <c>multipart</c> serve multipart uploads.</summary>
+/// answered after the shards have caught up with a majority, or by another member; changes are ops in the shards. Each
+/// upload is a child actor, and the children <c>shared-uploads</c> and <c>multipart</c> serve multipart uploads.
+/// </summary>
 public sealed class FilesManager : ReceiveActor, IInspectable
 {
     /// <summary>Requests that wait for the shards; more are Busy.</summary>
@@ -41,6 +42,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     readonly PerKeyQueue _changeQueue = new();
     readonly TimeGate _timeGate = new(Context.System, Context.Self);
     readonly IntentGate _intents;
+    readonly LevelStatus _level = LevelStatus.Of(Context.System);
 
     /// <summary>What each open upload has added to <see cref="_bytesHeld"/> since the last count.</summary>
     readonly Dictionary<Bytes32, long> _uncounted = [];
@@ -128,7 +130,11 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         ["settings"] = _settings,
     };
 
-    protected override void PreStart() => _settings.Shards.Tell(_atoms.Subscription(Self));
+    protected override void PreStart()
+    {
+        _settings.Shards.Tell(_atoms.Subscription(Self));
+        Context.System.EventStream.Subscribe(Self, typeof(ReadForwarded));
+    }
 
     protected override void PostStop() => _atoms.Close();
 
@@ -204,17 +210,6 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             intents => sender.Tell(BucketWriter.Propose(plan, _catalog, intents, _settings.Placement)))));
         Receive<ConfirmBucket>(message => AfterSync(sender => IfBucket(message.Bucket, IntentWait.Closed, sender,
             _ => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)))));
-        Receive<HeadBucket>(message =>
-        {
-            if (message.MayLag && (Clock.Now(Context.System) - _syncedAt).Duration() < HeadBucket.LagMax
-                && _catalog.TryGetBucket(message.Bucket, out _) && _catalog.RulesOf(message.Bucket).Policy is null)
-                Sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket));
-            else
-                InBucket(message.Bucket, sender => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)),
-                    message.IsEventual);
-        });
-        Receive<ListBuckets>(message => Read(message.IsEventual, sender => sender.Tell(
-            new BucketList([.. _catalog.Buckets().Select(row => BucketOps.InfoOf(_catalog, row.Name))]))));
     }
 
     void Uploads()
@@ -325,24 +320,67 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     void Objects()
     {
-        Receive<HeadObject>(message => WithFile(message.Bucket, message.Key, message.Version,
-            static (_, info, sender) => sender.Tell(info), message.IsEventual));
-        Receive<ReadBlock>(message =>
+        Receive<IForwardableRead>(read => Read(read, mayForward: true));
+        Receive<ReadForMember>(message => Read(message.Read, mayForward: false));
+        Receive<ReadForwarded>(message
+            => Background.Pipe(() => ReadForwarder.AnswerAsync(Self, message.Request), message.ReplyTo));
+        Receive<ScanVersions>(message => AfterSync(sender => List(message.Bucket, sender, missing
+            => _catalog.ListVersions(
+                message.Bucket, message.Prefix, "", message.After, FilesLimits.ListItemsMax, missing))));
+        Receive<StatObject>(message
+            => AfterSync(sender => WithFile(message.Bucket, message.Key, message.Version, sender, Stat)));
+    }
+
+    void Read(IForwardableRead read, bool mayForward)
+    {
+        if (TryReadBlock(read, Sender))
+            return;
+        if (read is HeadBucket { MayLag: true } head && MayLag(head.Bucket))
+            Sender.Tell(BucketOps.InfoOf(_catalog, head.Bucket));
+        else if (IsEventual(read) && _atoms.Known.AreHeard)
+            Answer(read, Sender);
+        else if (mayForward && _level.Level < ChainLevel.Resilience)
+            AfterSync(sender => Answer(read, sender));
+        else
         {
-            if (!TryRead(message, Sender))
-                AfterSync(sender =>
-                {
-                    if (!TryRead(message, sender))
-                        Fail(FilesError.NoSuchKey, "this version of the object is gone, or has no such block", sender);
-                });
-        });
-        Receive<ListObjects>(message
-            => List(message.Bucket, missing => ObjectLists.Of(_catalog, message, missing), message.IsEventual));
-        Receive<ListVersions>(message => List(
-            message.Keys.Bucket, missing => ObjectLists.Of(_catalog, message, missing), message.Keys.IsEventual));
-        Receive<ScanVersions>(message => List(message.Bucket, missing => _catalog.ListVersions(
-            message.Bucket, message.Prefix, "", message.After, FilesLimits.ListItemsMax, missing)));
-        Receive<StatObject>(message => WithFile(message.Bucket, message.Key, message.Version, Stat));
+            var forwarder = new ReadForwarder(Context.System, _shards, _settings.Keys);
+            After(() => forwarder.SyncOrForwardAsync(mayForward ? read : null), sender => Answer(read, sender), Sender);
+        }
+    }
+
+    bool MayLag(string bucket) => (Clock.Now(Context.System) - _syncedAt).Duration() < HeadBucket.LagMax
+        && _atoms.HasStarted && _catalog.TryGetBucket(bucket, out _) && _catalog.RulesOf(bucket).Policy is null;
+
+    static bool IsEventual(IForwardableRead read) => read is ListBuckets { IsEventual: true }
+        or HeadBucket { IsEventual: true } or HeadObject { IsEventual: true } or ListObjects { IsEventual: true }
+        or ListVersions { Keys.IsEventual: true };
+
+    void Answer(IForwardableRead read, IActorRef sender)
+    {
+        var wait = IsEventual(read) ? IntentWait.Readable : IntentWait.Decided;
+        switch (read)
+        {
+            case ListBuckets:
+                sender.Tell(
+                    new BucketList([.. _catalog.Buckets().Select(row => BucketOps.InfoOf(_catalog, row.Name))]));
+                break;
+            case HeadBucket head:
+                IfBucket(head.Bucket, wait, sender, to => to.Tell(BucketOps.InfoOf(_catalog, head.Bucket)));
+                break;
+            case HeadObject head:
+                WithFile(head.Bucket, head.Key, head.Version, sender, static (_, info, to) => to.Tell(info), wait);
+                break;
+            case ListObjects list:
+                List(list.Bucket, sender, missing => ObjectLists.Of(_catalog, list, missing), wait);
+                break;
+            case ListVersions list:
+                List(list.Keys.Bucket, sender, missing => ObjectLists.Of(_catalog, list, missing), wait);
+                break;
+            default:
+                if (!TryReadBlock(read, sender))
+                    Fail(FilesError.NoSuchKey, "this version of the object is gone, or has no such block", sender);
+                break;
+        }
     }
 
     void Changes()
@@ -450,7 +488,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             sender.Tell(full);
             return;
         }
-        var isShared = message.Multipart && LevelStatus.Of(Context.System).Level >= ChainLevel.Deployments;
+        var isShared = message.Multipart && _level.Level >= ChainLevel.Deployments;
         if (isShared && _catalog.Uploads.Count >= SharedUploadsActor.OpenMax)
         {
             Fail(FilesError.Busy, $"{_catalog.Uploads.Count} multipart uploads are open; abort some", sender);
@@ -527,24 +565,36 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         return id;
     }
 
-    bool TryRead(ReadBlock message, IActorRef sender)
+    /// <summary>Blocks never change, so one that the catalogue knows needs no quorum read.</summary>
+    bool TryReadBlock(IForwardableRead read, IActorRef sender)
     {
-        if (_catalog.FileToRead(message.Info.FileAddress) is not { } file
-            || !_catalog.TryGetBlock(file, message.Number, out var block))
-            return false;
-        var later = _settings.HasUnreadableStripes() ? FileReads.FollowingBlocks(_catalog, file, message) : [];
-        Context.Reply(sender, error: FilesError.Integrity, start: () => FileReads.ReadAsync(
-            _shards, _settings.Keys, file, message.Number, block, message.Info.DataKey, later));
-        return true;
+        switch (read)
+        {
+            case ReadBlock plain when FindBlock(plain.Info.FileAddress, plain.Number) is var (file, block):
+                var later = _settings.HasUnreadableStripes() ? FileReads.FollowingBlocks(_catalog, file, plain) : [];
+                Context.Reply(sender, error: FilesError.Integrity, start: () => FileReads.ReadAsync(
+                    _shards, _settings.Keys, file, plain.Number, block, plain.Info.DataKey, later));
+                return true;
+            case ReadEncryptedBlock asked when FindBlock(asked.File, asked.Number) is var (file, block):
+                Context.Reply(sender, () => FileReads.ReadEncryptedAsync(_shards, file, asked.Number, block));
+                return true;
+            default:
+                return false;
+        }
     }
 
-    void List(string bucket, Func<List<Bytes32>, object> pageOf, bool isEventual = false) => InBucket(bucket, sender =>
-    {
-        var missing = new List<Bytes32>();
-        var page = pageOf(missing);
-        if (missing.Count == 0) sender.Tell(page);
-        else AfterSync(_ => sender.Tell(pageOf([])), sender);
-    }, isEventual);
+    (FileRow File, BlockRow Block)? FindBlock(Bytes32 address, uint number)
+        => _catalog.FileToRead(address) is { } file && _catalog.TryGetBlock(file, number, out var block)
+            ? (file, block) : null;
+
+    void List(string bucket, IActorRef asker, Func<List<Bytes32>, object> pageOf, IntentWait wait = IntentWait.Decided)
+        => IfBucket(bucket, wait, asker, sender =>
+        {
+            var missing = new List<Bytes32>();
+            var page = pageOf(missing);
+            if (missing.Count == 0) sender.Tell(page);
+            else AfterSync(_ => sender.Tell(pageOf([])), sender);
+        });
 
     void Stat(FileRow file, ObjectInfo info, IActorRef sender)
     {
@@ -576,16 +626,16 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             });
     });
 
-    void WithFile(string bucket, string key, string? version,
-        Action<FileRow, ObjectInfo, IActorRef> then, bool isEventual = false)
-        => InBucket(bucket, sender => WithState(IntentSubject.Of(bucket, key), WaitOf(isEventual), sender,
+    void WithFile(string bucket, string key, string? version, IActorRef asker,
+        Action<FileRow, ObjectInfo, IActorRef> then, IntentWait wait = IntentWait.Decided)
+        => IfBucket(bucket, wait, asker, sender => WithState(IntentSubject.Of(bucket, key), wait, sender,
             () => _catalog.StateOf(bucket, key, version), (state, _) =>
             {
                 if (state.Object is { } file)
                     then(file, ObjectInfos.Of(file, state.Rules, state.Meant!.IsLatest), sender);
                 else
                     sender.Tell(ObjectInfos.Absent(bucket, key, version, state));
-            }), isEventual);
+            }));
 
     // A majority journalled the File before its name, so one more quorum read brings it here.
     void WithState(
@@ -596,16 +646,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             else AfterSync(_ => _intents.When(key, wait, sender, later => then(find(), later)), sender);
         });
 
-    static IntentWait WaitOf(bool isEventual) => isEventual ? IntentWait.Readable : IntentWait.Decided;
-
-    void InBucket(string bucket, Action<IActorRef> then, bool isEventual = false)
-        => Read(isEventual, sender => IfBucket(bucket, WaitOf(isEventual), sender, then));
-
-    void Read(bool isEventual, Action<IActorRef> then)
-    {
-        if (isEventual && _atoms.Known.AreHeard) then(Sender);
-        else AfterSync(then);
-    }
+    void InBucket(string bucket, Action<IActorRef> then)
+        => AfterSync(sender => IfBucket(bucket, IntentWait.Decided, sender, then));
 
     void TellStaleness()
     {
@@ -624,9 +666,12 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             else Fail(FilesError.NoSuchBucket, $"there is no bucket '{bucket}'", sender);
         });
 
-    void AfterSync(Action<IActorRef> then, IActorRef? asker = null)
+    void AfterSync(Action<IActorRef> then, IActorRef? asker = null) => After(
+        async () => (await _shards.AskAsync(new SyncShards())).Map(static _ => ReadOutcome.Synced),
+        then, asker ?? Sender);
+
+    void After(Func<Task<FilesResult<ReadOutcome>>> sync, Action<IActorRef> then, IActorRef sender)
     {
-        var sender = asker ?? Sender;
         if (_waiting.Count >= WaitingMax)
         {
             Fail(FilesError.Busy, $"{WaitingMax} requests are already waiting for the shards; try again", sender);
@@ -634,15 +679,15 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         }
         var ticket = ++_tickets;
         _waiting.Add(ticket, (sender, then, Clock.Now(Context.System)));
-        Context.Continue(() => _shards.AskAsync(new SyncShards()), synced => new SyncEnded(ticket, synced.Failure));
+        Context.Continue(sync, ended => new SyncEnded(ticket, ended.IsOk ? ended.Value.Answer : ended.Failure));
     }
 
     void OnSynced(SyncEnded message)
     {
         _waiting.Remove(message.Ticket, out var waiting);
-        if (message.Failure is { } failure)
+        if (message.Answer is { } answer)
         {
-            waiting.Sender.Tell(failure);
+            waiting.Sender.Tell(answer);
             return;
         }
         _syncedAt = waiting.Asked;
@@ -683,7 +728,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     void Fail(FilesError error, string message, IActorRef? to = null)
         => (to ?? Sender).Tell(new FilesFailed(error, message));
 
-    sealed record SyncEnded(long Ticket, FilesFailed? Failure);
+    /// <param name="Answer">A failure, or another member's answer; null if the shards have caught up.</param>
+    sealed record SyncEnded(long Ticket, object? Answer);
 
     sealed record KeyChangeEnded(string Bucket, string Turn, object Answer, IActorRef Sender);
 

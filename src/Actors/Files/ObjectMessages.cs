@@ -4,6 +4,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
+/// <summary>A read that another member answers while this one lags.</summary>
+interface IForwardableRead;
+
 /// <summary>An object as its File vertex describes it.</summary>
 /// <param name="Bucket">Its bucket.</param>
 /// <param name="Key">Its key.</param>
@@ -47,7 +50,7 @@ public sealed record ObjectInfo(
 }
 
 /// <summary>Asks for an object's description. Answer: <see cref="ObjectInfo"/>.</summary>
-public sealed record HeadObject(string Bucket, string Key) : IFilesRequest<ObjectInfo>
+public sealed record HeadObject(string Bucket, string Key) : IFilesRequest<ObjectInfo>, IForwardableRead
 {
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }
@@ -90,7 +93,7 @@ public sealed record SetLegalHold(string Bucket, string Key, string? Version, bo
 /// <summary>Reads one block of an object. Answer: <see cref="BlockRead"/>.</summary>
 /// <param name="Info">From <see cref="HeadObject"/>: the version to read, also when the key has a newer one.</param>
 /// <param name="Number">0 to BlockCount - 1.</param>
-public sealed record ReadBlock(ObjectInfo Info, uint Number) : IFilesRequest<BlockRead>
+public sealed record ReadBlock(ObjectInfo Info, uint Number) : IFilesRequest<BlockRead>, IForwardableRead
 {
     /// <summary>For the first read of a download: how many blocks follow. It fails if one of them is known to be
     /// unreadable, because a later failure can only abort the response.</summary>
@@ -102,6 +105,13 @@ public sealed record BlockRead(uint Number, ReadOnlyMemory<byte> Plaintext)
     /// <summary>The pooled buffer of a large block. The reader may return it, once, when done.</summary>
     public LentBytes? Lent { get; init; }
 }
+
+/// <summary>A forwarded <see cref="ReadBlock"/>. Neither the plaintext nor a data key leaves a node.</summary>
+sealed record ReadEncryptedBlock(Bytes32 File, uint Number) : IFilesRequest<EncryptedBlock>, IForwardableRead;
+
+/// <param name="InAttempt">The block's number in the attempt that uploaded it.</param>
+sealed record EncryptedBlock(
+    ReadOnlyMemory<byte> WrappedKey, UInt128 Attempt, uint InAttempt, ReadOnlyMemory<byte> Blob);
 
 /// <summary>Deletes an object (with a delete marker in a versioned bucket), or one version permanently. Answer:
 /// <see cref="ObjectDeleted"/>, even if it did not exist.</summary>
@@ -133,7 +143,7 @@ public sealed record ObjectDeleted(string Bucket, string Key)
 /// <param name="StartAfter">Only keys (and rolled-up prefixes) after it; may be empty.</param>
 /// <param name="Max">Items and prefixes together, 0 to 1,000.</param>
 public sealed record ListObjects(string Bucket, string Prefix, string Delimiter, string StartAfter, int Max)
-    : IFilesRequest<ObjectPage>
+    : IFilesRequest<ObjectPage>, IForwardableRead
 {
     /// <inheritdoc cref="GetStaleness"/>
     public bool IsEventual { get; init; }
@@ -147,7 +157,7 @@ public sealed record ObjectPage(
 /// Answer: <see cref="VersionList"/>.</summary>
 /// <param name="Keys">The keys to list.</param>
 /// <param name="AfterVersion">If set, the page starts after this version of the key StartAfter.</param>
-public sealed record ListVersions(ListObjects Keys, string AfterVersion) : IFilesRequest<VersionList>;
+public sealed record ListVersions(ListObjects Keys, string AfterVersion) : IFilesRequest<VersionList>, IForwardableRead;
 
 /// <summary>To go on, ask again with AfterVersion = <paramref name="NextVersion"/> too.</summary>
 public sealed record VersionList(ObjectPage Page, string NextVersion);

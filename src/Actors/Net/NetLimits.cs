@@ -20,6 +20,9 @@ public static class NetLimits
     /// stops reading. Less than <see cref="InboundBytesPerPeerMax"/>.</summary>
     public const int RequestBytesPerPeerMax = 24 << 20;
 
+    /// <summary>Requests with a block leave the rest to quorum reads and appends.</summary>
+    internal const int BlockBytesPerPeerMax = RequestBytesPerPeerMax - (2 << 20);
+
     public const int ProtocolsMax = 128;
     public const int KeptAddressesMax = 256;
 

@@ -250,10 +250,11 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     void OnSendRequest(SendRequest request)
     {
         var number = ++_lastRequest;
+        var bytesMax = request.Rest.IsEmpty ? NetLimits.RequestBytesPerPeerMax : NetLimits.BlockBytesPerPeerMax;
         var fault = !Allows(request.ProtocolId) ? NotAllowed
             : request.Bytes > NetLimits.MessageBytesMax ? "request too long"
             : _requests.Count >= NetLimits.RequestsPerPeerMax ? "too many requests under way"
-            : _requestBytes + request.Bytes > NetLimits.RequestBytesPerPeerMax ? "too many bytes under way"
+            : _requestBytes + request.Bytes > bytesMax ? "too many bytes under way"
             : request.Deadline <= TimeSpan.Zero ? "no time left" : null;
         if (fault is null)
         {

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Rollback;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -26,6 +27,9 @@ sealed class QuorumReadCoordinator(
 
     static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>A catch-up that takes longer than this and two round trips is slower than forwarding a read.</summary>
+    static readonly TimeSpan LagAfter = TimeSpan.FromMilliseconds(250);
+
     /// <summary>How long after its deadline a write that waited for its shard is still done.</summary>
     static readonly TimeSpan LateWriteMax = Deadlines.Sync - Deadlines.Replica;
 
@@ -33,6 +37,8 @@ sealed class QuorumReadCoordinator(
     readonly List<RoundWaiter> _askers = [];
     readonly List<RoundWaiter> _held = [];
     readonly RollbackStatus _rollback = RollbackStatus.Of(context.System);
+    readonly DistanceStatus _distance = DistanceStatus.Of(context.System);
+    readonly RoundTrips _roundTrips = new();
 
     /// <summary>The members at the newest successful round, also across restarts; null if unknown.</summary>
     IReadOnlyList<Bytes32>? _baseline;
@@ -64,6 +70,8 @@ sealed class QuorumReadCoordinator(
 
     Instant Now => Clock.Steady(context.System);
 
+    ShardsLag Lag => new(_roundTrips.NearestFirst(Ring.Others));
+
     /// <summary>Answer: <see cref="BaselineRead"/>.</summary>
     public void ReadBaseline() => Background.Pipe(() => HashNotes.ReadAsync(settings.Blobs, BaselineNote), context.Self,
         success: members => new BaselineRead(members));
@@ -87,16 +95,18 @@ sealed class QuorumReadCoordinator(
     }
 
     /// <param name="write">Null for a read.</param>
-    public void Ask(WriteOps? write, IActorRef sender)
+    public void Ask(WriteOps? write, IActorRef sender, bool canForward = false)
     {
         if (Ring.IsStranger)
             sender.Tell(NotMember);
+        else if (canForward && _round is { IsLate: true })
+            sender.Tell(Lag);
         else if (Waiting >= AskersMax)
             sender.Tell(new ShardFailed(ShardFault.Busy, $"{AskersMax} requests are already waiting for a quorum"));
         else
         {
             (write is not null && _holdsWrites ? _held : _askers)
-                .Add(new RoundWaiter(sender, write, Now + settings.QuorumDeadline));
+                .Add(new RoundWaiter(sender, write, Now + settings.QuorumDeadline) { CanForward = canForward });
             Begin();
         }
     }
@@ -186,13 +196,33 @@ sealed class QuorumReadCoordinator(
     /// <param name="round">0 for none.</param>
     public void AskVersions(Bytes32 member, long round = 0)
     {
-        var generation = Shards.Placement.Generation;
+        var (generation, system, asked) = (Shards.Placement.Generation, context.System, Now);
         Background.Pipe(() => _client.AskAsync(member, new GetReplicaState(generation)), context.Self,
-            success: reply => new ReplicaStateReceived(round, member, reply as ReplicaState, generation));
+            success: reply => new ReplicaStateReceived(round, member, reply as ReplicaState, generation)
+            {
+                Took = Clock.Steady(system) - asked,
+            });
+    }
+
+    public void AskReplica(AskReplica ask, IActorRef sender)
+    {
+        var region = context.Self;
+        Background.Pipe(() => _client.AskAsync(ask.Member, ask.Request, ask.Within), sender, success: reply =>
+        {
+            // A silent member is asked last from now on.
+            if (reply is null)
+                region.Tell(new ReplicaStateReceived(0, ask.Member, null) { Took = ask.Within }, ActorRefs.NoSender);
+            return reply ?? new HgRefused(HgRefusal.Unavailable, "no answer");
+        });
     }
 
     public void OnVersions(ReplicaStateReceived message)
     {
+        if (message.Took is { } took)
+        {
+            _roundTrips.Add(message.Member, message.State is null ? null : took);
+            _distance.Distance = _roundTrips.ToMajority(settings.Signer.PublicKey, Ring.Members);
+        }
         var shards = Shards;
         if (message.State is { } told && message.Generation == shards.Placement.Generation && !IsClosed)
         {
@@ -221,9 +251,23 @@ sealed class QuorumReadCoordinator(
                 _round.CatchingUp.Add(shard);
                 shards[shard].Tell(new CatchUp(_round.Number, target, settings.SyncDeadline));
             }
+            if (!_round.IsDone)
+                context.System.Scheduler.ScheduleTellOnce(_distance.Distance.TimeFor(2, LagAfter), context.Self,
+                    new CatchUpLate(_round.Number), context.Self);
         }
         if (_round.IsDone) End(true);
         else if (_round.Read.HasFailed) End(false);
+    }
+
+    public void OnLate(CatchUpLate message)
+    {
+        if (_round is null || _round.Number != message.Round)
+            return;
+        _round.IsLate = true;
+        foreach (var asker in _round.Askers.Concat(_askers).Where(static one => one.CanForward))
+            asker.Sender.Tell(Lag);
+        _round.Askers.RemoveAll(static one => one.CanForward);
+        _askers.RemoveAll(static one => one.CanForward);
     }
 
     public void OnCaughtUp(CaughtUp message)

@@ -210,6 +210,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
                 Background.Pipe(() => _barrier.BacklogAsync(_ring, from), Sender,
                     success: reply => new SendResponse(reply.Encode()), failure: _ => new RefuseRequest("busy"));
                 break;
+            case ForwardRead read:
+                Context.System.EventStream.Publish(new ReadForwarded(read, Sender));
+                break;
             case GetLogRange range:
                 Pass(range.Shard, from, request);
                 break;
@@ -265,6 +268,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<LockAtom>(_claims.Forward);
         Receive<UnlockAtom>(_claims.Forward);
         Receive<SyncShards>(_ => _rounds.Ask(null, Sender));
+        Receive<SyncUnlessLagging>(_ => _rounds.Ask(null, Sender, canForward: true));
+        Receive<CatchUpLate>(_rounds.OnLate);
+        Receive<AskReplica>(ask => _rounds.AskReplica(ask, Sender));
         Receive<NextRound>(_ => _rounds.Begin());
         Receive<ReplicaStateReceived>(_rounds.OnVersions);
         Receive<CaughtUp>(_rounds.OnCaughtUp);

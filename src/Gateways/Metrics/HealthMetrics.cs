@@ -27,6 +27,10 @@ static class HealthMetrics
             "Batches that other members have and this node lacks.");
         Gauge("quil_replication_lag_seconds", now => now.Facts.Lag.TotalSeconds,
             "How long this node has known of batches that it still lacks.");
+        Gauge("quil_replication_lag_bytes", now => now.Facts.CatchUp.BytesLeft,
+            "Estimated size of the blocks that this node has yet to copy.");
+        Gauge("quil_replication_remaining_seconds", now => now.Facts.CatchUp.TimeLeft?.TotalSeconds ?? 0,
+            "Estimated time until this node has caught up; 0 if it has, or makes no progress.");
         Gauge("quil_shard_coverage_min", now => now.Shards.Select(now.ReplicasOf).DefaultIfEmpty().Min(),
             "Reachable members that hold the least replicated shard.");
         Gauge("quil_disk_free_bytes", now => now.Facts.Disk.Free, "Free space on the data folder's disk.");

@@ -15,9 +15,15 @@ interface IWire : IDisposable
 /// <summary>A connected socket, which it owns.</summary>
 sealed class SocketWire(Socket socket) : IWire
 {
+    /// <summary>Linux's TCP_NOTSENT_LOWAT.</summary>
+    const int UnsentLimitOption = 25;
+    const int UnsentBytesMax = 128 << 10;
+
     public Stream Open()
     {
         socket.NoDelay = true;
+        if (OperatingSystem.IsLinux())
+            LimitUnsentBytes();
         return new NetworkStream(socket, ownsSocket: false);
     }
 
@@ -34,4 +40,18 @@ sealed class SocketWire(Socket socket) : IWire
     }
 
     public void Dispose() => socket.Dispose();
+
+    /// <summary>Keeps the backlog in the multiplexer, where a small message can overtake blocks. The kernel would
+    /// queue megabytes, which take seconds on a thin link. Bytes in flight do not count.</summary>
+    void LimitUnsentBytes()
+    {
+        try
+        {
+            socket.SetRawSocketOption((int)ProtocolType.Tcp, UnsentLimitOption, BitConverter.GetBytes(UnsentBytesMax));
+        }
+        catch (SocketException)
+        {
+            // Some sandboxes lack the option, and the connection works without it.
+        }
+    }
 }

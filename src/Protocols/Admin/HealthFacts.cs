@@ -26,6 +26,8 @@ sealed record HealthFacts
 
     public TimeSpan Lag { get; init; }
 
+    public CatchUpProgress CatchUp { get; init; }
+
     /// <summary>How long the services table has had no leader; null if it has one or is not in use.</summary>
     public TimeSpan? Leaderless { get; init; }
 

@@ -105,10 +105,10 @@ static class HealthModel
             yield return new(Learner, facts.State.IsLearner(StateParts.Shards | StateParts.Table),
                 $"catching up as a learner ({$"{parts}".ToLowerInvariant()}): {facts.State.Reason}",
                 "keep all other members running until it has caught up");
-        var behind = $"{facts.LagBatches} batches behind the other members";
+        var behind = $"{facts.LagBatches} batches behind the other members{facts.CatchUp.Text}";
         if (facts.ReadFailure is { } failure && hasQuorum)
-            yield return Fault(Shards,
-                $"consistent reads fail: {(facts.LagBatches > 0 ? $"this node is {behind}" : failure)}", SeePeers);
+            yield return Fault(Shards, facts.LagBatches > 0 ? $"writes and queries wait: this node is {behind}"
+                : $"consistent reads fail: {failure}", SeePeers);
         else if (facts.IsStarting)
             yield return Fault(Startup, "the shards are starting", "wait; if it lasts, " + SeeLog);
         else if (facts.Lag > LagMax)

@@ -79,6 +79,23 @@ public sealed class HealthModelTests
         }
     }
 
+    [Fact]
+    public void A_member_that_lags_states_its_progress_by_bytes_and_then_by_batches()
+    {
+        var meter = new CatchUpMeter();
+        Assert.EndsWith("it has 10 % of the blocks, with 900 MiB to copy", Measure(80, 100, 0));
+        Assert.EndsWith("it has 20 % of the blocks, with 800 MiB to copy; about 8 min left", Measure(80, 200, 1));
+        Assert.EndsWith("20 batches behind the other members; about 60 s left", Measure(20, 1000, 3));
+        Assert.EndsWith("20 batches behind the other members", Measure(20, 1000, 30));
+
+        string Measure(long batches, long mebibytes, int minute)
+        {
+            meter.Measure(batches, mebibytes << 20, 1000 << 20, minute * Minute);
+            var facts = new HealthFacts { ReadFailure = "timed out", LagBatches = batches, CatchUp = meter.Progress };
+            return Assert.Single(HealthModel.Apply(Well, facts).Health!.Issues).Message;
+        }
+    }
+
     static void Expect(bool isReady, string? check, HealthFacts facts, NodeStatus? status = null)
     {
         var health = HealthModel.Apply(status ?? Well, facts).Health!;

@@ -109,6 +109,8 @@ sealed class VirtualFiles
         /// <summary>Its messages are dropped without notice.</summary>
         public bool IsCut { get; set; }
 
+        public MemoryBlobs Blobs => _blobs;
+
         public TimeSpan ClockOffset { get; set; }
 
         /// <summary>How long each write of the files layer stalls before it reaches its shard.</summary>

@@ -37,6 +37,8 @@ static class MetricCatalog
             new("quil_disk_size_bytes"),
             new("quil_replication_lag_batches"),
             new("quil_replication_lag_seconds"),
+            new("quil_replication_lag_bytes"),
+            new("quil_replication_remaining_seconds"),
             new("quil_shard_coverage_min"),
             new("quil_blocks_missing"),
             new("quil_blocks_lost"),

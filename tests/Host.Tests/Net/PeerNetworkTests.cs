@@ -140,6 +140,24 @@ public sealed class PeerNetworkTests
     }
 
     [Fact]
+    public async Task Blocks_leave_room_for_other_requests()
+    {
+        await using var b = new NetNode(2);
+        await using var a = await ConnectAsync(b);
+        b.Tell(new RegisterProtocol(Protocol, b.Inbox.Ref, NetLimits.MessageBytesMax, 10));
+        await SettledAsync(b);
+        var blocks = new SendRequest(b.Id, Protocol, default, Deadline) { Rest = new byte[NetLimits.MessageBytesMax] };
+        for (var i = 0; i < 3; i++)
+            a.Tell(blocks);
+        a.Tell(new SendRequest(b.Id, Protocol, new byte[1], Deadline));
+        Assert.Equal("too many bytes under way", await FaultAsync(a));
+        var sizes = new List<int>();
+        while (sizes.Count < 3)
+            sizes.Add((await b.Inbox.ExpectAsync<RequestReceived>()).Payload.Length);
+        Assert.Contains(1, sizes);
+    }
+
+    [Fact]
     public async Task Requests_of_one_peer_that_are_not_answered_yet_are_bounded()
     {
         await using var b = new NetNode(2);

@@ -33,6 +33,9 @@ interface IWriteReply;
 /// <summary>The result of a <see cref="StoreBlob"/>.</summary>
 interface IStoreReply;
 
+/// <summary>The result of a <see cref="SyncUnlessLagging"/>.</summary>
+interface ISyncReply;
+
 /// <summary>Why a shard could not do what it was asked.</summary>
 enum ShardFault
 {
@@ -76,7 +79,20 @@ sealed record ShardRedirect(ShardPlacement Placement);
 /// <remarks>Handled by <see cref="QuorumReadCoordinator.Ask"/>.</remarks>
 sealed record SyncShards : IShardRequest<ShardsSynced>;
 
-sealed record ShardsSynced;
+sealed record ShardsSynced : ISyncReply;
+
+/// <summary>Like <see cref="SyncShards"/>, but a long catch-up is answered with <see cref="ShardsLag"/>.</summary>
+sealed record SyncUnlessLagging : IShardRequest<ISyncReply>;
+
+/// <param name="Others">The other members, the nearest first.</param>
+sealed record ShardsLag(IReadOnlyList<Bytes32> Others) : ISyncReply;
+
+/// <summary>To /user/shards: send a request to another member.</summary>
+sealed record AskReplica(Bytes32 Member, HgRequest Request, TimeSpan Within) : IShardRequest<HgReply>;
+
+/// <summary>On the event stream, for the object store: a member has forwarded a read.</summary>
+/// <param name="ReplyTo">The stream that waits for a SendResponse.</param>
+sealed record ReadForwarded(ForwardRead Request, IActorRef ReplyTo);
 
 /// <summary>To /user/shards: send all atoms, then every change, as <see cref="AtomsChanged"/>.</summary>
 /// <param name="Subscriber">The receiving actor.</param>

@@ -67,13 +67,11 @@ public sealed record DefaultEncryption(string? Key)
 /// <summary>A bucket's parsed configuration. Immutable.</summary>
 public sealed class BucketRules
 {
-    readonly IReadOnlyDictionary<Bytes32, string> _settings;
-
     /// <param name="bucket">Its name.</param>
     /// <param name="settings">Texts by their property.</param>
     public BucketRules(string bucket, IReadOnlyDictionary<Bytes32, string> settings)
     {
-        _settings = settings;
+        Settings = settings;
         Policy = Read(Vocabulary.Policy, text => BucketPolicy.Load(text, bucket));
         AccessBlock = Read(Vocabulary.AccessBlock, AccessBlock.Parse);
         Lifecycle = Read(Vocabulary.Lifecycle, Lifecycle.Parse);
@@ -109,10 +107,13 @@ public sealed class BucketRules
 
     internal TriggerPrefixes Triggers { get; }
 
+    /// <summary>The stored texts, by their property.</summary>
+    internal IReadOnlyDictionary<Bytes32, string> Settings { get; }
+
     /// <summary>The user's notification rules, and those for the triggers of apps.</summary>
     internal IReadOnlyList<Notification> AllEvents { get; }
 
-    public string? TextOf(Bytes32 property) => !_settings.TryGetValue(property, out var text) ? null
+    public string? TextOf(Bytes32 property) => !Settings.TryGetValue(property, out var text) ? null
         : property == Vocabulary.Policy ? StoredPolicy.Decode(text).Document : text;
 
     /// <param name="own">The decision of the user's own policies.</param>
@@ -165,7 +166,7 @@ public sealed class BucketRules
     {
         try
         {
-            return _settings.TryGetValue(property, out var text) ? parse(text) : null;
+            return Settings.TryGetValue(property, out var text) ? parse(text) : null;
         }
         catch (Refusal)
         {

@@ -47,6 +47,7 @@ public abstract record HgReply
             20 => ReplicaState.Read(ref reader),
             22 => new LogRange(VersionVector.Read(ref reader), VersionVector.Read(ref reader)),
             23 => new BlockBacklog(reader.U32()),
+            24 => new ReadAnswer(reader.Bytes(ReplicationLimits.RequestBytesMax).ToArray()),
             _ => null,
         };
         if (read is HgRefused { Code: < HgRefusal.Malformed or > HgRefusal.Past }

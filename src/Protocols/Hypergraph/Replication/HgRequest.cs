@@ -53,6 +53,7 @@ public abstract record HgRequest
             41 => FencedAppend.ReadWithBlobs(ref reader),
             22 => new GetLogRange(reader.U32()),
             23 => new GetBlockBacklog(),
+            24 => new ForwardRead(reader.Bytes(ForwardRead.BytesMax).ToArray()),
             _ => null,
         };
         request = reader.Complete ? read : null;

@@ -128,3 +128,27 @@ sealed record BlockBacklog(uint Blocks) : HgReply
         writer.U32(Blocks);
     }
 }
+
+/// <summary>From a member that lags: a read of the object store, which that encodes. Only from chain level 6 on.
+/// Answer: <see cref="ReadAnswer"/>.</summary>
+sealed record ForwardRead(ReadOnlyMemory<byte> Read) : HgRequest
+{
+    public const int BytesMax = 64 << 10;
+
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(24);
+        writer.Bytes(Read.Span);
+    }
+}
+
+sealed record ReadAnswer(ReadOnlyMemory<byte> Answer) : HgReply
+{
+    private protected override int BytesEstimate => 8 + Answer.Length;
+
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(24);
+        writer.Bytes(Answer.Span);
+    }
+}

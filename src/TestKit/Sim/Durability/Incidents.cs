@@ -14,7 +14,7 @@ sealed class Incidents(Cluster cluster)
     public const string Crashed = "node-crashed", Partitioned = "network-partitioned", Wiped = "disk-wiped",
         Restored = "disk-restored", StaleQuorum = "stale-nodes-started-first", Damaged = "block-damaged",
         ClockAhead = "clock-ahead", ClockBehind = "clock-behind", Joined = "member-joined", Paused = "member-paused",
-        Left = "member-left", PowerLost = "power-lost";
+        Left = "member-left", PowerLost = "power-lost", Forwarded = "read-forwarded";
 
     /// <summary>A network with fewer members gets a new one before the next incident.</summary>
     const int MembersMin = 3;
@@ -93,6 +93,21 @@ sealed class Incidents(Cluster cluster)
         };
         await WaitAsync(4, 25);
         heal();
+    }
+
+    /// <summary>A member misses writes and catches up slowly, sometimes while another fault occurs.</summary>
+    public async Task LagAsync()
+    {
+        var node = _random.Pick(cluster.Nodes);
+        _world.On<ReadForwarded>((_, _) => _world.Hit(Forwarded));
+        Kill(node);
+        await WaitAsync(8, 15);
+        SlowDown(node);
+        Start(node);
+        await WaitAsync(10, 20);
+        if (_random.Chance(0.5))
+            await PartitionAsync();
+        node.Blobs.WriteDelay = TimeSpan.Zero;
     }
 
     public Task WipeAsync() => LoseDiskAsync(_random.Pick(cluster.Nodes), null);
