@@ -1,4 +1,5 @@
 using QuilActors.Actors.Os;
+using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
@@ -62,6 +63,9 @@ static class BucketOps
 
     public static OpBody SetTriggers(string bucket, TriggerPrefixes triggers)
         => new SetValue(Content(bucket).Key, 0, Vocabulary.AppTriggers, Value.OfText(triggers.ToText()));
+
+    public static OpBody SetLease(string bucket, TimeSpan lease)
+        => new SetValue(Content(bucket).Key, 0, Vocabulary.WriteLease, Value.OfText(WriteLease.TextOf(lease)));
 
     public static BucketInfo InfoOf(ObjectCatalog catalog, string bucket)
     {

@@ -15,6 +15,9 @@ sealed record PlanBucket(string Bucket, IFilesRequest<IBucketReply> Request, Ins
 /// <summary>Sets the prefixes for which apps have triggers, unless the bucket has a later version of them.</summary>
 sealed record SetBucketTriggers(string Bucket, TriggerPrefixes Triggers) : IFilesRequest<BucketSet>;
 
+/// <summary>Sets the bucket's <see cref="WriteLease"/>, unless it has a longer one.</summary>
+sealed record RaiseWriteLease(string Bucket, TimeSpan Lease) : IFilesRequest<BucketSet>;
+
 /// <summary>Creates, deletes and configures buckets, each as a fenced write.</summary>
 static class BucketWriter
 {
@@ -73,6 +76,11 @@ static class BucketWriter
             {
                 Writes = set.Triggers.Version > catalog.RulesOf(bucket).Triggers.Version
                     ? [BucketOps.SetTriggers(bucket, set.Triggers)] : [],
+            },
+            RaiseWriteLease raise => new(intents, new BucketSet(bucket))
+            {
+                Writes = raise.Lease > WriteLease.Of(catalog.SettingsOf(bucket))
+                    ? [BucketOps.SetLease(bucket, raise.Lease)] : [],
             },
             _ when catalog.HasObjects(bucket) => Refuse(FilesError.BucketNotEmpty, $"bucket '{bucket}' is not empty"),
             // An open intent may yet add an object, or bring back one that looks deleted.

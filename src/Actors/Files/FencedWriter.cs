@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Files.Intents;
@@ -9,6 +10,9 @@ namespace QuilActors.Actors.Files;
 
 /// <summary>To the files manager: a quorum read of open intents.</summary>
 sealed record FindIntents(IntentSubject Subject) : IFilesRequest<IntentView>;
+
+/// <summary>To the files manager: a bucket's <see cref="WriteLease"/>, as of the last quorum read or later.</summary>
+sealed record GetWriteLease(string Bucket) : IFilesRequest<TimeSpan>;
 
 /// <summary>What a request would do, given one quorum read.</summary>
 /// <param name="Intents">As of that read.</param>
@@ -21,7 +25,7 @@ sealed record WriteProposal<T>(IntentView Intents, FilesResult<T> Answer)
     /// <summary>Made after the writes are decided.</summary>
     public IReadOnlyList<OpBody> Removals { get; init; } = [];
 
-    /// <summary>The check must see unfenced writes that are in flight; see <see cref="FencedWriter.Lease"/>.</summary>
+    /// <summary>The check must see unfenced writes that are in flight; see <see cref="WriteLease"/>.</summary>
     public bool Drains { get; init; }
 
     /// <summary>Open intents are resolved even if their writes are not visible.</summary>
@@ -42,13 +46,6 @@ sealed record WriteProposal<T>(IntentView Intents, FilesResult<T> Answer)
 /// <param name="seed">Random, for the addresses of intents.</param>
 sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef manager, Bytes32 seed)
 {
-    /// <summary>An unfenced write that is acknowledged this soon after its quorum read began need not check its bucket
-    /// again: a writer that drains waits longer than this between its intent and its check. After this time
-    /// the shard refuses the write if it would replace or remove anything.</summary>
-    public static readonly TimeSpan Lease = TimeSpan.FromMilliseconds(400);
-
-    static readonly TimeSpan Drain = Lease * 1.25;
-
     const int AttemptsMax = 4;
 
     /// <summary>Each failed writer adds to the registers that the next one declares. Above this number they are
@@ -76,24 +73,43 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
         FilesError overtaken = FilesError.Busy)
         where T : notnull
     {
+        var early = Background.RunAsync(propose);
         // A writer that is cancelled must still learn of its lock and release it.
         var node = Background.OfNode(system);
         var claim = await node.RunAsync(() => shards.AskAsync(new LockAtom(subject.Address)));
         if (!claim.IsOk)
             return claim.Failure;
+        IReadOnlyList<OpBody> cleanup = [];
         try
         {
+            var read = await early;
+            // A draft from before the previous writer ended would be safe, but would waste an attempt.
+            var isCurrent = !claim.Value.WasContended && read.Value is not { Intents.Open.Count: > 0 };
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
-                if (await AttemptAsync(subject, propose, overtaken) is Ended<T> ended)
-                    return ended.Result;
+                if (attempt > 0 || !isCurrent)
+                    read = await propose();
+                if (await AttemptAsync(subject, read, propose, overtaken) is not Ended<T> ended)
+                    continue;
+                cleanup = ended.Cleanup;
+                return ended.Result;
             }
             return new FilesFailed(FilesError.Busy, "other nodes keep changing the same bucket or object; try again");
         }
         finally
         {
-            await node.RunAsync(() => shards.AskAsync(new UnlockAtom(claim.Value)));
+            var finished = node.RunAsync(() => FinishAsync(cleanup, claim.Value));
+            // Nearby the wait is short, and then a crash after the answer leaves nothing that delays others.
+            if (!DistanceStatus.Of(system).Distance.IsFar)
+                await finished;
         }
+    }
+
+    // If the cleanup fails, the next reader closes the intent and garbage collection does the rest.
+    async Task<FilesResult<AtomUnlocked>> FinishAsync(IReadOnlyList<OpBody> cleanup, AtomLocked claim)
+    {
+        await shards.WriteInOrderAsync(cleanup);
+        return await shards.AskAsync(new UnlockAtom(claim));
     }
 
     async Task<FilesResult<WriteProposal<IntentSubject>>> ProposeNothingAsync(IntentSubject subject, bool closesAll)
@@ -101,18 +117,15 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
             .Map(intents => new WriteProposal<IntentSubject>(intents, subject) { ClosesAll = closesAll });
 
     async Task<Attempt<T>> AttemptAsync<T>(
-        IntentSubject subject, Func<Task<FilesResult<WriteProposal<T>>>> propose, FilesError overtaken)
+        IntentSubject subject, FilesResult<WriteProposal<T>> read, Func<Task<FilesResult<WriteProposal<T>>>> propose,
+        FilesError overtaken)
         where T : notnull
     {
-        var read = await propose();
         if (read.Value is not { HasWork: true } draft)
             return new Ended<T>(read.IsOk ? read.Value.Answer : read.Failure);
         var registers = draft.Intents.RegistersFor(draft.Writes);
         if (registers.Count > RegistersMax && draft.Writes.Count > 0)
-        {
-            return await AttemptAsync(subject, () => ProposeNothingAsync(subject, true), overtaken)
-                is Ended<IntentSubject> { Result.Failure: { } unresolved } ? new Ended<T>(unresolved) : new Repeat<T>();
-        }
+            return await CloseAllAsync(subject, overtaken) is { } open ? new Ended<T>(open) : new Repeat<T>();
 
         var intent = new WriteIntent(subject, registers).ToAtom(_seed, shards.Placement);
         _seed = intent.Id.Data;
@@ -120,18 +133,34 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
         if (declared.ToFailure() is { } failure)
             return await WithdrawAsync(intent.Key, new Ended<T>(failure));
         var drains = draft.Drains || draft.Intents.RewritesFor(intent.Key, draft.Writes).Count > 0;
-        if (drains)
-            await system.Delay(Drain);
+        var drained = drains ? await LeaseAsync(subject) : null;
+        if (drained is { } lease)
+            await system.Delay(WriteLease.DrainOf(lease));
 
         read = await propose();
         if (read.Value is not { HasWork: true } final)
             return await WithdrawAsync(intent.Key, new Ended<T>(read.IsOk ? read.Value.Answer : read.Failure));
-        if (final.Intents.Admit(intent.Key, final.Writes) is not { } own || (final.Drains && !drains))
+        // The lease may have been raised just before the intent.
+        var isDrained = drains ? await LeaseAsync(subject) <= drained : !final.Drains;
+        if (final.Intents.Admit(intent.Key, final.Writes) is not { } own || !isDrained)
             return await WithdrawAsync(intent.Key, new Repeat<T>());
         if (final.Prepare is { } prepare && await prepare() is { } unprepared)
             return await WithdrawAsync(intent.Key, new Ended<T>(unprepared));
         return await CommitAsync(subject, own, final, overtaken);
     }
+
+    async Task<FilesFailed?> CloseAllAsync(IntentSubject subject, FilesError overtaken)
+    {
+        if (await AttemptAsync(subject, await NothingAsync(), NothingAsync, overtaken) is not Ended<IntentSubject> end)
+            return null;
+        await shards.WriteInOrderAsync(end.Cleanup);
+        return end.Result.Failure;
+
+        Task<FilesResult<WriteProposal<IntentSubject>>> NothingAsync() => ProposeNothingAsync(subject, closesAll: true);
+    }
+
+    async Task<TimeSpan?> LeaseAsync(IntentSubject subject)
+        => await manager.AskFilesAsync(new GetWriteLease(subject.Bucket)) is { IsOk: true } lease ? lease.Value : null;
 
     // From here on a failure leaves the intent open, because the write may arrive at any time.
     async Task<Attempt<T>> CommitAsync<T>(
@@ -153,10 +182,8 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
             return new Ended<T>(intents.Failure
                 ?? new FilesFailed(overtaken, "another node took over, so the change may have been made; read again"));
         }
-        // The write is decided. If this fails, the next reader closes the intent and garbage collection does the rest.
         var closed = proposal.Intents.Open.OrderBy(static intent => intent.Hlc).Select(static intent => intent.Atom);
-        await shards.WriteInOrderAsync([.. FileCommit.Removals(closed), .. proposal.Removals]);
-        return new Ended<T>(proposal.Answer);
+        return new Ended<T>(proposal.Answer) { Cleanup = [.. FileCommit.Removals(closed), .. proposal.Removals] };
     }
 
     async Task<Attempt<T>> WithdrawAsync<T>(AtomKey intent, Attempt<T> attempt)
@@ -172,7 +199,11 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
     abstract record Attempt<T>;
 
     sealed record Ended<T>(FilesResult<T> Result) : Attempt<T>
-        where T : notnull;
+        where T : notnull
+    {
+        /// <summary>Follows a decided write: it removes the intents and whatever the write replaced.</summary>
+        public IReadOnlyList<OpBody> Cleanup { get; init; } = [];
+    }
 
     sealed record Repeat<T> : Attempt<T>;
 }

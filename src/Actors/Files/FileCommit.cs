@@ -30,6 +30,12 @@ sealed record NameFound(NameState State, (Bytes32 Author, Instant Now, long Numb
     /// <summary>Distinguishes the bucket from an earlier or later one of the same name.</summary>
     public long BucketCreatedMs { get; init; }
 
+    /// <summary>The bucket's decided <see cref="WriteLease"/>.</summary>
+    public required TimeSpan Lease { get; init; }
+
+    /// <summary>The monotonic time since which this node has known that lease.</summary>
+    public required TimeSpan LeaseSince { get; init; }
+
     /// <summary>The File of a put, if it has been written.</summary>
     public FileRow? Own { get; init; }
 

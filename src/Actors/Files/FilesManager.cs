@@ -42,6 +42,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     readonly PerKeyQueue _changeQueue = new();
     readonly TimeGate _timeGate = new(Context.System, Context.Self);
     readonly IntentGate _intents;
+    readonly HashSet<string> _raisingLeases = [];
+    readonly DistanceStatus _distance = DistanceStatus.Of(Context.System);
     readonly LevelStatus _level = LevelStatus.Of(Context.System);
 
     /// <summary>What each open upload has added to <see cref="_bytesHeld"/> since the last count.</summary>
@@ -58,6 +60,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     /// <summary>The catalogue has everything that a majority had at this time.</summary>
     Instant _syncedAt;
+
+    /// <summary>The monotonic time of the last change of any bucket that has a raised lease.</summary>
+    TimeSpan _leasesSince;
 
     FilesManager(FilesSettings settings)
     {
@@ -159,6 +164,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     void Apply(ObjectCatalog catalog, AtomFact fact)
     {
         catalog.Apply(fact);
+        if (fact.Settings.ContainsKey(Vocabulary.WriteLease))
+            _leasesSince = Context.System.Scheduler.HighResMonotonicClock;
         if (fact.Content.TypeIri == Vocabulary.BucketEvent && (fact.Alive || !Context.Child("events").IsNobody()))
         {
             var services = _settings.Services ?? Context.Parent;
@@ -205,6 +212,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<DeleteBucket>(message => ChangeBucket(message.Bucket, message));
         Receive<SetBucket>(message => ChangeBucket(message.Bucket, message));
         Receive<SetBucketTriggers>(message => ChangeBucket(message.Bucket, message));
+        Receive<RaiseWriteLease>(message => ChangeBucket(message.Bucket, message));
+        Receive<LeaseRaiseEnded>(message => { _raisingLeases.Remove(message.Bucket); });
+        Receive<GetWriteLease>(message => Sender.Tell(LeaseOf(message.Bucket)));
         Receive<PlanBucket>(plan => AfterSync(sender => _intents.When(
             IntentSubject.Of(plan.Bucket), IntentWait.Readable, sender,
             intents => sender.Tell(BucketWriter.Propose(plan, _catalog, intents, _settings.Placement)))));
@@ -415,14 +425,36 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         });
         Receive<FindIntents>(message => AfterSync(
             sender => _intents.When(message.Subject, IntentWait.Readable, sender, intents => sender.Tell(intents))));
-        Receive<ChangeName>(asked => RunSerially(
-            asked.Change.Bucket, NamePlanner.TurnOf(asked.Change, _catalog.RulesOf(asked.Change.Bucket)),
-            () => new NameWriter(NewWriter(), asked).RunAsync()));
+        Receive<ChangeName>(Change);
         Receive<KeyChangeEnded>(message =>
         {
             message.Sender.Tell(message.Answer);
             _changeQueue.Leave(message.Bucket, message.Turn);
+            if (message.Answer is NameChanged)
+                RaiseLeaseIfShort(message.Bucket);
         });
+    }
+
+    void Change(ChangeName asked)
+    {
+        // The upload's own quorum read spares the next request that of its bucket.
+        var age = Context.System.Scheduler.HighResMonotonicClock - asked.SyncedAt;
+        if (Clock.Now(Context.System) - age is { } syncedAt && syncedAt > _syncedAt)
+            _syncedAt = syncedAt;
+        var bucket = asked.Change.Bucket;
+        RunSerially(bucket, NamePlanner.TurnOf(asked.Change, _catalog.RulesOf(bucket)),
+            () => new NameWriter(NewWriter(), asked, LeaseOf(bucket)).RunAsync());
+    }
+
+    TimeSpan LeaseOf(string bucket) => WriteLease.Of(_catalog.SettingsOf(bucket));
+
+    void RaiseLeaseIfShort(string bucket)
+    {
+        var lease = WriteLease.For(_distance.Distance.Steady.GetValueOrDefault());
+        if (lease <= LeaseOf(bucket) || _level.Level < ChainLevel.Resilience || !_raisingLeases.Add(bucket))
+            return;
+        var raise = new RaiseWriteLease(bucket, lease);
+        Context.Continue(() => Self.AskFilesAsync(raise), _ => new LeaseRaiseEnded(bucket));
     }
 
     void Make<T>(NameChange change, Func<NameChanged, T> answerOf)
@@ -608,7 +640,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     void Find(FindName asked, IActorRef sender) => IfBucket(asked.Change.Bucket, IntentWait.Closed, sender, _ =>
     {
-        var change = asked.Change;
+        var (change, lease) = (asked.Change, LeaseOf(asked.Change.Bucket));
         var (created, own) = (CreatedMs(change.Bucket), (change as NameChange.Put)?.File);
         WithState(IntentSubject.Of(change.Bucket, change.Key), IntentWait.Readable, sender,
             () => _catalog.StateOf(change.Bucket, change.Key, change.Version, own), (state, intents) =>
@@ -618,6 +650,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                     ?? new NameFound(state, (_settings.Author, Clock.Now(Context.System), ++_tickets))
                     {
                         Intents = intents,
+                        Lease = lease,
+                        LeaseSince = _leasesSince,
                         BucketCreatedMs = created,
                         Own = file is null ? null : _catalog.File(file.Content.Id.Data),
                         IsOwnRemoved = file is { Alive: false },
@@ -732,6 +766,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     sealed record SyncEnded(long Ticket, object? Answer);
 
     sealed record KeyChangeEnded(string Bucket, string Turn, object Answer, IActorRef Sender);
+
+    sealed record LeaseRaiseEnded(string Bucket);
 
     sealed record SmallPutEnded(Bytes32 Id, object Answer, IActorRef Sender);
 

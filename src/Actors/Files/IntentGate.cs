@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Files.Intents;
 
@@ -21,6 +22,8 @@ enum IntentWait
 /// within a few round trips; otherwise this node resolves it. Part of the files manager's actor.</summary>
 sealed class IntentGate(IActorContext context, Func<IntentSubject, IntentView?> viewOf, Func<FencedWriter> newWriter)
 {
+    const int ResolveAfterRoundTrips = 4;
+
     static readonly TimeSpan ResolveAfter = TimeSpan.FromMilliseconds(250);
 
     // A subject stays here for as long as its timer or its resolution is running.
@@ -90,8 +93,9 @@ sealed class IntentGate(IActorContext context, Func<IntentSubject, IntentView?> 
         _ => true,
     };
 
-    void StartTimer(IntentSubject subject)
-        => context.System.Scheduler.ScheduleTellOnce(ResolveAfter, context.Self, new Tick(subject, null), context.Self);
+    void StartTimer(IntentSubject subject) => context.System.Scheduler.ScheduleTellOnce(
+        DistanceStatus.Of(context.System).Distance.TimeFor(ResolveAfterRoundTrips, ResolveAfter),
+        context.Self, new Tick(subject, null), context.Self);
 
     List<Waiter> Take(List<Waiter> waiters, Func<Waiter, bool> which)
     {

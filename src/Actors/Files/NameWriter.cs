@@ -13,7 +13,8 @@ sealed record ConfirmBucket(string Bucket) : IFilesRequest<BucketInfo>;
 
 /// <summary>Makes one change of a key: as a single write if it depends on nothing, otherwise as a fenced write.
 /// </summary>
-sealed class NameWriter(FencedWriter writer, ChangeName asked)
+/// <param name="expectedLease">Decides only whether an earlier quorum read is still worth using.</param>
+sealed class NameWriter(FencedWriter writer, ChangeName asked, TimeSpan expectedLease)
 {
     readonly NameChange _change = asked.Change;
     readonly IntentSubject _subject = IntentSubject.Of(asked.Change.Bucket, asked.Change.Key);
@@ -29,7 +30,7 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
 
     async Task<Outcome> WriteUnfencedAsync()
     {
-        var isSynced = writer.Monotonic - asked.SyncedAt < FencedWriter.Lease;
+        var isSynced = writer.Monotonic - asked.SyncedAt < expectedLease;
         var readAt = isSynced ? asked.SyncedAt!.Value : writer.Monotonic;
         var found = await writer.Manager.AskFilesAsync(new FindName(_change, isSynced));
         if (!found.IsOk)
@@ -43,13 +44,15 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
             return new Decided(unstaged);
         // There may be nothing to delete only because of an earlier attempt that no majority has yet.
         var ops = plan.Ops.Count > 0 ? plan.Ops : [FencedOps.Barrier(_subject)];
+        // An older read may have missed a change of the bucket that waited only for a shorter lease.
+        var lease = readAt > found.Value.LeaseSince ? found.Value.Lease : WriteLease.Default;
         // After the lease, versioning or object lock may protect what the plan replaces. Neither protects tags.
-        TimeSpan? expires = _change is NameChange.Tag ? null : readAt + FencedWriter.Lease;
+        TimeSpan? expires = _change is NameChange.Tag ? null : readAt + lease;
         var written = await writer.Shards.WriteInOrderAsync(ops, expires: expires);
         if (written is WriteStatus.Expired)
             return new MustFence();
         var failure = written.ToFailure();
-        if (failure is null && writer.Monotonic - readAt >= FencedWriter.Lease && FencedOps.AddsVersion(_change, plan))
+        if (failure is null && writer.Monotonic - readAt >= lease && FencedOps.AddsVersion(_change, plan))
             failure = await ConfirmBucketAsync(found.Value, plan.File!);
         return failure is null ? planned : new Decided(failure);
     }

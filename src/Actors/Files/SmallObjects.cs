@@ -31,13 +31,14 @@ sealed class SmallObjects(ActorSystem system, ShardClient shards, IActorRef mana
     {
         if (!ObjectRules.IsMetadata(put.Notes))
             return new FilesFailed(FilesError.TooLarge, "the object's system metadata is too large");
-        var readAt = system.Scheduler.HighResMonotonicClock;
-        var read = Background.RunAsync(() => shards.AskAsync(new SyncShards()));
+        // A conditional write is fenced, and does its own reads.
+        TimeSpan? readAt = goal.Condition.IsNone ? system.Scheduler.HighResMonotonicClock : null;
+        var read = readAt is null ? null : Background.RunAsync(() => shards.AskAsync(new SyncShards()));
         var block = put.Plaintext.IsEmpty ? null : Seal(put.Plaintext.Span, objectKey, attempt);
         if (block is not null
             && await shards.AskAsync(new StoreBlob(block.Hash, block.Blob) { MayStage = true }) is { IsOk: false } kept)
             return kept.Failure == FilesFailed.AwaitsRoom ? SmallObjectPut.Declined : kept.Failure;
-        if (await read is { Failure: { } unread })
+        if (read is not null && await read is { Failure: { } unread })
             return unread;
         Attempt[] attempts = block is null ? [] : [new Attempt(attempt, (ulong)put.Plaintext.Length)];
         var body = ObjectInfos.BodyOf(

@@ -60,7 +60,9 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     /// <summary>The blocks that are in flight, or that wait for room and will be repeated.</summary>
     readonly Dictionary<uint, SealedBlock> _unstored = [];
 
-    (Instant Since, TimeSpan SyncedAt, Task<FilesResult<ShardsSynced>> Synced)? _only;
+    /// <summary>The quorum read that the commit needs, which runs in parallel with the last writes.</summary>
+    (TimeSpan At, Task<FilesResult<ShardsSynced>> Synced)? _read;
+    Instant? _onlyBlockSince;
     long _bytes;
     int _inFlight;
     bool _committing;
@@ -177,12 +179,10 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
             Sender.Tell(new BlockStored(number));
             return;
         }
-        // An object of one short block needs no Block vertex: its File references the blob. The quorum read that the
-        // commit needs starts now, in parallel.
+        // An object of one short block needs no Block vertex: its File references the blob.
         var isOnly = _goal is UploadGoal.Whole && number == 0 && size < FilesLimits.BlockBytes;
         if (isOnly)
-            _only = (Clock.Steady(Context.System), Context.System.Scheduler.HighResMonotonicClock,
-                Background.RunAsync(() => _shards.AskAsync(new SyncShards())));
+            (_onlyBlockSince, _read) = (Clock.Steady(Context.System), StartRead());
         var content = isOnly ? null : FileAtoms.Block(_file, number, size, block);
         _blocks[number] = new Block(block.Hash, content?.Id.Data, size, IsStored: false, InFlight: true);
         _unstored[number] = block;
@@ -193,6 +193,9 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
         Background.Pipe(() => StoreAsync(isDeferred ? null : content, block, message.Lent), Self,
             success: failed => ended with { Failed = failed });
     }
+
+    (TimeSpan At, Task<FilesResult<ShardsSynced>> Synced) StartRead() => (
+        Context.System.Scheduler.HighResMonotonicClock, Background.RunAsync(() => _shards.AskAsync(new SyncShards())));
 
     async Task<FilesFailed?> StoreAsync(AtomContent? content, SealedBlock block, LentBytes? lent)
     {
@@ -260,7 +263,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
             return;
         }
         var now = Clock.Now(Context.System);
-        if (_only is { } only && Clock.Steady(Context.System) - only.Since > DeferredVertices.NamedWithin)
+        if (Clock.Steady(Context.System) - _onlyBlockSince > DeferredVertices.NamedWithin)
         {
             Refuse(FilesError.NoSuchUpload, "the upload was idle for too long");
             return;
@@ -278,8 +281,10 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
                 Attempt[] attempts = size == 0 ? [] : [new Attempt(_attempt, size)];
                 var body = ObjectInfos.BodyOf(whole.Target, now, ETags.Number(md5), false, attempts, notes) with
                 {
-                    OnlyBlock = _only is null ? null : _blocks[0].Hash,
+                    OnlyBlock = _onlyBlockSince is null ? null : _blocks[0].Hash,
                 };
+                if (blocks.Length > 0 && whole.Condition.IsNone)
+                    _read = StartRead();
                 Commit(() => CommitObjectAsync(whole, body, blocks));
                 break;
         }
@@ -313,9 +318,9 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
 
     async Task<FilesResult<ObjectStored>> CommitObjectAsync(UploadGoal.Whole goal, FileBody body, Bytes32[] blocks)
     {
-        var isSynced = _only is { Synced: var synced } && (await synced).IsOk;
+        var isSynced = _read is { Synced: var synced } && (await synced).IsOk;
         return await FileCommit.RunAsync(
-            _shards, _manager, goal.Target, body, blocks, goal.Condition, goal.Seen, isSynced ? _only?.SyncedAt : null);
+            _shards, _manager, goal.Target, body, blocks, goal.Condition, goal.Seen, isSynced ? _read?.At : null);
     }
 
     void Refuse(FilesError error, string message) => Sender.Tell(new FilesFailed(error, message));

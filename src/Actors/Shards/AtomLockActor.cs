@@ -13,7 +13,8 @@ namespace QuilActors.Actors.Shards;
 /// <remarks>Handled by <see cref="AtomLockActor.Try"/>.</remarks>
 sealed record LockAtom(Bytes32 Atom) : IShardRequest<AtomLocked>;
 
-sealed record AtomLocked(Bytes32 Atom, ulong Ticket);
+/// <param name="WasContended">It was not granted at the first attempt.</param>
+sealed record AtomLocked(Bytes32 Atom, ulong Ticket, bool WasContended = false);
 
 /// <summary>To /user/shards: release the lock.</summary>
 sealed record UnlockAtom(AtomLocked Held) : IShardRequest<AtomUnlocked>;
@@ -21,7 +22,7 @@ sealed record UnlockAtom(AtomLocked Held) : IShardRequest<AtomUnlocked>;
 sealed record AtomUnlocked;
 
 /// <summary>/user/shards/claims: this replica's <see cref="ClaimDesk"/>, and the client through which this node's
-/// writers get and renew leases at a majority of the members. All ask the members in one order, so that one of several
+/// writers get and renew leases at a majority of the members. All ask the same member first, so that one of several
 /// writers proceeds and the others retry until <see cref="Deadlines.Claim"/>. Slow members are asked last.</summary>
 sealed class AtomLockActor : ReceiveActor, IInspectable
 {
@@ -86,7 +87,8 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
         _ => throw new System.Diagnostics.UnreachableException(),
     };
 
-    void Try(Attempt attempt) => Background.Pipe(() => ClaimAsync(attempt, new AtomLocked(attempt.Atom, ++_tickets),
+    void Try(Attempt attempt) => Background.Pipe(() => ClaimAsync(attempt,
+        new AtomLocked(attempt.Atom, ++_tickets, attempt.IsRetry),
         [.. _members.Order().OrderBy(_slow.ContainsKey)]), Self);
 
     void OnEnded(AttemptEnded message)
@@ -110,7 +112,8 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
         else
             // The jitter separates writers that disagree about the order of the members.
             _system.Scheduler.ScheduleTellOnce(
-                RetryAfter + TimeSpan.FromMilliseconds((long)((_own.Prefix ^ _tickets) % 23)), Self, attempt, Self);
+                RetryAfter + TimeSpan.FromMilliseconds((long)((_own.Prefix ^ _tickets) % 23)), Self,
+                attempt with { IsRetry = true }, Self);
     }
 
     void OnRenew(Renew renew)
@@ -131,7 +134,9 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
             List<Task> awaited = [];
             if (asked.Count < members.Length)
             {
-                asked.Add(Claim(members[asked.Count], claim));
+                // The first grant has decided between the writers, and this node's own costs no round trip.
+                var left = members.Except(asked.Select(static one => one.Member)).ToList();
+                asked.Add(Claim(granted > 0 && left.Contains(_own) ? _own : left[0], claim));
                 pending.Add(asked[^1].Reply);
                 awaited.Add(_system.Delay(SlowAfter));
             }
@@ -185,7 +190,7 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
 
     sealed record Asked(Bytes32 Member, Task<bool?> Reply);
 
-    sealed record Attempt(Bytes32 Atom, Instant Since, IActorRef Sender);
+    sealed record Attempt(Bytes32 Atom, Instant Since, IActorRef Sender, bool IsRetry = false);
 
     /// <summary>IsGranted is false when another writer has the atom, and null when no majority answered.</summary>
     sealed record AttemptEnded(Attempt Attempt, AtomLocked Claim, List<Asked> Asked, bool? IsGranted);

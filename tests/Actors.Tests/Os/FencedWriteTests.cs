@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Actor;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 
@@ -48,9 +49,11 @@ public sealed class FencedWriteTests
     [InlineData(1, false)]
     [InlineData(2, false)]
     [InlineData(3, true)]
-    public void Concurrent_histories_are_linearizable_even_when_claims_are_lost(int seed, bool isVersioned)
+    [InlineData(4, false, 60)]
+    public void Concurrent_histories_are_linearizable_even_when_claims_are_lost(
+        int seed, bool isVersioned, int distanceMs = 0)
     {
-        var net = new VirtualFiles(seed);
+        var net = new VirtualFiles(seed) { Level = distanceMs > 0 ? ChainLevel.Resilience : ChainLevel.Initial };
         var parents = new Dictionary<string, string>();
         var refused = new HashSet<string>();
         var observed = new List<(TimeSpan Start, TimeSpan End, string Value)>();
@@ -58,7 +61,7 @@ public sealed class FencedWriteTests
         {
             await net[0].AskAsync<BucketCreated>(new CreateBucket("docs") { HasLock = isVersioned });
             Assert.IsType<ObjectStored>(await net[0].PutAsync("docs", "k", "v", Absent));
-            net.LatencyMs = () => net.Random.Next(10) == 0 ? net.Random.Next(300) : net.Random.Next(10);
+            net.LatencyMs = () => distanceMs + net.Random.Next(net.Random.Next(10) == 0 ? 300 : 10);
             for (var node = 0; node < 3; node++)
                 net[node].StallMs = _ => net.Random.Next(10) == 0 ? net.Random.Next(2000) : 0;
             var clients = Task.WhenAll(Enumerable.Range(0, 6).Select(i => ClientAsync(net[i % 3], writes: i < 3)));

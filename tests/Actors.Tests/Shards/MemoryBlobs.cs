@@ -16,6 +16,11 @@ sealed class MemoryBlobs : IBlobStore
 
     public bool IsFull { get; set; }
 
+    /// <summary>Whether small blobs travel with their batch, as on a node of one machine.</summary>
+    public bool Stages { get; set; }
+
+    bool IBlobStore.CanStage => Stages;
+
     /// <summary>Every read of a whole blob fails with an I/O error.</summary>
     public bool IsUnreadable { get; set; }
 

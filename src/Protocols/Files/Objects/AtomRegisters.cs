@@ -12,7 +12,7 @@ static class AtomRegisters
     [
         Vocabulary.Tags, Vocabulary.Cors, Vocabulary.Policy, Vocabulary.AccessBlock, Vocabulary.Versioning,
         Vocabulary.Lifecycle, Vocabulary.Lock, Vocabulary.Events, Vocabulary.Encryption, Vocabulary.AppTriggers,
-        Vocabulary.Ownership,
+        Vocabulary.Ownership, Vocabulary.WriteLease,
     ];
 
     static readonly Bytes32[] FileSettings =

@@ -9,6 +9,11 @@ sealed record MajorityDistance(TimeSpan Latest, TimeSpan? Steady)
 {
     public static readonly MajorityDistance Unknown = new(TimeSpan.Zero, null);
 
+    /// <summary>From this round trip on, the network costs more than the disks.</summary>
+    public static readonly TimeSpan Far = TimeSpan.FromMilliseconds(20);
+
+    public bool IsFar => Steady >= Far;
+
     /// <summary>The time for so many round trips, but at least <paramref name="least"/>.</summary>
     public TimeSpan TimeFor(int roundTrips, TimeSpan least)
         => roundTrips * Steady is { } time && time > least ? time : least;

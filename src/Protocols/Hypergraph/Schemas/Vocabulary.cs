@@ -71,6 +71,9 @@ public static class Vocabulary
     /// <summary>Register of a bucket: the key prefixes for which apps have triggers.</summary>
     internal static readonly Bytes32 AppTriggers = Names.PropertyId(OsxPrefix + "appTriggers");
 
+    /// <summary>Register of a bucket: the lease of its unfenced writes, in milliseconds.</summary>
+    internal static readonly Bytes32 WriteLease = Names.PropertyId(OsxPrefix + "writeLease");
+
     /// <summary>A bucket's OwnershipControls document.</summary>
     internal static readonly Bytes32 Ownership = Names.PropertyId(OsxPrefix + "ownership");
 
