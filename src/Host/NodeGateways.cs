@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Apps;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Apps;
@@ -32,8 +33,8 @@ sealed class NodeGateways(
     NodeSettings settings, NodePorts ports, NodeCredentials credentials, ActorSystem system, NodeActors actors,
     MachineCluster? cluster, Action<Func<ValueTask>> onStop)
 {
-    /// <summary>The maximum number of request body blocks being read, and likewise being replicated. More would cost
-    /// memory without adding speed.</summary>
+    /// <summary>The maximum number of request body blocks being read, and likewise being replicated. More add speed
+    /// only on a long link, for which there is the <see cref="WriteWindow"/>.</summary>
     const int BodyBlocksMax = 8;
 
     /// <param name="skipDrain">Cancelled when another machine may already lead.</param>
@@ -93,7 +94,13 @@ sealed class NodeGateways(
             .SetMinimumLevel(Microsoft.Extensions.Logging.LogLevel.Warning).AddProvider(new ServerLog(system))));
         var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, actors.Files, system);
         onStop(graphs.DisposeAsync);
-        return new NodeServices(actors.Files, new FilesClient(AskFilesAsync) { System = system },
+        var distance = DistanceStatus.Of(system);
+        var files = new FilesClient(AskFilesAsync)
+        {
+            System = system,
+            WriteWindow = new(() => distance.Distance.Latest),
+        };
+        return new NodeServices(actors.Files, files,
             ServicesClient.Of(actors.Files, new(ports.Genesis.FirstFilter, ports.ClusterKey) { Keys = ports.Keys }),
             graphs, credentials,
             new NetworkTimeProvider(system), logs, new GatewayMetrics(meter));

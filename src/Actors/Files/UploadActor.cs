@@ -41,6 +41,9 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
 {
     const uint BlocksMax = (uint)(FilesLimits.ObjectBytesMax / FilesLimits.BlockBytes);
 
+    /// <summary>For the node's own gateways, which defer vertices and have a memory budget of their own.</summary>
+    const int GatewayBlocksMax = 4 * FilesLimits.BlocksInFlightMax;
+
     /// <summary>From this size on, replicas verify a block by its chunk root.</summary>
     const int TreeFromBytes = 64 << 10;
 
@@ -145,8 +148,8 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
             Refuse(FilesError.TooLarge, $"an upload may have at most {BlocksMax} blocks");
         else if (_committing || _result is not null)
             Refuse(FilesError.NoSuchUpload, "the upload no longer accepts blocks");
-        else if (_inFlight >= FilesLimits.BlocksInFlightMax)
-            Refuse(FilesError.Busy, $"{FilesLimits.BlocksInFlightMax} blocks of the upload are in flight");
+        else if (_inFlight >= (message.MayDeferVertex ? GatewayBlocksMax : FilesLimits.BlocksInFlightMax))
+            Refuse(FilesError.Busy, $"{_inFlight} blocks of the upload are in flight");
         else if ((_vertices.Failure ?? _room?.Refuse(_goal)) is { } failure)
             Sender.Tell(failure);
         else

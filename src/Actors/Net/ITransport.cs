@@ -122,4 +122,9 @@ public interface IPeerStream
 
     /// <summary>Gives the peer credit for bytes that are used.</summary>
     void Consume(int bytes);
+
+    /// <inheritdoc cref="YamuxStream.Widen"/>
+    internal void Widen()
+    {
+    }
 }

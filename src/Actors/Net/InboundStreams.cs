@@ -45,6 +45,8 @@ sealed class InboundStreams(NetState state, IPeerConnection connection, InboundL
         }
         if (limits.IsVisitor)
             return null;
+        if (protocol.KeepsStreams)
+            stream.Widen();
         if (!protocol.IsChannel)
             return new RequestSink(stream, protocol, limits, session) { Strangers = state.BudgetOf(connection.Remote) };
         return limits.TryTakeChannel() ? new FrameSink(stream, protocol, limits, session) : null;

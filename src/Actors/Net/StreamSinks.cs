@@ -187,6 +187,8 @@ sealed class ResponseSink(
 
     public override void OnOpened(string protocolId)
     {
+        if (KeptOn is not null)
+            Stream.Widen();
         TryWrite(Interlocked.Exchange(ref _request, null)!);
         if (KeptOn is null)
             Close();

@@ -35,8 +35,8 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
 
     static readonly TimeSpan RoomPoll = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Blocks in flight per upload. It is below the object store's limit, so that an aborted attempt still in
-    /// flight does not make the next one Busy.</summary>
+    /// <summary>Blocks in flight per upload, without those of the <see cref="WriteWindow"/>. It is below the object
+    /// store's limit, so that an aborted attempt still in flight does not make the next one Busy.</summary>
     const int InFlightMax = FilesLimits.BlocksInFlightMax / 2;
 
     /// <summary>Stores an object.</summary>
@@ -143,22 +143,30 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
             }
             finally
             {
-                buffers.Leave();
+                Leave(first);
             }
         }
         var pipeline = new BlockPipeline(files.System);
+        using var answers = new SemaphoreSlim(0);
+        var answered = 0;
         await pipeline.RunAsync(Source.UnfoldAsync(0u, async number =>
             {
+                for (; number - answered >= InFlightMax + files.WriteWindow.Extra; answered++)
+                    await answers.WaitAsync(CancellationToken.None);
                 var next = number == 0 ? Task.FromResult<BodyBlock?>(first) : pipeline.HasFailed ? null : NextAsync();
                 return next is not null && await pipeline.TryAsync(next) && await next is { } block
                     ? Option<(uint, (uint Number, BodyBlock Block))>.Create((number + 1, (number, block)))
                     : Option<(uint, (uint Number, BodyBlock Block))>.None;
             })
-            .SelectAsyncUnordered(InFlightMax, async next =>
+            .SelectAsyncUnordered(InFlightMax + WriteWindow.ExtraMax, async next =>
             {
+                var sent = time.GetTimestamp();
+                files.WriteWindow.OnSent();
                 // A failure is recorded before its place is free, so that no further block is read.
                 var isStored = await pipeline.TryAsync(StoreAsync(uploadId, next.Number, next.Block, cancellation));
-                buffers.Leave();
+                files.WriteWindow.OnAnswered(isStored ? time.GetElapsedTime(sent) : null);
+                Leave(next.Block);
+                answers.Release();
                 return isStored;
             }));
         return size;
@@ -178,7 +186,9 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
                 size += (uint)block.Length;
                 if (size > FilesLimits.ObjectBytesMax)
                     throw new FilesException(FilesError.TooLarge, "the object or part is over 5 GiB");
-                await buffers.EnterAsync(cancellation);
+                block.IsExtra = files.WriteWindow.TryBorrow();
+                if (!block.IsExtra)
+                    await buffers.EnterAsync(cancellation);
                 return block;
             }
             finally
@@ -186,6 +196,12 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
                 buffers.EndTurn(block);
             }
         }
+    }
+
+    void Leave(BodyBlock block)
+    {
+        if (block.IsExtra) files.WriteWindow.GiveBack();
+        else buffers.Leave();
     }
 
     /// <summary>Aborts even if the client is gone. If that fails or times out, the idle timeout cleans up.</summary>

@@ -23,6 +23,9 @@ public sealed class BodyBlock
     /// <summary>The memory of a block that has grown.</summary>
     public LentBytes? Lent { get; private set; }
 
+    /// <summary>Its place is one of the <see cref="WriteWindow"/>.</summary>
+    internal bool IsExtra { get; set; }
+
     Memory<byte> All => Lent?.Memory[..FilesLimits.BlockBytes] ?? _first.AsMemory(0, FirstBytes);
 
     public void Add(int count) => Length += count;

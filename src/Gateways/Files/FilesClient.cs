@@ -31,6 +31,8 @@ public sealed class FilesClient(AskFiles ask)
 
     internal ReadAhead ReadAhead { get; } = new();
 
+    internal WriteWindow WriteWindow { get; init; } = new(static () => TimeSpan.Zero);
+
     /// <exception cref="FilesException">It refused or failed.</exception>
     /// <exception cref="TimeoutException">No answer in time.</exception>
     public async Task<T> AskAsync<T>(object message, CancellationToken cancellation)

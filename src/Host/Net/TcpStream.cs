@@ -65,6 +65,13 @@ sealed class TcpStream(TcpConnection connection) : IPeerStream
             connection.Wake();
     }
 
+    void IPeerStream.Widen()
+    {
+        lock (connection.Gate)
+            _stream?.Widen();
+        connection.Wake();
+    }
+
     /// <summary>Requires the connection's lock.</summary>
     internal void Bind(ConnectionStream? stream) => _stream = stream;
 }

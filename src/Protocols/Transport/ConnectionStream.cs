@@ -63,6 +63,9 @@ public sealed class ConnectionStream : IYamuxStreamEvents
     /// <summary>Gives the peer credit for bytes that are used.</summary>
     public void Consume(int bytes) => _stream.Consume(bytes);
 
+    /// <inheritdoc cref="YamuxStream.Widen"/>
+    internal void Widen() => _stream.Widen();
+
     /// <summary>Opens an <see cref="IOptimisticSink"/> now, if the peer has accepted its protocol on this connection
     /// before. Its data then follows the proposal directly, as multistream-select allows.</summary>
     internal void OpenOptimistically()

@@ -24,6 +24,10 @@ public static class TransportLimits
     public const int YamuxWindowBytesMax = 1024 * 1024;
     public const int YamuxExtraWindowBytesMax = 2 * 1024 * 1024;
 
+    /// <summary>The window of a widened stream. Credit returns when half is used, and the rest covers a block.
+    /// </summary>
+    internal const int YamuxWideWindowBytes = 4 * 1024 * 1024;
+
     /// <summary>The data frame size while other streams wait. A lone stream fills the whole encrypted frame.</summary>
     public const int YamuxTurnBytes = 16 * 1024;
     public const int YamuxUnackedStreamsMax = 256;

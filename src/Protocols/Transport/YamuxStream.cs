@@ -14,7 +14,7 @@ sealed class YamuxStream
     readonly Queue<ReadOnlyMemory<byte>> _unsent = new();
     ReadOnlyMemory<byte> _head;
     YamuxFlags _flags;
-    uint _window = TransportLimits.YamuxWindowBytes, _consumed, _consumedSinceGrowth;
+    uint _window = TransportLimits.YamuxWindowBytes, _consumed, _consumedSinceGrowth, _widening;
     bool _draining;
 
     internal YamuxStream(YamuxSession session, uint id, bool inbound)
@@ -58,10 +58,12 @@ sealed class YamuxStream
 
     bool FinIsDue => WriteClosed && !FinSent && UnsentBytes == 0;
 
-    internal bool HasOutput => !IsClosed && (_flags != 0 || FinIsDue || CanSendData || GrantDue > 0);
+    bool UpdateIsDue => _flags != 0 || FinIsDue || GrantDue > 0 || _widening > 0;
 
-    /// <summary>By how much the window has grown.</summary>
-    internal uint ExtraWindow => _window - TransportLimits.YamuxWindowBytes;
+    internal bool HasOutput => !IsClosed && (UpdateIsDue || CanSendData);
+
+    /// <summary>By how much the window has grown within the session's limit.</summary>
+    internal uint ExtraWindow { get; private set; }
 
     uint GrantDue => _consumed >= _window / 2 && !ReadClosed ? _consumed : 0;
 
@@ -100,6 +102,15 @@ sealed class YamuxStream
             _session.Wake(this);
     }
 
+    /// <summary>Lets the peer send a whole block without waiting for credit. This does not count towards the session's
+    /// limit, so it is only for a reader that consumes at once and bounds its own memory.</summary>
+    internal void Widen()
+    {
+        _widening += TransportLimits.YamuxWideWindowBytes - _window;
+        _window = TransportLimits.YamuxWideWindowBytes;
+        _session.Wake(this);
+    }
+
     internal void Reset(string fault) => _session.Reset(this, fault);
 
     /// <summary>Writes as many frames as belong to one turn; 0 when nothing fits or nothing is due.</summary>
@@ -109,7 +120,7 @@ sealed class YamuxStream
         var written = 0;
         if (output.Length < YamuxHeader.Bytes)
             return 0;
-        if (_flags != 0 || GrantDue > 0 || FinIsDue)
+        if (UpdateIsDue)
             written = WriteWindowUpdate(output);
         if (CanSendData && output.Length - written > YamuxHeader.Bytes)
             written += WriteData(output[written..], dataMax);
@@ -126,7 +137,7 @@ sealed class YamuxStream
     int WriteWindowUpdate(Span<byte> output)
     {
         var used = GrantDue;
-        var grant = used + Growth(used);
+        var grant = used + Growth(used) + _widening;
         var fin = FinIsDue;
         var header = new YamuxHeader(
             YamuxType.WindowUpdate, _flags | (fin ? YamuxFlags.Fin : YamuxFlags.None), Id, grant);
@@ -135,6 +146,7 @@ sealed class YamuxStream
             _session.OnAckSent(this);
         ReceiveCredit += grant;
         _consumed -= used;
+        _widening = 0;
         _flags = YamuxFlags.None;
         FinSent |= fin;
         return YamuxHeader.Bytes;
@@ -148,6 +160,7 @@ sealed class YamuxStream
             return 0;
         var growth = _window;
         _window += growth;
+        ExtraWindow += growth;
         _consumedSinceGrowth = 0;
         return growth;
     }

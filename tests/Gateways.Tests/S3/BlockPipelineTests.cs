@@ -20,6 +20,7 @@ public sealed class BlockPipelineTests
 
     readonly ConcurrentQueue<object> _others = new();
     readonly FakeFiles _files = new();
+    WriteWindow _window = new(static () => TimeSpan.Zero);
 
     FilesClient Client => new((message, _) =>
     {
@@ -31,7 +32,52 @@ public sealed class BlockPipelineTests
         var answer = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
         _asked.Writer.TryWrite((number, answer));
         return answer.Task;
-    });
+    })
+    { WriteWindow = _window };
+
+    [Theory]
+    [InlineData(1, 100, 0)]
+    [InlineData(50, 48, 9)]
+    [InlineData(300, 48, WriteWindow.ExtraMax)]
+    [InlineData(3000, 0.4, 0)]
+    public void The_window_follows_the_link(int roundTripMs, double blocksPerSecond, int extra)
+    {
+        var window = new WriteWindow(() => TimeSpan.FromMilliseconds(roundTripMs));
+        for (var round = 0; round < 3; round++)
+        {
+            var blocks = Enumerable.Range(0, 4 + window.Extra).ToList();
+            var took = TimeSpan.FromSeconds(Math.Max(roundTripMs / 1000.0, blocks.Count / blocksPerSecond));
+            blocks.ForEach(_ => window.OnSent());
+            blocks.ForEach(_ => window.OnAnswered(took));
+        }
+        Assert.Equal(extra, Enumerable.Range(0, 100).Count(_ => window.TryBorrow()));
+    }
+
+    [Fact]
+    public async Task An_upload_fills_a_wide_window_and_a_failure_returns_it()
+    {
+        _files.Answer(new CreateBucket("docs"));
+        _window = new WriteWindow(static () => TimeSpan.FromMilliseconds(300));
+        MeasureFastLink();
+        var upload = new BlockWriter(Client, new BlockBuffers(4, TimeProvider.System), TimeProvider.System).PutAsync(
+            new BeginUpload("docs", "a", "", new Dictionary<string, string>()),
+            static (buffer, _) => ValueTask.FromResult(buffer.Length), static () => new BodyEnd(new byte[16]), default);
+        var answers = await NextAsync(4 + WriteWindow.ExtraMax);
+        Assert.False(_window.TryBorrow());
+
+        foreach (var answer in answers.Values)
+            answer.SetResult(Lost);
+        await Assert.ThrowsAsync<FilesException>(() => upload.WaitAsync(Hang.Limit));
+        Assert.Equal(0, _window.Extra);
+        MeasureFastLink();
+        Assert.Equal(WriteWindow.ExtraMax, Enumerable.Range(0, 100).Count(_ => _window.TryBorrow()));
+
+        void MeasureFastLink()
+        {
+            _window.OnSent();
+            _window.OnAnswered(TimeSpan.FromMilliseconds(1));
+        }
+    }
 
     [Fact]
     public async Task A_failed_upload_is_aborted_after_its_last_answer_and_frees_its_buffers()

@@ -151,6 +151,24 @@ public sealed class YamuxTests
     }
 
     [Fact]
+    public void Widened_streams_take_block_after_block_without_waiting_for_credit()
+    {
+        var (a, b) = (new Side(true), new Side(false));
+        var streams = Enumerable.Range(0, 4).Select(_ => a.Open()).ToList();
+        Exchange(a, b);
+        b.Streams.ForEach(static reader => reader.Stream.Widen());
+        for (var block = 0; block < 6; block++)
+        {
+            Exchange(a, b);
+            Assert.All(streams, static stream
+                => Assert.InRange(stream.SendCredit, LentBytes.Length, TransportLimits.YamuxWideWindowBytes));
+            streams.ForEach(static stream => stream.Write(new byte[LentBytes.Length]));
+        }
+        streams.ForEach(static stream => stream.Reset("done"));
+        Assert.Equal(TransportLimits.YamuxWindowBytesMax, Pass(a, b, 8));
+    }
+
+    [Fact]
     public void A_stream_alone_fills_the_room_there_is()
     {
         var a = new Side(true);
