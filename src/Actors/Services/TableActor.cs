@@ -37,6 +37,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     readonly TableReads _reads;
     readonly RollbackStatus _rollback = RollbackStatus.Of(Context.System);
     readonly FenceStatus _fence = FenceStatus.Of(Context.System);
+    readonly DistanceStatus _distance = DistanceStatus.Of(Context.System);
     readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly SortedDictionary<long, (MakeCall Made, IActorRef Sender)> _callers = [];
     long _ticket, _ticks;
@@ -210,6 +211,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     {
         if (_ticks % TicksPerQuotas == 0)
             MeasureSpace();
+        _router.Distance = _distance.Distance;
         _router.OnTick();
         if (_router.Recovered is { } episode && _rollback.Verdict.IsLearner(StateParts.Table))
             _rollback.CaughtUp(StateParts.Table, episode);

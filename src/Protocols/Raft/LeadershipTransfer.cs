@@ -3,9 +3,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Raft;
 
-/// <summary>Raft's leadership transfer (Ongaro's dissertation, section 3.10), for a replica that is about to stop. A
-/// call that is in flight when the leader changes has an unknown outcome, so the followers first hold back new calls
-/// and wait for the answers to the others. Every wait is limited, since 0.4.0 ignores these messages.</summary>
+/// <summary>Raft's leadership transfer (Ongaro's dissertation, section 3.10), for a replica that is about to stop or is
+/// far from the others. A call that is in flight when the leader changes has an unknown outcome, so the followers first
+/// hold back new calls and wait for the answers to the others. Every wait is limited, since 0.4.0 ignores these
+/// messages.</summary>
 sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
 {
     /// <summary>How long a leader waits for followers that do not pause, and for anything at all.</summary>
@@ -23,6 +24,9 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
     (long Term, TimeSpan Until) _pause;
     TableMessage.CallsPaused? _reported;
     bool _isLeaving;
+
+    /// <summary>The successor in a transfer of a leader that keeps running.</summary>
+    Bytes32 _chosen;
 
     /// <summary>Whether this replica's new calls wait for the next leader.</summary>
     public bool PausesCalls => IsTransferring || (_pause.Term == log.Term && Now < _pause.Until);
@@ -51,8 +55,18 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
     {
         if (_isLeaving)
             return;
-        _isLeaving = true;
+        (_isLeaving, _transfer) = (true, null);
         OnTick();
+    }
+
+    /// <summary>On the leader: begins a transfer that is abandoned rather than fail a call.</summary>
+    public void HandTo(Bytes32 successor)
+    {
+        if (_isLeaving)
+            return;
+        (_chosen, _transfer) = (successor, (log.Term, Now));
+        _paused.Clear();
+        AnnounceHandover();
     }
 
     public void OnTick()
@@ -75,8 +89,10 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
         {
             case TableMessage.Leaving leaving:
                 _announced[from] = Now;
-                if (leaving.Term == log.Term && replica.Leader?.Key == from)
-                    (_pause, _reported) = (leaving.PausesCalls ? (log.Term, Now + WaitMax) : default, null);
+                OnPause(from, leaving.Term, leaving.PausesCalls);
+                return true;
+            case TableMessage.HandingOver handover:
+                OnPause(from, handover.Term, handover.PausesCalls);
                 return true;
             case TableMessage.CallsPaused paused:
                 if (paused.Term == log.Term)
@@ -93,13 +109,43 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
     /// <param name="isDrained">All calls that this node has passed to the leader are answered.</param>
     public void Flush(bool isDrained)
     {
-        if (IsTransferring)
+        if (IsTransferring && _isLeaving)
             BeginOrAbandon();
-        if (IsTransferring)
+        if (IsTransferring && _isLeaving)
             ResignIfReady(replica.LeaderState!, isDrained);
+        else if (IsTransferring)
+            HandOverIfReady(replica.LeaderState!, isDrained);
         else if (PausesCalls && replica.Leader is var (leader, _) && _reported?.IsDrained != isDrained)
             replica.Send(leader, _reported = new(log.Term, isDrained));
     }
+
+    void OnPause(Bytes32 from, long term, bool pausesCalls)
+    {
+        if (term == log.Term && replica.Leader?.Key == from)
+            (_pause, _reported) = (pausesCalls ? (log.Term, Now + WaitMax) : default, null);
+    }
+
+    void AnnounceHandover()
+    {
+        foreach (var peer in Peers)
+            replica.Send(peer, new TableMessage.HandingOver(log.Term, IsTransferring));
+    }
+
+    void HandOverIfReady(RaftLeader lead, bool isDrained)
+    {
+        var canLead = Staying.Contains(_chosen) && lead.Members.Contains(_chosen) && lead.IsReachable(_chosen);
+        if (!canLead || Now - _transfer!.Value.Since >= WaitMax)
+        {
+            _transfer = null;
+            AnnounceHandover();
+        }
+        else if (isDrained && ArePeersDrained(lead, silentOnes: false) && lead.IsIdle && lead.HasWholeLog(_chosen))
+            replica.Resign(_chosen);
+    }
+
+    /// <param name="silentOnes">Whether a follower that has not paused counts as drained.</param>
+    bool ArePeersDrained(RaftLeader lead, bool silentOnes)
+        => Peers.Where(lead.IsReachable).Except(_disconnected).All(peer => _paused.GetValueOrDefault(peer, silentOnes));
 
     /// <summary>Without a majority that stays, the leader serves the last calls of all who stop.</summary>
     void BeginOrAbandon()
@@ -118,8 +164,7 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
     void ResignIfReady(RaftLeader lead, bool isDrained)
     {
         var waited = Now - _transfer!.Value.Since;
-        var areDrained = Peers.Where(lead.IsReachable).Except(_disconnected)
-            .All(peer => _paused.GetValueOrDefault(peer, waited >= PauseWaitMax));
+        var areDrained = ArePeersDrained(lead, silentOnes: waited >= PauseWaitMax);
         var successor = Staying.Where(key => _paused.ContainsKey(key) && lead.HasWholeLog(key))
             .Cast<Bytes32?>().FirstOrDefault();
         var isReady = isDrained && areDrained && lead.IsIdle && (successor is not null || waited >= PauseWaitMax);

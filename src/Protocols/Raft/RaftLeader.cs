@@ -31,6 +31,8 @@ sealed class RaftLeader
 
     public long Term { get; }
 
+    public Bytes32 Self => _replica.Self;
+
     public TimeSpan ElectedAt { get; }
 
     /// <summary>The rows with all proposed changes applied, committed or not.</summary>

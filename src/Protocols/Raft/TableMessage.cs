@@ -89,6 +89,8 @@ public abstract record TableMessage(long Term)
             13 => new Leaving(term, r.Flag()),
             14 => new CallsPaused(term, r.Flag()),
             15 => new TimeoutNow(term),
+            16 => new Distance(term, new TimeSpan(r.I64())),
+            17 => new HandingOver(term, r.Flag()),
             _ => null,
         };
         return r.Complete ? message : null;
@@ -174,6 +176,27 @@ public abstract record TableMessage(long Term)
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(13);
+            writer.Flag(PausesCalls);
+        }
+    }
+
+    /// <summary>The sender's round trip to its nearest majority. See <see cref="LeaderPlacement"/>.</summary>
+    internal sealed record Distance(long Term, TimeSpan RoundTrip) : TableMessage(Term)
+    {
+        private protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8(16);
+            writer.I64(RoundTrip.Ticks);
+        }
+    }
+
+    /// <summary>Like <see cref="Leaving"/>, from a leader that keeps running.</summary>
+    /// <param name="PausesCalls">False if it has abandoned the transfer.</param>
+    internal sealed record HandingOver(long Term, bool PausesCalls) : TableMessage(Term)
+    {
+        private protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8(17);
             writer.Flag(PausesCalls);
         }
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
@@ -42,6 +43,7 @@ public sealed class Desk
     readonly Entropy _entropy;
     readonly IDeskOutput _output;
     readonly RaftReplica _replica;
+    readonly LeaderPlacement _placement;
     readonly SortedDictionary<long, (Call Call, TimeSpan Since)> _awaitingLeader = [];
     readonly SortedDictionary<long, TimeSpan> _sent = [];
     (Bytes32 Leader, long Term)? _route;
@@ -53,6 +55,7 @@ public sealed class Desk
         (_log, _account, _entropy, _output) = (log, account, entropy, output);
         _replica = new RaftReplica(self, log, random, output.Send);
         Transfer = new LeadershipTransfer(_replica, log);
+        _placement = new LeaderPlacement(_replica, log, Transfer);
     }
 
     public TableMembers Members
@@ -64,6 +67,8 @@ public sealed class Desk
     public IReadOnlyList<Bytes32> Voters => _replica.Voters;
 
     internal LeadershipTransfer Transfer { get; }
+
+    internal MajorityDistance Distance { get; set; } = MajorityDistance.Unknown;
 
     /// <summary>The final level of this node's chain.</summary>
     internal int Level { get; set; } = ChainLevel.Highest;
@@ -138,6 +143,9 @@ public sealed class Desk
                 if (Decode(answered.Answer, Answer.Read) is { } answer)
                     Reply(answered.Ticket, answer);
                 break;
+            case TableMessage.Distance distance:
+                _placement.On(from, distance);
+                break;
             default:
                 _replica.On(from, message);
                 Reroute();
@@ -165,6 +173,9 @@ public sealed class Desk
     {
         _replica.OnTick();
         Transfer.OnTick();
+        // Followers of 0.4.0 would not hold back their calls.
+        _placement.RoundTrip = Level >= ChainLevel.Resilience ? Distance.Steady : null;
+        _placement.OnTick();
         Reroute();
         UpdateExecutor();
         _executor?.OnTick(_now, _replica.Now);
@@ -211,6 +222,7 @@ public sealed class Desk
         _executor?.Quotas = Quotas;
         _executor?.ReadOnlyReason = ReadOnlyReason;
         _executor?.RootKey = RootKey;
+        _executor?.HasFarMember = Distance.HasFarMember;
         _executor?.RaiseLevel(Level);
     }
 

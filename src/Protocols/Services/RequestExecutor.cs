@@ -39,6 +39,8 @@ sealed class RequestExecutor(
     /// <inheritdoc cref="TableTransaction.RootKey"/>
     public uint RootKey { get; set; }
 
+    public bool HasFarMember { get; set; }
+
     /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
     bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
 
@@ -204,7 +206,8 @@ sealed class RequestExecutor(
         FindExecutionRoles = FunctionRoles.OfUser,
         FindAppPolicy = AppKeys.PolicyOf,
         FindMembers = () => new(
-            lead.Members.Count, [.. lead.Members.Where(one => lead.IsReachable(one) && !transfer.IsLeaving(one))]),
+            lead.Members.Count, [.. lead.Members.Where(one => lead.IsReachable(one) && !transfer.IsLeaving(one))],
+            lead.Self, HasFarMember),
         RootKey = RootKey,
         Origin = call?.Origin ?? "",
         LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),

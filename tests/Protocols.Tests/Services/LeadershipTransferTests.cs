@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Tests.Shared;
@@ -53,6 +54,64 @@ public sealed class LeadershipTransferTests
         Assert.All(world.Nodes, static node => Assert.False(node.Ask(TableRead.Where).IsRefusal));
         Assert.Same(leader, world.Leader);
         Assert.InRange(world.Now - began, 0, 500);
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void A_distant_leader_hands_over_without_failing_a_call(int seed)
+    {
+        var world = Elect(3 + (seed % 3), seed);
+        var old = world.Leader;
+        Spread(world, leaderMs: 600, othersMs: 200);
+        CallForHalfAMinute(world);
+        Assert.NotSame(old, world.Leader);
+        Assert.All(world.Nodes, static node => Assert.Empty(node.Desk!.Transfer.LeavingPeers));
+
+        var submit = new Caller(world, "task").CallOf("Submit", new { Data = "x" });
+        Assert.Equal(1, RoundTripsAt(world.Leader));
+        Assert.Equal(2, RoundTripsAt(world.Nodes.Except([old, world.Leader]).First()));
+
+        double RoundTripsAt(TableWorld.Node node)
+        {
+            var began = world.Now;
+            node.Ask(submit).Open();
+            return Math.Round((world.Now - began) / 200.0);
+        }
+    }
+
+    [Theory]
+    [InlineData(300, 200, ChainLevel.Resilience, false)]
+    [InlineData(18, 0, ChainLevel.Resilience, false)]
+    [InlineData(300, 50, ChainLevel.Safety, false)]
+    [InlineData(300, 50, ChainLevel.Resilience, true)]
+    public void The_leader_stays_for_a_small_gain_or_if_calls_could_fail(
+        int leaderMs, int othersMs, int level, bool isPauseLost)
+    {
+        var world = new TableWorld(3) { Level = level };
+        world.Run(10);
+        var term = world.Leader.Log.Term;
+        world.Nodes.Except([world.Leader]).First().Loses = one => isPauseLost && one is TableMessage.CallsPaused;
+        Spread(world, leaderMs, othersMs);
+        CallForHalfAMinute(world);
+        Assert.Equal(term, world.Leader.Log.Term);
+    }
+
+    static void Spread(TableWorld world, int leaderMs, int othersMs)
+    {
+        foreach (var node in world.Nodes)
+        {
+            var ms = node == world.Leader ? leaderMs : othersMs;
+            (node.Latency, node.Desk!.Distance) = (ms / 2, new(TimeSpan.Zero, TimeSpan.FromMilliseconds(ms)));
+        }
+    }
+
+    static void CallForHalfAMinute(TableWorld world)
+    {
+        var (answers, submit) = (new List<Answer>(), new Caller(world, "task").CallOf("Submit", new { Data = "x" }));
+        foreach (var step in Enumerable.Range(0, 300))
+            world.After(100 * step, () => world.Nodes[step % world.Nodes.Length].Submit(submit, answers.Add));
+        world.Run(35);
+        Assert.Equal(300, answers.Count(static answer => !answer.IsRefusal));
     }
 
     static TableWorld Elect(int members, int seed = 1)

@@ -89,6 +89,9 @@ sealed class TableWorld
         /// <summary>What is sent to it comes no sooner.</summary>
         public long DeafUntil { get; set; }
 
+        /// <summary>Milliseconds that its messages take in addition, in both directions.</summary>
+        public int Latency { get; set; }
+
         /// <summary>Which of its messages are lost.</summary>
         public Func<TableMessage, bool> Loses { get; set; } = static _ => false;
 
@@ -187,7 +190,7 @@ sealed class TableWorld
                 return;
             var way = world.BytesPerSecond == 0 ? Delay() : (_lineFreeAt[other] = (1_000L * bytes.Length
                 / world.BytesPerSecond) + Math.Max(world.Now + 1, _lineFreeAt.GetValueOrDefault(other))) - world.Now;
-            world.After(Math.Max(way, other.DeafUntil - world.Now),
+            world.After(Math.Max(way + Math.Max(Latency, other.Latency), other.DeafUntil - world.Now),
                 () => other.Do(desk => desk.On(key, TableMessage.Decode(bytes)!)));
         }
 

@@ -14,6 +14,9 @@ sealed record MajorityDistance(TimeSpan Latest, TimeSpan? Steady)
 
     public bool IsFar => Steady >= Far;
 
+    /// <summary>Some member is far, though perhaps none of the nearest majority.</summary>
+    public bool HasFarMember { get; init; }
+
     /// <summary>The time for so many round trips, but at least <paramref name="least"/>.</summary>
     public TimeSpan TimeFor(int roundTrips, TimeSpan least)
         => roundTrips * Steady is { } time && time > least ? time : least;
@@ -47,11 +50,15 @@ sealed class RoundTrips
 
     public MajorityDistance ToMajority(Bytes32 self, IReadOnlyList<Bytes32> members)
     {
-        return new(By(static samples => samples[^1]).GetValueOrDefault(),
-            By(static samples => samples.Count == Samples ? samples.Min() : null));
+        return new(By(static samples => samples[^1]).GetValueOrDefault(), By(SteadyOf))
+        {
+            HasFarMember = members.Any(one => SteadyOf(_samples.GetValueOrDefault(one)) >= MajorityDistance.Far),
+        };
 
         TimeSpan? By(Func<List<TimeSpan>, TimeSpan?> estimate) => members
             .Select(one => one == self ? TimeSpan.Zero : _samples.TryGetValue(one, out var all) ? estimate(all) : null)
             .Where(static time => time is not null).Order().ElementAtOrDefault(members.Count / 2);
     }
+
+    static TimeSpan? SteadyOf(List<TimeSpan>? samples) => samples?.Count == Samples ? samples.Min() : null;
 }

@@ -4,4 +4,7 @@ namespace QuilActors.Protocols.Services;
 
 /// <summary>The active members, as the table's leader sees them.</summary>
 /// <param name="Reachable">Those that have just answered the leader, including itself, and are not stopping.</param>
-sealed record MemberReach(int Count, IReadOnlyList<Bytes32> Reachable);
+/// <param name="Preferred">For a new primary: the leader, on which each commit saves a round trip.</param>
+/// <param name="AreFarApart">That round trip matters more than an even load.</param>
+sealed record MemberReach(
+    int Count, IReadOnlyList<Bytes32> Reachable, Bytes32? Preferred = null, bool AreFarApart = false);

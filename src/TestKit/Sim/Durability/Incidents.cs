@@ -1,7 +1,10 @@
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim.Scenarios;
 
@@ -14,7 +17,8 @@ sealed class Incidents(Cluster cluster)
     public const string Crashed = "node-crashed", Partitioned = "network-partitioned", Wiped = "disk-wiped",
         Restored = "disk-restored", StaleQuorum = "stale-nodes-started-first", Damaged = "block-damaged",
         ClockAhead = "clock-ahead", ClockBehind = "clock-behind", Joined = "member-joined", Paused = "member-paused",
-        Left = "member-left", PowerLost = "power-lost", Forwarded = "read-forwarded";
+        Left = "member-left", PowerLost = "power-lost", Forwarded = "read-forwarded",
+        LeaseRaised = "write-lease-raised", LeaderMoved = "leader-moved";
 
     /// <summary>A network with fewer members gets a new one before the next incident.</summary>
     const int MembersMin = 3;
@@ -108,6 +112,31 @@ sealed class Incidents(Cluster cluster)
         if (_random.Chance(0.5))
             await PartitionAsync();
         node.Blobs.WriteDelay = TimeSpan.Zero;
+    }
+
+    /// <summary>The members are 50 ms apart, and one is 300 or 450 ms away, sometimes until after another fault.
+    /// </summary>
+    public async Task SpreadAsync()
+    {
+        var (far, farMs) = (_random.Pick(cluster.Nodes), _random.Pick([300, 450]));
+        _world.On<RaiseWriteLease>((_, _) => _world.Hit(LeaseRaised));
+        _world.On<FromReplica>((_, heard) =>
+        {
+            if (heard.Message is TableMessage.TimeoutNow)
+                _world.Hit(LeaderMoved);
+        });
+        cluster.RecordFault($"{far} is {farMs} ms away");
+        var links = cluster.Nodes.SelectMany(from => cluster.Nodes.Except([from]).Select(to => (from, to))).ToList();
+        foreach (var (from, to) in links)
+        {
+            var oneWay = TimeSpan.FromMilliseconds(from == far || to == far ? farMs : 50) / 2;
+            _world.Net.Set(from, to, new Link { Latency = Latency.Exp(oneWay, oneWay * 1.1) });
+        }
+        await WaitAsync(35, 50);
+        if (_random.Chance(0.5))
+            await (_random.Chance(0.5) ? CrashAsync() : PartitionAsync());
+        cluster.RecordFault("the links are short again");
+        links.ForEach(link => _world.Net.Set(link.from, link.to, _world.Net.Default));
     }
 
     public Task WipeAsync() => LoseDiskAsync(_random.Pick(cluster.Nodes), null);

@@ -29,6 +29,20 @@ public sealed class ProcessPlanTests
         Assert.Equal([1, 2, 2], Spread);
     }
 
+    [Theory]
+    [InlineData(false, false, 3)]
+    [InlineData(true, false, 1)]
+    [InlineData(true, true, 3)]
+    public void A_new_primary_runs_on_a_leader_that_is_idle_or_far_from_others(bool isBusy, bool isFar, int onLeader)
+        => Assert.Equal(onLeader, Members.Count(leader =>
+        {
+            var world = new ProcessWorld { Leader = leader, AreFarApart = isFar };
+            if (isBusy)
+                world.Ask(AppCalls.Deploy(new() { Name = "other", Process = Web with { HasDatabase = true } })).Open();
+            world.Apply(Deploy(Web with { HasDatabase = true }));
+            return world.Plan.Primary()!.Member == leader;
+        }));
+
     [Fact]
     public void A_scale_lasts_until_the_setting_changes()
     {

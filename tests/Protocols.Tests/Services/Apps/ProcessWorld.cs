@@ -28,6 +28,10 @@ sealed class ProcessWorld
 
     public HashSet<Bytes32> Down { get; } = [];
 
+    public Bytes32? Leader { get; set; }
+
+    public bool AreFarApart { get; set; }
+
     public DeployedApp App => AppCalls.ReadApp(Ask(AppCalls.Get(Name)));
 
     public ProcessPlan Plan => App.Plan!;
@@ -106,7 +110,7 @@ sealed class ProcessWorld
             User = user,
             Level = Level,
             LeaderClock = (1, _elapsed),
-            FindMembers = () => new(Members.Length, [.. Members.Except(Down)]),
+            FindMembers = () => new(Members.Length, [.. Members.Except(Down)], Leader, AreFarApart),
         };
         try
         {

@@ -27,7 +27,9 @@ static class InstancePlacement
             let hasFiles = (instance.IsMain || instance.IsOneOff) && plan.LastMembers.Contains(member)
             let isLastResort = declines.Exists(one => one.Member == member)
             let isStandby = member == plan.Standby?.Member
-            orderby isLastResort, load, hasFiles descending, isStandby descending, RankOf(member, app, instance.Type)
+            let isPreferred = instance.OwnsDatabase && member == members.Preferred
+            orderby isLastResort, load, hasFiles descending, isStandby descending, isPreferred descending,
+                RankOf(member, app, instance.Type)
             select (Bytes32?)member).FirstOrDefault();
     }
 

@@ -58,7 +58,7 @@ static class MemberLeases
     static void Grant(TableTransaction tx, Bytes32 member) => tx.Put(Prefix + member,
         new LeaseGrant(Owner: "", Token: 0, Seconds, tx.LeaderClock.Term, tx.LeaderClock.Elapsed, Due: 0));
 
-    static bool HasInstances(TableTransaction tx, Bytes32 member) => tx.Rows.CountUnder(AppsOf(member)) > 0;
+    public static bool HasInstances(TableTransaction tx, Bytes32 member) => tx.Rows.CountUnder(AppsOf(member)) > 0;
 
     static string AppsOf(Bytes32 member) => $"{AppsPrefix}{member}/";
 }

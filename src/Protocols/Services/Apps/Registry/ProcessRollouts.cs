@@ -166,6 +166,8 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         if (Plan.Rollout is null && tx.Rows[ProcessRows.PlanKey(serial)] is null)
             return;
         var members = tx.Members with { Reachable = [.. tx.Members.Reachable.Where(one => one != lost)] };
+        if (members is { AreFarApart: false, Preferred: { } leader } && MemberLeases.HasInstances(tx, leader))
+            members = members with { Preferred = null };
         var inputs = new PlanInputs(App.Name, App.IsDisabled, ProcessOf(Plan.Live),
             ProcessOf(Plan.Rollout?.Generation), members, tx.Now, tx.NextNumber)
         {
