@@ -86,7 +86,7 @@ static class AddOns
             Mounts = [new(MountKind.Volume, data) { Source = $"volumes/{name}" }],
             Restart = RestartPolicy.Always,
             StopGrace = TimeSpan.FromMinutes(1),
-            Health = new(ProcessSpec.Shell(check))
+            Health = new(AppProcess.Shell(check))
             {
                 StartPeriod = TimeSpan.FromMinutes(10),
                 StartInterval = TimeSpan.FromSeconds(1),

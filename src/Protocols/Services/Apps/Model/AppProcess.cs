@@ -85,6 +85,8 @@ sealed record AppProcess
 
     public int Port => Stack?.Web?.Port ?? Image?.Port ?? DefaultPort;
 
+    public static string[] Shell(string commandLine) => ["/bin/sh", "-c", commandLine];
+
     /// <summary>The web type comes first.</summary>
     public IEnumerable<string> Types() => !HasOwnCode && !HasWeb ? [StackType]
         : Enumerable.Repeat(WebType, HasWeb ? 1 : 0).Concat(Workers.Keys.Order(StringComparer.Ordinal));

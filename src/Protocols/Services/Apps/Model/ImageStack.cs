@@ -21,7 +21,7 @@ static class ImageStack
             IsApp = true,
             Image = process.Image,
             Archives = process.Archives,
-            Entrypoint = process.Web is { } line ? ProcessSpec.Shell(line) : null,
+            Entrypoint = process.Web is { } line ? AppProcess.Shell(line) : null,
             Mounts = [.. (process.Volumes ?? []).Union(declared ?? []).Select(MountOf)],
             DependsOn = others.ConvertAll(static one => new ServiceDependency(one.Name, DependencyCondition.Healthy)),
         };
@@ -30,7 +30,7 @@ static class ImageStack
             others.Add(web with
             {
                 Name = AppProcess.ReleaseType,
-                Entrypoint = ProcessSpec.Shell(release),
+                Entrypoint = AppProcess.Shell(release),
                 Health = new([]),
                 Restart = RestartPolicy.No,
             });

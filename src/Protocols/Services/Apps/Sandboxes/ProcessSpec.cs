@@ -78,7 +78,7 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     public IEnumerable<string> MountedArchives()
         => (Container?.Mounts ?? []).Select(mount => mount.Archive?.Sha256).OfType<string>().Distinct();
 
-    public static string[] Shell(string commandLine) => ["/bin/sh", "-c", commandLine];
+    public static string[] Shell(string commandLine) => AppProcess.Shell(commandLine);
 }
 
 /// <summary>The standard streams of a one-off command. The sandbox does not dispose them.</summary>
