@@ -2,16 +2,13 @@
 
 base_image=quilactors-base
 
-start_engine() { # makes $engine, $engine_pid and DOCKER_HOST
-  local tool
-  for tool in dockerd debootstrap; do
-    command -v $tool >/dev/null || { echo "containers: apt-get install docker.io debootstrap"; exit 1; }
-  done
+start_engine() { # further options of dockerd; makes $engine, $engine_pid and DOCKER_HOST
+  command -v dockerd >/dev/null || { echo "containers: apt-get install docker.io"; exit 1; }
   engine=$(mktemp -d)
   export DOCKER_HOST=unix://$engine/sock
   # Neither rules nor routes of the machine are changed: containers reach each other, and this machine their ports.
   setsid dockerd --data-root "$engine/data" --exec-root "$engine/exec" -H "$DOCKER_HOST" --pidfile "$engine/pid" \
-    --iptables=false --ip-forward=false --ip-masq=false --bridge=none >"$engine/log" 2>&1 </dev/null &
+    --iptables=false --ip-forward=false --ip-masq=false --bridge=none "$@" >"$engine/log" 2>&1 </dev/null &
   engine_pid=$!
   for _ in $(seq 60); do
     ! docker info >/dev/null 2>&1 || return 0
@@ -29,6 +26,7 @@ stop_engine() {
 }
 
 make_base() {
+  command -v debootstrap >/dev/null || { echo "containers: apt-get install debootstrap"; exit 1; }
   local root=$engine/base
   local packages=ca-certificates,curl,libgmp10,libicu72,libssl3,libstdc++6,zlib1g
   debootstrap --variant=minbase --include=$packages bookworm "$root"

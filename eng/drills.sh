@@ -3,6 +3,7 @@
 #   eng/drills.sh [--full] [NAME...]   --full uses the sizes of a release, which take hours
 #   eng/drills.sh --list               prints each name with its command
 #   QUIL=./quil  OLD= (the last release's executable; by default it is built from the history)  LOGS=artifacts/drills
+#   SOURCES=artifacts/image-sources (see eng/stacks/images.py)  SUDO_USER=quil (an ordinary user with subordinate ids)
 # The variables of eng/drill.sh apply too. Each script names what it needs, and fails without it. Some need root.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -36,6 +37,10 @@ each_drill() { # a function that takes a name and a command
   "$1" volume-faults eng/databases/faults.py --volume --faults "$(size 6 125)"
   "$1" volume-gate-off eng/databases/faults.py --volume --gate-off --faults 3
   "$1" volume-large eng/databases/large.py --size "$(size 128 5120)" --files "$(size 5000 200000)"
+  local stacks=(--sources "${SOURCES:-artifacts/image-sources}")
+  "$1" stacks eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)"
+  "$1" stacks-unprivileged eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)" --user "${SUDO_USER:-quil}"
+  "$1" stacks-docker eng/stacks/docker.sh "${stacks[@]}"
 }
 
 is_among() { local one; for one in "${@:2}"; do [ "$one" != "$1" ] || return 0; done; return 1; }
@@ -69,7 +74,7 @@ for argument; do
   case $argument in
     --full) full=1 ;;
     --list) action=list ;;
-    -h | --help) sed -n '2,6s/^# //p' eng/drills.sh; exit ;;
+    -h | --help) sed -n '2,7s/^# //p' eng/drills.sh; exit ;;
     *)
       is_among "$argument" "${known[@]}" || { echo "there is no drill '$argument', only: ${known[*]}" >&2; exit 2; }
       names+=("$argument") ;;

@@ -65,7 +65,7 @@ def request(port, path, body=None, headers=None, timeout=5):
             content = response.read()
     except (OSError, http.client.HTTPException) as error:
         raise Unavailable(repr(error)) from error
-    if response.status not in (200, 204):
+    if response.status not in (200, 201, 204):
         raise Unavailable(f"{response.status} {content.decode()}")
     return content
 
@@ -137,17 +137,19 @@ class Network:
 
 
 @contextlib.contextmanager
-def running(*settings, app: Sequence[str] = DATABASE_APP):
+def running(*settings, app: Sequence[str] = DATABASE_APP, nodes: Sequence[str] = NODES):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     work = tempfile.mkdtemp(prefix="quil-drill-")
     say(f"the home and the logs are in {work}")
     options = ["--home", f"{work}/home", "--base-port", str(BASE_PORT), *(f"--set={one}" for one in settings)]
+    options += ["--nodes", str(len(nodes))]
     with open(f"{work}/up.log", "w") as log:
         up = subprocess.Popen([*QUIL, "up", *options], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
     try:
         network = Network(f"{work}/home", up)
-        wait_for("the nodes", lambda: all(map(network.is_ready, NODES)))
-        network.quil("app", "deploy", *app, "--name", "drill", "--public")
+        wait_for("the nodes", lambda: all(map(network.is_ready, nodes)))
+        if app:
+            network.quil("app", "deploy", *app, "--name", "drill", "--public")
         yield network
     finally:
         processes = descendants(up.pid)

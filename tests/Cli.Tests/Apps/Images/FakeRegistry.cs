@@ -45,14 +45,20 @@ sealed class FakeRegistry : IAsyncDisposable
 
     public Task StartAsync() => _server.StartAsync();
 
-    /// <summary>Sets the tag <c>latest</c> to an image of one empty file, for two processors.</summary>
-    /// <returns>The digest of its layer.</returns>
+    /// <summary>An image of one empty file.</summary>
     public string Push(string file)
     {
         var tar = new MemoryStream();
         using (var writer = new TarWriter(tar))
             writer.WriteEntry(new GnuTarEntry(TarEntryType.RegularFile, file));
-        var layer = Add(tar.ToArray());
+        return Push(tar.ToArray());
+    }
+
+    /// <summary>Sets the tag <c>latest</c> to an image of one layer, for two processors.</summary>
+    /// <returns>The layer's digest.</returns>
+    public string Push(byte[] tar)
+    {
+        var layer = Add(tar);
         object[] manifests = [Manifest("arm64"), Manifest("amd64")];
         Content["latest"] = Content[Json(new { manifests })];
         return layer;

@@ -1,0 +1,1 @@
+create table notes (number integer primary key);

@@ -1,0 +1,60 @@
+using QuilActors.Cli.Tests.Up;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+[Collection(nameof(RunningNetwork))]
+[Trait("speed", "slow")]
+public sealed class StackFailoverTests(RunningNetwork network)
+{
+    [ProcessFact(FilesApp.Needs, "busybox", "ip", "test $(id -u) = 0")]
+    public async Task A_stack_keeps_the_files_and_owners_of_each_service_when_its_node_dies_and_needs_no_registry()
+    {
+        // Each service appends the query to its own file, and answers with that file.
+        await using var app = new TestApp(network, "stack-failover").Configure("").Write("root/cgi-bin/add", """
+            #!/bin/sh
+            printf %s "$QUERY_STRING" >> /data/list
+            printf 'Content-Type: text/plain\r\n\r\n%s ' "$(stat -c %u /data/list):$(cat /data/list)"
+            [ -z "$NEXT" ] || wget -qO- "http://$NEXT/cgi-bin/add?$QUERY_STRING"
+            """);
+        await Tool.RunAsync("sh", "-ec", $"""
+            cd {app.Folder}/root; mkdir bin data; chown 70 data; chmod +x cgi-bin/add; box=$(command -v busybox)
+            cp --parents $box $(ldd $box | grep -o '/[^ ]*') .
+            for name in sh cat stat wget httpd; do ln -s $box bin/$name; done
+            tar cf ../layer.tar .
+            """);
+        await using (var registry = new FakeRegistry())
+        {
+            registry.Push(await File.ReadAllBytesAsync($"{app.Folder}/layer.tar"));
+            await registry.StartAsync();
+            await app.Write("compose.yaml", ComposeFile($"{registry.Host}/box")).DeployAsync();
+        }
+        var primary = Assert.Single(await app.WebNodesAsync());
+        var other = (primary + 1) % 3;
+
+        Assert.Equal("0:a 70:a ", await app.GetAsync("/cgi-bin/add?a", other));
+
+        await network.WithoutAsync(primary, async () =>
+        {
+            await Eventually.ReadAsync(() => app.WebNodesAsync(other), nodes => nodes is [var next] && next != primary);
+            Assert.Equal("0:ab 70:ab ", await app.GetAsync("/cgi-bin/add?b", other));
+        });
+    }
+
+    static string ComposeFile(string image) => $$"""
+        x-box: &box { image: "{{image}}", command: httpd -f -h /, init: true }
+        services:
+          front:
+            <<: *box
+            ports: ["8080:80"]
+            environment: { NEXT: back }
+            volumes: ["./front:/data"]
+            depends_on: { back: { condition: service_healthy } }
+          back:
+            <<: *box
+            user: "70"
+            volumes: ["back:/data"]
+            healthcheck: { test: "wget -qO- http://127.0.0.1/cgi-bin/add", interval: 1s }
+        volumes: { back: }
+        """;
+}
