@@ -1,4 +1,3 @@
-using System.Text.Json;
 using QuilActors.Host.Setup;
 using QuilActors.Sandbox;
 
@@ -28,16 +27,21 @@ sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cac
         var shell = new BuildShell(build.Context, say);
         // The default format of podman and buildah drops HEALTHCHECK. Variables also reach a podman named docker.
         (shell.Variables["BUILDAH_FORMAT"], shell.Variables["BUILDAH_LAYERS"]) = (Docker, "true");
-        var tag = $"localhost/quil-build:{ImageCache.KeyOf(JsonSerializer.Serialize(build) + platform)[..16]}";
+        // The next build of this file takes over the tag, which leaves this image to `image prune`.
+        var tag = "localhost/quil-build:" + ImageCache.KeyOf($"{build.Context} {build.Dockerfile} {build.Target}");
         List<string> words = [program, "build", "--platform", ImagePlatform.ForDocker(platform), "-t", tag, "-f", file];
+        // A concurrent build with other arguments can move the tag, so the image is saved by its id.
+        using var idFile = cache.NewFile();
+        words.AddRange("--iidfile", idFile.Path);
         if (build.Target is { } target)
             words.AddRange("--target", target);
         if (build.Network is { } network)
             words.AddRange("--network", network);
         await shell.RunAsync($"{Line(words)} {HiddenArguments(build, shell)}.", cancel);
+        var id = (await File.ReadAllTextAsync(idFile.Path, cancel)).Trim().Split(':')[^1];
         await shell.RunAsync(Line(tool == Buildah
-            ? [program, "push", "--quiet", tag, $"docker-archive:{archive}"]
-            : [program, "save", "-o", archive, tag]), cancel);
+            ? [program, "push", "--quiet", id, $"docker-archive:{archive}"]
+            : [program, "save", "-o", archive, id]), cancel);
     }
 
     static string Line(IEnumerable<string> words) => string.Join(

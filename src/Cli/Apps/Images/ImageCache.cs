@@ -9,6 +9,8 @@ namespace QuilActors.Cli.Apps;
 /// since files appear by rename. Nothing is synced, so readers treat a damaged file as missing.</summary>
 sealed class ImageCache : IDisposable
 {
+    const string Unfinished = ".part";
+
     /// <summary>Another command may be about to read a file that was used within this time.</summary>
     static readonly TimeSpan InUse = TimeSpan.FromHours(1);
 
@@ -41,7 +43,7 @@ sealed class ImageCache : IDisposable
         return blob is not null && ImageFiles.Matches(blob, digest);
     }
 
-    public Scratch NewFile() => new(Path.Join(Root, $"{Guid.NewGuid():N}.part"));
+    public Scratch NewFile() => new(Path.Join(Root, $"{Guid.NewGuid():N}{Unfinished}"));
 
     public T? Recall<T>(string key) where T : class
     {
@@ -63,7 +65,7 @@ sealed class ImageCache : IDisposable
         note.MoveTo(NoteOf(key));
     }
 
-    /// <summary>Evicts the least recently used files.</summary>
+    /// <summary>Evicts the least recently used files, and those that a killed command left.</summary>
     public void Dispose()
     {
         try
@@ -78,7 +80,7 @@ sealed class ImageCache : IDisposable
             foreach (var file in files.OrderByDescending(static one => one.LastWriteTimeUtc))
             {
                 bytes += Math.Max(file.Length, FileTree.BlockBytes);
-                if (bytes > BytesMax && DateTime.UtcNow - file.LastWriteTimeUtc > InUse)
+                if ((bytes > BytesMax || file.Extension == Unfinished) && DateTime.UtcNow - file.LastWriteTimeUtc > InUse)
                     file.Delete();
             }
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
@@ -24,8 +25,7 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
     const int MergeVersion = 1;
 
     readonly ImageCache _cache = new(ImageCache.FolderOf(environment));
-    readonly RegistryLogins _logins = new(environment, say);
-    readonly Dictionary<ImageSource, ImportedImage> _imported = [];
+    readonly Dictionary<string, ImportedImage> _imported = [];
 
     public ProgressLine? Progress { get; init; }
 
@@ -41,7 +41,8 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
         try
         {
             // Services that name the same tag get the same image, even if the tag moves meanwhile.
-            return _imported[source] = _imported.GetValueOrDefault(source) ?? source switch
+            var key = JsonSerializer.Serialize<object>(source);
+            return _imported[key] = _imported.GetValueOrDefault(key) ?? source switch
             {
                 ImageSource.Registry(var name) => await PullAsync(name, wanted, cancel),
                 ImageSource.Build build => await BuildAsync(build, wanted, cancel),
@@ -69,7 +70,8 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
         var name = ImageName.TryParse(text) ?? throw new CliException(ExitCode.Usage, "Usage",
             $"'{text}' is not the name of an image", "write [REGISTRY/]NAME[:TAG][@DIGEST], with NAME in lower case");
         var address = RegistryAddress.Of(name.Registry, environment(RegistryAddress.MirrorVariable));
-        using var registry = new RegistryClient(name, address, _logins) { Backoff = Backoff };
+        var logins = new RegistryLogins(environment, name.Repository, say);
+        using var registry = new RegistryClient(name, address, logins) { Backoff = Backoff };
         var pull = new ImagePull(name, registry, _cache, say);
         try
         {

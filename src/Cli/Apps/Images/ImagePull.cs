@@ -11,27 +11,10 @@ sealed class ImagePull(ImageName name, RegistryClient registry, ImageCache cache
 
     const int IndexDepthMax = 4, DownloadsMax = 2;
 
-    /// <returns>The digest that the name stands for now.</returns>
+    /// <summary>The digest that the name stands for now. It is never cached: an earlier one could start an old
+    /// program on data that a newer one has migrated.</summary>
     public async Task<string> PinAsync(CancellationToken cancel)
-    {
-        if (name.Digest is { } pinned)
-            return pinned;
-        var key = $"tag {name} at {registry.Host}";
-        var earlier = cache.Recall<string>(key);
-        try
-        {
-            var digest = await registry.ResolveAsync(cancel) ?? await FetchTagAsync(cancel);
-            if (earlier is not null && earlier != digest)
-                say($"{name} has changed since your last pull, which got {earlier}");
-            cache.Remember(key, digest);
-            return digest;
-        }
-        catch (CliException e) when (e.ExitCode == ExitCode.Unavailable && earlier is not null)
-        {
-            say($"warning: {e.Message}; using the image of your last pull");
-            return earlier;
-        }
-    }
+        => name.Digest ?? await registry.ResolveAsync(cancel) ?? await FetchTagAsync(cancel);
 
     /// <summary>Fetches the manifest and the configuration for a platform.</summary>
     public async Task<(Descriptor Manifest, Descriptor[] Layers)> DescribeAsync(

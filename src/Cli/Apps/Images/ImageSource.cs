@@ -4,6 +4,7 @@ namespace QuilActors.Cli.Apps;
 abstract record ImageSource
 {
     static readonly string[] Dockerfiles = ["Dockerfile", "Containerfile", "dockerfile"];
+    static readonly string[] Indexes = ["index.json", "manifest.json"];
     static readonly string[] ArchiveEndings = [".tar", ".tgz", ".gz", ".xz", ".zst", ".oci"];
 
     /// <summary>As in <c>linux/arm64</c>; null for that of the members.</summary>
@@ -22,9 +23,13 @@ abstract record ImageSource
         }
         if (File.Exists(Path.Join(text, "oci-layout")))
             return new Archive(text);
-        if (Directory.Exists(text))
-            return DockerfileIn(text) is null ? new Archive(text) : new Build(Path.GetFullPath(text));
-        return !isArchiveName && ImageName.TryParse(text) is not null ? new Registry(text)
+        if (Directory.Exists(text) && DockerfileIn(text) is not null)
+            return new Build(Path.GetFullPath(text));
+        // A project often has a folder such as nginx for the settings of that image.
+        var isName = !isArchiveName && ImageName.TryParse(text) is not null;
+        if (Directory.Exists(text) && (!isName || Array.Exists(Indexes, one => File.Exists(Path.Join(text, one)))))
+            return new Archive(text);
+        return isName ? new Registry(text)
             : throw new CliException(ExitCode.NotFound, "NoFile",
                 $"there is no file {Path.GetFullPath(text, Directory.GetCurrentDirectory())}",
                 "name a registry's image in lower case, as in nginx:1.27, a Dockerfile, or a file from `docker save`");

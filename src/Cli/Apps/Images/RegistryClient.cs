@@ -45,7 +45,7 @@ sealed class RegistryClient : IDisposable
     /// <summary>The wait before the first retry. It doubles with each further one.</summary>
     public required TimeSpan Backoff { get; init; }
 
-    public string Host => _address.Url.Authority;
+    string Host => _address.Url.Authority;
 
     /// <summary>Uses HEAD, which Docker Hub does not count as a pull.</summary>
     /// <returns>The digest of the name's tag; null if the registry does not tell it.</returns>

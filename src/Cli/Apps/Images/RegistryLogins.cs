@@ -7,7 +7,8 @@ namespace QuilActors.Cli.Apps;
 
 /// <summary>The logins that <c>docker login</c> and <c>podman login</c> have stored. One that cannot be read gets only
 /// a warning, because most images are public.</summary>
-sealed class RegistryLogins(Func<string, string?> environment, Action<string> say) : ICredentialProvider
+sealed class RegistryLogins(Func<string, string?> environment, string repository, Action<string> say)
+    : ICredentialProvider
 {
     const string DockerHubKey = "https://index.docker.io/v1/", TokenUser = "<token>";
 
@@ -34,14 +35,19 @@ sealed class RegistryLogins(Func<string, string?> environment, Action<string> sa
         return login;
     }
 
-    /// <summary>A key is a host or a URL.</summary>
-    static T? EntryOf<T>(Dictionary<string, T>? entries, string registry) where T : class => entries?
-        .FirstOrDefault(one => ImageName.RegistryOf(one.Key.Split("://")[^1].Split('/')[0]) == registry).Value;
-
     static Credential Decode(Entry entry)
         => Encoding.UTF8.GetString(Convert.FromBase64String(entry.Auth ?? "")).Split(':', 2) is [var user, var password]
             ? new(user, password, entry.IdentityToken, entry.RegistryToken)
             : new(entry.Username, entry.Password, entry.IdentityToken, entry.RegistryToken);
+
+    /// <summary>A key is a URL, a host, or a host with a namespace. The longest match is taken.</summary>
+    T? EntryOf<T>(Dictionary<string, T>? entries, string registry) where T : class => (
+        from entry in entries ?? []
+        let parts = entry.Key.Split("://") is [_, var url] ? url.Split('/')[..1] : entry.Key.TrimEnd('/').Split('/')
+        where ImageName.RegistryOf(parts[0]) == registry
+            && parts.Skip(1).SequenceEqual(repository.Split('/').Take(parts.Length - 1))
+        orderby parts.Length descending
+        select entry.Value).FirstOrDefault();
 
     async Task<Credential> FindAsync(string registry, CancellationToken cancel)
     {

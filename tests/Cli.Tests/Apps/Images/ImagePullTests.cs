@@ -50,7 +50,6 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(["HEAD /v2/library/shop/manifests/latest"], _registry.Requests);
         await AssertPullsAsync("second");
-        Assert.Contains("has changed", _user.Log);
     }
 
     [Fact]
@@ -93,16 +92,14 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_rate_limit_is_retried_and_explained_and_spares_an_image_that_was_pulled_before()
+    public async Task A_rate_limit_is_retried_and_explained_and_never_gives_an_earlier_image()
     {
         var refusals = 2;
         _registry.Intercept = http => refusals-- > 0 ? Results.StatusCode(429).ExecuteAsync(http) : null;
         await AssertPullsAsync("first");
         await _user.AssertRefusedAsync("shop:typo", ExitCode.NotFound, "does not have it");
         refusals = int.MaxValue;
-        await _user.AssertRefusedAsync("other", ExitCode.Unavailable, "limits the rate");
-        await AssertPullsAsync("first");
-        Assert.Contains("using the image of your last pull", _user.Log);
+        await _user.AssertRefusedAsync("shop", ExitCode.Unavailable, "limits the rate");
     }
 
     [Fact]
@@ -128,21 +125,42 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
     public async Task The_login_of_Docker_Hub_is_for_its_API_and_not_for_a_mirror()
     {
         _user.LogIn("https://index.docker.io/v1/", "a:é");
-        var logins = new RegistryLogins(_user.Variables.GetValueOrDefault, Assert.Fail);
+        var logins = new RegistryLogins(_user.Variables.GetValueOrDefault, "a/b", Assert.Fail);
         Assert.Equal("a:é", (await logins.ResolveCredentialAsync(ImageName.DockerHubApi)).Password);
         Assert.Null((await logins.ResolveCredentialAsync(_registry.Host)).Password);
+    }
+
+    [Fact]
+    public async Task The_login_of_the_nearest_namespace_is_used()
+    {
+        _user.Write(".config/containers/auth.json", """
+            { "auths": { "r.test": {}, "r.test/a": {}, "r.test/ab": { "password": "ours" }, "r.test/ab/d": {} } }
+            """);
+        var logins = new RegistryLogins(_user.Variables.GetValueOrDefault, "ab/c", Assert.Fail);
+        Assert.Equal("ours", (await logins.ResolveCredentialAsync("r.test")).Password);
+    }
+
+    [Fact]
+    public void A_folder_hides_the_image_of_a_registry_only_if_it_holds_one()
+    {
+        var folder = Directory.CreateDirectory($"image-{Guid.NewGuid():N}");
+        Assert.IsType<ImageSource.Registry>(ImageSource.Of(folder.Name));
+        File.WriteAllText($"{folder.FullName}/manifest.json", "[]");
+        Assert.IsType<ImageSource.Archive>(ImageSource.Of(folder.Name));
+        folder.Delete(recursive: true);
     }
 
     [Fact]
     public void A_full_cache_loses_what_was_used_least_recently()
     {
         var files = Enumerable.Range(1, 3).Select(age => _user.Write($"cache/{age}", new('x', 40_000))).ToList();
+        files.Insert(0, _user.Write("cache/abandoned.part", ""));
         foreach (var (age, file) in files.Index())
             File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch.AddDays(9 - age));
 
         new ImageCache($"{_user.Home}/cache") { BytesMax = 100_000 }.Dispose();
 
-        Assert.Equal([true, true, false], files.Select(File.Exists));
+        Assert.Equal([false, true, true, false], files.Select(File.Exists));
     }
 
     bool IsLayer(HttpContext http) => Path.GetFileName(http.Request.Path.Value) == _layer;
