@@ -33,7 +33,7 @@ static class ImageReader
     /// <param name="choosePort">Gets the exposed TCP ports.</param>
     public static ImageConfig Flatten(string source, Stream tar, Func<int[], int?> choosePort, CancellationToken cancel)
         => Flatten(new ImageLocation(source), tar,
-            (image, tree) => ImageSettings.ForApp(image, tree.ReadText("etc/passwd"), choosePort), cancel);
+            (image, tree) => ImageSettings.ForApp(image, tree, choosePort), cancel);
 
     /// <summary>A text that is equal for images with the same files and settings. It needs no layer.</summary>
     public static string Identify(ImageLocation location)

@@ -5,20 +5,26 @@ namespace QuilActors.Sandbox;
 /// <summary>Turns an image's configuration into that of a manifest.</summary>
 static class ImageSettings
 {
-    /// <summary>For an app's own image, which a node without subordinate ids runs with one user.</summary>
-    /// <param name="users">Its <c>/etc/passwd</c>.</param>
-    public static ImageConfig ForApp(Configuration image, string users, Func<int[], int?> choosePort)
+    /// <summary>For an app's own image, which a node without subordinate ids runs with one user who owns all files.
+    /// So that it can write the same files on any node, those of root go to its user.</summary>
+    public static ImageConfig ForApp(Configuration image, ImageTree tree, Func<int[], int?> choosePort)
     {
-        var config = Of(image);
-        var environment = config.Environment.ToDictionary();
-        // The image may run as another user than it names, but have installed packages in that one's home.
-        var user = image.Run.User?.Split(':')[0] is { Length: > 0 } named ? named : "0";
-        foreach (var line in users.Split('\n'))
+        var config = Of(image) with { Port = choosePort(PortsOf(image.Run)) };
+        try
         {
-            if (line.Split(':') is [var name, _, var id, _, _, var home, _] && (user == name || user == id))
-                environment.TryAdd("HOME", home);
+            var user = ImageUser.Resolve(config.User, tree.ReadText("etc/passwd"), tree.ReadText("etc/group"));
+            tree.OwnerForRoot = user.Id;
+            var environment = config.Environment.ToDictionary();
+            // The image may run as another user than it names, but have installed packages in that one's home.
+            if (user.Home != "/")
+                environment.TryAdd("HOME", user.Home);
+            return config with { Environment = environment };
         }
-        return config with { Environment = environment, Port = choosePort(PortsOf(image.Run)) };
+        catch (Refusal)
+        {
+            // No container has its user.
+            return config with { HasOwners = null };
+        }
     }
 
     public static ImageConfig Of(Configuration image)

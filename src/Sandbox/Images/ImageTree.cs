@@ -14,6 +14,9 @@ sealed class ImageTree
 
     readonly Node _root = new(ImpliedDirectory, parent: null);
 
+    /// <summary>The user who gets root's files.</summary>
+    public int OwnerForRoot { get; set; }
+
     /// <param name="layer">An uncompressed tar archive that can seek, and stays open.</param>
     public void Apply(Stream layer)
     {
@@ -74,7 +77,7 @@ sealed class ImageTree
                     _ => new(TarEntryType.HardLink, path) { LinkName = firstPaths[entry] },
                 };
                 (written.Mode, written.ModificationTime) = (entry.Mode | entry.SpecialMode, entry.Modified);
-                (written.Uid, written.Gid) = (Mapped(entry.Uid), Mapped(entry.Gid));
+                (written.Uid, written.Gid) = (entry.Uid == 0 ? OwnerForRoot : Mapped(entry.Uid), Mapped(entry.Gid));
                 ArchiveEntry.RequireWithinLimits(++files, bytes += written.Length);
                 writer.WriteEntry(written);
                 Write(node, path + "/");

@@ -9,6 +9,7 @@ namespace QuilActors.Sandbox.Tests;
 public sealed class ImageReaderTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("quil-image-").FullName;
+    string? _user;
 
     public void Dispose() => FileTree.Delete(_folder);
 
@@ -62,6 +63,18 @@ public sealed class ImageReaderTests : IDisposable
 
         Assert.Equal(["a 999 65534 SetUser", "tmp 0 0 StickyBit"],
             files.Select(one => $"{one.Path} {one.Uid} {one.Gid} {one.SpecialMode}"));
+    }
+
+    [Theory]
+    [InlineData("web", 70, true)]
+    [InlineData("1000000", 0, null)]
+    public void The_user_of_an_archive_can_write_the_files_of_root(string user, int owner, bool? hasOwners)
+    {
+        _user = user;
+        WriteIndex(Image("amd64", Tar("etc/passwd=web:x:70:70::/srv:")));
+        var (files, config) = Flatten(_folder);
+        Assert.Equal(hasOwners, config.HasOwners);
+        Assert.Equal([owner, owner], ArchiveEntry.ReadTar(new MemoryStream(files.Bytes)).Select(one => one.Uid));
     }
 
     [Fact]
@@ -141,7 +154,7 @@ public sealed class ImageReaderTests : IDisposable
     object Image(string architecture, params TestArchive[] layers)
     {
         var rootfs = new { diff_ids = layers.Select(layer => $"sha256:{layer.Hash}") };
-        var config = Json(new { os = "linux", architecture, rootfs });
+        var config = Json(new { os = "linux", architecture, rootfs, config = new { User = _user } });
         return Json(new { config, layers = layers.Select(layer => Blob(layer.Gzip())) });
     }
 

@@ -7,7 +7,7 @@ namespace QuilActors.Cli.Tests.Apps;
 public sealed class ImagePullTests : IAsyncLifetime, IDisposable
 {
     readonly FakeRegistry _registry = new();
-    readonly ImageUser _user = new();
+    readonly ImageDeveloper _user = new();
     string _layer = "";
 
     public async Task InitializeAsync()
@@ -166,5 +166,5 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
     bool IsLayer(HttpContext http) => Path.GetFileName(http.Request.Path.Value) == _layer;
 
     async Task AssertPullsAsync(string file)
-        => Assert.Equal(file, Assert.Single(ImageUser.FilesOf(await _user.PullAsync("shop"))).Path);
+        => Assert.Equal(file, Assert.Single(ImageDeveloper.FilesOf(await _user.PullAsync("shop"))).Path);
 }

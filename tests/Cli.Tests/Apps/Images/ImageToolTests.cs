@@ -16,7 +16,7 @@ namespace QuilActors.Cli.Tests.Apps;
 [Trait("speed", "slow")]
 public sealed class ImageToolTests : IDisposable
 {
-    readonly ImageUser _user = new();
+    readonly ImageDeveloper _user = new();
 
     public void Dispose() => _user.Dispose();
 
@@ -32,7 +32,7 @@ public sealed class ImageToolTests : IDisposable
             """);
         using var certificate = X509Certificate2.CreateFromPemFile($"{_user.Home}/cert", $"{_user.Home}/key");
         await using var tokens = new FakeRegistry(certificate);
-        tokens.Intercept = http => http.Request.Headers.Authorization == $"Basic {ImageUser.Basic("right")}"
+        tokens.Intercept = http => http.Request.Headers.Authorization == $"Basic {ImageDeveloper.Basic("right")}"
             ? http.Response.WriteAsJsonAsync(new { token = Token(certificate) })
             : Results.Unauthorized().ExecuteAsync(http);
         await tokens.StartAsync();
@@ -80,7 +80,7 @@ public sealed class ImageToolTests : IDisposable
         Assert.Equal([22, 3000], image.Ports);
         Assert.Equal(["/bin/sh", "-c", "check it"], config.Health!.Command!);
         Assert.Equal(TimeSpan.FromSeconds(2), config.Health.Interval);
-        Assert.Contains(ImageUser.FilesOf(image), file => file is { Path: "file", Uid: 70, Gid: 71 });
+        Assert.Contains(ImageDeveloper.FilesOf(image), file => file is { Path: "file", Uid: 70, Gid: 71 });
     }
 
     static string Token(X509Certificate2 signer)
@@ -137,7 +137,7 @@ public sealed class ImageToolTests : IDisposable
         await _user.AssertRefusedAsync(name, ExitCode.Denied, "your login");
         _user.LogIn(host, "right");
         var image = await _user.PullAsync(name);
-        Assert.Equal("users", Assert.Single(ImageUser.FilesOf(image)).Path);
+        Assert.Equal("users", Assert.Single(ImageDeveloper.FilesOf(image)).Path);
 
         _user.Write(".docker/config.json", """{ "credsStore": "test" }""");
         _user.Write("docker-credential-test", $$"""

@@ -7,9 +7,9 @@ using QuilActors.Sandbox;
 namespace QuilActors.Cli.Tests.Apps;
 
 /// <summary>A developer with an empty home. Each import is a command of its own.</summary>
-sealed class ImageUser : IDisposable
+sealed class ImageDeveloper : IDisposable
 {
-    public ImageUser() => Variables = new() { ["HOME"] = Home, ["PATH"] = Home };
+    public ImageDeveloper() => Variables = new() { ["HOME"] = Home, ["PATH"] = Home };
 
     public string Home { get; } = Directory.CreateTempSubdirectory("quil-image-user-").FullName;
 
