@@ -18,8 +18,9 @@ enum EntryKind
 sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateTimeOffset Modified)
 {
     public const UnixFileMode Executable = (UnixFileMode)0b111_101_101;
+    public const UnixFileMode Permissions = (UnixFileMode)0b111_111_111;
+    public const UnixFileMode SpecialBits = UnixFileMode.SetUser | UnixFileMode.SetGroup | UnixFileMode.StickyBit;
 
-    const UnixFileMode Permissions = (UnixFileMode)0b111_111_111;
     const int PathCharsMax = 2_048;
 
     public string LinkTarget { get; init; } = "";
@@ -70,7 +71,7 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
                 LinkTarget = kind == EntryKind.HardLink ? Normalize(entry.LinkName) : entry.LinkName,
                 Uid = entry.Uid,
                 Gid = entry.Gid,
-                SpecialMode = entry.Mode & (UnixFileMode.SetUser | UnixFileMode.SetGroup | UnixFileMode.StickyBit),
+                SpecialMode = entry.Mode & SpecialBits,
                 Length = entry.Length,
                 Content = entry.DataStream ?? Stream.Null,
             };
@@ -95,7 +96,8 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
         }
     }
 
-    static string RequireText(string path) => path.Length is > 0 and <= PathCharsMax && !path.Contains('\0') ? path
+    public static string RequireText(string path)
+        => path.Length is > 0 and <= PathCharsMax && !path.Contains('\0') ? path
         : throw new InvalidDataException($"a path must have 1 to {PathCharsMax} characters, and no null character");
 
     static TarEntry? Next(TarReader reader)

@@ -11,7 +11,7 @@ sealed class ImageFiles(string source) : IDisposable
     public const int JsonBytesMax = 4 << 20;
     public const long ExpandedBytesMax = 8 * IProcessSandbox.BytesMax;
 
-    const int LinksMax = 8, TarEndBytes = 3 * 512;
+    const int LinksMax = 8;
 
     readonly List<Stream> _open = [];
     long _expandedBytes;
@@ -54,9 +54,6 @@ sealed class ImageFiles(string source) : IDisposable
     {
         var layer = Expand(Open(path));
         Verify(layer, digest, path);
-        // Some builders omit the zeros that end an archive, which Docker accepts.
-        if (layer.CanWrite)
-            layer.SetLength(layer.Length + TarEndBytes);
         return layer;
     }
 

@@ -20,7 +20,7 @@ sealed class ImageTree
     /// <param name="layer">An uncompressed tar archive that can seek, and stays open.</param>
     public void Apply(Stream layer)
     {
-        var entries = ArchiveEntry.ReadTar(layer).Take((int)IProcessSandbox.FilesMax + 1).ToList();
+        var entries = LayerReader.Read(layer).Take((int)IProcessSandbox.FilesMax + 1).ToList();
         ArchiveEntry.RequireWithinLimits(entries.Count, 0);
         var byWhiteout = entries.Where(entry => entry.Path != "")
             .ToLookup(entry => Split(entry.Path).Name.StartsWith(Whiteout, StringComparison.Ordinal));

@@ -51,12 +51,14 @@ public sealed class ImageReaderTests : IDisposable
         var layer = new MemoryStream();
         using (var writer = new TarWriter(layer))
         {
-            KeyValuePair<string, string>[] capability = [new("SCHILY.xattr.security.capability", "\u0001\0\0\u0002")];
+            KeyValuePair<string, string>[] capability = [new("SCHILY.xattr.security.capability", "\0\u0001\0")];
             writer.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, "a", capability)
             { Uid = 999, Gid = 3_000_000, Mode = UnixFileMode.SetUser });
             writer.WriteEntry(new PaxTarEntry(TarEntryType.CharacterDevice, "null"));
             writer.WriteEntry(new PaxTarEntry(TarEntryType.Directory, "tmp") { Mode = UnixFileMode.StickyBit });
         }
+        // TarWriter refuses a line feed in an attribute.
+        layer.GetBuffer().AsSpan().Replace((byte)1, (byte)'\n');
         WriteIndex(Image("amd64", new(layer.ToArray()), new([])));
 
         var files = ArchiveEntry.ReadTar(new MemoryStream(Flatten(_folder).Files.Bytes));

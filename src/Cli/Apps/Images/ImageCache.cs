@@ -80,7 +80,8 @@ sealed class ImageCache : IDisposable
             foreach (var file in files.OrderByDescending(static one => one.LastWriteTimeUtc))
             {
                 bytes += Math.Max(file.Length, FileTree.BlockBytes);
-                if ((bytes > BytesMax || file.Extension == Unfinished) && DateTime.UtcNow - file.LastWriteTimeUtc > InUse)
+                var isUnwanted = bytes > BytesMax || file.Extension == Unfinished;
+                if (isUnwanted && DateTime.UtcNow - file.LastWriteTimeUtc > InUse)
                     file.Delete();
             }
         }

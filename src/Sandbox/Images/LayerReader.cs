@@ -1,0 +1,90 @@
+using System.Text;
+using QuilActors.Sandbox.Volumes;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Lists an image's layer. System.Formats.Tar rejects two things that Docker accepts: a line feed in an
+/// extended attribute, such as a file's signature, and an archive without its closing zeros.</summary>
+static class LayerReader
+{
+    /// <summary>Omits devices and named pipes. Each content stays readable.</summary>
+    /// <param name="layer">An uncompressed tar archive that can seek.</param>
+    public static IEnumerable<ArchiveEntry> Read(Stream layer)
+    {
+        for (var position = 0L; position < layer.Length && MemberAt(layer, position) is { } member;)
+        {
+            var (start, size) = (layer.Position, member.Attributes.Size);
+            if (size > layer.Length - start)
+                throw new InvalidDataException($"a layer ends within '{TextOf(member.Path)}'");
+            position = start + size + TarHeaders.PaddingOf(size).Length;
+            if (member.Attributes.Kind != InodeKind.Pipe)
+                yield return EntryOf(member) with { Length = size, Content = new Slice(layer, start, size) };
+        }
+    }
+
+    static TarMember? MemberAt(Stream layer, long position)
+    {
+        try
+        {
+            layer.Position = position;
+            return TarHeaders.Read(layer);
+        }
+        catch (EndOfStreamException)
+        {
+            throw new InvalidDataException("a layer is no complete tar archive");
+        }
+    }
+
+    static ArchiveEntry EntryOf(TarMember member)
+    {
+        var attributes = member.Attributes;
+        var (kind, target) = attributes.Kind switch
+        {
+            _ when member.IsHardLink => (EntryKind.HardLink, ArchiveEntry.Normalize(TextOf(attributes.Target))),
+            InodeKind.Link => (EntryKind.SymbolicLink, ArchiveEntry.RequireText(TextOf(attributes.Target))),
+            InodeKind.Directory => (EntryKind.Directory, ""),
+            _ => (EntryKind.File, ""),
+        };
+        var (path, mode) = (ArchiveEntry.Normalize($"/{TextOf(member.Path)}"), (UnixFileMode)attributes.Mode);
+        var seconds = Math.Max(0, attributes.Modified / InodeAttributes.NanosecondsPerSecond);
+        return new(path, kind, mode & ArchiveEntry.Permissions, DateTimeOffset.FromUnixTimeSeconds(seconds))
+        {
+            LinkTarget = target,
+            Uid = int.CreateSaturating(attributes.Owner.User),
+            Gid = int.CreateSaturating(attributes.Owner.Group),
+            SpecialMode = mode & ArchiveEntry.SpecialBits,
+        };
+    }
+
+    static string TextOf(string name) => Encoding.UTF8.GetString(ByteNames.Encoding.GetBytes(name));
+
+    sealed class Slice(Stream whole, long start, long length) : Stream
+    {
+        public override bool CanRead => true;
+
+        public override bool CanSeek => true;
+
+        public override bool CanWrite => false;
+
+        public override long Length => length;
+
+        public override long Position { get; set; }
+
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            whole.Position = start + Position;
+            var read = whole.Read(buffer, offset, (int)Math.Clamp(length - Position, 0, count));
+            Position += read;
+            return read;
+        }
+
+        public override long Seek(long offset, SeekOrigin origin)
+            => Position = offset + origin switch { SeekOrigin.Begin => 0, SeekOrigin.Current => Position, _ => length };
+
+        public override void Flush() { }
+
+        public override void SetLength(long value) => throw new NotSupportedException();
+
+        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    }
+}
