@@ -224,7 +224,8 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     /// <summary>A further round puts all that the upload has read into the log.</summary>
     async Task CommitAsync(SnapshotUpload upload, LogWriter writer)
     {
-        var snapshot = await upload.Stored;
+        // The upload outlives this session, and the next one waits for it instead.
+        var snapshot = await upload.Stored.WaitAsync(_stopping);
         await _session.Gate.WaitForRoundAsync();
         await writer.AddSnapshotAsync(snapshot with { End = _database.Head });
     }
