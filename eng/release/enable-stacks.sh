@@ -5,7 +5,7 @@ count=65536
 
 if [ $# != 0 ] || [ "$(id -u)" != 0 ]; then
   echo "usage: sudo quil-enable-stacks" >&2
-  echo "Gives the user quil subordinate ids, lets its services use them, and restarts those." >&2
+  echo "Gives the user quil subordinate ids, switches process apps on, and restarts the nodes." >&2
   exit 2
 fi
 
@@ -27,8 +27,9 @@ add_range /etc/subgid --add-subgids
 
 install -d /etc/systemd/system/quil@.service.d
 cat >/etc/systemd/system/quil@.service.d/stacks.conf <<'END'
-# newuidmap and newgidmap are set-user-id programs. Apps still run without new privileges.
 [Service]
+Environment=QUIL_PROCESSES=on
+# newuidmap and newgidmap are set-user-id programs. Apps still run without new privileges.
 NoNewPrivileges=no
 END
 if [ -d /run/systemd/system ]; then
