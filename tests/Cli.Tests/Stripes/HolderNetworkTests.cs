@@ -21,7 +21,9 @@ public sealed class HolderNetworkTests(ITestOutputHelper output) : IAsyncLifetim
 
     string LocalFile => Path.Combine(_net.Home, "object");
 
-    public async Task InitializeAsync() => _net = await HolderNetwork.StartAsync();
+    /// <summary>Without a size, each holder offers the disk's free space as it last saw it. While others fill that
+    /// disk, the holder that looked last would get no piece.</summary>
+    public async Task InitializeAsync() => _net = await HolderNetwork.StartAsync(holderBytes: 1L << 30);
 
     public Task DisposeAsync() => _net?.DisposeAsync() ?? Task.CompletedTask;
 
