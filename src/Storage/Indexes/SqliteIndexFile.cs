@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Data.Sqlite;
 using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Hypergraph;
@@ -11,6 +12,7 @@ namespace QuilActors.Storage.Indexes;
 /// <summary>An index file in SQLite. A write goes to the write-ahead log, and another thread then syncs and
 /// checkpoints it. A copy of the file is not used, since one taken from a running node may mix pages of different
 /// ages. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "Close, as its port names it, disposes of the connections.")]
 sealed class SqliteIndexFile : IIndexFile
 {
     const int PageBytes = 4096;
