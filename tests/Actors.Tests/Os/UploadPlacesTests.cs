@@ -183,10 +183,10 @@ public sealed class UploadPlacesTests : IAsyncDisposable
     {
         public WillingShards(string bucket)
         {
-            Receive<SubscribeAtoms>(message => message.Subscriber.Tell(new AtomsChanged(0, [new AtomFact(0,
-                AtomContent.ChosenVertex(Vocabulary.App, Vocabulary.BucketAddress(bucket), 0, Vocabulary.Bucket,
-                    new BucketBody(bucket).ToArray()),
-                Alive: true, Value.OfI64(1))], null) with { Page = 0 }));
+            var content = AtomContent.ChosenVertex(Vocabulary.App, Vocabulary.BucketAddress(bucket), 0,
+                Vocabulary.Bucket, new BucketBody(bucket).ToArray());
+            var listing = new AtomsChanged(0, [new AtomFact(0, content, Alive: true, Value.OfI64(1))], null);
+            Receive<SubscribeAtoms>(message => message.Subscriber.Tell(listing with { Page = 0 }));
             Receive<SyncShards>(_ => Sender.Tell(new ShardsSynced()));
             Receive<StoreBlob>(message => Sender.Tell(new BlobKept(message.Hash)));
             Receive<WriteOps>(message => Sender.Tell(new Written(message.Shard, 1)));

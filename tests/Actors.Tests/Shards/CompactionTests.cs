@@ -20,7 +20,7 @@ using Statements = QuilActors.Protocols.Hypergraph.Rdf.Statements;
 namespace QuilActors.Actors.Tests.Shards;
 
 /// <summary>One member writes to one shard, so no peer can supply what its journal loses.</summary>
-public sealed class CompactionTests(ITestOutputHelper output) : IAsyncLifetime
+public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable, IAsyncLifetime
 {
     const int Few = 200;
 
@@ -41,7 +41,9 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncLifetime
         Node.Tune = static settings => settings with { PastEventBytes = 16 << 10 };
     }
 
-    public async Task DisposeAsync()
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
     {
         await _cluster.DisposeAsync();
         _folder.Delete(recursive: true);
