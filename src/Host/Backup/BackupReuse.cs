@@ -2,7 +2,6 @@ using QuilActors.Crypto.Linux;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Blobs;
-using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Backup;
 
