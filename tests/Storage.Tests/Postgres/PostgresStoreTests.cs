@@ -33,12 +33,13 @@ public sealed class PostgresStoreTests(PostgresDatabase database)
     {
         var address = await database.Fresh();
         await using var store = await PostgresStore.Open(address);
-        await using var holder = await PostgresPlacement.Open(store, "old");
         await using var next = await PostgresPlacement.Open(store, "new");
-        await holder.Acquire(new ShardId(7), default);
-        Assert.Equal(2, (await holder.Acquire(new ShardId(7), default)).Epoch);
-        // The lease runs out while a transaction under it is open. Another name keeps its holder from renewing it.
-        await PostgresDatabase.Execute(address, "UPDATE shard_lease SET expires = 0, owner = 'frozen'");
+        await using (var holder = await PostgresPlacement.Open(store, "old"))
+        {
+            await holder.Acquire(new ShardId(7), default);
+            Assert.Equal(2, (await holder.Acquire(new ShardId(7), default)).Epoch);
+        }
+        // The lease has ended and nobody renews it, but a transaction under it is open.
         await using var source = NpgsqlDataSource.Create(address);
         await using var old = await source.OpenConnectionAsync();
         await using var open = await old.BeginTransactionAsync();
