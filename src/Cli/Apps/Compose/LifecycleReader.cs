@@ -101,7 +101,7 @@ static class LifecycleReader
         return isDisabled ? new([]) : health.IsSet ? check : null;
     }
 
-    static IReadOnlyList<string>? ReadTest(Field test)
+    static string[]? ReadTest(Field test)
     {
         if (!test.IsList)
             return test.NonEmpty() is { } line ? ProcessSpec.Shell(line) : null;
@@ -112,7 +112,7 @@ static class LifecycleReader
             case ["NONE", ..]:
                 return [];
             case ["CMD", _, ..] words:
-                return words[1..];
+                return [.. words.Skip(1)];
             case ["CMD-SHELL", var line, .. var arguments]:
                 return [.. ProcessSpec.Shell(line), .. arguments];
             default:

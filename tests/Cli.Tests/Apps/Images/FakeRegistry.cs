@@ -29,7 +29,7 @@ sealed class FakeRegistry : IAsyncDisposable
         _server.Run(http =>
         {
             Requests.Enqueue($"{http.Request.Method} {http.Request.Path} {http.Request.Headers.Range}".Trim());
-            return Intercept(http) ?? ServeAsync(http);
+            return (Intercept ?? ServeAsync)(http);
         });
     }
 
@@ -40,8 +40,8 @@ sealed class FakeRegistry : IAsyncDisposable
 
     public ConcurrentQueue<string> Requests { get; } = [];
 
-    /// <summary>Returns null for the usual answer.</summary>
-    public Func<HttpContext, Task?> Intercept { get; set; } = _ => null;
+    /// <summary>Answers instead of <see cref="ServeAsync"/>.</summary>
+    public RequestDelegate? Intercept { get; set; }
 
     public Task StartAsync() => _server.StartAsync();
 

@@ -78,7 +78,8 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_broken_download_continues_where_it_stopped()
     {
-        _registry.Intercept = http => IsLayer(http) && http.Request.Headers.Range.Count == 0 ? BreakAsync(http) : null;
+        _registry.Intercept = http => IsLayer(http) && http.Request.Headers.Range.Count == 0
+            ? BreakAsync(http) : _registry.ServeAsync(http);
 
         await AssertPullsAsync("first");
 
@@ -95,7 +96,8 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
     public async Task A_rate_limit_is_retried_and_explained_and_never_gives_an_earlier_image()
     {
         var refusals = 2;
-        _registry.Intercept = http => refusals-- > 0 ? Results.StatusCode(429).ExecuteAsync(http) : null;
+        _registry.Intercept = http => refusals-- > 0
+            ? Results.StatusCode(429).ExecuteAsync(http) : _registry.ServeAsync(http);
         await AssertPullsAsync("first");
         await _user.AssertRefusedAsync("shop:typo", ExitCode.NotFound, "does not have it");
         refusals = int.MaxValue;
@@ -107,13 +109,14 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
     {
         await using var other = new FakeRegistry();
         await other.StartAsync();
-        other.Intercept = http => http.Request.Headers.Authorization.Count > 0 ? null
+        other.Intercept = http => http.Request.Headers.Authorization.Count > 0 ? other.ServeAsync(http)
             : IsLayer(http) ? _registry.ServeAsync(http) : http.Response.WriteAsJsonAsync(new { token = "t" });
         _registry.Intercept = http =>
         {
             http.Response.Headers.WWWAuthenticate = $"Bearer realm=\"http://{other.Host}/token\",service=\"hub\"";
             return http.Request.Headers.Authorization != "Bearer t" ? Results.Unauthorized().ExecuteAsync(http)
-                : IsLayer(http) ? Results.Redirect($"http://{other.Host}/{_layer}").ExecuteAsync(http) : null;
+                : IsLayer(http) ? Results.Redirect($"http://{other.Host}/{_layer}").ExecuteAsync(http)
+                : _registry.ServeAsync(http);
         };
 
         await AssertPullsAsync("first");
