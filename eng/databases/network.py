@@ -12,9 +12,9 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
 HERE = Path(__file__).resolve().parent
 QUIL = shlex.split(os.environ.get("QUIL", "")) or [str(HERE.parents[1] / "quil")]
@@ -25,22 +25,23 @@ GATEWAY, ADMIN, APPS = 0, 1, 6
 DATABASE_APP = (str(HERE / "app"), "--database")
 VOLUME_APP = (str(HERE / "volume_app"),)
 STARTED = time.monotonic()
+T = TypeVar("T")
 
 
 class Unavailable(Exception):
     """A request got no successful response, so its outcome is unknown."""
 
 
-def say(text):
+def say(text: object) -> None:
     print(f"{time.monotonic() - STARTED:5.0f}s  {text}", flush=True)
 
 
-def require(condition, failure):
+def require(condition: object, failure: object) -> None:
     if not condition:
         sys.exit(f"FAILED: {failure}")
 
 
-def wait_for(what, attempt):
+def wait_for(what: str, attempt: Callable[[], T | None]) -> T:
     """Returns the first result that is true."""
     deadline, last = time.monotonic() + PATIENCE, ""
     while True:
@@ -48,16 +49,17 @@ def wait_for(what, attempt):
             if result := attempt():
                 return result
         except Unavailable as error:
-            last = error
+            last = str(error)
         require(time.monotonic() < deadline, f"timed out waiting for {what} {last}")
         time.sleep(0.1)
 
 
-def port_of(node, offset):
+def port_of(node: str, offset: int) -> int:
     return BASE_PORT + 10 * NODES.index(node) + offset
 
 
-def request(port, path, body=None, headers=None, timeout=5):
+def request(port: int, path: str, body: bytes | str | None = None, headers: Mapping[str, str] | None = None,
+            timeout: float = 5) -> bytes:
     try:
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=timeout)) as connection:
             connection.request("POST" if body else "GET", path, body, headers or {})
@@ -70,7 +72,7 @@ def request(port, path, body=None, headers=None, timeout=5):
     return content
 
 
-def sql(node, *statements, timeout=PATIENCE):
+def sql(node: str, *statements: str, timeout: float = PATIENCE) -> tuple[str, list[Any]]:
     """Returns the name of the primary, and the rows of each statement."""
     return post(node, statements, timeout)
 
@@ -82,62 +84,62 @@ def post(node: str, calls: Sequence[object], timeout: float = PATIENCE) -> tuple
     return answer["node"], answer["results"]
 
 
-def read_proc(pid, name):
+def read_proc(pid: int | str, name: str) -> str:
     try:
         return Path(f"/proc/{pid}/{name}").read_text(errors="replace")
     except OSError:
         return ""
 
 
-def descendants(root):
+def descendants(root: int) -> dict[int, list[str]]:
     """The arguments of each process below another, by id."""
-    children = {}
+    children: dict[int, list[int]] = {}
     for pid in filter(str.isdigit, os.listdir("/proc")):
         if status := read_proc(pid, "stat"):
             children.setdefault(int(status.rpartition(")")[2].split()[1]), []).append(int(pid))
     found = children.get(root, [])
-    for pid in found:
-        found.extend(children.get(pid, []))
+    for parent in found:
+        found.extend(children.get(parent, []))
     return {pid: read_proc(pid, "cmdline").split("\0") for pid in found}
 
 
-def wait_until_ended(pids):
+def wait_until_ended(pids: Collection[int]) -> None:
     wait_for(f"the end of the processes {list(pids)}", lambda: not any(read_proc(pid, "cmdline") for pid in pids))
 
 
 class Network:
-    def __init__(self, home, up):
+    def __init__(self, home: str, up: subprocess.Popen[bytes]) -> None:
         self.home, self.up = home, up
 
-    def quil(self, *arguments):
+    def quil(self, *arguments: str) -> str:
         done = subprocess.run([*QUIL, *arguments, "--home", self.home], capture_output=True, text=True)
         require(done.returncode == 0, f"quil {' '.join(arguments)}: {done.stdout}{done.stderr}")
         return done.stdout
 
-    def pid_of(self, node):
+    def pid_of(self, node: str) -> int:
         settings = f"{self.home}/{node}/node.conf"
         return next(pid for pid, arguments in descendants(self.up.pid).items() if settings in arguments)
 
-    def app_pids(self):
+    def app_pids(self) -> list[int]:
         servers = (["drill_server.py"], ["volume_server.py"])
         return [pid for pid, arguments in descendants(self.up.pid).items() if arguments[1:2] in servers]
 
     def volume_helper_pids(self) -> list[int]:
         return [pid for pid, arguments in descendants(self.up.pid).items() if "volume/1" in arguments]
 
-    def kill(self, node):
+    def kill(self, node: str) -> None:
         """No process of the node may survive it."""
         processes = descendants(self.pid_of(node))
         self.quil("lab", "kill", node)
         wait_until_ended(processes)
 
-    def is_ready(self, node):
+    def is_ready(self, node: str) -> bytes:
         require(self.up.poll() is None, "quil up has ended")
         return request(port_of(node, ADMIN), "/readyz")
 
 
 @contextlib.contextmanager
-def running(*settings, app: Sequence[str] = DATABASE_APP, nodes: Sequence[str] = NODES):
+def running(*settings: str, app: Sequence[str] = DATABASE_APP, nodes: Sequence[str] = NODES) -> Iterator[Network]:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     work = tempfile.mkdtemp(prefix="quil-drill-")
     say(f"the home and the logs are in {work}")
