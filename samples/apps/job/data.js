@@ -4,6 +4,7 @@ const ROWS_PER_FILE = 500;
 // The rule that the model has to find: a bias, then one weight per feature.
 const TRUE_WEIGHTS = [0.4, 2, -3, 1, 0.5];
 
+/** @type {(a: number[], b: number[]) => number} */
 export const dot = (a, b) => a.reduce((total, value, i) => total + value * b[i], 0);
 
 // CSV files with a label and four features in each row. The generator is seeded, so they are always the same.

@@ -1,7 +1,7 @@
 // An ordinary Node.js server. All that it must do for the platform is to listen on $PORT.
 import { createServer } from "node:http";
 
-const port = process.env.PORT ?? 3000;
+const port = Number(process.env.PORT ?? 3000);
 
 const server = createServer((request, response) => {
   console.log(request.method, request.url);

@@ -4,23 +4,38 @@ const net = require('node:net');
 const path = require('node:path');
 const { pathToFileURL } = require('node:url');
 
-const API = '/2018-06-01/runtime';
-const env = { ...process.env };
-const [host, port] = env.AWS_LAMBDA_RUNTIME_API.split(':');
-const socket = net.connect({ host, port, noDelay: true });
+/**
+ * @typedef {Record<string, string>} Strings
+ * @typedef {ReturnType<typeof createContext>} Context
+ * @typedef {(error?: unknown, value?: unknown) => void} Callback
+ * @typedef {(event: unknown, context: Context, callback: Callback) => Partial<PromiseLike<unknown>> | null} Handler
+ * @typedef {Error & { code: string }} LoadError
+ */
 
-/** Where an uncaught error is reported; undefined between invocations. */
+const API = '/2018-06-01/runtime';
+const env = /** @type {Strings} */ ({ ...process.env });
+const [host, port] = env.AWS_LAMBDA_RUNTIME_API.split(':');
+const socket = net.connect({ host, port: Number(port), noDelay: true });
+
+/**
+ * Where an uncaught error is reported; undefined between invocations.
+ * @type {string | undefined}
+ */
 let errorPath = 'init/error';
+/** @type {(() => void) | undefined} */
 let onIdle;
 let isExiting = false;
 
 const next = `GET ${API}/invocation/next HTTP/1.1\r\nHost: ${host}\r\n\r\n`;
 
+/** @type {(target: string, body: string) => string} */
 const post = (target, body) =>
   `POST ${API}/${target} HTTP/1.1\r\nHost: ${host}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
 
+/** @type {(name: string, message: string) => Error} */
 const named = (name, message) => Object.assign(new Error(message), { name, stack: `${name}: ${message}` });
 
+/** @param {unknown} error */
 function describe(error) {
   try {
     return JSON.stringify(error instanceof Error
@@ -31,7 +46,10 @@ function describe(error) {
   }
 }
 
-/** The process is in an unknown state, so it takes no further invocation. */
+/**
+ * The process is in an unknown state, so it takes no further invocation.
+ * @param {unknown} error
+ */
 function exitWith(error) {
   if (isExiting) return;
   isExiting = true;
@@ -43,32 +61,40 @@ function exitWith(error) {
   socket.ref().end(post(errorPath, describe(error)));
 }
 
+/** @param {string} file */
 async function loadModule(file) {
   try {
     if (!file.endsWith('.mjs')) return require(file);
-  } catch (error) {
+  } catch (thrown) {
+    const error = /** @type {LoadError} */ (thrown);
     if (!['ERR_REQUIRE_ESM', 'ERR_REQUIRE_ASYNC_MODULE'].includes(error?.code)) throw error;
   }
-  return import(pathToFileURL(file));
+  return import(pathToFileURL(file).href);
 }
 
+/**
+ * @param {string} main
+ * @returns {Promise<Handler>}
+ */
 async function loadHandler(main) {
   let exported;
   try {
     exported = await loadModule(path.join(env.LAMBDA_TASK_ROOT, main));
-  } catch (error) {
-    const name = error instanceof SyntaxError ? 'Runtime.UserCodeSyntaxError'
-      : /MODULE_NOT_FOUND$/.test(error?.code) ? 'Runtime.ImportModuleError' : undefined;
+  } catch (thrown) {
+    const error = /** @type {LoadError} */ (thrown);
+    const name = thrown instanceof SyntaxError ? 'Runtime.UserCodeSyntaxError'
+      : String(error?.code).endsWith('MODULE_NOT_FOUND') ? 'Runtime.ImportModuleError' : undefined;
     throw name ? Object.assign(named(name, String(error)), { stack: error.stack }) : error;
   }
   // What follows the file's name may be nested, as in index.routes.get.
-  const names = path.basename(env._HANDLER).slice(path.parse(main).name.length + 1).split('.');
+  const names = path.basename(env['_HANDLER']).slice(path.parse(main).name.length + 1).split('.');
   const handler = [exported, exported?.default]
     .map(root => names.reduce((owner, name) => owner?.[name], root)).find(found => typeof found === 'function');
-  if (!handler) throw named('Runtime.HandlerNotFound', `${env._HANDLER} is undefined or not exported`);
+  if (!handler) throw named('Runtime.HandlerNotFound', `${env['_HANDLER']} is undefined or not exported`);
   return handler;
 }
 
+/** @param {Strings} headers */
 function createContext(headers) {
   const deadline = Number(headers['Lambda-Runtime-Deadline-Ms']);
   return {
@@ -84,15 +110,24 @@ function createContext(headers) {
   };
 }
 
-/** Settles with the handler's promise, through its callback or context, or when the event loop is empty. */
+/**
+ * Settles with the handler's promise, through its callback or context, or when the event loop is empty.
+ * @param {Handler} handler
+ * @param {string} body
+ * @param {Context} context
+ */
 function call(handler, body, context) {
   return new Promise((succeed, fail) => {
+    /** @type {{ value: unknown } | undefined} */
     let given;
+    /** @type {Callback} */
     const done = (error, value) => error === undefined || error === null ? succeed(value) : fail(error);
+    /** @type {Callback} */
     const callback = (error, value) => {
       if ((error !== undefined && error !== null) || !context.callbackWaitsForEmptyEventLoop) done(error, value);
       else given ??= { value };
     };
+    /** @param {unknown} [value] */
     const finish = value => succeed(given ? given.value : value);
     const result = handler(JSON.parse(body), Object.assign(context, { succeed, fail, done }), callback);
     if (typeof result?.then === 'function') {
@@ -105,10 +140,16 @@ function call(handler, body, context) {
   });
 }
 
+/**
+ * @param {Handler} handler
+ * @param {Strings} headers
+ * @param {string} body
+ */
 async function invoke(handler, headers, body) {
   const context = createContext(headers);
   const target = `invocation/${context.awsRequestId}`;
-  if ('Lambda-Runtime-Trace-Id' in headers) process.env._X_AMZN_TRACE_ID = headers['Lambda-Runtime-Trace-Id'];
+  if ('Lambda-Runtime-Trace-Id' in headers) process.env['_X_AMZN_TRACE_ID'] = headers['Lambda-Runtime-Trace-Id'];
+  /** @type {string} */
   let reply;
   errorPath = `${target}/error`;
   socket.unref();
@@ -126,9 +167,15 @@ async function invoke(handler, headers, body) {
   });
 }
 
-/** Returns a listener that splits the socket's data into responses. The node always sends Content-Length. */
+/**
+ * Returns a listener that splits the socket's data into responses. The node always sends Content-Length.
+ * @param {(headers: Strings, body: string) => void} onResponse
+ * @returns {(chunk: Buffer) => void}
+ */
 function responseParser(onResponse) {
-  let chunks = [], received = 0, needed = 0;
+  /** @type {Buffer[]} */
+  let chunks = [];
+  let received = 0, needed = 0;
   return chunk => {
     chunks.push(chunk);
     if ((received += chunk.length) < needed) return;
@@ -149,7 +196,7 @@ process.on('unhandledRejection', reason => exitWith(named('Runtime.UnhandledProm
 process.on('beforeExit', () => onIdle?.());
 socket.on('close', () => process.exit(1)).resume();
 
-loadHandler(process.argv.pop()).then(handler => {
+loadHandler(/** @type {string} */ (process.argv.pop())).then(handler => {
   if (isExiting) return;
   errorPath = undefined;
   socket.on('data', responseParser((headers, body) => {

@@ -1,4 +1,6 @@
-"""Runs a Python handler as a client of Lambda's Runtime API."""
+"""Runs a Python handler as a client of Lambda's Runtime API.
+
+It runs on the machine's Python, so annotations that need version 3.9 are quoted."""
 import decimal
 import importlib
 import json
@@ -9,6 +11,7 @@ import sys
 import time
 import traceback
 import types
+from collections.abc import Callable
 
 ENV = dict(os.environ)
 
@@ -16,7 +19,7 @@ ENV = dict(os.environ)
 class RuntimeApi:
     """A result is pipelined with the request for the next event, so an invocation is one write and one read."""
 
-    def __init__(self, address):
+    def __init__(self, address: str) -> None:
         host, port = address.split(":")
         self._socket = socket.socket()
         self._socket.connect((host.encode(), int(port)))
@@ -24,16 +27,16 @@ class RuntimeApi:
         self._reader = self._socket.makefile("rb")
         self._address = address
 
-    def request(self, method, path, body=b""):
+    def request(self, method: str, path: str, body: bytes = b"") -> bytes:
         head = f"{method} /2018-06-01/runtime/{path} HTTP/1.1\r\nHost: {self._address}\r\nContent-Length: {len(body)}"
         return head.encode() + b"\r\n\r\n" + body
 
-    def send(self, *requests):
+    def send(self, *requests: bytes) -> "tuple[dict[str, str], bytes]":
         """Returns the headers and body of the last response."""
         self._socket.sendall(b"".join(requests))
         return [self._read() for _ in requests][-1]
 
-    def _read(self):
+    def _read(self) -> "tuple[dict[str, str], bytes]":
         if not self._reader.readline():
             sys.exit(1)
         headers = dict(line.decode().rstrip().split(": ", 1) for line in iter(self._reader.readline, b"\r\n"))
@@ -41,7 +44,7 @@ class RuntimeApi:
 
 
 class LambdaContext:
-    def __init__(self, headers):
+    def __init__(self, headers: "dict[str, str]") -> None:
         self.aws_request_id = headers["Lambda-Runtime-Aws-Request-Id"]
         self.invoked_function_arn = headers["Lambda-Runtime-Invoked-Function-Arn"]
         self.function_name = ENV["AWS_LAMBDA_FUNCTION_NAME"]
@@ -53,39 +56,39 @@ class LambdaContext:
         self.client_context = self.tenant_id = None
         self._deadline = int(headers["Lambda-Runtime-Deadline-Ms"])
 
-    def get_remaining_time_in_millis(self):
+    def get_remaining_time_in_millis(self) -> int:
         return max(0, self._deadline - int(time.time() * 1000))
 
-    def log(self, message):
+    def log(self, message: object) -> None:
         print(message)
 
 
 class RuntimeFault(Exception):
     """An error with one of Lambda's own types."""
 
-    def __init__(self, kind, message):
+    def __init__(self, kind: str, message: str) -> None:
         super().__init__(message)
         self.kind = "Runtime." + kind
 
 
 class ResultEncoder(json.JSONEncoder):
-    def default(self, o):
+    def default(self, o: object) -> object:
         if isinstance(o, decimal.Decimal):
             return int(o) if o == o.to_integral_value() else float(o)
         return o.decode() if isinstance(o, bytes) else super().default(o)
 
 
-class RootHandler(logging.StreamHandler):
+class RootHandler(logging.StreamHandler):  # type: ignore[type-arg]  # Subscripting it needs Python 3.11.
     """Functions expect the root logger to have a handler, and its records to have the request's id."""
 
     request_id = ""
 
-    def format(self, record):
+    def format(self, record: logging.LogRecord) -> str:
         record.aws_request_id = self.request_id
         return super().format(record)
 
 
-def describe(error, request_id=""):
+def describe(error: Exception, request_id: str = "") -> bytes:
     frames = [frame for frame in traceback.extract_tb(error.__traceback__)
               if frame.filename != __file__ and "importlib" not in frame.filename]
     return json.dumps({
@@ -96,7 +99,7 @@ def describe(error, request_id=""):
     }).encode()
 
 
-def load_handler():
+def load_handler() -> "Callable[[object, LambdaContext], object]":
     name, _, function = ENV["_HANDLER"].replace("/", ".").lstrip(".").rpartition(".")
     sys.path[0] = ENV["LAMBDA_TASK_ROOT"]
     try:
@@ -107,17 +110,18 @@ def load_handler():
         raise RuntimeFault("UserCodeSyntaxError", f"Syntax error in module '{name}': {error}") from error
     if not hasattr(module, function):
         raise RuntimeFault("HandlerNotFound", f"Handler '{function}' missing on module '{name}'")
-    return getattr(module, function)
+    handler: Callable[[object, LambdaContext], object] = getattr(module, function)
+    return handler
 
 
-def marshal(result):
+def marshal(result: object) -> bytes:
     try:
         return result if isinstance(result, bytes) else json.dumps(result, cls=ResultEncoder).encode()
     except (TypeError, ValueError, OverflowError) as error:
         raise RuntimeFault("MarshalError", f"Unable to marshal response: {error}") from error
 
 
-def main():
+def main() -> None:
     api, log = RuntimeApi(ENV["AWS_LAMBDA_RUNTIME_API"]), RootHandler(sys.stdout)
     logging.basicConfig(handlers=[log], format="[%(levelname)s] %(message)s")
     try:

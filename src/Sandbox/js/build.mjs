@@ -12,7 +12,10 @@ const engine = 'node_modules/quickjs-wasi';
 const packages = new Set([engine]);
 const compiler = await QuickJS.create({ wasm: readFileSync(`${engine}/quickjs.wasm`) });
 
-/** Compiles a module and its imports to a script whose result is the module's exports. */
+/**
+ * Compiles a module and its imports to a script whose result is the module's exports.
+ * @param {string} entry
+ */
 async function compile(entry) {
   const { outputFiles, metafile } = await build({
     entryPoints: [entry], bundle: true, format: 'iife', globalName: 'part', minifySyntax: true,
@@ -29,6 +32,7 @@ async function compile(entry) {
   writeFileSync(`dist/${basename(entry, '.ts')}.bin`, bytecode);
 }
 
+/** @param {string} folder */
 function license(folder) {
   const { name, version } = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8'));
   const file = readdirSync(folder).find(entry => /^licen[sc]e/i.test(entry));

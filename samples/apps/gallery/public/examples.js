@@ -4,8 +4,13 @@ import { pause } from './api.js';
 const WIDTH = 640, HEIGHT = 400, FRAMES = 50;
 const HUES = { 'Violet dusk': 265, 'Pine ridge': 130, 'Desert noon': 5, 'Glacier morning': 185, 'Blue hills': 220 };
 
+/**
+ * @param {HTMLCanvasElement} canvas
+ * @param {number} hue
+ * @param {number} sunHeight
+ */
 function drawLandscape(canvas, hue, sunHeight) {
-  const context = canvas.getContext('2d');
+  const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext('2d'));
   const sky = context.createLinearGradient(0, 0, 0, HEIGHT * 0.7);
   sky.addColorStop(0, `hsl(${hue + 10} 55% 62%)`);
   sky.addColorStop(1, 'hsl(35 95% 85%)');
@@ -22,6 +27,7 @@ function drawLandscape(canvas, hue, sunHeight) {
     context.beginPath();
     context.moveTo(0, HEIGHT);
     for (let x = 0; x <= WIDTH; x += 4) {
+      /** @param {number} length */
       const wave = length => Math.sin(x / length + hue + layer * length) * length / 4.5;
       context.lineTo(x, HEIGHT * (0.5 + layer / 10) + wave(109) + wave(43) + wave(13));
     }
@@ -30,8 +36,10 @@ function drawLandscape(canvas, hue, sunHeight) {
   }
 }
 
+/** @param {HTMLCanvasElement} canvas */
 async function recordSunrise(canvas) {
   const recorder = new MediaRecorder(canvas.captureStream());
+  /** @type {Blob[]} */
   const chunks = [];
   recorder.addEventListener('dataavailable', ({ data }) => data.size > 0 && chunks.push(data));
   recorder.start(200);

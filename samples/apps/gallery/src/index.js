@@ -1,8 +1,10 @@
+/** @import { Env, Handler, Upload } from './types.d.ts' */
 import { addToCatalog, search } from './catalog.js';
 import { download, upload } from './media.js';
 
 export { Likes } from './likes.js';
 
+/** @type {Handler} */
 async function likes(request, env, id, visitor) {
   const actor = env.LIKES.getByName(id);
   if (request.method === 'GET') return Response.json(await actor.read(visitor));
@@ -10,6 +12,7 @@ async function likes(request, env, id, visitor) {
   return Response.json(await actor.set(visitor, request.method === 'PUT'));
 }
 
+/** @type {[RegExp, Handler][]} */
 const routes = [
   [/^GET \/api\/items$/, search],
   [/^POST \/api\/items$/, upload],
@@ -17,6 +20,7 @@ const routes = [
   [/^(?:GET|HEAD) \/media\/([0-9a-f]{64})$/, download],
 ];
 
+/** @type {Quil.App<Env, Upload>} */
 export default {
   async fetch(request, env) {
     const line = `${request.method} ${new URL(request.url).pathname}`;
@@ -27,7 +31,8 @@ export default {
       }
       return new Response('There is no such route.', { status: 404 });
     } catch (error) {
-      if (!error.retryable) throw error;
+      const { retryable } = /** @type {Quil.ServiceError} */ (error);
+      if (!retryable) throw error;
       console.warn(error);
       return new Response('The network is busy. Try again.', { status: 503 });
     }

@@ -1,9 +1,14 @@
 /** The likes of one item. A call is a transaction, so the count always matches the visitors. */
 export class Likes {
+  /** @param {Quil.ActorContext} ctx */
   constructor(ctx) {
     this.storage = ctx.storage;
   }
 
+  /**
+   * @param {string} visitor
+   * @returns {Promise<{ count: number, liked: boolean }>}
+   */
   async read(visitor) {
     return {
       count: await this.storage.get('count') ?? 0,
@@ -11,6 +16,10 @@ export class Likes {
     };
   }
 
+  /**
+   * @param {string} visitor
+   * @param {boolean} liked
+   */
   async set(visitor, liked) {
     const before = await this.read(visitor);
     if (before.liked === liked) return before;
