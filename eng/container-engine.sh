@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by containers.sh: an engine and a base image for machines that have neither.
 
 base_image=quilactors-base

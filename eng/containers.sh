@@ -183,6 +183,7 @@ has_machines() { # number
 
 if [ "${1:-}" = --engine ]; then
   trap finish EXIT
+  # shellcheck disable=SC2119 # its arguments are optional
   start_engine
 elif ! timeout 10 docker info >/dev/null 2>&1; then
   echo 'containers: skipped, no container engine answers (docker info)'

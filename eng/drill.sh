@@ -3,6 +3,7 @@
 #   BASE_PORT=18600  PATIENCE=600 (seconds per step)  KEEP= (set it to keep the homes and logs of a run that passes)
 port=${BASE_PORT:-18600} patience=${PATIENCE:-600}
 work=$(mktemp -d)
+# shellcheck disable=SC2034 # for the scripts that source this one
 home=$work/home
 
 say() { printf '%4ds  %s\n' "$SECONDS" "$1"; }

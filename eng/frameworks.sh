@@ -16,7 +16,10 @@ python3 -c 'import django, flask, gunicorn' 2>/dev/null || PATH=/usr/bin:$PATH
 export NEXT_TELEMETRY_DISABLED=1 npm_config_update_notifier=false npm_config_audit=false PIP_NO_INDEX=1
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=true NuGetAudit=false
 export GOPROXY=off GOTOOLCHAIN=local npm_config_build_from_source=true
-! command -v node >/dev/null || export npm_config_nodedir=$(node -p 'path.join(process.execPath, "../..")')
+if command -v node >/dev/null; then
+  npm_config_nodedir=$(node -p 'path.join(process.execPath, "../..")')
+  export npm_config_nodedir
+fi
 
 q() { QUIL_HOME=$home "${quil[@]}" --timeout 120 "$@"; }
 while_waiting() { kill -0 "$network" 2>/dev/null || fail "quil up ended: $(tail -3 "$home.log")"; }
@@ -25,7 +28,7 @@ get() { http -m 90 -H "Host: $app.localhost" "http://127.0.0.1:$(($(port_of "$no
 
 expect() { # text, path, options of curl...
   local body
-  body=$(get "${@:2}") && [[ $body == *"$1"* ]] || fail "$app: $2 on n$node lacks '$1': ${body:0:400}"
+  { body=$(get "${@:2}") && [[ $body == *"$1"* ]]; } || fail "$app: $2 on n$node lacks '$1': ${body:0:400}"
 }
 
 # Adds a row, and expects all rows that any node has acknowledged.

@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Lints Python, shell and JavaScript files, and type-checks those that are not tests. CI runs it through ScriptTests.
-#   eng/lint.sh [FILE...]   by default, all of the checkout except those in eng/lint/exempt.txt
+# Lints Python, shell, JavaScript and TypeScript, and type-checks all but tests. CI runs it through ScriptTests.
+#   eng/lint.sh [FILE...]   by default, all of the checkout
 # It needs ruff, mypy, ShellCheck and npm.
 set -euo pipefail
 files=()
-for file; do files+=("$(realpath "$file")"); done
+for file; do files+=("$(realpath --relative-base="$(dirname "$0")/.." "$file")"); done
 cd "$(dirname "$0")/.."
 tools=eng/lint/node_modules/.bin status=0
 python=() shell=() javascript=()
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
 
 if [ $# = 0 ]; then
   listed=$(git -c safe.directory="$PWD" -c core.quotePath=off ls-files --cached --others --exclude-standard)
-  mapfile -t files < <(grep -vxFf eng/lint/exempt.txt <<<"$listed")
+  mapfile -t files <<<"$listed"
 fi
 
 for file in "${files[@]}"; do
@@ -21,27 +23,54 @@ for file in "${files[@]}"; do
   case $file:$first_line in
     *.py: | *:'#!'*python*) python+=("$file") ;;
     *.sh: | *.bash: | *:'#!'*sh | *:'#!'*'sh '*) shell+=("$file") ;;
-    *.js: | *.mjs: | *.cjs:) javascript+=("$file") ;;
+    src/Host/ui/src/*.ts: | src/Sandbox/js/src/*.ts:) ;; # the npm scripts of these projects check them
+    *.js: | *.mjs: | *.cjs: | *.ts:) javascript+=("$file") ;;
   esac
 done
 
-is_test() { [[ ${1#"$PWD"/} = tests/* ]]; }
+is_test() { [[ $1 = tests/* ]]; }
+
+install_packages() { # folder
+  [ "$1/node_modules/.package-lock.json" -nt "$1/package-lock.json" ] ||
+    npm ci --prefix "$1" --include=dev --ignore-scripts --no-audit --no-fund --no-update-notifier --silent
+}
+
+check_python() {
+  local file group
+  local -A folders=()
+  ruff check --quiet --no-cache --config eng/lint/ruff.toml "$@" || status=1
+  # One folder at a time, because scripts in different folders can have the same name.
+  for file; do is_test "$file" || folders[$(dirname "$file")]+=$file$'\n'; done
+  for group in "${folders[@]}"; do
+    printf %s "$group" | xargs -d '\n' mypy --config-file eng/lint/mypy.ini || status=1
+  done
+}
+
+run_tsc() { # configuration, files...
+  [ $# -gt 1 ] || return 0
+  node -p 'const [base, ...files] = process.argv.slice(1).map(file => path.resolve(file));
+    JSON.stringify({ extends: base, files })' "$@" >"$work/tsconfig.json"
+  $tools/tsc --project "$work" || status=1
+}
+
+check_javascript() {
+  local file for_node=() for_apps=()
+  install_packages eng/lint
+  $tools/oxlint --deny-warnings --deny correctness --deny suspicious --format unix "$@" || status=1
+  for file; do
+    # These import the packages of their folder.
+    [[ ! $file =~ ^(docs/site|src/Host/ui|src/Sandbox/js)/ ]] || install_packages "${BASH_REMATCH[1]}"
+    case $file in
+      samples/apps/node/*) for_node+=("$file") ;;
+      samples/apps/*) for_apps+=("$file") ;;
+      *) is_test "$file" || for_node+=("$file") ;;
+    esac
+  done
+  run_tsc eng/lint/tsconfig.node.json "${for_node[@]}"
+  run_tsc eng/lint/tsconfig.app.json "${for_apps[@]}"
+}
 
 [ ${#shell[@]} = 0 ] || shellcheck --external-sources --source-path=SCRIPTDIR --format=gcc "${shell[@]}" || status=1
-
-[ ${#python[@]} = 0 ] || ruff check --quiet --no-cache --config eng/lint/ruff.toml "${python[@]}" || status=1
-# One at a time, because scripts in different folders can have the same name.
-for file in "${python[@]}"; do
-  is_test "$file" || mypy --config-file eng/lint/mypy.ini "$file" || status=1
-done
-
-if [ ${#javascript[@]} -gt 0 ]; then
-  [ eng/lint/node_modules/.package-lock.json -nt eng/lint/package-lock.json ] ||
-    npm ci --prefix eng/lint --include=dev --ignore-scripts --no-audit --no-fund --no-update-notifier --silent
-  $tools/oxlint --deny-warnings --deny correctness --deny suspicious --format unix "${javascript[@]}" || status=1
-fi
-for file in "${javascript[@]}"; do
-  is_test "$file" || $tools/tsc --noEmit --strict --checkJs --skipLibCheck --module nodenext \
-    --typeRoots eng/lint/node_modules/@types --types node "$file" || status=1
-done
+[ ${#python[@]} = 0 ] || check_python "${python[@]}"
+[ ${#javascript[@]} = 0 ] || check_javascript "${javascript[@]}"
 exit $status

@@ -25,7 +25,9 @@ start_nginx() {
     echo "daemon off; master_process off; pid $work/nginx.pid; events {} http {"
     echo "log_format short '\$upstream_addr \$status \$request'; access_log $work/requests short;"
     for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $work/$kind;"; done
-    sed -n '/^```nginx/,/^```$/{/^```/!p;}' docs/operations/deployment.md | sed "s/listen 80;/listen $balancer;/
+    fence='```'
+    sed -n "/^${fence}nginx/,/^$fence\$/{/^$fence/!p;}" docs/operations/deployment.md |
+      sed "s/listen 80;/listen $balancer;/
       s/10.0.0.1:8600/127.0.0.1:$(port_of 1)/; s/10.0.0.2:8610/127.0.0.1:$(port_of 2)/
       s/10.0.0.3:8620/127.0.0.1:$(port_of 3)/"
     echo "}"

@@ -90,7 +90,7 @@ upgrade() {
 hand_over() {
   say "opening consensus"
   quietly q founder fs mb private
-  ! q founder market open-consensus --target 0.19 2>"$work/last" && grep -q "bucket 'private'" "$work/last" \
+  { ! q founder market open-consensus --target 0.19 2>"$work/last" && grep -q "bucket 'private'" "$work/last"; } \
     || fail "consensus was not refused for the founder's bucket: $(cat "$work/last")"
   quietly q founder fs rb private
   for party in "${validators[@]}"; do quietly q "$party" validator init; done

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
-"""Draws the plots of docs/concepts/economics.md: ./quil bench market-scale -o json | eng/plot-market.py > docs/images/scale.svg"""
+"""Draws the plots of docs/concepts/economics.md:
+./quil bench market-scale -o json | eng/plot-market.py > docs/images/scale.svg"""
 import json
 import math
 import sys
+from collections.abc import Callable
 
 HOLDERS = [100, 1_000, 10_000, 60_000]
 # Title, whether the values are extrapolated, and the label of each row.
@@ -16,15 +18,15 @@ COLORS = ["#0072b2", "#d55e00", "#007a59"]
 WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM = 480, 300, 70, 345, 50, 245
 
 
-def text(x, y, content, anchor="start", color="#444"):
+def text(x: float, y: float, content: str, anchor: str = "start", color: str = "#444") -> None:
     print(f'<text x="{x:.0f}" y="{y:.0f}" text-anchor="{anchor}" fill="{color}">{content}</text>')
 
 
-def log_axis(low, high, start, end):
+def log_axis(low: float, high: float, start: float, end: float) -> Callable[[float], float]:
     return lambda value: start + (end - start) * math.log(value / low) / math.log(high / low)
 
 
-def panel(title, is_extrapolated, series):
+def panel(title: str, is_extrapolated: bool, series: dict[str, list[float]]) -> None:
     powers = [math.log10(value) for values in series.values() for value in values]
     ticks = [10 ** power for power in range(math.floor(min(powers)), math.ceil(max(powers)) + 1)]
     x, y = log_axis(HOLDERS[0], HOLDERS[-1], LEFT, RIGHT), log_axis(ticks[0], ticks[-1], BOTTOM, TOP)
@@ -36,8 +38,8 @@ def panel(title, is_extrapolated, series):
         text(x(holders), BOTTOM + 20, f"{holders:,}", "middle")
     text((LEFT + RIGHT) / 2, BOTTOM + 40, "holders", "middle")
     label_y = 0
-    for color, (label, values) in zip(COLORS, series.items()):
-        points = [(round(x(holders)), round(y(value))) for holders, value in zip(HOLDERS, values)]
+    for color, (label, values) in zip(COLORS, series.items(), strict=False):
+        points = [(round(x(holders)), round(y(value))) for holders, value in zip(HOLDERS, values, strict=True)]
         dashes, fill = ("6 4", "white") if is_extrapolated else ("none", color)
         line = " ".join(f"{px},{py}" for px, py in points)
         print(f'<polyline points="{line}" fill="none" stroke="{color}" stroke-width="2" stroke-dasharray="{dashes}"/>')
@@ -47,7 +49,7 @@ def panel(title, is_extrapolated, series):
         text(RIGHT + 10, label_y, f"{label} {float(f'{values[-1]:.3g}'):,g}", color=color)
 
 
-def main():
+def main() -> None:
     rows = {row["name"]: row["value"] for row in json.loads(sys.stdin.readlines()[-1])["results"]}
     print(f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {2 * WIDTH} {2 * HEIGHT}" '
           'font-family="sans-serif" font-size="12"><rect width="100%" height="100%" fill="white"/>')

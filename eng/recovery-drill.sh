@@ -9,7 +9,7 @@ source=${1:+$(cd "$1" && pwd)}
 cd "$(dirname "$0")/.."
 read -ra quil <<<"${QUIL:-./quil}"
 source eng/drill.sh
-network= uploader=
+network='' uploader=''
 
 q() { "${quil[@]}" "$@" --home "$home"; }
 s3() { local node=$1; shift; aws --endpoint-url "http://127.0.0.1:$(port_of "$node")" s3 "$@"; }
@@ -117,7 +117,7 @@ compare "$work/expected"
 say "restoring into an empty home"
 q stop
 wait "$network"
-network= home=$work/restored
+network='' home=$work/restored
 q backup verify "$work/backup" >/dev/null
 q backup restore "$work/backup" >/dev/null
 start

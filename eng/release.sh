@@ -5,7 +5,7 @@ set -euo pipefail
 fail() { echo "release: $1" >&2; exit 2; }
 say() { printf '%4ds  %s\n' "$SECONDS" "$1"; }
 
-[ $# = 1 ] && [[ $1 != -* ]] || fail "usage: $0 DIR"
+[[ $# = 1 && $1 != -* ]] || fail "usage: $0 DIR"
 read -ra platforms <<<"${PLATFORMS:-linux-x64 linux-arm64}"
 declare -A debian_names=([linux-x64]=amd64 [linux-arm64]=arm64)
 for platform in "${platforms[@]}"; do

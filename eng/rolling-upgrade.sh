@@ -65,7 +65,7 @@ compare() {
 is_refused_for() {
   local status=0
   q upgrade finish >"$work/refusal" 2>&1 || status=$?
-  [ $status = 5 ] && grep -q "$1" "$work/refusal" || fail "finish ended with $status: $(cat "$work/refusal")"
+  { [ $status = 5 ] && grep -q "$1" "$work/refusal"; } || fail "finish ended with $status: $(cat "$work/refusal")"
   say "$(head -1 "$work/refusal")"
 }
 

@@ -10,7 +10,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-tier= filter= arguments=()
+tier='' filter='' arguments=()
 while [ $# -gt 0 ]; do
   case $1 in
     --fast | --all | --soak) tier=$1 ;;
@@ -54,18 +54,22 @@ for project in tests/*.Tests; do
   esac
 done
 
-export QUIL_PROJECT_TIMES=$results/times.txt
-status=0
-printf '%s\n' "${queue[@]}" | xargs -P 2 -I JOB bash -c '
-  read -r niceness projects <<<"$0"
-  status=0
+run_job() { # job, arguments of `dotnet test`...
+  local niceness projects project status=0
+  read -r niceness projects <<<"$1"
   for project in $projects; do
     SECONDS=0
     nice -n "$niceness" dotnet test "tests/$project.Tests" -c Release --no-build --nologo -v m \
-      --logger "trx;LogFileName=$project.trx" "$@" 2>&1 || status=1
-    printf "%s " "tests/$project=$SECONDS" >>"$QUIL_PROJECT_TIMES"
+      --logger "trx;LogFileName=$project.trx" "${@:2}" 2>&1 || status=1
+    printf '%s ' "tests/$project=$SECONDS" >>"$QUIL_PROJECT_TIMES"
   done
-  exit $status' JOB --results-directory "$results" "${arguments[@]}" | tee "$results/output.txt" || status=$?
+  return $status
+}
+
+export QUIL_PROJECT_TIMES=$results/times.txt
+status=0
+printf '%s\n' "${queue[@]}" | xargs -P 2 -I JOB bash -c "$(declare -f run_job); run_job \"\$@\"" lane \
+  JOB --results-directory "$results" "${arguments[@]}" | tee "$results/output.txt" || status=$?
 
 [ -z "$QUIL_FAST" ] || printf '\nAnalyzers, slow tests and further seeds were left out; ./quil test --all runs them.\n'
 shopt -s nullglob

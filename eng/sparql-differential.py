@@ -15,6 +15,8 @@ import shlex
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator, Sequence
+from typing import Any
 
 import pyoxigraph
 
@@ -23,28 +25,29 @@ PREFIXES = f"PREFIX : <urn:t:> PREFIX xsd: <{XSD}> "
 NO_DAYS, NO_MONTHS = "'P0D'^^xsd:dayTimeDuration", "'P0Y'^^xsd:yearMonthDuration"
 CYCLE = "'P400Y'^^xsd:yearMonthDuration"
 TOLERANCES = {XSD + "decimal": 1e-12, XSD + "double": 1e-12, XSD + "float": 1e-6}
+Row = list[tuple[str, str, str | float]]  # The name, type and value of each variable.
 
 
-def typed(datatype, texts):
+def typed(datatype: str, texts: str) -> list[str]:
     return [f"'{text}'^^xsd:{datatype}" for text in texts.split()]
 
 
-def calls(names, arguments):
+def calls(names: str, arguments: str) -> list[str]:
     return [f"{name}({arguments})" for name in names.split()]
 
 
-def infix(left, signs, right):
+def infix(left: str, signs: str, right: str) -> list[str]:
     return [f"(%{left} {sign} %{right})" for sign in signs.split()]
 
 
-def shifts(time, duration):
+def shifts(time: str, duration: str) -> list[str]:
     if duration != "months":
         return [f"(%{time} - %{duration})", f"(%{time} + ({NO_DAYS} + %{duration}))"]
     # Oxigraph 0.5 gives February for January minus one month. Adding a calendar cycle first avoids that.
     return [f"((%{time} + ({NO_MONTHS} + ({CYCLE} {sign} %months))) - {CYCLE})" for sign in "+-"]
 
 
-def for_oxigraph(query):
+def for_oxigraph(query: str) -> str:
     """Subtracts negated durations, because Oxigraph may swap the operands of + and cannot add a time to a duration."""
     for zero in NO_DAYS, NO_MONTHS:
         query = query.replace(f"+ ({zero} +", f"- ({zero} -")
@@ -52,7 +55,7 @@ def for_oxigraph(query):
 
 
 # For each symbol: the forms that end the recursion, and the other forms. %name expands a symbol.
-GRAMMAR = {
+GRAMMAR: dict[str, tuple[list[str], list[str]]] = {
     "number": (
         "0 1 -1 7 1000 0.5 -2.5 1.25 0e0 -1.125e0 1e3".split() + typed("double", "INF NaN") + typed("float", "0.25")
         + typed("int", "12"),
@@ -115,15 +118,15 @@ GRAMMAR = {
 }
 
 
-def expand(form, depth, chance):
-    def replace(match):
+def expand(form: str, depth: int, chance: random.Random) -> str:
+    def replace(match: re.Match[str]) -> str:
         leaves, branches = GRAMMAR[match[1]]
         forms = branches if branches and depth > 0 and chance.random() < 0.85 else leaves
         return expand(chance.choice(forms), depth - 1, chance)
     return re.sub("%([a-z]+)", replace, form)
 
 
-def term_of(binding):
+def term_of(binding: dict[str, str]) -> tuple[str, str | float]:
     datatype = binding.get("datatype", XSD + "string")
     if datatype in TOLERANCES:
         return datatype, float(binding["value"])
@@ -134,15 +137,15 @@ def term_of(binding):
     return binding.get("xml:lang", base) if binding["type"] == "literal" else binding["type"], binding["value"]
 
 
-def cases_of(document, count):
-    cases = [[] for _ in range(count)]
+def cases_of(document: bytes, count: int) -> list[list[Row]]:
+    cases: list[list[Row]] = [[] for _ in range(count)]
     for row in json.loads(document)["results"]["bindings"]:
         number = int(row.pop("case")["value"])
         cases[number].append(sorted((name, *term_of(binding)) for name, binding in row.items()))
     return [sorted(rows, key=repr) for rows in cases]
 
 
-def same(ours, theirs):
+def same(ours: Sequence[Any], theirs: Sequence[Any]) -> bool:
     if isinstance(ours, list):
         return len(ours) == len(theirs) and all(map(same, ours, theirs))
     if repr(ours) == repr(theirs):
@@ -151,7 +154,7 @@ def same(ours, theirs):
             and math.isclose(ours[2], theirs[2], rel_tol=TOLERANCES[ours[1]], abs_tol=1e-15))
 
 
-def differences(seed, quil, file):
+def differences(seed: int, quil: list[str], file: pathlib.Path) -> Iterator[str]:
     """Runs the cases of one seed as one query, so that the program starts only once."""
     chance = random.Random(seed)
     data = expand(" ".join(f"{graph} {{ {'%fact ' * 12} }}" for graph in ("", ":g1", ":g2")), 0, chance)
@@ -168,13 +171,13 @@ def differences(seed, quil, file):
     store = pyoxigraph.Store()
     store.load(path=file)
     theirs = store.query(for_oxigraph(query)).serialize(format=pyoxigraph.QueryResultsFormat.JSON)
-    for case, left, right in zip(cases, cases_of(ours.stdout, len(cases)), cases_of(theirs, len(cases))):
+    for case, left, right in zip(cases, cases_of(ours.stdout, len(cases)), cases_of(theirs, len(cases)), strict=True):
         if not same(left, right):
             context = "" if case.endswith("{}") else f"\n  data:     {data}"
             yield f"seed {seed}: {case}{context}\n  quil:     {left}\n  Oxigraph: {right}"
 
 
-def main():
+def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--quil", default="./quil", help="the command that runs the program")
     parser.add_argument("--first", type=int, default=1, help="the first seed")

@@ -1,5 +1,8 @@
 """Part of terraform.sh. `write` turns a state file into import blocks; `check` verifies their plan, given as JSON."""
-import json, sys
+import json
+import sys
+from collections.abc import Iterator
+from typing import Any
 
 # The import ids that differ from a resource's own id.
 IDS = {
@@ -16,7 +19,7 @@ IDS = {
 LOCAL = {"content", "filename", "force_destroy", "publish", "source_code_hash"}
 
 
-def write(state):
+def write(state: dict[str, Any]) -> None:
     for resource in state["resources"]:
         if resource["mode"] == "managed":
             name = IDS.get(resource["type"], "{id}").format(**resource["instances"][0]["attributes"])
@@ -26,7 +29,7 @@ def write(state):
             print(f'import {{\n  to = {resource["type"]}.{resource["name"]}\n  id = {json.dumps(name)}\n}}')
 
 
-def differences(plan):
+def differences(plan: dict[str, Any]) -> Iterator[str]:
     for resource in plan["resource_changes"]:
         change = resource["change"]
         if change["actions"] == ["update"]:

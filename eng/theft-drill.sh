@@ -61,7 +61,7 @@ compare() { # home, node
   local key object
   key=$(root_of "$1")
   while read -r object; do
-    s3 "$key" "$2" "$object" --retry 3 -o "$work/back" && cmp -s "$work/back" "$work/objects/$object" \
+    { s3 "$key" "$2" "$object" --retry 3 -o "$work/back" && cmp -s "$work/back" "$work/objects/$object"; } \
       || fail "object $object differs through $1"
   done <"$work/acknowledged"
   say "$1 returned $(uploads) identical objects"
@@ -126,7 +126,7 @@ more_uploads
 
 at n5 access create intruder --allow s3:GetObject >/dev/null
 say "backing up the members, and copying the home of n5"
-for n in n{1..5}; do at $n backup create "$work/backup-$n" >/dev/null; done
+for n in n{1..5}; do at "$n" backup create "$work/backup-$n" >/dev/null; done
 kill -STOP "${pids[n5]}"
 cp -a "$work/n5" "$work/copy"
 kill -CONT "${pids[n5]}"
@@ -175,8 +175,8 @@ stop n1 n2 n3 n4
 # One copy has no majority, so it asks nothing of holders or markets. The earlier backups do, with the same keys.
 say "starting the earlier backups"
 for n in n{1..5}; do
-  within old-$n backup restore "$work/backup-$n" >/dev/null
-  start old-$n/$n
+  within "old-$n" backup restore "$work/backup-$n" >/dev/null
+  start "old-$n/$n"
 done
 revision=$(api h1 holder | jq .revision)
 wait_for "the backups" s3 "$(root_of copy)" n1 ""
@@ -186,7 +186,7 @@ refused "a withdrawal with the stolen key" 'these members lack' at old-n1/n1 tok
 refused "a recovery point with the stolen key" 'reaches only 0' at old-n1/n1 account backup --force
 at old-n1/n1 storage prune --yes >/dev/null 2>&1 || true
 [ "$(api h1 holder | jq .revision)" = "$revision" ] || fail "the stolen key changed a piece list"
-for n in n{1..5}; do stop old-$n/$n; done
+for n in n{1..5}; do stop "old-$n/$n"; done
 
 say "restoring from the owner's words"
 within restored account restore --holder "$holder" --phrase-file "$work/words"

@@ -3,23 +3,38 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFil
 import { dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+/** @typedef {{ text: string, path?: string, link?: string, items?: Entry[] }} Entry A page or a heading. */
+
 const checkout = fileURLToPath(new URL('../..', import.meta.url));
+/** @param {string} path */
 const read = path => readFileSync(join(checkout, path), 'utf8');
+/** @type {(page: string, target: string) => string} */
 const resolve = (page, target) => posix.join(posix.dirname(page), target);
 
-/** Where a file of the checkout appears on the site. */
+/**
+ * Where a file of the checkout appears on the site.
+ * @param {string} path
+ */
 function route(path) {
   const place = path.startsWith('docs/') ? path.slice('docs'.length) : `/source/${path}`;
   return place.replace(/README\.md$/, 'index.md').replaceAll('/.', '/_');
 }
 
+/**
+ * @param {string} path
+ * @param {string} text
+ */
 function write(path, text) {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text);
 }
 
-/** The pages that an index lists, grouped by its headings. */
+/**
+ * The pages that an index lists, grouped by its headings.
+ * @param {string} index
+ */
 export function contents(index) {
+  /** @type {Entry[]} */
   const entries = [];
   let group = entries;
   for (const [, heading, text, target] of read(index).matchAll(/^(?:## (.+)|- \[(.+?)\]\((.+?)\))/gm)) {
@@ -34,11 +49,19 @@ export function contents(index) {
   return entries;
 }
 
-/** Copies the first page, and every page and file that can be reached from it. Throws for a broken link. */
+/**
+ * Copies the first page, and every page and file that can be reached from it. Throws for a broken link.
+ * @param {string} first
+ * @param {string} folder
+ */
 export function copyPages(first, folder) {
   rmSync(folder, { recursive: true, force: true });
   const pages = new Set([first]);
 
+  /**
+   * @param {string} path
+   * @returns {string | undefined}
+   */
   function include(path) {
     if (statSync(join(checkout, path)).isDirectory()) {
       const readme = posix.join(path, 'README.md');
@@ -63,7 +86,11 @@ export function copyPages(first, folder) {
   }
 }
 
-/** Writes a redirect for each row of the table of former page names. */
+/**
+ * Writes a redirect for each row of the table of former page names.
+ * @param {string} table
+ * @param {string} folder
+ */
 export function writeRedirects(table, folder) {
   for (const [, name, target] of read(table).matchAll(/^\| `(.+?)\.md` \| \[.+?\]\((.+?)\)/gm)) {
     const address = '.' + route(resolve(table, target)).replace('.md', '.html');

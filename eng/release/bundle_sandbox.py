@@ -1,5 +1,5 @@
-"""Makes the program of the node's child processes use the bundled runtime. The SDK publishes a referenced program as one
-that needs an installed .NET."""
+"""Makes the program of the node's child processes use the bundled runtime. The SDK publishes a referenced program as
+one that needs an installed .NET."""
 import json
 import shutil
 import sys

@@ -40,7 +40,7 @@ ordinary_server() {
 
 without_openssl() {
   rm /usr/lib/*/libssl.so.3
-  grep 'apt install libssl3' <(/home/user/quil-*/quil --version 2>&1)
+  grep 'apt install libssl3' <(env /home/user/quil-*/quil --version 2>&1)
 }
 
 package() {

@@ -4,7 +4,9 @@ import json
 import re
 import shutil
 import sys
+from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 from xml.etree import ElementTree
 
 from licence_texts import licence_texts
@@ -20,36 +22,39 @@ samples: the owners are in this table. The other folders in `licences` have the 
 
 | Package | Version | Licence | Copyright or authors |
 |---|---|---|---|"""
+# Name, version, licence, owner, and the folder with its notices.
+Package = tuple[str, str, str, str, Path | None]
 
 
-def read_json(path):
+def read_json(path: str | Path) -> Any:
     return json.loads(Path(path).read_text())
 
 
-def nuget_packages(manifest):
+def nuget_packages(manifest: Path) -> Iterator[Package]:
     caches = read_json("src/Cli/obj/project.assets.json")["packageFolders"]
     for key, library in read_json(manifest)["libraries"].items():
         if library["type"] not in ("package", "runtimepack"):
             continue
         name, version = key.removeprefix("runtimepack.").split("/")
         folder = next(path for cache in caches if (path := Path(cache, name.lower(), version)).is_dir())
-        metadata = ElementTree.parse(folder / f"{name.lower()}.nuspec").find("{*}metadata")
+        [metadata] = ElementTree.parse(folder / f"{name.lower()}.nuspec").findall("{*}metadata")
         name = re.sub(r"\.linux-\w+$", "", name)
-        licence = metadata.findtext("{*}license") or metadata.findtext("{*}licenseUrl")
-        yield name, version, licence, metadata.findtext("{*}copyright") or metadata.findtext("{*}authors"), folder
+        licence = metadata.findtext("{*}license") or metadata.findtext("{*}licenseUrl") or ""
+        owner = metadata.findtext("{*}copyright") or metadata.findtext("{*}authors") or ""
+        yield name, version, licence, owner, folder
 
 
-def npm_packages():
+def npm_packages() -> Iterator[Package]:
     for project in NPM_PROJECTS:
         for path, entry in read_json(project / "package-lock.json")["packages"].items():
             if path and not entry.get("dev") and (project / path).is_dir():
                 package = read_json(project / path / "package.json")
                 author = package.get("author", "")
                 author = author["name"] if isinstance(author, dict) else re.split("[<(]", author)[0]
-                yield package["name"], package["version"], package.get("license"), author, project / path
+                yield package["name"], package["version"], package.get("license", ""), author, project / path
 
 
-def embedded_libraries(shipped):
+def embedded_libraries(shipped: set[str]) -> Iterator[Package]:
     for line in Path(__file__).with_name("embedded.txt").read_text().splitlines():
         if line and not line.startswith("#"):
             package, name, licence, owner = line.split(" | ")
@@ -58,13 +63,13 @@ def embedded_libraries(shipped):
             yield name, f"in {package}", licence, owner, None
 
 
-def copy_notices(folder, target):
+def copy_notices(folder: Path, target: Path) -> None:
     for notice in (path for path in folder.iterdir() if path.is_file() and NOTICE.search(path.name)):
         target.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(notice, target / notice.name)
 
 
-def main(manifest, release):
+def main(manifest: Path, release: Path) -> None:
     packages = [*sorted(nuget_packages(manifest)), *sorted(npm_packages())]
     texts, lines = licence_texts(), [HEADER]
     (release / "licences/texts").mkdir(parents=True, exist_ok=True)

@@ -15,7 +15,7 @@ LLVM = ("@bytecodealliance/preview2-shim@0.26.1",
         "sha512-+i+DI1QF7fcqKN30CSsESIv/Dopxg53p8YE1m/S5JkUBi1hLCECLp3457W84BNDHm8rqwMAonaM4xLNoJjeh5g==")
 
 
-def npm_file(package, integrity, name):
+def npm_file(package: str, integrity: str, name: str) -> str:
     with tempfile.TemporaryDirectory() as folder:
         command = ["npm", "pack", "--prefer-offline", "--ignore-scripts", "--loglevel=error", package]
         if subprocess.run(command, cwd=folder, stdout=subprocess.DEVNULL).returncode:
@@ -24,10 +24,13 @@ def npm_file(package, integrity, name):
         if "sha512-" + base64.b64encode(hashlib.sha512(path.read_bytes()).digest()).decode() != integrity:
             sys.exit(f"release: {package} does not match its pinned hash")
         with tarfile.open(path) as archive:
-            return archive.extractfile(f"package/{name}").read().decode()
+            if (file := archive.extractfile(f"package/{name}")) is None:
+                sys.exit(f"release: {name} in {package} is not a file")
+            return file.read().decode()
 
 
-def licence_texts():
+def licence_texts() -> dict[str, str]:
     """Returns the texts by SPDX identifier."""
-    texts = {name: entry.get("licenseText") for name, entry in json.loads(npm_file(*SPDX, "spdx-full.json")).items()}
+    entries = json.loads(npm_file(*SPDX, "spdx-full.json"))
+    texts = {name: entry.get("licenseText", "") for name, entry in entries.items()}
     return texts | {"LLVM-exception": npm_file(*LLVM, "LICENSE")}

@@ -6,8 +6,8 @@ from pathlib import Path
 RELATIVE_LINK = re.compile(r"\[([^\[\]]+)\]\(([\w./@-]+)(?:#[^)]*)?\)")
 
 
-def prune(page):
-    def replace(link):
+def prune(page: Path) -> None:
+    def replace(link: re.Match[str]) -> str:
         return link[0] if (page.parent / link[2]).exists() else link[1]
     page.write_text(RELATIVE_LINK.sub(replace, page.read_text("utf-8")), "utf-8")
 

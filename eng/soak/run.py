@@ -16,30 +16,34 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "databases"))
 from account import HOLDERS, Account
 from network import HERE as DATABASES, NODES, Unavailable, require, say
-from workloads import Database, Graph, Objects, Queue
+from workloads import Database, Graph, Objects, Queue, Workload
 
 SURVIVORS = ("n1", "h1")
 GROWTH_MAX = 1.2
 SAMPLES = 15
+Usage = dict[tuple[str, str], float]  # By process and resource.
 
 
 class Soak:
-    def __init__(self, account, options):
+    def __init__(self, account: Account, options: argparse.Namespace) -> None:
         self.account, self.options = account, options
         self.random = random.Random(options.seed)
         self.pool, self.stopping = concurrent.futures.ThreadPoolExecutor(4), threading.Event()
-        self.clients, self.kills, self.started = {}, 0, 0
+        self.clients: dict[Workload, concurrent.futures.Future[None]] = {}
+        self.kills, self.started = 0, 0.0
 
-    def run(self):
+    def run(self) -> None:
         key = self.account.create()
         self.started = time.monotonic()
-        for workload in (Objects, Queue, Graph):
-            self.add_client(workload(key))
+        self.add_client(Objects(key))
+        self.add_client(Queue(key))
+        self.add_client(Graph(key))
         self.kill_until(0.1, NODES + HOLDERS)
         self.upgrade()
         victims = [name for name in NODES + HOLDERS if name not in SURVIVORS]
@@ -50,27 +54,27 @@ class Soak:
         self.check_data()
         compare(half, end)
 
-    def add_client(self, workload):
-        def work():
+    def add_client(self, workload: Workload) -> None:
+        def work() -> None:
             while not self.stopping.wait(self.options.pause):
                 with contextlib.suppress(Unavailable):
                     workload.step()
         self.clients[workload] = self.pool.submit(work)
 
-    def progress(self):
+    def progress(self) -> str:
         return ", ".join(f"{type(one).__name__} {one.acknowledged}" for one in self.clients)
 
-    def seconds_until(self, share):
-        return self.started + 60 * self.options.minutes * share - time.monotonic()
+    def seconds_until(self, share: float) -> float:
+        return self.started + 60 * float(self.options.minutes) * share - time.monotonic()
 
-    def serve(self, seconds):
+    def serve(self, seconds: float) -> None:
         """A client ends early only with a failure."""
         ended, _ = concurrent.futures.wait(self.clients.values(), max(seconds, 0), concurrent.futures.FIRST_COMPLETED)
         for client in ended:
             client.result()
         self.account.require_running()
 
-    def kill_until(self, share, victims):
+    def kill_until(self, share: float, victims: Sequence[str]) -> None:
         while (pause := self.random.uniform(20, 120)) < self.seconds_until(share):
             self.serve(pause)
             name = self.random.choice(victims)
@@ -81,7 +85,7 @@ class Soak:
             self.account.start(name, program)
             self.account.wait_until_ready()
 
-    def upgrade(self):
+    def upgrade(self) -> None:
         account, words = self.account, self.account.work / "words"
         account.program = self.options.new
         for name in ("n1", "h1", "h2", "n2", "h3", "h4", "n3"):
@@ -101,11 +105,11 @@ class Soak:
         say("upgraded, deployed the database app, and rotated the key")
         require(self.seconds_until(0.5) > 0, "that took more than the first half; raise --minutes")
 
-    def measure_until(self, share):
+    def measure_until(self, share: float) -> Usage:
         """The median of each resource of each process under load, once the last restart has settled."""
         before = {one: one.acknowledged for one in self.clients}
         self.serve(self.seconds_until(share - 0.04))
-        samples = {}
+        samples: dict[tuple[str, str], list[int]] = {}
         for left in range(SAMPLES, 0, -1):
             self.serve(self.seconds_until(share) / left)
             for name in NODES + HOLDERS:
@@ -115,7 +119,7 @@ class Soak:
         say(f"the holders list {sum(one['usedBytes'] for one in self.account.storage()['holders']) >> 20} MiB")
         return {key: statistics.median(values) for key, values in samples.items()}
 
-    def check_data(self):
+    def check_data(self) -> None:
         self.stopping.set()
         for workload, client in self.clients.items():
             client.result()
@@ -124,9 +128,10 @@ class Soak:
         say(f"nothing was lost in {self.kills} kills; acknowledged writes: {self.progress()}")
 
 
-def compare(half, end):
+def compare(half: Usage, end: Usage) -> None:
     grown = []
-    for title, names in {"members": NODES, "holders": HOLDERS, **{name: [name] for name in SURVIVORS}}.items():
+    groups: dict[str, Sequence[str]] = {"members": NODES, "holders": HOLDERS, **{name: [name] for name in SURVIVORS}}
+    for title, names in groups.items():
         for resource in (resource for name, resource in half if name == names[0]):
             before, after = (sum(usage[name, resource] for name in names) for usage in (half, end))
             say(f"{title:8} {resource:8} {before:5} at half time, {after:5} at the end: {after / before:.2f}")
@@ -135,7 +140,7 @@ def compare(half, end):
     require(not grown, f"grown by over 20 %: {', '.join(grown)}")
 
 
-def main():
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("old", help="the quil executable of the last release")
     parser.add_argument("new", help="that of the unpacked archive")

@@ -7,8 +7,12 @@ using static QuilActors.Architecture.Tests.Findings;
 namespace QuilActors.Architecture.Tests;
 
 /// <summary>Checks the links and indexes of the documentation, and builds its site.</summary>
+[Collection(SitePackages)]
 public sealed partial class ManualTests
 {
+    /// <summary>The tests that install packages in docs/site, and so cannot run at the same time.</summary>
+    internal const string SitePackages = "site packages";
+
     [Fact]
     public void Relative_links_in_documents_resolve()
         => None(from file in Markdown.Pages

@@ -7,6 +7,7 @@ using static QuilActors.Architecture.Tests.Findings;
 namespace QuilActors.Architecture.Tests;
 
 /// <summary>Scripts are linted, and those that the manual cites are run.</summary>
+[Collection(ManualTests.SitePackages)]
 public sealed partial class ScriptTests : IDisposable
 {
     const string Linters = "type ruff mypy shellcheck npm git";
@@ -20,7 +21,7 @@ public sealed partial class ScriptTests : IDisposable
 
     [ClientFact(Linters)]
     [Trait("speed", "slow")]
-    public Task New_scripts_pass_the_linters()
+    public Task All_scripts_pass_the_linters()
         => Tool.RunAsync(new ProcessStartInfo(PathOf("eng/lint.sh")), 4 * Hang.Limit);
 
     [ClientFact(Linters)]
@@ -41,14 +42,6 @@ public sealed partial class ScriptTests : IDisposable
             Assert.Contains(finding, output + error, StringComparison.Ordinal);
             Assert.Equal(1, exit);
         }
-    }
-
-    [Fact]
-    public void The_list_of_exempt_scripts_does_not_grow()
-    {
-        var exempt = File.ReadAllLines(PathOf("eng/lint/exempt.txt")).Where(line => !line.StartsWith('#')).ToList();
-        Assert.InRange(exempt.Count, 0, 109);
-        None(exempt.Where(path => !File.Exists(PathOf(path))));
     }
 
     [Fact]

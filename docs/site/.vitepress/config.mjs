@@ -20,11 +20,11 @@ export default defineConfig({
     html: false,
     attrs: { disable: true },
     anchor: { slugify: heading => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-') },
-    languages: ['hcl'],
     languageAlias: { hocon: 'hcl' },
   },
   themeConfig: {
-    sidebar: contents(home).map(({ text, link, path }) => ({ text, link, collapsed: true, items: contents(path) })),
+    sidebar: contents(home).map(({ text, link, path, items }) =>
+      ({ text, link, collapsed: true, items: path ? contents(path) : items })),
     outline: [2, 3],
     search: { provider: 'local', options: { detailedView: true } },
   },

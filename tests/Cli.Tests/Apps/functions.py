@@ -1,7 +1,17 @@
 """The Lambda API through three nodes. Arguments: their gateways."""
-import base64, hashlib, http.client, io, json, sys, urllib.parse, uuid, zipfile
+import base64
+import hashlib
+import http.client
+import io
+import json
+import sys
+import urllib.parse
+import uuid
+import zipfile
 
-import boto3, botocore.config, botocore.exceptions
+import boto3
+import botocore.config
+import botocore.exceptions
 
 unique = "f" + uuid.uuid4().hex[:8]
 name = "My_" + unique
@@ -39,8 +49,8 @@ def refused(expected, call, **arguments):
     raise AssertionError(f"not refused: {expected}")
 
 
-def invoke(node, event={}, **more):
-    response = node.invoke(**here | more, Payload=json.dumps(event))
+def invoke(node, event=None, **more):
+    response = node.invoke(**here | more, Payload=json.dumps({} if event is None else event))
     assert "FunctionError" not in response, response["Payload"].read()
     return json.load(response["Payload"])
 

@@ -1,7 +1,17 @@
 """Lambda functions on Python, Node.js and a custom runtime. Arguments: the gateways of the nodes."""
-import base64, concurrent.futures, http.client, io, json, sys, urllib.parse, uuid, zipfile
+import base64
+import concurrent.futures
+import http.client
+import io
+import json
+import sys
+import urllib.parse
+import uuid
+import zipfile
 
-import boto3, botocore.config, botocore.exceptions
+import boto3
+import botocore.config
+import botocore.exceptions
 
 unique = "r" + uuid.uuid4().hex[:8]
 created = []

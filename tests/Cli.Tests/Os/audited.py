@@ -1,7 +1,9 @@
 """Requests that AuditCommandTests then looks for. Arguments: a gateway, and the name of a user and of a bucket."""
-import json, sys
+import json
+import sys
 
-import boto3, botocore.exceptions
+import boto3
+import botocore.exceptions
 
 url, name = sys.argv[1:]
 

@@ -1,7 +1,20 @@
 """What can be set for a bucket, through three nodes. Arguments: their gateways."""
-import concurrent.futures, datetime, http.client, io, json, re, sys, urllib.error, urllib.request, uuid
+import concurrent.futures
+import datetime
+import http.client
+import io
+import json
+import re
+import sys
+import urllib.error
+import urllib.request
+import uuid
 
-import boto3, botocore.auth, botocore.awsrequest, botocore.config, botocore.exceptions
+import boto3
+import botocore.auth
+import botocore.awsrequest
+import botocore.config
+import botocore.exceptions
 
 name = "b" + uuid.uuid4().hex[:8]
 here = {"Bucket": name}
@@ -49,7 +62,7 @@ def versions():
 
 
 def lock():
-    until = datetime.datetime(2999, 1, 1, tzinfo=datetime.timezone.utc)
+    until = datetime.datetime(2999, 1, 1, tzinfo=datetime.UTC)
     version = {"Key": "kept", "VersionId": one.put_object(
         **here, Key="kept", ObjectLockMode="GOVERNANCE", ObjectLockRetainUntilDate=until)["VersionId"]}
     assert two.head_object(**here, Key="kept")["ObjectLockRetainUntilDate"] == until
@@ -88,7 +101,8 @@ def named_key():
     assert guest.head_object(**here, Key="secret/a")["SSEKMSKeyId"] == key
     refused("403 AccessDenied", guest.get_object, Key="secret/a")
     two.put_bucket_encryption(**here, ServerSideEncryptionConfiguration={"Rules": [
-        {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key}, "BucketKeyEnabled": True}]})
+        {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key},
+         "BucketKeyEnabled": True}]})
     two.put_object(**here, Key="b", BucketKeyEnabled=False)
     assert "BucketKeyEnabled" not in one.head_object(**here, Key="b")
     assert two.copy_object(**here, Key="b", CopySource=f"{name}/a")["SSEKMSKeyId"] == key
@@ -130,7 +144,9 @@ def with_tag(root, key):
 
 
 def tags():
-    def control(node, method, query="", body="", account=user["Arn"].split(":")[4]):
+    own_account = user["Arn"].split(":")[4]
+
+    def control(node, method, query="", body="", account=own_account):
         return signed(node, method, f"/v20180820/tags/arn%3Aaws%3As3%3A%3A%3A{name}{query}", body,
             {"Host": account + ".localhost", "x-amz-account-id": account})
 

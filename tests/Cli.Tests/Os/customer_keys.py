@@ -1,7 +1,12 @@
 """SSE-C with boto3. Arguments: the gateways of three nodes."""
-import hashlib, io, os, sys, uuid
+import hashlib
+import io
+import os
+import sys
+import uuid
 
-import boto3, botocore.exceptions
+import boto3
+import botocore.exceptions
 
 bucket = "t" + uuid.uuid4().hex[:8]
 one, two, three = (boto3.client("s3", endpoint_url=url) for url in sys.argv[1:4])

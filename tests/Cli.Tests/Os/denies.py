@@ -2,10 +2,21 @@
 it refuses the real request. A refused request changes nothing, so all of them use the same resources.
 
 Arguments: the reference page, a node's gateway, its admin URL, its admin token file and its MQTT port."""
-import base64, functools, http.client, io, json, os, re, socket, sys, uuid, zipfile
+import base64
+import functools
+import http.client
+import io
+import json
+import os
+import re
+import socket
+import sys
+import uuid
+import zipfile
 from urllib.parse import quote, urlencode, urlsplit
 
-import boto3, botocore.session
+import boto3
+import botocore.session
 from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.config import Config

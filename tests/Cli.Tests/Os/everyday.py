@@ -1,12 +1,22 @@
 """The everyday work of the services' users. Arguments: the client, then the gateways of three nodes.
 
 The client is boto3, or awscli for the library inside aws-cli 2, whose older versions speak forms to SQS."""
-import hashlib, importlib, json, subprocess, sys, tempfile, time, uuid
+import hashlib
+import importlib
+import json
+import subprocess
+import sys
+import tempfile
+import time
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 library = importlib.import_module(sys.argv[1])
-import botocore.config, botocore.exceptions, botocore.session
+# Importing awscli provides its own botocore.
+import botocore.config  # noqa: E402
+import botocore.exceptions  # noqa: E402
+import botocore.session  # noqa: E402
 
 create = library.client if sys.argv[1] == "boto3" else botocore.session.get_session().create_client
 name = "t" + uuid.uuid4().hex[:8]

@@ -5,7 +5,18 @@ producers continue meanwhile, but wait at 50 % and at 80 % until that many nodes
 unless all came, each group in its order, no message under two ids although batches are sent twice, and none after its
 deletion. A message whose deletion was lost comes again, with its id. The client is its own: an SDK takes more of the
 processor than the nodes do."""
-import collections, hashlib, hmac, http.client, itertools, json, os, random, sys, threading, time, uuid
+import collections
+import hashlib
+import hmac
+import http.client
+import itertools
+import json
+import os
+import random
+import sys
+import threading
+import time
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 each, groups = int(sys.argv[1]), [str(group) for group in range(10)]

@@ -1,7 +1,12 @@
 """Temporary credentials, and the links and forms of boto3. Arguments: the gateways of three nodes."""
-import json, sys, uuid
+import json
+import sys
+import uuid
 
-import boto3, botocore.config, botocore.exceptions, urllib3
+import boto3
+import botocore.config
+import botocore.exceptions
+import urllib3
 
 name = "t" + uuid.uuid4().hex[:8]
 http = urllib3.PoolManager()

@@ -1,7 +1,11 @@
 """S3 on striped objects. Arguments: a gateway, and the step: write, read, unavailable or change."""
-import io, random, sys
+import io
+import random
+import sys
 
-import boto3, botocore.config, botocore.exceptions
+import boto3
+import botocore.config
+import botocore.exceptions
 
 MIB = 1 << 20
 config = botocore.config.Config(retries={"total_max_attempts": 1} if sys.argv[2] == "unavailable" else None)

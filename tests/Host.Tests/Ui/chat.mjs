@@ -56,7 +56,7 @@ await withBrowser(async newPage => {
   await n2.waitForSelector(".notice:has-text('n3 is a member now')");
   await say(n2, "I do.");
   await heard(n1, "I do.");
-  assert.deepEqual((await n1.locator(".people summary b").allTextContents()).sort(), ["n1", "n2", "n3"]);
+  assert.deepEqual((await n1.locator(".people summary b").allTextContents()).toSorted(), ["n1", "n2", "n3"]);
   assert.ok(await n2.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "too wide for a phone");
   if (pictures) {
     await n1.click(".people summary:has-text('n3')");

@@ -8,12 +8,12 @@ const address = link.replace("/#", "/node#");
 const result = { errors: [], requests: [] };
 
 /** A node that is busy refuses the first request of two kinds, and its events never come. */
-async function openBusy(page, address) {
+async function openBusy(page, url) {
   const refusal = { status: 503, json: { error: { message: "the chain is being read" } } };
   await page.route("**/api/v1/events", () => undefined);
   for (const path of ["session", "token"])
     await page.route(`**/api/v1/${path}`, route => route.fulfill(refusal), { times: 1 });
-  await page.goto(address);
+  await page.goto(url);
   await page.waitForSelector("header .pill:not(:empty)");
   // Without events, only a retry completes the page.
   await page.waitForSelector(".page[data-state=ready]");

@@ -9,7 +9,7 @@ import sys
 sys.dont_write_bytecode = True
 SAMPLES = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(SAMPLES))
-from ThirdRelease import generate as third
+from ThirdRelease import generate as third  # noqa: E402 (needs the path)
 
 
 def write(home, text):

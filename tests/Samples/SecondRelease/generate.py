@@ -311,7 +311,8 @@ def fill():
         for node, name, there in chats:
             text = f"from n{node} to {name}"
             home.api("chat/send", {"with": name, "text": text}, node)
-            wait(text, lambda: text in str(home.api(f"chat/lines?with={there}&after=0", node=3 - node)))
+            wait(text, lambda text=text, there=there, node=node:
+                 text in str(home.api(f"chat/lines?with={there}&after=0", node=3 - node)))
         home.quil("shard", "split")
         # Many small statements cause shard snapshots, and large ones a flush to LSM files.
         add_statements(home, (f'<urn:item:{n}> <urn:number> "{n}" <urn:items> .' for n in range(1600)))
@@ -347,8 +348,8 @@ def postgres():
         run("pg_ctl", "start", "-D", "data", "-w", "-l", "log", "-o", f"-k {folder} -c listen_addresses=")
         try:
             with open(home.path / "n1/node.conf", "a") as settings:
-                settings.write('quil.journal { store = postgres, postgres { host = "%s", database = postgres } }\n'
-                               % folder)
+                settings.write('quil.journal { store = postgres, '
+                               f'postgres {{ host = "{folder}", database = postgres }} }}\n')
             with home.running():
                 store_everything(home)
                 record_statements(home)

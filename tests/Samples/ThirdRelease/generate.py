@@ -11,8 +11,8 @@ import tarfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).parent / "../SecondRelease"))
-import generate as second
-from generate import QUIL, WORK, policy, wait
+import generate as second  # noqa: E402 (needs the path)
+from generate import QUIL, WORK, policy, wait  # noqa: E402
 
 second.PORT = 17400
 APP = {

@@ -2,6 +2,8 @@
 const { createWriteStream } = require("node:fs");
 const express = require("express");
 
+/** @typedef {{ add(): unknown, newest(): unknown }} Notes */
+
 const { PORT, PGHOST, DATABASE_PATH, FILE_PATH = "/data/file" } = process.env;
 const note = "x".repeat(100);
 
@@ -11,8 +13,9 @@ async function openPostgres() {
   return { add: () => pool.query({ name: "add", text: "INSERT INTO notes (body) VALUES ($1)", values: [note] }) };
 }
 
-function openSqlite() {
-  const db = new (require("libsql"))(DATABASE_PATH);
+/** @param {string} path */
+function openSqlite(path) {
+  const db = new (require("libsql"))(path);
   db.exec(`PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
     CREATE TABLE IF NOT EXISTS notes (id INTEGER PRIMARY KEY, body TEXT)`);
   const insert = db.prepare("INSERT INTO notes (body) VALUES (?)");
@@ -21,17 +24,19 @@ function openSqlite() {
 }
 
 async function main() {
-  const notes = PGHOST ? await openPostgres() : DATABASE_PATH && openSqlite();
+  // A row requests only the routes that its database supports.
+  const notes = /** @type {Notes} */ (PGHOST ? await openPostgres() : DATABASE_PATH && openSqlite(DATABASE_PATH));
   express()
     .get("/", (request, response) => response.json({ hello: "world" }))
     .put("/upload", (request, response) => request.resume().on("end", () => response.end()))
     .put("/file", (request, response) => request.pipe(createWriteStream(FILE_PATH)).on("close", () => response.end()))
     .get("/notes", (request, response) => response.json(notes.newest()))
+    // oxlint-disable-next-line oxc/no-async-endpoint-handlers -- Express 5 handles rejections
     .post("/notes", async (request, response) => {
       await notes.add();
       response.sendStatus(201);
     })
-    .listen(PORT, "127.0.0.1");
+    .listen(Number(PORT), "127.0.0.1");
 }
 
 main();

@@ -24,7 +24,7 @@ async function exported(format, key) {
   const data = await subtle.exportKey(format, key);
   if (format !== 'jwk') return hex(data);
   // Versions of Node.js differ in the alg of such a key.
-  return Object.fromEntries(Object.entries(data).filter(([name]) => name !== 'alg' || data.kty !== 'OKP').sort());
+  return Object.fromEntries(Object.entries(data).filter(([name]) => name !== 'alg' || data.kty !== 'OKP').toSorted());
 }
 
 export const produce = () => Promise.all(PAIRS.map(async ([algorithm, publicUsages, [usage]]) => {

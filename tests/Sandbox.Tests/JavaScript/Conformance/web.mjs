@@ -92,6 +92,7 @@ const cases = [
 
   ...[() => {}, Symbol(), new WeakMap(), Promise.resolve(), [].values()].map(value => () => structuredClone([value])),
   ...[/a/giy, Object(1n), Object('a'), new Date(NaN), new Set([1]), new RangeError('a'), new class A { b = 1; }(),
+    // oxlint-disable-next-line no-sparse-arrays -- the holes are under test
     Object.assign([1, , 3, ,], { a: 1 }), JSON.parse('{"__proto__":1}'), { get a() { return 1; } }, BigInt64Array.of(1n),
   ].map(value => (copy = structuredClone(value)) => [copy.constructor.name, `${copy}`, Object.keys(copy), copy === value]),
   () => structuredClone(new Error('a', { cause: { b: 1 } })).cause,

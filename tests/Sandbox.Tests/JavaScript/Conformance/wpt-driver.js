@@ -25,6 +25,8 @@ export const handler = ({ scripts, test, resources }) => new Promise(resolve => 
   const start = 'setup({ explicit_timeout: true, output: false }); add_completion_callback(report)';
   // Only a directive at the very start takes effect.
   const mode = /^["']use strict/m.test(test) ? '"use strict"' : '';
-  (0, eval)(`${toScript(scripts[0])};${start}`);
-  (0, eval)([mode, ...scripts.slice(1).map(toScript), test].join(';\n'));
+  // oxlint-disable-next-line no-eval -- the tests are classic scripts, which need the global scope
+  const runScript = eval;
+  runScript(`${toScript(scripts[0])};${start}`);
+  runScript([mode, ...scripts.slice(1).map(toScript), test].join(';\n'));
 });

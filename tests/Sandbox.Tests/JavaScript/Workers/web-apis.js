@@ -23,6 +23,7 @@ const cases = {
   ].map(describe)),
   invalidArguments: () => errorsOf(
     () => new Response('', { status: 99 }), () => new Response('a', { status: 204 }), () => Response.redirect(url, 200),
+    // oxlint-disable-next-line unicorn/no-invalid-fetch-options -- the error is under test
     () => new Request('/relative'), () => new Request(url, { body: 'a' }), () => new Request(url, { method: 'a b' }),
     () => new Headers({ a: 'b\nc' }), () => post('{').json(), () => post('a').formData(),
     () => post('a', { 'content-type': 'multipart/form-data; boundary=b' }).formData()),
@@ -97,6 +98,7 @@ const cases = {
     controller.abort();
     controller.abort('again');
     const timeout = AbortSignal.timeout(1);
+    // oxlint-disable-next-line unicorn/prefer-add-event-listener -- the property is under test
     await new Promise(resolve => { timeout.onabort = resolve; });
     return [seen, signal.reason.name, timeout.reason.name, signal instanceof EventTarget, post('').signal.aborted];
   },
