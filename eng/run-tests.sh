@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Runs the built tests for `./quil test`, and ends with "N passed, N failed, N skipped".
 #   (no option), --fast   every rule and one real network: no tests with the trait speed=slow, and fewer seeds
-#   --all                 all tests
+#   --all                 all tests but the longest
 #   --soak                all tests, with many more seeds, rounds and inputs
 # Other arguments go to `dotnet test`. A --filter without a tier selects from all tests.
 # With QUIL_LISTED_SKIPS_ONLY=1, a skipped test that tests/allowed-skips.txt does not list counts as failed.
-# With QUIL_PRECOMPILE=1, eng/precompile.sh runs first.
+# With QUIL_PRECOMPILE=1, eng/precompile.sh runs before the tests with real nodes.
 # QUIL_PHASES lists the earlier phases of the run as NAME=SECONDS, for the report.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -32,25 +32,19 @@ export QUIL_FAST= # read by tests/Shared/Tier.cs
 # All test nodes share one compilation of the JavaScript engine, even for an account without a usable home folder.
 export QUIL_CODE_CACHE=${QUIL_CODE_CACHE:-$PWD/artifacts/code-cache}
 
-if [ -n "${QUIL_PRECOMPILE:-}" ]; then
-  eng/precompile.sh || echo 'eng/precompile.sh failed, so the tests with real nodes will take longer'
-  QUIL_PHASES="${QUIL_PHASES:-} precompilation=$SECONDS" SECONDS=0
-  unset QUIL_PRECOMPILE
-fi
-
 mkdir -p artifacts/test-results
 results=$(mktemp -d "$PWD/artifacts/test-results/run-XXXXXX")
 
 # Two lanes take jobs from one queue. A job is a niceness and its projects. Tests with real nodes, sockets and databases
-# have real deadlines, so they form one job at normal priority. Protocols runs beside them, because its tests are
-# short enough to finish on what processor time is left. The rest follow longest first.
+# have real deadlines, so they run at normal priority. Protocols runs beside the first of them, because its tests are
+# short enough to finish on what processor time is left. The short projects come last, so that the lanes end together.
 queue=('0 Cli Host' '6 Protocols' '6 Simulation' '6 Actors')
 for project in tests/*.Tests; do
   project=$(basename "$project" .Tests)
   case $project in
     Cli | Host | Simulation | Protocols | Actors) ;;
     Architecture | Crypto | Hocon | Sandbox) queue+=("6 $project") ;;
-    *) queue[0]+=" $project" ;;
+    *) queue+=("0 $project") ;;
   esac
 done
 
@@ -58,8 +52,12 @@ run_job() { # job, arguments of `dotnet test`...
   local niceness projects project status=0
   read -r niceness projects <<<"$1"
   for project in $projects; do
+    if [ "$project" = Cli ] && [ -n "${QUIL_PRECOMPILE:-}" ]; then
+      eng/precompile.sh || echo 'eng/precompile.sh failed, so the tests with real nodes will take longer'
+      printf '%s ' "precompilation=$SECONDS" >>"$QUIL_PROJECT_TIMES"
+    fi
     SECONDS=0
-    nice -n "$niceness" dotnet test "tests/$project.Tests" -c Release --no-build --nologo -v m \
+    QUIL_PRECOMPILE='' nice -n "$niceness" dotnet test "tests/$project.Tests" -c Release --no-build --nologo -v m \
       --logger "trx;LogFileName=$project.trx" "${@:2}" 2>&1 || status=1
     printf '%s ' "tests/$project=$SECONDS" >>"$QUIL_PROJECT_TIMES"
   done
