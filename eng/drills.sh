@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs all drills, or those named, one after another, and ends with "N passed, N failed".
-#   eng/drills.sh [--full] [NAME...]   --full uses the sizes of a release, which take hours
+#   eng/drills.sh [--full] [NAME...]   --full uses the sizes of a release, which take hours, as soak-tests always does
 #   eng/drills.sh --list               prints each name with its command
 #   QUIL=./quil  OLD= (the last release's executable; by default it is built from the history)  LOGS=artifacts/drills
 #   SOURCES=artifacts/image-sources (see eng/stacks/images.py)  SUDO_USER=quil (an ordinary user with subordinate ids)
@@ -41,6 +41,7 @@ each_drill() { # a function that takes a name and a command
   "$1" stacks eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)"
   "$1" stacks-unprivileged eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)" --user "${SUDO_USER:-quil}"
   "$1" stacks-docker eng/stacks/docker.sh "${stacks[@]}"
+  "$1" soak-tests env QUIL_PRECOMPILE=1 QUIL_SEEDS="$(size 3 100)" QUIL_CUTS="$(size 3 50)" ./quil test --soak
 }
 
 is_among() { local one; for one in "${@:2}"; do [ "$one" != "$1" ] || return 0; done; return 1; }

@@ -8,6 +8,10 @@ namespace QuilActors.Simulation.Tests;
 /// hocon/sim.</summary>
 public sealed class ComingTogetherTests
 {
+    public static TheoryData<string, int> LongestScenarios => Tier.IsSoak
+        ? new() { { "members.conf", 3 }, { "halves.conf", 1 } }
+        : new() { { "members.conf", 3 } };
+
     [Theory]
     [InlineData("restart.conf", 6)]
     [InlineData("votes.conf", 3)]
@@ -23,8 +27,7 @@ public sealed class ComingTogetherTests
     [InlineData("one-way.conf", 2)]
     [InlineData("shards.conf", 1)]
     [InlineData("moments.conf", 1)]
-    [InlineData("members.conf", 3)]
-    [InlineData("halves.conf", 1)]
+    [MemberData(nameof(LongestScenarios))]
     [Trait("speed", "slow")]
     public void Nodes_come_together_again_in_long_scenarios(string file, int seeds)
         => AssertPasses(file, seeds, Tier.Count(fast: 1, all: 1, soak: seeds));

@@ -35,9 +35,10 @@ public sealed class HouseTests
         var catalog = new SimCatalog();
         var campaign = new Campaign(ScenarioReader.Default(catalog), catalog);
         List<string>? neverHit = null;
-        for (var first = 1ul; first <= (Tier.IsSoak ? 200ul : 20ul); first += 20)
+        var (seeds, batch) = Tier.IsSoak ? (200ul, 20ul) : (4ul, 4ul);
+        for (var first = 1ul; first <= seeds; first += batch)
         {
-            var result = campaign.Run(first, first + 19);
+            var result = campaign.Run(first, first + batch - 1);
             Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
             Assert.InRange(result.Doubled, 1, 10);
             Assert.True(result.Runs.Sum(run => run.Actions.Count) > result.Runs.Count * 10);

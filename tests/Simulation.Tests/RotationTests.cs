@@ -124,7 +124,7 @@ public sealed class RotationTests
         var catalog = new SimCatalog();
         var scenario = ScenarioReader.File(Path.Combine(AppContext.BaseDirectory, "sim", "rotation.conf"), catalog);
 
-        var result = new Campaign(scenario, catalog).Run(1, (ulong)Tier.Count(fast: 2, all: 3, soak: 200));
+        var result = new Campaign(scenario, catalog).Run(1, (ulong)Tier.Count(fast: 2, all: 2, soak: 200));
 
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
         Assert.Empty(result.NeverHit.Intersect(["key-rotated", "key-change-missed", "key-change-interrupted"]));

@@ -16,7 +16,7 @@ namespace QuilActors.Actors.Tests.Chain;
 /// <summary>The chain's actor alone, under frames that fork at random and have invented delay proofs.</summary>
 public sealed class ProofChainTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Count(fast: 1, all: 6))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Count(fast: 1, all: 3, soak: 6))];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -13,10 +13,15 @@ public sealed class VdfProverResumeTests : ProvingTest
     /// <summary>Long enough that a process is ended in mid run on a busy machine too.</summary>
     const uint Difficulty = 800_000;
 
+    /// <summary>For the runs that no test interrupts or observes.</summary>
+    const uint ShortDifficulty = 80_000;
+
     const string Stream = "vdf/user/owner/child";
 
     /// <summary>The proof of an uninterrupted run, computed once for all tests.</summary>
-    static readonly Lazy<byte[]> Expected = new(Straight);
+    static readonly Lazy<byte[]> Expected = new(() => Straight(Difficulty));
+
+    static readonly Lazy<byte[]> ExpectedShort = new(() => Straight(ShortDifficulty));
 
     readonly MemoryJournal _journal = new();
     readonly MemoryBlobs _blobs = new();
@@ -115,8 +120,8 @@ public sealed class VdfProverResumeTests : ProvingTest
         Boot();
         _blobs.IsForgetful = true;
         var prover = Prover(workers: 2, formsBytesMax: 0);
-        prover.Tell(new StartVdf(1, Challenge, Difficulty, Profile));
-        Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+        prover.Tell(new StartVdf(1, Challenge, ShortDifficulty, Profile));
+        Assert.Equal(ExpectedShort.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
     }
 
     [Fact]
@@ -125,8 +130,8 @@ public sealed class VdfProverResumeTests : ProvingTest
         _blobs.IsFull = true;
         Boot();
         var prover = Prover();
-        prover.Tell(new StartVdf(1, Challenge, Difficulty, Profile));
-        Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+        prover.Tell(new StartVdf(1, Challenge, ShortDifficulty, Profile));
+        Assert.Equal(ExpectedShort.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
     }
 
     [Fact]
@@ -148,8 +153,8 @@ public sealed class VdfProverResumeTests : ProvingTest
     {
         Boot();
         var prover = ChildOf(VdfProverActor.Props(
-            Arithmetics, new(Resume: new(_blobs, Difficulty + 1, 1, 0))));
-        prover.Tell(new StartVdf(1, Challenge, Difficulty, Profile));
+            Arithmetics, new(Resume: new(_blobs, ShortDifficulty + 1, 1, 0))));
+        prover.Tell(new StartVdf(1, Challenge, ShortDifficulty, Profile));
         Assert.IsType<VdfDone>(ExpectOutcome());
         Assert.Empty(_blobs.Hashes);
     }
@@ -163,8 +168,8 @@ public sealed class VdfProverResumeTests : ProvingTest
         var prover = ChildOf(VdfProverActor.Props(Arithmetics, new(Workers: workers)));
         for (ulong run = 1; run <= (ulong)Tier.Count(fast: 1, all: 3); run++)
         {
-            prover.Tell(new StartVdf(run, Challenge, Difficulty, Profile));
-            Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+            prover.Tell(new StartVdf(run, Challenge, ShortDifficulty, Profile));
+            Assert.Equal(ExpectedShort.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
         }
     }
 
@@ -221,9 +226,9 @@ public sealed class VdfProverResumeTests : ProvingTest
             new(_blobs, DifficultyMin: 1, CheckpointSquarings: 512, CheckpointSeconds: 0),
             FormsBytesMax: formsBytesMax)));
 
-    static byte[] Straight()
+    static byte[] Straight(uint difficulty)
     {
         using var arithmetic = Arithmetics.Create();
-        return new WesolowskiProver(Profile, arithmetic).Prove(Challenge, Difficulty);
+        return new WesolowskiProver(Profile, arithmetic).Prove(Challenge, difficulty);
     }
 }

@@ -26,7 +26,7 @@ public sealed class AppActorFaultTests(FaultNetwork network) : FaultTest(network
 
     readonly ConcurrentBag<int> _totals = [];
 
-    [JavaScriptFact]
+    [Up.SoakFact("type npm")]
     public async Task N_additions_answer_1_to_N_and_send_N_messages_while_the_home_is_killed_and_cut_off()
     {
         await using var app = await TestApp.DeployAsync(Network, "tally", Script,

@@ -33,7 +33,7 @@ public sealed class BrowserFaultTests(FaultNetwork network) : FaultTest(network)
         await BrowseAsync("gallery.mjs", killed: 0, [app.Url(0), app.Url(1), app.Url(2)]);
     }
 
-    [ProcessBrowserFact]
+    [ProcessBrowserSoakFact]
     public async Task Browsers_chat_over_WebSockets_while_the_node_of_the_app_is_killed()
     {
         await using var app = new TestApp(Network, "chat-room")
@@ -71,9 +71,9 @@ public sealed class BrowserFaultTests(FaultNetwork network) : FaultTest(network)
         }
     }
 
-    sealed class ProcessBrowserFactAttribute : FactAttribute
+    sealed class ProcessBrowserSoakFactAttribute : FactAttribute
     {
-        public ProcessBrowserFactAttribute()
-            => Skip = new ChromiumFactAttribute().Skip ?? ProcessFactAttribute.SkipReason("node");
+        public ProcessBrowserSoakFactAttribute() => Skip = Up.SoakFactAttribute.SkipReason
+            ?? new ChromiumFactAttribute().Skip ?? ProcessFactAttribute.SkipReason("node");
     }
 }

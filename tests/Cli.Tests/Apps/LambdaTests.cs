@@ -14,7 +14,7 @@ public sealed class LambdaTests(RunningNetwork network)
     [ProcessFact("npm", "curl", "python3 -c 'import boto3'")]
     public Task Boto3_runs_functions_on_python_node_and_a_custom_runtime() => RunAsync("python3", "runtimes.py");
 
-    [ClientFact("type npm /usr/bin/aws")]
+    [SoakFact("type npm /usr/bin/aws")]
     public Task The_aws_cli_creates_invokes_and_updates_a_function() => RunAsync("bash", "functions.sh");
 
     Task RunAsync(string program, string script) => ExternalClient.RunAsync(network.Layout, program,

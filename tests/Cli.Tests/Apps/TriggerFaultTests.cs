@@ -9,7 +9,7 @@ public sealed class TriggerFaultTests(FaultNetwork network) : FaultTest(network)
 {
     const int Uploads = 1_000;
 
-    [JavaScriptFact]
+    [Up.SoakFact("type npm")]
     public async Task A_thousand_uploads_are_all_handled_with_a_node_killed()
     {
         await using var app = await TestApp.DeployAsync(Network, "intake", """

@@ -64,7 +64,7 @@ public sealed class ClusterTests
         Assert.NotEqual(second, await machines.WaitForLeader(2));
     }
 
-    [PostgresFact]
+    [PostgresSoakFact]
     public async Task Every_machine_runs_shards_and_others_take_over_those_of_one_that_is_killed()
     {
         var buckets = new List<string>();
@@ -108,7 +108,7 @@ public sealed class ClusterTests
         }
     }
 
-    [Up.SoakFact]
+    [PostgresSoakFact]
     public async Task Shards_are_split_on_all_machines_while_clients_write_and_the_next_leader_has_the_new_ones()
     {
         await using var machines = new MachineProcesses(3);
@@ -132,7 +132,7 @@ public sealed class ClusterTests
             Assert.Equal(name, await S3Curl.RunAsync([], machines.Key, $"{next.Layout.GatewayUrl}/kept/{name}"));
     }
 
-    [PostgresFact]
+    [PostgresSoakFact]
     public async Task Of_two_machines_either_goes_on_alone_and_both_after_a_restart_of_the_database()
     {
         await using var machines = new MachineProcesses(2);
@@ -149,7 +149,7 @@ public sealed class ClusterTests
         await Bucket(machines, await machines.WaitForLeader(1), "rb", "kept");
     }
 
-    [PostgresFact]
+    [PostgresSoakFact]
     public async Task Machines_restart_one_after_the_other_and_no_request_fails()
     {
         await using var machines = new MachineProcesses(3);
@@ -269,4 +269,9 @@ public sealed class ClusterTests
     /// <summary>Asks a machine as a user does.</summary>
     static Task Quil(MachineProcesses machines, ChildNode machine, params string[] arguments) => Up.RealNodes.Quil(
         machines.Layout.Home, ["--node", $"n1/{machine.Layout.Name}", "--timeout", "60", .. arguments]);
+
+    sealed class PostgresSoakFactAttribute : FactAttribute
+    {
+        public PostgresSoakFactAttribute() => Skip = Up.SoakFactAttribute.SkipReason ?? PostgresServer.WhyNot();
+    }
 }

@@ -13,7 +13,7 @@ public sealed class TransactionFaultTests(FaultNetwork network) : FaultTest(netw
 
     long _acknowledged, _unknown;
 
-    [Fact]
+    [Up.SoakFact]
     public async Task Transfers_keep_their_sum_and_no_seat_is_booked_twice_while_nodes_are_killed()
     {
         using Graph first = Connect(0), second = Connect(1), third = Connect(2);

@@ -79,8 +79,8 @@ public sealed class GossipInteropTests
     [InlineData("v2", 900)]
     public async Task I1_large_signed_messages_each_way_arrive_once(string stack, int kibibytes)
     {
-        // A thousand of the largest take js minutes.
-        var count = kibibytes > 64 && !Tier.IsSoak ? Messages / 10 : Messages;
+        // A thousand take js minutes. 20 MiB are more than one portion.
+        var count = Tier.IsSoak ? Messages : 20 * 1024 / kibibytes;
         await using var js = await JsPeer.StartAsync(stack, "--topic", Topic, "--quiet");
         await using var node = new GossipNode(2, dial: js.Address);
         node.Join(Topic);

@@ -11,7 +11,7 @@ using QuilActors.Tests.Shared;
 namespace QuilActors.Protocols.Tests.Transport;
 
 /// <summary>Untrusted bytes never cause an exception or a large allocation. Seeds are fixed, and a failure names the
-/// input. Parsers get a million inputs, expensive ones fewer except in a soak run. The default tier runs a fiftieth.
+/// input. A soak run gives each parser a million inputs; other tiers run a tenth or a fiftieth of the test's count.
 /// </summary>
 public sealed class FuzzTests
 {
@@ -250,7 +250,7 @@ public sealed class FuzzTests
     static void Run(int seed, byte[][] samples, Action<byte[]> parse, int inputs)
     {
         var mutator = new Mutator(seed);
-        var count = IsNightly ? Million : Tier.Count(fast: inputs / 50, all: inputs);
+        var count = IsNightly ? Million : Tier.Count(fast: inputs / 50, all: inputs / 10);
         for (var i = 0; i < count; i++)
         {
             var input = mutator.Next(samples);

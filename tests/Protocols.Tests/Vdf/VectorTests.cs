@@ -12,14 +12,15 @@ public sealed class VectorTests
 
     [VectorFact(Mainnet)]
     [Trait("speed", "slow")]
-    public void Every_real_proof_is_valid_with_its_discriminant_and_prime()
+    public void Real_proofs_are_valid_with_their_discriminants_and_primes()
     {
         using var group = Arithmetics.Fastest();
         using var file = Open(Mainnet);
         var cache = new DiscriminantCache();
         var verifier = new WesolowskiVerifier(VdfProfile.Quilibrium2048, group, cache);
-        var seen = 0;
-        foreach (var one in file.RootElement.GetProperty("vectors").EnumerateArray())
+        var vectors = file.RootElement.GetProperty("vectors");
+        Assert.Equal(62, vectors.GetArrayLength());
+        foreach (var one in vectors.EnumerateArray().Where((_, position) => Tier.IsSoak || position % 8 == 0))
         {
             var record = Read(one);
             Assert.Equal(
@@ -39,12 +40,10 @@ public sealed class VectorTests
                 VdfProfile.Quilibrium2048, d.Value, x, record.Proof.AsSpan(0, 258), record.Difficulty, out var index);
             Assert.Equal(one.GetProperty("B_hex").GetString(), prime.ToString());
             Assert.Equal(one.GetProperty("hash_prime_j").GetInt32(), index);
-            seen++;
         }
-        Assert.Equal(62, seen);
     }
 
-    public static TheoryData<int> ProvedAgain => Tier.IsFast ? [0] : [0, 37, 61];
+    public static TheoryData<int> ProvedAgain => Tier.IsSoak ? [0, 37, 61] : [0];
 
     /// <summary>The three with the shortest and the longest input and one between; <c>quil vdf prove --replay</c> does
     /// all.</summary>

@@ -68,7 +68,7 @@ public sealed class PlantedBugTests
         {
             Jobs = 1,
             Double = 0.5,
-        }.Run(1, (ulong)Tier.Count(fast: 1, all: 10));
+        }.Run(1, (ulong)Tier.Count(fast: 1, all: 3, soak: 10));
         Assert.Equal(0, result.ExitCode);
         Assert.True(result.Doubled > 0);
     }

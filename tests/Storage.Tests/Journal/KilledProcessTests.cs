@@ -9,7 +9,7 @@ public sealed class KilledProcessTests(ITestOutputHelper output)
     const int Chains = 2;
 
     // 200 kills take minutes: that many are made when they are asked for.
-    static int RoundsPerChain => Tier.IsSoak ? 100 : 10;
+    static int RoundsPerChain => Tier.IsSoak ? 100 : 5;
 
     // QUIL_TEST_SEED repeats the points of a run, as far as the machine lets it.
     [Fact]
