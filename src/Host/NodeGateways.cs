@@ -65,6 +65,7 @@ sealed class NodeGateways(
         OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls.Certificates);
         var admin = BuildAdmin(node, metrics) with
         { Mqtt = mqtt, Apps = platform, Handover = handover, Certificates = tls.Renewer };
+        system.ActorOf(UsageActor.Props(actors.Net, admin.MeasureUsage!), "usage");
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
         var serveApp = tls.BeforeApps(
             HttpSpans.Around("apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync)));
@@ -162,6 +163,7 @@ sealed class NodeGateways(
         Cluster = cluster?.Access,
         DashboardUrl = AdminAccess.DashboardUrl(settings.Admin),
         Config = settings.Listing,
+        MeasureUsage = () => MachineUsage.Measure(settings.Node.Data, ports.Feed.Status?.Health),
         JournalBytes = () => new DirectoryInfo(settings.Node.Data).EnumerateFiles(DataFolder.JournalFile + "*")
             .Sum(file => file.Length),
     };

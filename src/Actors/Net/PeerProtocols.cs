@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Comms.Contacts;
 using QuilActors.Protocols.Comms.Sessions;
@@ -49,6 +50,10 @@ static class PeerProtocols
     /// <summary>A sealed <see cref="AuditRequest"/> and <see cref="AuditResponse"/>.</summary>
     public static readonly OpaqueProtocol Audit
         = Opaque(AuditRequest.ProtocolId, Members, AuditRequest.BytesMax, Largest);
+
+    /// <summary>An empty request, answered with the load and the free space of the member's machine.</summary>
+    public static readonly PeerProtocol<RequestParts, ServerUsage?> Usage = new("/quilactors/usage/1", Members,
+        1, 16 << 10, static request => request, static bytes => ServerUsage.Decode(bytes.Span));
 
     /// <summary>Trust is derived from this protocol, so it cannot require any.</summary>
     public static readonly PeerProtocol<KeyRequest, KeyState?> Keys = new(
@@ -107,7 +112,7 @@ static class PeerProtocols
     public static readonly FrozenDictionary<string, PeerProtocol> ById = ((PeerProtocol[])
     [
         Replication, Steward, Table, Apps, AppHttp, Audit, Keys, Witness, Sync, Clock, Discovery, DuplicateKey, Locate,
-        Trail, ContactCard, PreKey, Session, Mix, Holder, Market,
+        Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage,
         .. Enumerable.Range(ChainLevel.Initial + 1, ChainLevel.Highest - ChainLevel.Initial).Select(Level),
     ]).ToFrozenDictionary(static protocol => protocol.Id);
 

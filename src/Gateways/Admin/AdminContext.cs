@@ -77,6 +77,9 @@ public sealed record AdminContext
     /// <summary>Bytes of the journal's files; 0 where it is in a database.</summary>
     public Func<long> JournalBytes { get; init; } = static () => 0;
 
+    /// <summary>Null if the node has no real machine.</summary>
+    internal Func<ServerUsage>? MeasureUsage { get; init; }
+
     /// <summary>Reasons for not being ready that the host adds to the health checks. Called per probe.</summary>
     public Func<IReadOnlyList<string>> NotReady { get; init; } = static () => [];
 

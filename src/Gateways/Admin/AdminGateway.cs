@@ -36,7 +36,7 @@ public sealed class AdminGateway
             new ShardPlanEndpoints(context), new MemberEndpoints(context), new UpgradeEndpoints(context),
             new ChatEndpoints(context), new MixEndpoints(context), new AuditEndpoints(context),
             new KeyEndpoints(context), new BucketEndpoints(context), new QuotaEndpoints(context),
-            new LookupEndpoints(context), new MarketEndpoints(context),
+            new LookupEndpoints(context), new MarketEndpoints(context), new ServerEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),
             new ClusterEndpoints(context.Cluster), new CertificateEndpoints(context.Certificates),
             new ServiceEndpoints(context.Services, context.Files), new AdminTokenEndpoints(context.Services),

@@ -53,6 +53,7 @@ static class ServiceDispatcher
             (DatabaseToolCalls.Service, _) => new DatabaseToolService(tx, input).Run(call.Action),
             (FileCleanup.Service, _) => new FileCleanup(tx, input).Run(call.Action),
             (ProcessCalls.Service, _) => new ProcessService(tx, input).Run(call.Action),
+            (DrainCalls.Service, _) => new DrainService(tx, input).Run(call.Action),
             ("app-actors", _) => new ActorStateService(tx, input).Run(call.Action),
             ("app-triggers", _) => new TriggerService(tx, input).Run(call.Action),
             ("app-jobs", _) => new JobService(tx, input).Run(call.Action),

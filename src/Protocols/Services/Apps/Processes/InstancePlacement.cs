@@ -24,11 +24,13 @@ static class InstancePlacement
             from member in members.Reachable.Except(declined)
             let load = siblings.Count(one => one.Member == member)
             where instance.IsOneOff || load * members.Count < siblings.Count
+            let isDrained = members.Drained.Contains(member)
+            where !isDrained || instance.IsOneOff || siblings.TrueForAll(one => one.Member is null)
             let hasFiles = (instance.IsMain || instance.IsOneOff) && plan.LastMembers.Contains(member)
             let isLastResort = declines.Exists(one => one.Member == member)
             let isStandby = member == plan.Standby?.Member
             let isPreferred = instance.OwnsDatabase && member == members.Preferred
-            orderby isLastResort, load, hasFiles descending, isStandby descending, isPreferred descending,
+            orderby isLastResort, isDrained, load, hasFiles descending, isStandby descending, isPreferred descending,
                 RankOf(member, app, instance.Type)
             select (Bytes32?)member).FirstOrDefault();
     }

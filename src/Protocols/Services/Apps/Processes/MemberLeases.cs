@@ -60,5 +60,9 @@ static class MemberLeases
 
     public static bool HasInstances(TableTransaction tx, Bytes32 member) => tx.Rows.CountUnder(AppsOf(member)) > 0;
 
+    /// <summary>The serials of the apps that have instances on a member.</summary>
+    public static List<long> Apps(TableTransaction tx, Bytes32 member)
+        => [.. tx.Rows.Under(AppsOf(member)).Select(row => TableTransaction.NumberAt(row.Key, ^12))];
+
     static string AppsOf(Bytes32 member) => $"{AppsPrefix}{member}/";
 }

@@ -16,6 +16,8 @@ namespace QuilActors.Protocols.Services.Apps;
 [JsonSerializable(typeof(OneOffTicket))]
 [JsonSerializable(typeof(InstanceRequest))]
 [JsonSerializable(typeof(InstanceResponse))]
+[JsonSerializable(typeof(DrainRequest))]
+[JsonSerializable(typeof(DrainState))]
 sealed partial class ProcessJson : JsonSerializerContext;
 
 sealed class MemberKeyConverter : JsonConverter<Bytes32>

@@ -43,6 +43,9 @@ static class ProcessRows
     public static RolloutProgress? Outcome(TableTransaction tx, long serial, long rollout)
         => tx.Get<RolloutProgress>(OutcomePrefix(serial) + TableTransaction.Sorted(rollout));
 
+    public static RolloutProgress? LastOutcome(TableTransaction tx, long serial)
+        => tx.All<RolloutProgress>(OutcomePrefix(serial)).LastOrDefault();
+
     public static void AddOutcome(TableTransaction tx, long serial, RolloutProgress outcome)
     {
         tx.Put(OutcomePrefix(serial) + TableTransaction.Sorted(outcome.Id), outcome);

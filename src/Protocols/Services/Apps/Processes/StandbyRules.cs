@@ -44,7 +44,7 @@ static class StandbyRules
         if (plan.Live is not { HasVolume: true } live)
             return null;
         var excluded = plan.Declines.Where(one => one.Generation == live.Id).Select(one => one.Member)
-            .Concat(plan.LastMembers).ToList();
+            .Concat(plan.LastMembers).Concat(inputs.Members.Drained).ToList();
         if (plan.Standby is { } current && !excluded.Contains(current.Member))
         {
             if (inputs.Members.Reachable.Contains(current.Member))

@@ -165,7 +165,11 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     {
         if (Plan.Rollout is null && tx.Rows[ProcessRows.PlanKey(serial)] is null)
             return;
-        var members = tx.Members with { Reachable = [.. tx.Members.Reachable.Where(one => one != lost)] };
+        var members = tx.Members with
+        {
+            Reachable = [.. tx.Members.Reachable.Where(one => one != lost)],
+            Drained = DrainRules.Drained(tx),
+        };
         if (members is { AreFarApart: false, Preferred: { } leader } && MemberLeases.HasInstances(tx, leader))
             members = members with { Preferred = null };
         var inputs = new PlanInputs(App.Name, App.IsDisabled, ProcessOf(Plan.Live),

@@ -1,0 +1,99 @@
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Routes that list, drain and resume servers.</summary>
+sealed class ServerEndpoints(AdminContext context) : ICommandPalette
+{
+    static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
+
+    readonly ServerSurvey _survey = new(context);
+
+    public string Name => "server";
+
+    public IReadOnlyList<AdminHandler> Handlers => context.Services is null ? [] :
+    [
+        ServerRoutes.List.Handle(ListAsync),
+        ServerRoutes.Drain.HandleRaw(DrainAsync),
+        ServerRoutes.Resume.Handle(ResumeAsync),
+    ];
+
+    static ServerView Find(HttpContext http, ServerView[] servers)
+    {
+        var name = http.PathValue(ServerRoutes.Server).Trim();
+        return Array.FindAll(servers, one => Is(one.Name) || Is($"{one.PublicKey}")) is [var server] ? server
+            : throw AdminException.NotFound($"'{name}' does not name one server", "see `quil server ls -o wide`");
+
+        bool Is(string text) => text.Equals(name, StringComparison.OrdinalIgnoreCase);
+    }
+
+    static DrainView ViewOf(ServerView server, DrainState state)
+        => new(server.Name, state.IsDrained, [.. state.Moves.Select(ViewOf)]);
+
+    static PendingAppView ViewOf(AppMove move) => new(move.App, move.Step == DrainStep.Blocked, move.Step switch
+    {
+        DrainStep.AwaitsCommand => "a command is still running",
+        DrainStep.AwaitsStandby => "another server is copying its volume",
+        _ => move.Problem ?? "moving",
+    });
+
+    async Task<ItemList<ServerView>> ListAsync(HttpContext http)
+        => new(await Task.WhenAll((await _survey.RunAsync()).Select(async server =>
+        {
+            var state = await TryAskAsync(http, DrainCalls.Get(server.PublicKey));
+            return server with { IsDrained = state?.IsDrained, Apps = state?.Apps };
+        })));
+
+    async Task<DrainView> ResumeAsync(HttpContext http)
+    {
+        var server = Find(http, await _survey.RunAsync());
+        return ViewOf(server, await ChangeAsync(http, server, DrainCalls.Resume(server.PublicKey)));
+    }
+
+    async Task DrainAsync(HttpContext http)
+    {
+        var servers = await _survey.RunAsync();
+        var server = Find(http, servers);
+        var unready = servers.Where(static one => one.Usage is not { Fault: null }).Select(static one => one.PublicKey);
+        var request = new DrainRequest(server.PublicKey, [.. unready], []);
+        var states = FollowAsync(http, request, await ChangeAsync(http, server, DrainCalls.Begin(request)));
+        await JsonLines.AllAsync(http, states.Select(state => ViewOf(server, state)), ServerRoutes.Drain.Line);
+    }
+
+    /// <summary>A refusal ends the stream early, and the client's next request reports it.</summary>
+    async IAsyncEnumerable<DrainState> FollowAsync(HttpContext http, DrainRequest request, DrainState? state)
+    {
+        while (state is not null)
+        {
+            yield return state;
+            if (state.Moves.All(static one => one.Step == DrainStep.Blocked))
+                yield break;
+            await Task.Delay(Poll, context.Time, http.RequestAborted);
+            state = await TryAskAsync(http, DrainCalls.Advance(request with { Earlier = state.Moves }));
+        }
+    }
+
+    async Task<DrainState?> TryAskAsync(HttpContext http, Call call)
+        => await context.Services!.AskAsync(call, http.RequestAborted) is { IsRefusal: false } answer
+            ? ProcessCalls.Read<DrainState>(answer) : null;
+
+    async Task<DrainState> ChangeAsync(HttpContext http, ServerView server, Call call)
+    {
+        try
+        {
+            return ProcessCalls.Read<DrainState>(await context.Services!.AskAsync(call, http.RequestAborted));
+        }
+        catch (Refusal refusal) when (refusal.Code == DrainCalls.NoMajority)
+        {
+            throw new AdminException(409, AdminErrors.Conflict,
+                $"stopping {server.Name} would cost the majority: {refusal.Message}",
+                "start or resume the other servers in `quil server ls`, or add one with `quil server invite`");
+        }
+        catch (Refusal refusal) when (refusal.Code is not (Refusal.Unavailable or Refusal.Failed))
+        {
+            throw new AdminException(409, AdminErrors.Conflict, refusal.Message, "see `quil upgrade`");
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Akka.Actor;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Net;
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Asks the current members about their machines. It needs no majority.</summary>
+sealed class ServerSurvey(AdminContext context)
+{
+    static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(5);
+
+    public async Task<ServerView[]> RunAsync()
+    {
+        var standing = await context.Actors.Consensus.Ask<MemberStanding>(GetMembers.Instance, context.AskTimeout);
+        if (standing.Members.Count == 0)
+            throw new AdminException(503, AdminErrors.Unavailable, "the node is still loading the chain", "try again");
+        var peers = await context.Actors.Net.Ask<PeerList>(new GetPeers(), context.AskTimeout);
+        var servers = await Task.WhenAll(
+            from fact in standing.Members
+            let member = fact.Member
+            where member.State is not (MemberState.Left or MemberState.Kicked)
+                && !standing.KeyHistory.Excludes(member.PublicKey)
+            select ViewAsync(context.Views.NameOrAddress(member.Address), member.PublicKey, member.State, peers));
+        return [.. servers.OrderBy(static one => one.Name, StringComparer.Ordinal)];
+    }
+
+    async Task<ServerView> ViewAsync(string name, Bytes32 key, MemberState state, PeerList peers)
+    {
+        var id = PeerId.FromEd25519(key.ToArray());
+        var view = new ServerView(name, key, $"{state}", IsSelf: id == peers.Self, IsReachable: true);
+        if (view.IsSelf)
+        {
+            return view with
+            {
+                Version = context.Feed.Status?.Version,
+                Host = peers.Advertised is [var first, ..] ? first.Host : null,
+                Usage = context.MeasureUsage?.Invoke(),
+            };
+        }
+        if (peers.Items.FirstOrDefault(one => one.Id == id) is not { Silence: null } peer)
+            return view with { IsReachable = false };
+        return view with
+        {
+            Version = peer.Agent.Split('/', 2)[^1],
+            Host = peer.Addresses is [var connected, ..] ? connected.Host : null,
+            RoundTripMilliseconds = peer.RoundTrip?.TotalMilliseconds,
+            Usage = await PeerProtocols.Usage.AskAsync(context.Actors.Net, id, default, PeerTimeout),
+        };
+    }
+}
