@@ -26,6 +26,7 @@ using QuilActors.Cli.Oblivious;
 using QuilActors.Cli.Palette;
 using QuilActors.Cli.Remote;
 using QuilActors.Cli.Run;
+using QuilActors.Cli.Server;
 using QuilActors.Cli.Shard;
 using QuilActors.Cli.Sim;
 using QuilActors.Cli.Status;
@@ -62,13 +63,13 @@ static class CommandTree
         {
             KeyLock.Current = context.Options.Passphrase.LockOf(context, parsed);
             LocalCommands.Check(context, parsed);
-            return await parsed.InvokeAsync(new InvocationConfiguration
+            return await HomeGuard.RunAsync(context, parsed, () => parsed.InvokeAsync(new InvocationConfiguration
             {
                 EnableDefaultExceptionHandler = false,
                 Output = context.Output,
                 Error = context.Error,
                 ProcessTerminationTimeout = null,
-            }, signals.Stop);
+            }, signals.Stop));
         }
         catch (CliException e)
         {
@@ -124,17 +125,17 @@ static class CommandTree
         var services = Os.ServiceCommand.BuildAll(context);
         var access = services.Single(static one => one.Name == "access");
         var root = BuildRoot(context,
-            UpCommand.Build(context), RunCommand.Build(context), InitCommand.Build(context),
+            UpCommand.Build(context), RunCommand.Build(context),
             LabCommand.BuildStop(context), StatusCommand.Build(context), DashboardCommand.Build(context),
             EnvCommand.Build(context), AppCommand.Build(context), FsCommand.Build(context),
             LookupVerbs.AddTo(HypergraphCommand.Build(context), context), access,
-            LoginCommand.Build(context), BackupCommand.Build(context), UpgradeCommand.Build(context),
-            LogCommand.Build(context), DoctorCommand.Build(context));
+            ServerCommand.Build(context), LoginCommand.Build(context), BackupCommand.Build(context),
+            UpgradeCommand.Build(context), LogCommand.Build(context), DoctorCommand.Build(context));
         new ShortHelp(
             ("services", [.. services.Except([access])]),
             ("network", [
                 NodeCommand.Build(context), ShardCommand.Build(context), ClusterCommand.Build(context),
-                MeshCommand.Build(context), FrameCommand.Build(context)]),
+                MeshCommand.Build(context), FrameCommand.Build(context), InitCommand.Build(context)]),
             ("security", [
                 AccountCommand.Build(context), CertCommand.Build(context), EncryptionCommand.Build(context),
                 AuditCommand.Build(context)]),

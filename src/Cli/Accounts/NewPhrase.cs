@@ -20,11 +20,18 @@ static class NewPhrase
     {
         var phrase = file is null ? await CreateConfirmedAsync(context, cancel)
             : await PhraseInput.ReadKeyAsync(context, file, cancel);
-        return new AccountKey(phrase).PublicKey != account ? new OwnerKey(phrase) : throw new CliException(
-            ExitCode.Usage, "BadPhrase", "these words are the cluster key, which every member has", Recipe);
+        return OwnerOf(phrase, account);
     }
 
-    static async Task<byte[]> CreateConfirmedAsync(CliContext context, CancellationToken cancel)
+    public static OwnerKey OwnerOf(byte[] phrase, Bytes32 account)
+        => new AccountKey(phrase).PublicKey != account ? new OwnerKey(phrase) : throw new CliException(
+            ExitCode.Usage, "BadPhrase", "these words are the cluster key, which every member has", Recipe);
+
+    public static string Describe(byte[] phrase) => $"\nThe owner's new words:\n\n{RecoveryPhrase.Table(phrase)}\n\n"
+        + "Write them down and keep them offline. No member stores them, and they are never shown again.\n"
+        + "Without them you can neither rotate again nor restore the account.";
+
+    public static async Task<byte[]> CreateConfirmedAsync(CliContext context, CancellationToken cancel)
     {
         if (!context.IsInteractive)
         {
@@ -32,9 +39,7 @@ static class NewPhrase
                 $"run this in a terminal; or {Recipe}, and give it with --phrase-file");
         }
         var phrase = Create();
-        context.Complain($"\nThe owner's new words:\n\n{RecoveryPhrase.Table(phrase)}\n\n"
-            + "Write them down and keep them offline. No member stores them, and they are never shown again.\n"
-            + "Without them you can neither rotate again nor restore the account. Now confirm your copy.");
+        context.Complain($"{Describe(phrase)} Now confirm your copy.");
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             try

@@ -1,8 +1,4 @@
-using System.Security.Cryptography;
-using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Ownership;
-using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using Fields = QuilActors.Protocols.Comms.Fields;
 
@@ -53,14 +49,10 @@ sealed class RotateVerb(CliContext context)
         var (owner, owners) = keys.Certificate is { } text
             ? await PresentOwnerAsync(parsed, Fields.Split(Convert.FromBase64String(text), KeyCertificate.Read), cancel)
             : await FirstOwnerAsync(parsed, admin, keys.Account, cancel);
-        var key = RandomNumberGenerator.GetBytes(Bytes32.Length);
-        var order = SignedRotation.Create(
-            KeyCertificate.Issue(owner, keys.Account, owners, keys.KeyEpoch + 1, new AccountKey(key).PublicKey),
-            owner.SealingKey, parsed.GetValue(_compromised), key, members, owner.Sign, RandomNumberGenerator.GetBytes);
+        var order = Rotation.Sign(keys, owner, owners, members, parsed.GetValue(_compromised));
         context.Say(parsed, "Rotating. Keep the words even if this fails; `quil account keys` shows the outcome.");
-        var done = await admin.CallAsync(
-            AccountRoutes.Rotate, new RotationRequest(Convert.ToBase64String(Canonical.ToArray(order))), cancel);
-        RotationReport.Print(printer, done, order.IsCompromised);
+        var done = await admin.CallAsync(AccountRoutes.Rotate, order, cancel);
+        RotationReport.Print(printer, done, parsed.GetValue(_compromised));
         if (owner.PublicKey != keys.Owner)
             context.Say(parsed, "From now on only the new words rotate or restore the account. No member has them.");
         if (done.Problems.Count > 0)
@@ -107,8 +99,7 @@ sealed class RotateVerb(CliContext context)
         if (file is not null && newFile is not null)
             throw Usage("the account has no owner's words to replace yet", "give only --phrase-file, with new words");
         var owner = await NewPhrase.ReadAsync(context, file ?? newFile, account, cancel);
-        var signed = await admin.CallAsync(AccountRoutes.Appoint, new AppointmentRequest(owner.PublicKey), cancel);
-        return (owner, [new Appointment(owner.PublicKey, Convert.FromBase64String(signed.Signature))]);
+        return (owner, await Rotation.AppointAsync(admin, owner, cancel));
     }
 
     async Task<(OwnerKey, IReadOnlyList<Appointment>)> PresentOwnerAsync(

@@ -125,7 +125,7 @@ static class MachineChecks
             : Finding.Good(check, $"{now:yyyy-MM-ddTHH:mm:ssZ}");
     }
 
-    static Finding Disk(string home)
+    public static Finding Disk(string home)
     {
         const string check = "disk";
         var there = home;

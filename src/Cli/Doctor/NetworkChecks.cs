@@ -33,10 +33,13 @@ static class NetworkChecks
         }
         var findings = new List<Finding>();
         var silent = new List<NodeLayout>();
-        var answers = await Task.WhenAll(layout.Nodes.Select(node => Ask(node, cancel)));
+        // A server has only its own node, whose health covers the quorum.
+        var isServer = ServerHome.Is(home);
+        var nodes = isServer ? [layout.Nodes[^1]] : layout.Nodes;
+        var answers = await Task.WhenAll(nodes.Select(node => Ask(node, cancel)));
         var former = FormerMembers.In(
             layout, answers.Select(static one => one.Members).MaxBy(static one => one?.Frame));
-        foreach (var (node, (status, _, failure)) in layout.Nodes.Zip(answers))
+        foreach (var (node, (status, _, failure)) in nodes.Zip(answers))
         {
             if (status is null && former.Contains(node.Name))
             {
@@ -51,15 +54,15 @@ static class NetworkChecks
                 silent.Add(node);
         }
         findings.AddRange(Clock([.. answers.Select(static one => one.Status).OfType<NodeStatus>()]));
-        if (await LevelAsync(layout.Nodes.Where((_, index) => answers[index].Status is not null), cancel) is { } level)
+        if (await LevelAsync(nodes.Where((_, index) => answers[index].Status is not null), cancel) is { } level)
             findings.Add(level);
         if (Array.FindIndex(answers, static one => one.Status?.Health?.Ready == true) is >= 0 and var ready
-            && await RoleCheck.RunAsync(layout.Nodes[ready], AnswerWithin, cancel) is { } roles)
+            && await RoleCheck.RunAsync(nodes[ready], AnswerWithin, cancel) is { } roles)
             findings.Add(roles);
         if (Array.FindIndex(answers, static one => one.Status is not null) is >= 0 and var running)
-            findings.AddRange(await OwnerCheck.RunAsync(layout.Home, layout.Nodes[running], AnswerWithin, cancel));
+            findings.AddRange(await OwnerCheck.RunAsync(layout.Home, nodes[running], AnswerWithin, cancel));
         findings.AddRange(Ports(silent));
-        if (layout.NodeCount - former.Count is > 0 and var expected)
+        if (!isServer && layout.NodeCount - former.Count is > 0 and var expected)
             findings.Add(Quorum(expected, expected - silent.Count));
         return findings;
     }
@@ -153,8 +156,11 @@ static class NetworkChecks
         }
         catch (CliException e)
         {
+            var start = ServerHome.Is(Path.GetDirectoryName(node.Folder)!)
+                ? $"quil server init; see journalctl -u quil@{node.Name}"
+                : $"quil up, or quil lab restart {node.Name}; see {node.LogFile}";
             return (null, null, File.Exists(node.KeyFile)
-                ? Finding.Fault(node.Name, e.Message, $"quil up, or quil lab restart {node.Name}; see {node.LogFile}")
+                ? Finding.Fault(node.Name, e.Message, start)
                 : Finding.Fault(node.Name, $"{node.KeyFile} is missing",
                     $"quil backup restore BACKUP --node {node.Name}, or quil shard replace {node.Name}"));
         }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using QuilActors.Hocon;
 using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Node;
 
@@ -91,8 +92,11 @@ sealed class ConfigOptions
     public HoconObject LoadTree(CliContext context, ParseResult parsed, params string[] flags)
     {
         var files = parsed.GetValue(_files)!;
-        if (files.Length == 0)
-            files = context.SettingsFile(parsed) is { } own ? [own] : [];
+        if (files.Length == 0 && context.SettingsFile(parsed) is { } own)
+        {
+            var hasSiteFile = ServerHome.Is(context.HomeOf(parsed)) && File.Exists(ServerHome.SiteFile);
+            files = hasSiteFile ? [own, ServerHome.SiteFile] : [own];
+        }
         return SettingsLoader.LoadTree(
             [.. files.Select(file => NamedFile.Require(file, "make settings with `quil init`, or leave --config out"))],
             [.. parsed.GetValue(_sets)!, .. flags], context.Environment);

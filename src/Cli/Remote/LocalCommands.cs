@@ -14,7 +14,7 @@ static class LocalCommands
         if (parsed.Action != parsed.CommandResult.Command.Action
             || (words is ["account", "phrase"] && parsed.GetValue<bool>("--new")))
             return;
-        var isSetup = words is ["up" or "init"] or ["holder", "init"];
+        var isSetup = words is ["up" or "init"] or ["holder", "init"] or ["server", "init" or "join"];
         var reason = isSetup ? "sets up nodes on this machine" : ReasonOf(words);
         if (parsed.GetValue(context.Options.Endpoint) is [_, ..] && !HandlesEndpoint(words)
             && (words is ["run"] or ["app", "dev"] ? "runs a node on this machine" : reason) is { } local)

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Shell;
 
@@ -218,6 +219,11 @@ sealed class AdminClient : IDisposable
             {
                 throw new CliException(ExitCode.Unavailable, "NoNode", $"no node at {_where}: {e.Message}",
                     "check the node and its firewall, or choose another context from `quil context ls`");
+            }
+            catch (HttpRequestException) when (File.Exists(ServerHome.KernelFile))
+            {
+                throw new CliException(ExitCode.Unavailable, "NoNode", $"no node at {_where}",
+                    "on this server, run commands with sudo; `sudo quil server init` starts its node");
             }
             catch (HttpRequestException)
             {

@@ -52,9 +52,9 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
         : Environment("_") is { } typed && Path.GetFileName(typed) == "quil" && !Path.IsPathRooted(typed) ? typed
         : "quil";
 
-    /// <summary>$QUIL_HOME, else ~/.quil.</summary>
-    public string Home => Folder(Environment("QUIL_HOME") is { Length: > 0 } home
-        ? home
+    /// <summary>$QUIL_HOME; else the server's home, for a user who may read it; else ~/.quil.</summary>
+    public string Home => Folder(Environment("QUIL_HOME") is { Length: > 0 } home ? home
+        : ServerHome.Is(ServerHome.Folder) ? ServerHome.Folder
         : Path.Combine(System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile), ".quil"));
 
     /// <summary>The home folder that this command line selects.</summary>

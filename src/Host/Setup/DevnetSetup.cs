@@ -105,7 +105,8 @@ public static class DevnetSetup
             .AppendLine($"  admin {{ listen = \"{new IPEndPoint(listen, node.AdminPort)}\", socket = \"./quil.sock\"")
             .AppendLine("          token-file = \"./admin.token\" }")
             .AppendLine("}")
-            .Append(StorageSettings.IncludeIn(node.Folder));
+            .Append(StorageSettings.IncludeIn(node.Folder))
+            .Append(ServerHome.IncludeIn(node.Folder));
         OwnerOnly.MakeFolder(node.Folder);
         SettingsFile.Write(node.ConfigFile, Encoding.UTF8.GetBytes(text.ToString()));
     }

@@ -1,0 +1,33 @@
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Cli.Server;
+
+/// <summary>Keeps commands that find a server's home by themselves from breaking its service.</summary>
+static class HomeGuard
+{
+    public static async Task<int> RunAsync(CliContext context, ParseResult parsed, Func<Task<int>> command)
+    {
+        var (name, home) = (UsageErrors.NameOf(parsed), Path.TrimEndingDirectorySeparator(context.HomeOf(parsed)));
+        if (parsed.Action != parsed.CommandResult.Command.Action || !ServerHome.Is(home))
+            return await command();
+        var words = name.Split(' ')[1..];
+        if (words is ["init"] || (words is ["up"] && !parsed.GetValue<bool>("--ephemeral")))
+        {
+            throw new CliException(ExitCode.Conflict, "ServerHome", $"`{name}` would overwrite the server in {home}",
+                "start that with `quil server init`; for a local network, name another --home");
+        }
+        try
+        {
+            return await command();
+        }
+        finally
+        {
+            if (home == ServerHome.Folder && Environment.IsPrivilegedProcess && WritesFiles(words))
+                await ServerMachine.HandOverFilesAsync(CancellationToken.None);
+        }
+    }
+
+    static bool WritesFiles(string[] words) => words is ["run"] or ["encryption", not "status"]
+        or ["backup", "create" or "restore"] or ["shard", "replace" or "recover"]
+        or ["holder", "init" or "accept-disk"];
+}

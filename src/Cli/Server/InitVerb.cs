@@ -1,0 +1,106 @@
+using System.Text.Json.Nodes;
+using QuilActors.Cli.Accounts;
+using QuilActors.Cli.Doctor;
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Cli.Server;
+
+/// <summary><c>quil server init</c>: sets up the first server, with a new network or with the one in its home. Each
+/// step looks at what exists, so the command can be repeated.</summary>
+sealed class InitVerb(CliContext context)
+{
+    const string Home = ServerHome.Folder;
+
+    readonly ServerSetup _setup = new(context);
+    readonly SettingsOptions _settings = new();
+
+    readonly Option<string> _phrase = new("--phrase-file")
+    { Description = "the owner's words, from `quil account phrase --new` (default: new ones)", HelpName = "file" };
+
+    readonly Option<bool> _skipsDns = new("--skip-dns-check")
+    { Description = "accept that the domain leads elsewhere, such as to a load balancer" };
+
+    public Command Build() => Verb.Plain("init", "Make this machine the first server, with HTTPS and an owner",
+        RunAsync, [.. _settings.All, _phrase, _skipsDns, .. _setup.Options]);
+
+    static NodeLayout FindNode(bool isServer) => ServerHome.NodesIn(Home) switch
+    {
+        [] when !isServer => ServerHome.First,
+        [var node] when isServer || node == ServerHome.First => node,
+        [] => throw new CliException(ExitCode.Conflict, "NoKey", $"{Home} has lost its node's key",
+            "move its contents away, and then join this server again or restore a backup"),
+        var nodes => throw new CliException(ExitCode.Conflict, "HomeInUse",
+            $"{Home} has {string.Join(", ", nodes.Select(static one => one.Name))}, but a first server has only n1",
+            "repeat an interrupted `quil server join`; for a new network, move the folder's contents away"),
+    };
+
+    async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        _setup.RequireMachine(parsed);
+        var stored = ServerSettings.Read(Home);
+        var settings = await _settings.ReadAsync(parsed, stored, cancel);
+        var phrase = parsed.GetValue(_phrase) is { } file
+            ? await PhraseInput.ReadKeyAsync(context, file, cancel) : null;
+        var node = FindNode(isServer: stored is not null);
+        await PrepareAsync(parsed, node, settings, stored, cancel);
+        if (!File.Exists(node.ConfigFile))
+            DevnetSetup.Prepare(ServerHome.LayoutOf(Home, node.Name));
+
+        using var admin = await _setup.StartAsync(parsed, node.Name, settings, cancel);
+        var start = new FirstStart(context, parsed, admin);
+        await start.AwaitReadyAsync(cancel);
+        var words = await start.NameOwnerAsync(phrase, asks: !parsed.GetValue(_setup.Yes), cancel);
+        await start.AwaitCertificateAsync(settings.Domain, cancel);
+        Print(parsed, node, settings, words, await start.CreateTokenAsync(cancel));
+        return ExitCode.Ok;
+    }
+
+    /// <summary>What was checked and agreed before is not asked again: by now the domain may lead to other servers too.
+    /// </summary>
+    async Task PrepareAsync(
+        ParseResult parsed, NodeLayout node, ServerSettings settings, ServerSettings? stored, CancellationToken cancel)
+    {
+        var (findings, addresses) = (new List<Finding>(), _setup.AddressesOf(parsed));
+        List<string> steps =
+        [
+            !File.Exists(HomeKeys.Widest(Home).GenesisFile) ? $"create a network with its keys and data in {Home}"
+            : ServerHome.IsConfigured(Home, node.Name, settings, addresses) ? $"keep the network in {Home}"
+            : $"keep the network in {Home}, and restart {node.Name} with the new settings",
+        ];
+        if (settings.Domain != stored?.Domain && !parsed.GetValue(_skipsDns))
+            findings.AddRange(await MachineProbe.DnsAsync(settings.Domain, addresses, cancel));
+        if ((settings.AcmeDirectory, settings.AcmeRoots) != (stored?.AcmeDirectory, stored?.AcmeRoots))
+        {
+            var ca = await CaProbe.RunAsync(settings, context.TimeoutOf(parsed), cancel);
+            findings.AddRange(ca.Findings);
+            steps.Add($"accept the terms of {settings.AcmeDirectory.Host} for {settings.Email}: "
+                + (ca.Terms ?? "it publishes none"));
+        }
+        steps.Add($"order certificates for {settings.Domain} and for each app; a public CA publishes those names");
+        await _setup.PrepareAsync(parsed, settings, [.. findings], [.. steps], cancel);
+    }
+
+    void Print(ParseResult parsed, NodeLayout node, ServerSettings settings, string? words, string? token)
+    {
+        var port = ServerSetup.Load(settings).Admin.TlsListen?.Port;
+        var login = port is null ? null : $"quil login https://{settings.Domain}:{port}";
+        if (context.Printer(parsed) is { IsTable: false } printer)
+        {
+            printer.Document(new JsonObject
+            {
+                ["server"] = node.Name,
+                ["domain"] = settings.Domain,
+                ["phrase"] = words,
+                ["login"] = login,
+                ["token"] = token,
+            });
+            return;
+        }
+        context.Print($"{node.Name} is ready, and serves each app at https://NAME.{settings.Domain}");
+        if (login is null)
+            return;
+        context.Print($"To deploy from your own computer, run there:\n\n    {login}\n");
+        context.Print(token is null ? "For another token, run here: quil admin-token create NAME --scope all"
+            : $"It asks for this token, which is valid for {FirstStart.TokenDays} days:\n\n    {token}\n");
+    }
+}

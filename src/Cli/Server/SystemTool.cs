@@ -1,0 +1,46 @@
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace QuilActors.Cli.Server;
+
+/// <summary>Runs a program of the operating system to its end.</summary>
+static class SystemTool
+{
+    /// <summary>After <c>su</c> without a login shell, root's own path lacks the <c>sbin</c> folders.</summary>
+    public const string SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    /// <returns>Its standard output.</returns>
+    /// <exception cref="CliException">It failed.</exception>
+    public static async Task<string> RunAsync(string[] words, CancellationToken cancel)
+    {
+        using var process = Start(words);
+        process.StandardInput.Close();
+        var texts = await Task.WhenAll(
+            process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
+        await process.WaitForExitAsync(cancel);
+        return process.ExitCode == 0 ? texts[0].Trim()
+            : throw Failed(words, $"exit code {process.ExitCode}\n{texts[1].Trim()}");
+    }
+
+    static Process Start(string[] words)
+    {
+        try
+        {
+            return Process.Start(new ProcessStartInfo(words[0], words[1..])
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+                WorkingDirectory = "/",
+                Environment = { ["PATH"] = SearchPath },
+            })!;
+        }
+        catch (Win32Exception e)
+        {
+            throw Failed(words, e.Message);
+        }
+    }
+
+    static CliException Failed(string[] words, string cause) => new(ExitCode.Failed, "ToolFailed",
+        $"`{string.Join(' ', words)}` failed: {cause}", "correct that, and repeat this command");
+}
