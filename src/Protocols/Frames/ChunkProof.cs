@@ -5,14 +5,18 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>The Merkle proof for the challenged chunks of one blob.</summary>
-/// <param name="First">The shard-wide index of its first chunk.</param>
+/// <param name="First">The shard-wide index of its first chunk; in a sum trie, the challenge's index.</param>
 /// <param name="Chunks">Proves chunks by their index in the blob.</param>
-public readonly record struct BlobOpening(uint First, MultiProof Chunks);
+public readonly record struct BlobOpening(uint First, MultiProof Chunks)
+{
+    /// <summary>Only in a sum trie, where each challenged chunk has an opening of its own.</summary>
+    internal BlobPath? Path { get; init; }
+}
 
 /// <summary>A two-level Merkle proof for chunks of a shard. Each blob has a tree of its chunks, and the shard's tree
 /// has a leaf per blob. A blob is therefore hashed once, even if others are added or removed before it.</summary>
 /// <param name="List">Proves the blobs' leaves. Without <paramref name="Blobs"/> this is the legacy format, in which it
-/// proves the chunks directly in a single tree.</param>
+/// proves the chunks directly in a single tree. It is empty for a sum trie.</param>
 /// <param name="Blobs">The opened blobs, in order.</param>
 public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blobs)
 {
@@ -72,16 +76,33 @@ public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blob
             && RootOf(List.LeafCount, list) == chunkRoot;
     }
 
+    internal static ChunkProof InTrie(IReadOnlyList<BlobOpening> chunks) => new(new MultiProof(0, [], []), chunks);
+
+    /// <summary>Verifies that these are the chunks of a sum trie that a challenge's ascending indices select.</summary>
+    internal bool Opens(
+        ChunkSum trie, Bytes32 seed, IReadOnlyList<uint> indices, IReadOnlyList<ReadOnlyMemory<byte>> chunks)
+    {
+        return List is { LeafCount: 0, Indices: [], Siblings: [] }
+            && Blobs.Select(static blob => blob.First).SequenceEqual(indices)
+            && Blobs.Zip(chunks, OpensChunk).All(static isOpened => isOpened);
+
+        bool OpensChunk(BlobOpening blob, ReadOnlyMemory<byte> chunk)
+            => blob is { Path: { } path, Chunks: { Indices: [var place] } inBlob }
+                && inBlob.Fold([chunk], out var root) == MultiProofReject.None
+                && path.Fold(ChunkSum.OfBlob(root, inBlob.LeafCount), place) == (trie, trie.ChunkAt(blob.First, seed));
+    }
+
     public void Write(ref CanonicalWriter writer)
     {
         List.Write(ref writer);
         if (Blobs.Count == 0)
             return;
         writer.Count(Blobs.Count);
-        foreach (var (first, proof) in Blobs)
+        foreach (var blob in Blobs)
         {
-            writer.U32(first);
-            proof.Write(ref writer);
+            writer.U32(blob.First);
+            blob.Chunks.Write(ref writer);
+            blob.Path?.Write(writer);
         }
     }
 
@@ -90,6 +111,9 @@ public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blob
     {
         var list = MultiProof.Read(ref reader);
         return new ChunkProof(list, reader.Remaining == 0 ? [] : reader.List(FrameLimits.ChunksMax, BlobBytesMin,
-            static (ref r) => new BlobOpening(r.U32(), MultiProof.Read(ref r))));
+            (ref r) => new BlobOpening(r.U32(), MultiProof.Read(ref r))
+            {
+                Path = list.LeafCount == 0 ? BlobPath.Read(ref r) : null,
+            }));
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
@@ -5,10 +6,10 @@ namespace QuilActors.Protocols.Frames;
 /// <summary>The chain's commitment to the content of one shard.</summary>
 /// <param name="ShardId">The shard's 32-byte address.</param>
 /// <param name="ContentRoot">Root of its records.</param>
-/// <param name="ChunkRoot">List root of its chunks of 1,024 bytes, which storage proofs open.</param>
-/// <param name="LeafCount">Number of chunks.</param>
+/// <param name="ChunkRoot">Merkle root of its chunks of 1,024 bytes, which storage proofs open.</param>
+/// <param name="LeafCount">Number of chunks, up to 2^32 - 1.</param>
 /// <param name="Bytes">Bytes in the chunks.</param>
-/// <param name="IndexRoot">Zero while there is no index.</param>
+/// <param name="IndexRoot">Zero, or the format and the full chunk count of a sum trie.</param>
 /// <param name="Segments">Segments of the index, or <see cref="Last"/>.</param>
 public sealed record ShardEntry(
     Bytes32 ShardId, Bytes32 ContentRoot, Bytes32 ChunkRoot, uint LeafCount, ulong Bytes, Bytes32 IndexRoot,
@@ -20,6 +21,23 @@ public sealed record ShardEntry(
     public const uint Last = uint.MaxValue;
 
     public bool IsLast => Segments == Last;
+
+    /// <summary>The root of the sum trie that commits to the chunks from chain level 6; null for a list.</summary>
+    internal ChunkSum? Trie => IndexRoot.IsZero ? null : new ChunkSum(ChunkRoot, IndexRoot.Prefix);
+
+    /// <summary>The index root is then u64be chunks || 23 zero bytes || 0x01.</summary>
+    internal ShardEntry WithTrie(ChunkSum root)
+    {
+        var format = new byte[Bytes32.Length];
+        BinaryPrimitives.WriteUInt64BigEndian(format, root.Chunks);
+        format[^1] = 1;
+        return this with
+        {
+            ChunkRoot = root.Hash,
+            LeafCount = uint.CreateSaturating(root.Chunks),
+            IndexRoot = new Bytes32(format),
+        };
+    }
 
     /// <summary>H_qa/state(C(entry)), its value in the shards trie.</summary>
     public Bytes32 ValueHash() => ChainHashes.State.Of(Canonical.ToArray(this));

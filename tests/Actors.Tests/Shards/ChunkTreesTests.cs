@@ -27,7 +27,7 @@ public sealed class ChunkTreesTests
     [Fact]
     public void Who_waits_for_hashes_that_cannot_be_made_gets_none()
     {
-        ChunkTree? got = new BlobTrees().Build(Empty);
+        IChunkTree? got = new BlobTrees().Build(Empty);
         _trees.With(Cut(1), Layout, tree => got = tree);
         _trees.OnHashed(new ContentHashed(Cut(1), null, "missing"));
         Assert.Null(got);

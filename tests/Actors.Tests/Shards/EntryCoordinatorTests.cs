@@ -28,10 +28,10 @@ public sealed class EntryCoordinatorTests
             Members = [],
         };
         var work = new EntryCoordinator(
-            settings, _replica, new HgClient(nobody, TimeSpan.Zero), nobody, nobody, nobody);
+            settings, _replica, new HgClient(nobody, TimeSpan.Zero), nobody, nobody, nobody, nobody);
         work.SetMembers([_signer.PublicKey]);
         var hashed = Write();
-        work.OnHead(100, isClosing: false);
+        work.OnHead(100, isClosing: false, level: 1);
         var later = Write();
         if (isPast)
             _replica.Fold(later);

@@ -1,4 +1,5 @@
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Crypto.Sodium;
@@ -69,10 +70,28 @@ public sealed class EntryTests
     }
 
     [Fact]
-    public async Task Every_node_answers_the_challenges_of_a_committed_entry()
+    public async Task An_idle_shard_replaces_its_list_with_a_trie_when_the_level_rises()
     {
         var chain = new ChainProbe();
-        await using var cluster = new TestCluster(3, chain: chain);
+        await using var cluster = new TestCluster(2, chain: chain, level: ChainLevel.Safety);
+        await cluster[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
+        await cluster[0].UploadAsync("docs", "k", Bytes(3000));
+        await CommitsAsync(static entry => entry is { Bytes: 3016, Trie: null });
+        // The other member signs although it has not heard of the level.
+        LevelStatus.Of(cluster[0].System).Raise(ChainLevel.Resilience);
+        await CommitsAsync(static entry => entry is { Bytes: 3016, Trie.Chunks: 3 });
+
+        Task CommitsAsync(Func<ShardEntry, bool> isWanted) => PastTests.GoOnAsync(
+            cluster, chain, () => Task.FromResult(chain.Committed.Any(one => isWanted(one.Entry))));
+    }
+
+    [Theory]
+    [InlineData(ChainLevel.Safety)]
+    [InlineData(ChainLevel.Resilience)]
+    public async Task Every_node_answers_the_challenges_of_a_committed_entry(int level)
+    {
+        var chain = new ChainProbe();
+        await using var cluster = new TestCluster(3, chain: chain, level: level);
         await cluster[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
         await cluster[1].UploadAsync("docs", "k", Bytes(6 * FilesLimits.BlockBytes));
         var updates = await UpdatesAsync(cluster, chain);

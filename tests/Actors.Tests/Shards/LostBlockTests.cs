@@ -1,5 +1,6 @@
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -32,13 +33,14 @@ public sealed class LostBlockTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_lost_block_costs_a_rebuilt_node_one_object(bool isCompacted)
+    [InlineData(false, ChainLevel.Resilience)]
+    [InlineData(true, ChainLevel.Resilience)]
+    [InlineData(true, ChainLevel.Safety)]
+    public async Task A_lost_block_costs_a_rebuilt_node_one_object(bool isCompacted, int level)
     {
         const int Others = 20, BlobBytes = 1 + 16;
         var chain = new ChainProbe();
-        await using var cluster = new TestCluster(3, chain: chain);
+        await using var cluster = new TestCluster(3, chain: chain, level: level);
         await cluster[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
         var victim = await cluster[0].UploadAsync("docs", "victim", new byte[100_000]);
         var block = Assert.Single(cluster[0].Blobs.Hashes);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Rollback;
@@ -31,9 +32,9 @@ sealed class TestCluster : IAsyncDisposable
     /// <param name="shelves">A folder; with one, shards put their atoms there after a few writes.</param>
     public TestCluster(
         int count, TimeSpan? writeDeadline = null, ChainProbe? chain = null,
-        Func<TestNode, IShardPlacement>? spread = null, string? shelves = null)
+        Func<TestNode, IShardPlacement>? spread = null, string? shelves = null, int level = 1)
     {
-        Chain = chain;
+        (Chain, Level) = (chain, level);
         OpSigner[] signers = [.. Enumerable.Range(1, count).Select(i
             => new OpSigner(Enumerable.Repeat((byte)i, 32).ToArray()))];
         Members = [.. signers.Select(signer => signer.PublicKey)];
@@ -50,6 +51,8 @@ sealed class TestCluster : IAsyncDisposable
     }
 
     public ChainProbe? Chain { get; }
+
+    public int Level { get; }
 
     /// <summary>Number of the head that was published last.</summary>
     public ulong Frame { get; set; }
@@ -132,6 +135,7 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
         _system = NodeSystem.Create("node", Stores);
         FilesManager.RegisterCodecs(_system);
         RollbackStatus.Of(_system).Publish(verdict ?? StateVerdict.Intact);
+        LevelStatus.Of(_system).Raise(cluster.Level);
         var net = _system.ActorOf(NodeProps.Of(() => new TestNet(cluster, Peer)), "net");
         Shards = _system.ActorOf(ShardRegion.Props(Tune(new ShardSettings
         {

@@ -19,12 +19,17 @@ sealed class ChunkTrees(IActorRef hasher)
     /// <summary>The most callers that may wait for a tree; further ones get null.</summary>
     const int WaitersMax = 256;
 
-    readonly List<(VersionVector Cut, ChunkTree Tree)> _kept = [];
-    readonly List<(VersionVector Cut, Action<ChunkTree?> Then)> _waiting = [];
+    /// <summary>The most cuts that may wait for the hasher. Each retains the memtable of its time.</summary>
+    const int RequestsMax = 4;
+
+    readonly List<(VersionVector Cut, IChunkTree Tree)> _kept = [];
+    readonly List<(VersionVector Cut, Action<IChunkTree?> Then)> _waiting = [];
     VersionVector _pinned = VersionVector.Empty;
 
     /// <summary>Blobs in the content that was hashed last.</summary>
-    public int BlobCount => _kept.Count == 0 ? 0 : _kept[^1].Tree.Layout.BlobCount;
+    public int BlobCount => _kept.Count == 0 ? 0 : _kept[^1].Tree.BlobCount;
+
+    public IEnumerable<IChunkTree> Kept => _kept.Select(static kept => kept.Tree).Where(tree => tree.IsAvailable);
 
     /// <summary>Drops all hashes, unless some are being computed.</summary>
     public bool TryClear()
@@ -42,18 +47,20 @@ sealed class ChunkTrees(IActorRef hasher)
     }
 
     /// <summary>Calls back with the hashes, at once or when they are made; with null when that fails.</summary>
-    public void With(VersionVector cut, Func<ChunkLayout> layout, Action<ChunkTree?> then)
+    public void With(VersionVector cut, Func<object> request, Action<IChunkTree?> then)
     {
+        _kept.RemoveAll(static kept => !kept.Tree.IsAvailable);
         var known = _kept.Find(kept => kept.Cut.Equals(cut)).Tree;
-        if (known is not null || _waiting.Count >= WaitersMax)
+        var ordered = _waiting.Exists(waiter => waiter.Cut.Equals(cut));
+        var isBusy = !ordered && _waiting.DistinctBy(static waiter => waiter.Cut).Count() >= RequestsMax;
+        if (known is not null || isBusy || _waiting.Count >= WaitersMax)
         {
             then(known);
             return;
         }
-        var ordered = _waiting.Exists(waiter => waiter.Cut.Equals(cut));
         _waiting.Add((cut, then));
         if (!ordered)
-            hasher.Tell(new HashContent(cut, layout()));
+            hasher.Tell(request());
     }
 
     public void OnHashed(ContentHashed message)
@@ -77,7 +84,7 @@ sealed class ChunkTrees(IActorRef hasher)
         foreach (var kept in _kept.Where(kept => !kept.Cut.Equals(_pinned)))
         {
             cuts++;
-            blobs += kept.Tree.Layout.BlobCount;
+            blobs += kept.Tree.BlobCount;
         }
         return cuts > CutsMax || (cuts > 1 && blobs > BlobsMax);
     }

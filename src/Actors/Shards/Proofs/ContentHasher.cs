@@ -2,8 +2,6 @@ using Akka.Actor;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
@@ -14,11 +12,13 @@ namespace QuilActors.Actors.Shards;
 sealed record HashContent(VersionVector Cut, ChunkLayout Layout);
 
 /// <summary>Tree is null if a blob was unavailable.</summary>
-sealed record ContentHashed(VersionVector Cut, ChunkTree? Tree, string Reason);
+sealed record ContentHashed(VersionVector Cut, IChunkTree? Tree, string Reason)
+{
+    public bool IsTrie { get; init; }
+}
 
-/// <summary>Reads and hashes each blob of a shard once, outside the shard actor. A missing or damaged blob is first
-/// repaired from another replica. The hashes are saved in a blob store note, so a restart reads only newer
-/// blobs.</summary>
+/// <summary>Builds the chunk trees of entries below chain level 6, outside the shard actor. The hashes are saved in a
+/// blob store note, so a restart reads only newer blobs.</summary>
 sealed class ContentHasher : ReceiveActor
 {
     /// <summary>The note is saved after this many new reads (one per blob plus one per 64 KiB), provided that they are
@@ -29,7 +29,7 @@ sealed class ContentHasher : ReceiveActor
     readonly IndexDatabase _scratch;
     readonly BlobTrees _trees;
     readonly IBlobStore _store;
-    readonly BlobTreeCache _fresh;
+    readonly ShardSettings _settings;
     readonly IActorRef _blobs;
     readonly string _note;
     bool _isRecalled;
@@ -39,7 +39,7 @@ sealed class ContentHasher : ReceiveActor
     {
         _scratch = settings.Indexes.Open(new IndexName("trees", shard));
         (_note, _trees) = (NoteOf(settings, shard), new BlobTrees(settings.Indexes, _scratch));
-        (_store, _fresh, _blobs) = (settings.Blobs, settings.Fresh, blobs);
+        (_store, _settings, _blobs) = (settings.Blobs, settings, blobs);
         ReceiveAsync(Background.Handler<HashContent>(async message =>
         {
             var sender = Sender;
@@ -50,7 +50,7 @@ sealed class ContentHasher : ReceiveActor
     public static Props Props(ShardSettings settings, uint shard, IActorRef blobs)
         => NodeProps.Of(() => new ContentHasher(settings, shard, blobs));
 
-    /// <summary>Clears the saved hashes of a retired shard.</summary>
+    /// <summary>Clears the saved hashes of a shard that is retired or has a trie.</summary>
     public static Task ForgetAsync(ShardSettings settings, uint shard)
         => ClearAsync(settings.Blobs, NoteOf(settings, shard), 0);
 
@@ -78,10 +78,6 @@ sealed class ContentHasher : ReceiveActor
         {
             return await HashAsync(message);
         }
-        catch (Exception e) when (e is BlobStoreException or AskTimeoutException)
-        {
-            return new ContentHashed(message.Cut, null, e.Message);
-        }
         catch (IndexDamagedException e)
         {
             _scratch.Clear();
@@ -92,21 +88,13 @@ sealed class ContentHasher : ReceiveActor
     async Task<ContentHashed> HashAsync(HashContent message)
     {
         await RecallAsync(message.Layout);
-        // One reused buffer; an array per blob would allocate as much as the whole shard.
-        byte[]? buffer = null;
+        var hashing = new BlobHashing(_settings, _blobs);
         foreach (var blob in _trees.Lacking(message.Layout))
         {
             _new += ReadsOf(1, blob.Size);
-            if (_fresh.Take(blob) is { } tree)
-            {
-                _trees.Add(blob, tree);
-                continue;
-            }
-            buffer ??= new byte[ReplicationLimits.BlobBytesMax];
-            var data = buffer.AsMemory(0, (int)Math.Min(blob.Size, (uint)buffer.Length));
-            if (data.Length != blob.Size || !await ReadAsync(blob.Hash, data))
+            if (await hashing.TreeOfAsync(blob) is not { } tree)
                 return new ContentHashed(message.Cut, null, $"block {blob.Hash.ToShortString()} is missing");
-            _trees.Add(blob, BlobTrees.Hash(data));
+            _trees.Add(blob, tree);
         }
         var content = _trees.Build(message.Layout);
         if (_new >= Math.Max(NewMin, ReadsOf(message.Layout.BlobCount, message.Layout.Bytes) / NewShare))
@@ -157,22 +145,4 @@ sealed class ContentHasher : ReceiveActor
     }
 
     static long ReadsOf(int blobs, ulong bytes) => blobs + (long)(bytes / ChunkLayout.RunBytes);
-
-    async Task<bool> ReadAsync(Bytes32 hash, Memory<byte> destination)
-    {
-        try
-        {
-            if (await _store.GetAsync(hash, destination))
-                return true;
-        }
-        catch (BlobStoreException)
-        {
-            // Repaired below.
-        }
-        if (await _blobs.Ask<object>(new ReadBlob(hash), TimeSpan.FromMinutes(1)) is not BlobBytes bytes
-            || bytes.Data.Length != destination.Length)
-            return false;
-        bytes.Data.CopyTo(destination);
-        return true;
-    }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -11,11 +12,13 @@ namespace QuilActors.Actors.Shards;
 sealed record EntryAnswered(ulong BaseFrame, Bytes32 Member, HgReply? Reply);
 
 /// <summary>The part of the shard actor that works with the chain: proposes entries, recomputes and signs other
-/// members' entries, and passes challenges to the prover. Hashing is delegated to the hasher.</summary>
+/// members' entries, and passes challenges to the prover. Hashing is delegated to the trie builder, or to the hasher
+/// for an entry with a list of blobs.</summary>
 sealed class EntryCoordinator(
-    ShardSettings settings, ShardReplica replica, HgClient client, IActorRef self, IActorRef hasher, IActorRef prover)
+    ShardSettings settings, ShardReplica replica, HgClient client, IActorRef self, IActorRef hasher, IActorRef prover,
+    IActorRef builder)
 {
-    readonly ChunkTrees _trees = new(hasher);
+    readonly ChunkTrees _lists = new(hasher), _tries = new(builder);
     readonly SortedSet<Bytes32> _agreeing = [];
     IReadOnlyList<Bytes32> _members = [];
     HashSet<Bytes32> _unheld = [];
@@ -27,9 +30,10 @@ sealed class EntryCoordinator(
 
     public EntryDesk Proposer { get; } = new(replica.Shard, settings.Signer.PublicKey, isHeir: settings.Generation > 0);
 
-    /// <summary>The shard's blobs are being listed after a start. Nothing is proposed, signed or proved meanwhile.
-    /// </summary>
-    public bool IsListing { get; set; }
+    /// <summary>The trie still needs batches that the chain has committed, so they must not be compacted.</summary>
+    public bool IsTrieBehind => IsTrieCommitted && replica.TrieCut?.Covers(Proposer.CommittedCut) != true;
+
+    bool IsTrieCommitted => Proposer.Committed is { Trie: not null };
 
     public void SetMembers(IReadOnlyList<Bytes32> members)
     {
@@ -37,14 +41,19 @@ sealed class EntryCoordinator(
         Proposer.SetMembers(members);
     }
 
-    public void OnHead(ulong frame, bool isClosing)
+    public void OnHead(ulong frame, bool isClosing, int level)
     {
-        var own = replica.Versions;
-        if (!Proposer.OnHead(frame, own, _trees.BlobCount, isClosing, replica.State.Atoms.StatementCount)
-            || settings.Chain is null || IsListing)
+        var (own, isTrie) = (replica.Versions, level >= ChainLevel.Resilience || IsTrieCommitted);
+        if (isTrie)
+            Proposer.ReplaceList();
+        // This replica lacked the cut when it was committed, or a late challenge has moved the trie back.
+        if (IsTrieBehind && replica.Has(Proposer.CommittedCut) && _tries.TryClear())
+            HashCommitted();
+        if (!Proposer.OnHead(frame, own, TreesOf(isTrie).BlobCount, isClosing, replica.State.Atoms.StatementCount)
+            || settings.Chain is null)
             return;
         Proposer.OnSeen(own, frame);
-        WithTree(own, tree =>
+        WithTree(own, isTrie, tree =>
         {
             // The log may have been compacted beyond this cut while it was hashed.
             if (tree is not null && replica.Has(own))
@@ -54,24 +63,24 @@ sealed class EntryCoordinator(
 
     public void OnCommitted(EntryCommitted message)
     {
+        var hadList = Proposer.Committed is { Trie: null };
         Proposer.OnCommitted(message.Entry?.Entry, message.Cut, message.Frame);
-        _trees.Pin(message.Cut);
+        _lists.Pin(message.Cut);
+        _tries.Pin(message.Cut);
+        Trim();
+        if (hadList && IsTrieCommitted)
+            DropLists();
         // After a restart nothing is hashed yet: be ready for the next challenge.
-        if (message.Entry is { Entry: { LeafCount: > 0 } entry } && replica.Has(message.Cut))
-            WithTree(message.Cut, tree => Proposer.OnHashed(entry, tree));
-    }
-
-    public void OnListed()
-    {
-        IsListing = false;
-        HashCommitted();
+        if (message.Entry is { Entry.LeafCount: > 0 })
+            HashCommitted();
     }
 
     public void OnHashed(ContentHashed message, IActorContext context)
     {
         if (message.Tree is null)
             ShardLog.ContentIncomplete(context, replica.Shard, message.Reason);
-        _trees.OnHashed(message);
+        TreesOf(message.IsTrie).OnHashed(message);
+        Trim();
         ApplyUnheld();
     }
 
@@ -103,33 +112,22 @@ sealed class EntryCoordinator(
     }
 
     /// <summary>Recomputes the proposed entry and signs it if it matches.</summary>
-    public void Sign(Bytes32 proposer, ProposeEntry propose, Action<HgReply> then) => WithTree(propose.Cut, tree =>
+    public void Sign(Bytes32 proposer, ProposeEntry propose, Action<HgReply> then)
     {
-        if (tree is null || !replica.Has(propose.Cut))
-        {
-            then(new HgRefused(HgRefusal.Unavailable, "blobs"));
-            return;
-        }
-        var entry = Proposer.EntryOf(replica.RootAt(propose.Cut), tree, propose.BaseFrame);
-        var isSame = Canonical.ToArray(entry).AsSpan().SequenceEqual(propose.Entry.Span);
-        if (isSame)
-            _agreeing.Add(proposer);
-        then(isSame
-            ? new EntrySigned(settings.Signer.Sign(
-                EntryDesk.SignedHash(new EntryProposal(entry, propose.Cut, propose.BaseFrame))))
-            : new HgRefused(HgRefusal.Mismatch, "this replica computed a different entry"));
-    });
+        var isTrie = Canonical.TryRead<ShardEntry>(propose.Entry.Span, out var proposed) && proposed.Trie is not null;
+        WithTree(propose.Cut, isTrie, tree => then(SignIfSame(proposer, propose, tree)));
+    }
 
     public void Prove(ProveStorage challenge, IActorRef replyTo)
     {
         var cut = EntryDesk.VersionsOf(challenge.Cut);
-        if (challenge.Entry.LeafCount == 0 || IsListing || !replica.Has(cut))
+        if (challenge.Entry.LeafCount == 0 || !replica.Has(cut))
         {
             Missing(challenge.Entry.LeafCount == 0 ? "the shard is empty" : "this node is still catching up");
             return;
         }
         var index = replica.ProveIndex(cut, challenge.Seed(), challenge.IndexSteps);
-        WithTree(cut, tree =>
+        WithTree(cut, challenge.Entry.Trie is not null, tree =>
         {
             if (tree is null) Missing("blocks are missing");
             else if (tree.Root != challenge.Entry.ChunkRoot) Missing("the local content has a different root");
@@ -140,9 +138,34 @@ sealed class EntryCoordinator(
             => replyTo.Tell(new StorageMissing(challenge.Frame, challenge.Entry.ShardId, reason));
     }
 
+    HgReply SignIfSame(Bytes32 proposer, ProposeEntry propose, IChunkTree? tree)
+    {
+        if (tree is null || !replica.Has(propose.Cut))
+            return new HgRefused(HgRefusal.Unavailable, "blobs");
+        var entry = Proposer.EntryOf(replica.RootAt(propose.Cut), tree, propose.BaseFrame);
+        if (!Canonical.ToArray(entry).AsSpan().SequenceEqual(propose.Entry.Span))
+            return new HgRefused(HgRefusal.Mismatch, "this replica computed a different entry");
+        _agreeing.Add(proposer);
+        return new EntrySigned(
+            settings.Signer.Sign(EntryDesk.SignedHash(new EntryProposal(entry, propose.Cut, propose.BaseFrame))));
+    }
+
+    void Trim()
+    {
+        if (_tries.Kept.OfType<BlobTrieVersion>().MinBy(static version => version.Number) is { } oldest)
+            builder.Tell(new TrimTrie(oldest.Number));
+    }
+
+    void DropLists()
+    {
+        _lists.TryClear();
+        replica.DropContent();
+        Background.Run(() => ContentHasher.ForgetAsync(settings, replica.Shard.Number));
+    }
+
     void ApplyUnheld()
     {
-        if (_nextUnheld is null || !_trees.TryClear())
+        if (_nextUnheld is null || !_lists.TryClear() || !_tries.TryClear())
             return;
         (_unheld, _nextUnheld) = (_nextUnheld, null);
         HashCommitted();
@@ -151,7 +174,7 @@ sealed class EntryCoordinator(
     void HashCommitted()
     {
         if (Proposer.Committed is { } entry)
-            WithTree(Proposer.CommittedCut, tree => Proposer.OnHashed(entry, tree));
+            WithTree(Proposer.CommittedCut, IsTrieCommitted, tree => Proposer.OnRootComputed(entry, tree?.Root));
     }
 
     void Propose(EntryProposal proposal)
@@ -180,9 +203,12 @@ sealed class EntryCoordinator(
         }), self);
     }
 
-    void WithTree(VersionVector cut, Action<ChunkTree?> then)
+    ChunkTrees TreesOf(bool isTrie) => isTrie ? _tries : _lists;
+
+    void WithTree(VersionVector cut, bool isTrie, Action<IChunkTree?> then)
     {
-        if (IsListing || !replica.Has(cut)) then(null);
-        else _trees.With(cut, () => replica.ContentAt(cut).Without(_unheld).Provable(), then);
+        if (!replica.Has(cut)) then(null);
+        else if (isTrie) _tries.With(cut, () => new MoveTrie(replica.MoveTrieTo(cut), _unheld), then);
+        else _lists.With(cut, () => new HashContent(cut, replica.ContentAt(cut).Without(_unheld).Provable()), then);
     }
 }

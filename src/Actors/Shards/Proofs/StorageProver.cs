@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Shards;
 /// <summary>To a shard's prover: walk the challenge over this content and answer <paramref name="ReplyTo"/>.</summary>
 /// <param name="Index">The index proof, which the shard has made from its memory.</param>
 sealed record ProveChunks(
-    ProveStorage Challenge, ChunkTree Tree, IActorRef ReplyTo, ReadOnlyMemory<byte> Index = default);
+    ProveStorage Challenge, IChunkTree Tree, IActorRef ReplyTo, ReadOnlyMemory<byte> Index = default);
 
 /// <summary>Answers the storage challenges of one shard. Chunks are read in sequence because each determines the next;
 /// the run that contains a chunk is read and hashed once.</summary>
@@ -35,57 +35,57 @@ sealed class StorageProver : ReceiveActor
     {
         var (challenge, tree) = (message.Challenge, message.Tree);
         var entry = challenge.Entry;
-        var walk = new StorageChallenge(challenge.Seed(), entry.LeafCount, challenge.Steps);
-        var runs = new Dictionary<ChunkRun, Bytes32[]>();
+        var seed = challenge.Seed();
+        var walk = new StorageChallenge(seed, entry.LeafCount, challenge.Steps);
+        var opened = new List<OpenedChunk>();
         while (walk.NextIndex is { } index)
         {
-            var (run, place) = tree.Layout.Find(index);
-            if (!runs.TryGetValue(run, out var leaves) && await RunAsync(tree, run) is { } read)
-                runs.Add(run, leaves = read);
-            else if (leaves is not null && !await ChunkAsync(tree.Layout, run, place, leaves[place]))
-                leaves = null;
+            if (tree.Locate(index, seed) is not { } at)
+                return new StorageMissing(challenge.Frame, entry.ShardId, "the entry's hashes are no longer stored");
+            var known = opened.Find(one => (one.Location.Blob, one.Location.Run) == (at.Blob, at.Run))?.Leaves;
+            var leaves = known is null ? await RunAsync(at) : await ChunkAsync(at, known[at.Place]) ? known : null;
             if (leaves is null)
             {
                 return new StorageMissing(challenge.Frame, entry.ShardId,
                     $"the block that contains chunk {index} is missing or damaged");
             }
-            walk.Give(Chunk(tree.Layout, run, place).ToArray());
+            opened.Add(new OpenedChunk(index, at, leaves));
+            walk.Give(Chunk(at).ToArray());
         }
         return new StorageProved(challenge.Frame, entry.ShardId,
-            walk.ToBody(entry, indices => tree.Prove(indices, runs)), message.Index);
+            walk.ToBody(entry, _ => tree.Prove([.. opened.OrderBy(static one => one.Index)])), message.Index);
     }
 
     // Reading a whole block repairs it from another replica if it is missing or damaged.
-    async Task<Bytes32[]?> RunAsync(ChunkTree tree, ChunkRun run)
+    async Task<Bytes32[]?> RunAsync(ChunkLocation at)
     {
-        var (blob, bytes) = (tree.Layout[run.Blob], Run(tree.Layout, run));
+        var bytes = Run(at);
         return await LeavesAsync(StoredAsync) ?? await LeavesAsync(RepairedAsync);
 
         async Task<Bytes32[]?> LeavesAsync(Func<BlobRef, long, Memory<byte>, Task<bool>> read)
         {
-            var leaves = await read(blob, run.Run * (long)_run.Length, bytes)
-                ? ChunkLayout.LeafHashes(run.Run, bytes.Span)
+            var leaves = await read(at.Blob, at.Run * (long)_run.Length, bytes)
+                ? ChunkLayout.LeafHashes(at.Run, bytes.Span)
                 : [];
-            return tree.Holds(run, leaves) ? leaves : null;
+            return at.Tree.Holds(at.Run, leaves) ? leaves : null;
         }
     }
 
-    async Task<bool> ChunkAsync(ChunkLayout layout, ChunkRun run, int place, Bytes32 leaf)
+    async Task<bool> ChunkAsync(ChunkLocation at, Bytes32 leaf)
     {
-        var (blob, bytes) = (layout[run.Blob], Chunk(layout, run, place));
-        var offset = run.Run * (long)_run.Length + place * ChunkLayout.ChunkBytes;
+        var (bytes, offset) = (Chunk(at), (long)at.Chunk * ChunkLayout.ChunkBytes);
         return await IsReadAsync(StoredAsync) || await IsReadAsync(RepairedAsync);
 
         async Task<bool> IsReadAsync(Func<BlobRef, long, Memory<byte>, Task<bool>> read)
-            => await read(blob, offset, bytes) && ChunkLayout.LeafHash(run.Run, place, bytes.Span) == leaf;
+            => await read(at.Blob, offset, bytes) && ChunkLayout.LeafHash(at.Run, at.Place, bytes.Span) == leaf;
     }
 
-    Memory<byte> Run(ChunkLayout layout, ChunkRun run)
-        => _run.AsMemory(0, (int)Math.Min(_run.Length, layout[run.Blob].Size - run.Run * (long)_run.Length));
+    Memory<byte> Run(ChunkLocation at)
+        => _run.AsMemory(0, (int)Math.Min(_run.Length, at.Blob.Size - at.Run * (long)_run.Length));
 
-    Memory<byte> Chunk(ChunkLayout layout, ChunkRun run, int place)
+    Memory<byte> Chunk(ChunkLocation at)
     {
-        var rest = Run(layout, run)[(place * ChunkLayout.ChunkBytes)..];
+        var rest = Run(at)[(at.Place * ChunkLayout.ChunkBytes)..];
         return rest[..Math.Min(rest.Length, ChunkLayout.ChunkBytes)];
     }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Akka.Actor;
 using Akka.Persistence;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
@@ -32,6 +33,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly ShardReplica _replica;
     readonly AtomFeed _feed;
     readonly ShardIndex _index;
+    readonly BlobTrie _trie;
     readonly EntryCoordinator _entries;
     readonly PastKeeper _compactor;
     readonly SnapshotSender _snapshotSender;
@@ -72,9 +74,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _feed = new AtomFeed(shard, _replica.State, _placement, settings.Rules, () => [.. _replica.Ends]);
         var client = new HgClient(settings.Net, settings.RequestDeadline);
         _replication = new ReplicationClient(settings, _replica, client, blobs, Self);
+        _trie = new BlobTrie(settings.Indexes.Open(new IndexName(BlobTrie.Owner, shard)));
         _entries = new EntryCoordinator(settings, _replica, client, Self,
             Context.ActorOf(ContentHasher.Props(settings, shard, blobs), "hasher"),
-            Context.ActorOf(StorageProver.Props(settings.Blobs, blobs), "prover"));
+            Context.ActorOf(StorageProver.Props(settings.Blobs, blobs), "prover"),
+            Context.ActorOf(TrieBuilder.Props(_trie, settings, blobs), "trie"));
         OnMembers(settings.CurrentMembers);
         Recover<RecoveryCompleted>(_ => Recovered());
         Writing();
@@ -125,6 +129,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     protected override void PostStop()
     {
         _replica.State.Index.Close();
+        _trie.Close();
         base.PostStop();
     }
 
@@ -142,21 +147,14 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         ResumeTrimming();
         _links.OnJournalled(_replica.Versions[Own]);
         if (_index.Restore(_holds))
-            OnResumed();
+            _compactsFrom = Now + SubscribersWait;
+        if (_trie.Ends is { } ends)
+            _replica.ResumeTrie(ends);
         TellReleased();
         _replica.State.IsHeard = true;
         _feed.Flush(Context.Parent);
         Context.Parent.Tell(new ShardRecovered(_name.Number, Tips));
         Pump();
-    }
-
-    // Only storage proofs still need all atoms, and no request waits for them.
-    void OnResumed()
-    {
-        (_compactsFrom, _entries.IsListing) = (Now + SubscribersWait, true);
-        var work = _replica.ListContent();
-        Background.Pipe(() => RunAsync(work), Self,
-            success: install => new ContentListed(install), failure: _ => new ContentListed(null));
     }
 
     // Own batches.
@@ -585,7 +583,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         {
             _holds.OnHead(message.Frame);
             TellReleased();
-            _entries.OnHead(message.Frame, message.IsClosing);
+            _entries.OnHead(message.Frame, message.IsClosing, LevelStatus.Of(Context.System).Level);
             _snapshotSender.OnFrame();
             _index.Rewatch();
             CompactLog(message.Frame);
@@ -600,11 +598,6 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _entries.OnCommitted(message);
         });
         Command<ContentHashed>(message => _entries.OnHashed(message, Context));
-        Command<ContentListed>(listed =>
-        {
-            listed.Install?.Invoke();
-            _entries.OnListed();
-        });
         Command<BlobsUnheld>(_entries.OnUnheld);
         Command<EntryAnswered>(_entries.OnAnswered);
         Command<RequestAccepted>(_ => { });
@@ -616,7 +609,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     // Log compaction: drops the batches that all members hold and purges old tombstones.
     void CompactLog(ulong head)
     {
-        var isEarly = Now < _compactsFrom || _entries.IsListing;
+        var isEarly = Now < _compactsFrom || _entries.IsTrieBehind;
         var forgotten = isEarly ? [] : _compactor.OnHead(head, [.. _members.Select(member
             => (member, member == Own ? _replica.Versions : _plan.VersionsOf(member)))], _entries.IsAgreed);
         foreach (var content in forgotten)
@@ -722,8 +715,6 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     static readonly TimeSpan MinimumDelay = TimeSpan.FromMilliseconds(1);
 
     static void Answer(IActorRef to, HgReply reply) => to.Tell(new SendResponse(reply.Encode()));
-
-    sealed record ContentListed(Action? Install);
 
     sealed class CommitWrites
     {

@@ -58,6 +58,7 @@ sealed class ShardEraser : EventSourcedActor
                 await eraser.Ask<bool>(new DeleteUpTo(null), Deadlines.Shards);
                 settings.Shelves?.Remove(shard.Number);
                 settings.Indexes.Remove(ShardIndex.Owner, number => number == shard.Number);
+                settings.Indexes.Remove(BlobTrie.Owner, number => number == shard.Number);
                 await ContentHasher.ForgetAsync(settings, shard.Number);
             }
             finally

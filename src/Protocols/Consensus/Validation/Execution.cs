@@ -123,8 +123,8 @@ sealed class Execution
                     result = Reshard(request);
                 else if (request.Kind != (byte)RequestKind.ShardUpdate)
                     result = coins.Execute(request, hash);
-                else if (ShardUpdateRules.TryApply(
-                    request, frame.Number, shards, State.Ring, State.Resharding?.Wanted is not null, out var commit))
+                else if (ShardUpdateRules.TryApply(request, frame.Number, shards, State.Ring, State.Level,
+                    State.Resharding?.Wanted is not null, out var commit))
                 {
                     shards = shards.SetItem(commit.Entry.ShardId, commit);
                     _committed.Add(commit);

@@ -9,18 +9,21 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>The validity rules for shard updates.</summary>
 static class ShardUpdateRules
 {
+    /// <summary>A pebibyte, so that the bytes of all shards add up without overflow.</summary>
+    const ulong ChunksMax = 1UL << 40;
+
     /// <summary>Accepts a well-formed update of a known shard that is signed by two thirds of its Active provers and
     /// covers more than the previous entry.</summary>
     /// <param name="isClosing">Resharding was requested, so only a shard's last entry is accepted.</param>
     public static bool TryApply(
         Request request, ulong frame, ImmutableSortedDictionary<Bytes32, ShardCommit> shards, ProverRing ring,
-        bool isClosing, out ShardCommit commit)
+        int level, bool isClosing, out ShardCommit commit)
     {
         commit = null!;
         if (!Canonical.TryRead<ShardUpdate>(request.Body.Span, out var update))
             return false;
         var entry = update.Entry;
-        if (!ring.Knows(entry.ShardId) || !IsConsistent(entry) || entry.IsLast != isClosing
+        if (!ring.Knows(entry.ShardId) || !IsConsistent(entry, level) || entry.IsLast != isClosing
             || update.BaseFrame >= frame || frame - update.BaseFrame > ConsensusLimits.ShardUpdateAgeFrames)
             return false;
         if (shards.TryGetValue(entry.ShardId, out var before) && !IsNewer(update, before))
@@ -32,10 +35,14 @@ static class ShardUpdateRules
     }
 
     /// <summary>Chunks have 1,024 bytes, except the last of each blob. The index has no segments.</summary>
-    static bool IsConsistent(ShardEntry entry)
-        => entry.Bytes <= (ulong)entry.LeafCount * FrameLimits.ChunkBytesMax && entry.Bytes >= entry.LeafCount
-            && entry.LeafCount == 0 == entry.ChunkRoot.IsZero && entry.IndexRoot.IsZero
-            && entry.Segments is 0 or ShardEntry.Last;
+    public static bool IsConsistent(ShardEntry entry, int level)
+    {
+        if (entry.Trie is { } trie && (level < ChainLevel.Resilience || entry != entry.WithTrie(trie)))
+            return false;
+        var chunks = entry.Trie?.Chunks ?? entry.LeafCount;
+        return chunks <= ChunksMax && entry.Bytes <= chunks * FrameLimits.ChunkBytesMax && entry.Bytes >= chunks
+            && chunks == 0 == entry.ChunkRoot.IsZero && entry.Segments is 0 or ShardEntry.Last;
+    }
 
     /// <summary>The update must cover more batches than the previous entry, or the same ones with another chunk root
     /// (after a change of the root's format). A last entry need not cover more.</summary>

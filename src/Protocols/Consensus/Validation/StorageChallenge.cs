@@ -117,11 +117,12 @@ public sealed class StorageChallenge
 public static class StorageProofRules
 {
     public static WorkReject Verify(StorageBody body, ShardEntry entry, Bytes32 seed, int stepsMax)
-        => Verify(body, entry.ShardId, entry.ChunkRoot, entry.LeafCount, seed, stepsMax);
+        => Verify(body, entry.ShardId, entry.ChunkRoot, entry.LeafCount, seed, stepsMax, entry.Trie);
 
     /// <summary>Verifies the body for any content that has an id and a chunk root.</summary>
     internal static WorkReject Verify(
-        StorageBody body, Bytes32 id, Bytes32 chunkRoot, uint leafCount, Bytes32 seed, int stepsMax)
+        StorageBody body, Bytes32 id, Bytes32 chunkRoot, uint leafCount, Bytes32 seed, int stepsMax,
+        ChunkSum? trie = null)
     {
         if (body.ShardId != id || body.Root != chunkRoot || body.LeafCount != leafCount)
             return WorkReject.WrongRoot;
@@ -134,9 +135,11 @@ public static class StorageProofRules
         foreach (var chunk in body.Chunks)
             walk.Give(chunk);
         var order = Enumerable.Range(0, steps).OrderBy(i => walk.Indices[i]).ToArray();
-        return body.Proof.Opens(
-            chunkRoot, leafCount, [.. order.Select(i => walk.Indices[i])], [.. order.Select(i => body.Chunks[i])])
-            ? WorkReject.None
-            : WorkReject.BadMultiproof;
+        var indices = Array.ConvertAll(order, i => walk.Indices[i]);
+        var chunks = Array.ConvertAll(order, i => body.Chunks[i]);
+        var opens = trie is { } root
+            ? body.Proof.Opens(root, seed, indices, chunks)
+            : body.Proof.Opens(chunkRoot, leafCount, indices, chunks);
+        return opens ? WorkReject.None : WorkReject.BadMultiproof;
     }
 }

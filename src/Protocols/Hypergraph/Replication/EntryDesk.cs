@@ -24,14 +24,14 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// <summary>Frames between proposals of a shard that is being written.</summary>
     public const ulong BusyFrames = 2;
 
-    /// <summary>This many blobs add one frame between proposals, even without writes: every replica rehashes the blob
-    /// list, and a few hundred new atoms change the hashes of most LSM key ranges.</summary>
+    /// <summary>This many blobs add one frame between proposals, even without writes: a few hundred new atoms change
+    /// the hashes of most LSM key ranges.</summary>
     public const int BlobsPerFrame = 8 * 1024;
 
     /// <summary>The same for statements, which are not in the blob list and arrive in thousands.</summary>
     public const int StatementsPerFrame = 64 * 1024;
 
-    /// <summary>The most that a shard's statements add to the time between proposals.</summary>
+    /// <summary>The most that a shard's size adds to the time between proposals.</summary>
     public const ulong LargeFramesMax = 60;
 
     /// <summary>Replaces <see cref="StatementsPerFrame"/> while the shard is being written. A bulk load changes every
@@ -77,8 +77,14 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
 
     /// <summary>Compares the newest entry with the local chunk tree. An entry in the original format, with all chunks
     /// in one list, is proposed again because it can no longer be proved.</summary>
-    public void OnHashed(ShardEntry entry, ChunkTree? tree)
-        => _isOutdated |= tree is not null && entry == Committed && tree.Root != entry.ChunkRoot;
+    public void OnHashed(ShardEntry entry, ChunkTree? tree) => OnRootComputed(entry, tree?.Root);
+
+    /// <inheritdoc cref="OnHashed"/>
+    internal void OnRootComputed(ShardEntry entry, Bytes32? root)
+        => _isOutdated |= root is not null && entry == Committed && root != entry.ChunkRoot;
+
+    /// <summary>Has an entry with a list of blobs proposed again, even without writes.</summary>
+    internal void ReplaceList() => _isOutdated |= Committed is { Trie: null, LeafCount: > 0 };
 
     /// <summary>The head changed. True when this node shall propose <paramref name="own"/> now.</summary>
     /// <param name="frame">Number of the head.</param>
@@ -102,14 +108,17 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
         if (!own.Covers(_seen) || _seen.Equals(own))
             return frame >= _seenFrame + RepeatFrames;
         var forStatements = statements / (quiet ? StatementsPerFrame : BusyStatementsPerFrame);
-        var large = (ulong)(blobs / BlobsPerFrame) + Math.Min((ulong)forStatements, LargeFramesMax);
+        var large = Math.Min((ulong)(blobs / BlobsPerFrame + forStatements), LargeFramesMax);
         return frame >= _seenFrame + large + (quiet ? 0 : BusyFrames);
     }
 
     /// <summary>The entry of a cut, as every replica computes it.</summary>
     public ShardEntry EntryOf(Bytes32 atoms, ChunkTree tree, ulong baseFrame)
-        => new(shard.Address, Hashes.ContentRoot(shard, atoms, baseFrame), tree.Root, tree.Layout.LeafCount,
-            tree.Layout.Bytes, Bytes32.Zero, _isClosing ? ShardEntry.Last : 0);
+        => EntryOf(atoms, (IChunkTree)tree, baseFrame);
+
+    internal ShardEntry EntryOf(Bytes32 atoms, IChunkTree tree, ulong baseFrame) => tree.Describe(new ShardEntry(
+        shard.Address, Hashes.ContentRoot(shard, atoms, baseFrame), ChunkRoot: default, LeafCount: 0, Bytes: 0,
+        IndexRoot: default, _isClosing ? ShardEntry.Last : 0));
 
     /// <summary>Whether an entry was made of the atoms with this root.</summary>
     public static bool IsOf(EntryProposal entry, ShardName shard, Bytes32 atoms)

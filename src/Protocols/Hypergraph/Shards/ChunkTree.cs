@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The two-level Merkle tree of a shard's content at a cut: a tree over each blob's chunks, and one over the
-/// blob list. Its root is the ShardEntry's chunkRoot.</summary>
-public sealed class ChunkTree
+/// blob list. Its root is the ShardEntry's chunkRoot below chain level 6.</summary>
+public sealed class ChunkTree : IChunkTree
 {
     readonly PrunedTree _list;
 
@@ -25,6 +25,8 @@ public sealed class ChunkTree
     public Bytes32 Root { get; }
 
     internal HashedPage[] Pages { get; }
+
+    int IChunkTree.BlobCount => Layout.BlobCount;
 
     /// <summary>The hashes over the chunks of one of its blobs.</summary>
     public PrunedTree TreeOf(int blob)
@@ -53,6 +55,18 @@ public sealed class ChunkTree
             .ToDictionary(static run => run, run => Run((int)run));
         return new ChunkProof(_list.Prove([.. blobs.Select(static blob => (uint)blob.Key)], list), [.. openings]);
     }
+
+    ShardEntry IChunkTree.Describe(ShardEntry entry)
+        => entry with { ChunkRoot = Root, LeafCount = Layout.LeafCount, Bytes = Layout.Bytes };
+
+    ChunkLocation IChunkTree.Locate(uint index, Bytes32 seed)
+    {
+        var blob = Layout.BlobOf(index);
+        return new ChunkLocation(Layout[blob], TreeOf(blob), index - Layout.FirstLeaf(blob));
+    }
+
+    ChunkProof IChunkTree.Prove(IReadOnlyList<OpenedChunk> chunks) => Prove([.. chunks.Select(static one => one.Index)],
+        chunks.Select(one => (Layout.Find(one.Index).Run, one.Leaves)).DistinctBy(one => one.Run).ToDictionary());
 
     static Bytes32 LeafHash(int blob, uint firstChunk, uint chunks, Bytes32 root)
     {

@@ -48,6 +48,7 @@ public sealed class ShardReplica
     ShardCut _snapshot;
     WeakReference<ShardCut>? _searched;
     ShardContent? _content;
+    MarkedAtoms? _inTrie;
     (VersionVector Until, IReadOnlyList<AtomHistory> Atoms)? _purgeCandidates;
 
     public ShardReplica(ShardName shard, ISchemaRules rules, Func<AtomKey, bool> isForeign)
@@ -77,6 +78,9 @@ public sealed class ShardReplica
     /// <summary>Tombstones up to here may have been dropped. The repair of a fork moves only <see cref="Past"/>.
     /// </summary>
     internal VersionVector Compacted { get; private set; } = VersionVector.Empty;
+
+    /// <summary>Where the next <see cref="MoveTrieTo"/> begins; null if it lists all blobs.</summary>
+    internal VersionVector? TrieCut => _inTrie?.Cut;
 
     /// <summary>The number of atoms in the snapshot.</summary>
     public int PastAtoms => _snapshot.Atoms.Count;
@@ -110,7 +114,7 @@ public sealed class ShardReplica
         _logs.Clear();
         _cuts.Clear();
         _roots.Clear();
-        (_purgeCandidates, _content) = (null, null);
+        (_purgeCandidates, _content, _inTrie) = (null, null, null);
         foreach (var end in past.Ends)
             _logs.Add(end.Author, new AuthorLog(end.Sequence, end.Hash));
         Clock.Observe(past.Hlc);
@@ -240,9 +244,7 @@ public sealed class ShardReplica
     /// <returns>Null if that state is compacted, long ago, in the future or on another branch.</returns>
     internal ShardDelta? Since(IReadOnlyList<LogEnd> ends)
     {
-        var cut = VersionVector.Of(ends.Select(static end => (end.Author, end.Sequence)));
-        if (!Has(cut) || ends.Any(Contradicts)
-            || Between(cut, Versions).Sum(static batch => (long)batch.Length) > DeltaBytesMax)
+        if (ConfirmedCut(ends) is not { } cut)
             return null;
         AtomKey[] keys = [.. OpsBetween(cut, Versions).Select(static op => op.Key).Distinct().Order()];
         return new ShardDelta(ends, At(cut).Atoms, State.Atoms, keys);
@@ -271,25 +273,23 @@ public sealed class ShardReplica
     {
         Invariant.Require(Has(cut), "the cut is between the snapshot and the newest batches");
         _content ??= new ShardContent(At(cut), _indexes);
-        var changed = Between(_content.Cut, cut).Concat(Between(cut, _content.Cut))
-            .Where(static batch => batch.MayChangeBlobs).SelectMany(static batch => batch.Read().Ops)
-            .Where(MayChangeBlob).Select(static op => op.Key).Where(static key => key.Kind == AtomKind.Vertex);
-        _content.MoveTo(cut, changed.Select(key => (key.Id, At(cut).BlobOf(key))));
+        _content.MoveTo(cut, VerticesBetween(_content.Cut, cut).Select(key => (key.Id, At(cut).BlobOf(key))));
         return _content.Layout;
     }
 
-    /// <summary>Prepares the pass over all atoms that the first <see cref="ContentAt"/> needs, to run on any thread.
-    /// </summary>
-    /// <returns>That work, whose result installs the content on the replica's thread.</returns>
-    internal Func<Action> ListContent()
+    /// <summary>Stops updating the list of <see cref="ContentAt"/>.</summary>
+    internal void DropContent() => _content = null;
+
+    /// <summary>Continues from the mark of a stored <see cref="BlobTrie"/>, if the logs confirm it.</summary>
+    internal void ResumeTrie(IReadOnlyList<LogEnd> ends)
+        => _inTrie = ConfirmedCut(ends) is { } cut ? new MarkedAtoms(cut, ends, At(cut).Atoms) : null;
+
+    /// <summary>The changes since the previous call, whose cut may be earlier, later or concurrent.</summary>
+    internal BlobChanges MoveTrieTo(VersionVector cut)
     {
-        var cut = At(Versions);
-        return () =>
-        {
-            var content = new ShardContent(cut, _indexes);
-            // A snapshot that was installed meanwhile has another dictionary.
-            return () => _content ??= cut.Atoms.Words == State.Atoms.Words && Has(cut.Versions) ? content : null;
-        };
+        var from = _inTrie is not null && Has(_inTrie.Cut) ? _inTrie : null;
+        _inTrie = new MarkedAtoms(cut, EndsAt(cut).Ends, At(cut).Atoms);
+        return new BlobChanges(from, _inTrie, from is null ? [] : VerticesBetween(from.Cut, cut), _rules);
     }
 
     /// <summary>A snapshot at a cut, entirely in memory.</summary>
@@ -317,6 +317,8 @@ public sealed class ShardReplica
         written.MoveBatches();
         State.Adopt(written.Before, written.After!);
         _cuts.RemoveAll(kept => kept.Versions.Equals(Versions));
+        if (_inTrie?.Cut.Equals(Versions) == true)
+            _inTrie = _inTrie with { Atoms = State.Atoms };
         if (Past.Equals(Versions))
             _snapshot = new ShardCut(Versions, State.Atoms, _rules);
     }
@@ -368,6 +370,19 @@ public sealed class ShardReplica
 
     // Setting an ordinary register, as every upload does for its name, cannot change a vertex's blob.
     static bool MayChangeBlob(Op op) => op.Body is AddAtom or RemoveAtom || StripedMark.IsSetBy(op.Body);
+
+    // The result may be read later, on any thread.
+    IEnumerable<AtomKey> VerticesBetween(VersionVector one, VersionVector other)
+        => Between(one, other).Concat(Between(other, one)).Where(static batch => batch.MayChangeBlobs).ToList()
+            .SelectMany(static batch => batch.Read().Ops)
+            .Where(MayChangeBlob).Select(static op => op.Key).Where(static key => key.Kind == AtomKind.Vertex);
+
+    VersionVector? ConfirmedCut(IReadOnlyList<LogEnd> ends)
+    {
+        var cut = VersionVector.Of(ends.Select(static end => (end.Author, end.Sequence)));
+        return Has(cut) && !ends.Any(Contradicts)
+            && Between(cut, Versions).Sum(static batch => (long)batch.Length) <= DeltaBytesMax ? cut : null;
+    }
 
     ShardCut At(VersionVector cut)
     {

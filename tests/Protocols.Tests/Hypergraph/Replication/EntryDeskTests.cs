@@ -56,7 +56,7 @@ public sealed class EntryDeskTests
     [Theory]
     [InlineData(EntryDesk.BlobsPerFrame - 1, 36)]
     [InlineData(4 * EntryDesk.BlobsPerFrame, 39)]
-    [InlineData(100 * EntryDesk.BlobsPerFrame, 135)]
+    [InlineData(100 * EntryDesk.BlobsPerFrame, 96)]
     public void A_large_shard_is_proposed_less_often(int blobs, ulong frame)
     {
         var desk = Desk(Members[0]);
