@@ -12,6 +12,9 @@ sealed class LsmDirectory : IShelfFiles
     const string Ending = ".atoms";
     const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    /// <summary>Less obsolete space is not worth a full garbage collection.</summary>
+    internal const long ReclaimedBytesMin = 2 << 20;
+
     readonly Lock _gate = new();
     readonly string _folder;
     readonly Action _onDamage;
@@ -37,6 +40,9 @@ sealed class LsmDirectory : IShelfFiles
     }
 
     public StorageKey? Key { get; }
+
+    /// <summary>Finalizers delete the obsolete files, but an idle node may never collect its garbage.</summary>
+    public Action Reclaim { get; init; } = static () => ThreadPool.QueueUserWorkItem(static _ => GC.Collect());
 
     public bool IsDiscarded { get; private set; }
 
@@ -81,6 +87,7 @@ sealed class LsmDirectory : IShelfFiles
                 return;
             Try(() => File.Move(NextPath, ManifestPath, overwrite: true));
             (_confirmed, _proposed) = (_proposed, null);
+            Try(ReclaimIfMostlyObsolete);
         }
     }
 
@@ -135,6 +142,13 @@ sealed class LsmDirectory : IShelfFiles
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
         }
+    }
+
+    void ReclaimIfMostlyObsolete()
+    {
+        var stored = new DirectoryInfo(_folder).EnumerateFiles("*" + Ending).Sum(static file => file.Length);
+        if (stored >= ReclaimedBytesMin + 4 * _confirmed.Sum(static file => file.Length))
+            Reclaim();
     }
 
     T Writing<T>(Func<T> work)

@@ -20,6 +20,13 @@ sealed class AtomFeed(
     // The key is an atom followed by the shard that watches it.
     readonly OrderedIndex _watchers = state.Index.Table("watchers");
 
+    /// <summary>The facts of all changes so far.</summary>
+    public long FactsTold { get; private set; }
+
+    /// <summary>The subscribers that keep an index.</summary>
+    public IEnumerable<IActorRef> Projections
+        => _subscribers.Where(static one => one.Marks is not null).Select(static one => one.Subscriber);
+
     /// <summary>Sends a subscriber all atoms. The facts are decoded lazily; materialised in its mailbox they would take
     /// several times the shard's memory.</summary>
     public static void TellAll(SubscribeAtoms to, uint shard, AtomMap atoms, ISchemaRules rules,
@@ -153,6 +160,7 @@ sealed class AtomFeed(
                 page = [];
             }
             page.Add(fact);
+            FactsTold++;
         }
         Tell(new AtomsChanged(shard, page, state.Atoms) { Gone = gone });
     }

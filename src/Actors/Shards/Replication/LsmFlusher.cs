@@ -19,6 +19,9 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
     /// <summary>Idle frames after which a partly filled memtable is flushed.</summary>
     const int QuietFrames = 8;
 
+    /// <summary>The same if a start would replay a quarter of a memtable, as after a burst of writes.</summary>
+    const int BurstQuietFrames = 3;
+
     /// <summary>The additional delay in frames after a failed flush.</summary>
     const int FaultFrames = 60;
 
@@ -89,7 +92,8 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
             files.Confirm();
             (_confirmed, _proposed) = (number, null);
         }
-        var isEarly = ++_quiet < QuietFrames && !_isManifestRequested;
+        var quietMin = _unlisted >= settings.MemtableBytesMax / 4 ? BurstQuietFrames : QuietFrames;
+        var isEarly = ++_quiet < quietMin && !_isManifestRequested;
         if (isEarly || !IsUsed || Policy.IsWriting || _proposed is not null || mark() is not { } newest)
             return;
         if (_isManifestRequested || _unlisted >= settings.MemtableBytesMax / 16

@@ -35,6 +35,9 @@ sealed record BranchCopied(SnapshotCopied Copy, VersionVector Compacted, bool Is
 sealed class ReplicationClient(
     ShardSettings settings, ShardReplica replica, HgClient client, IActorRef blobs, IActorRef shard)
 {
+    /// <summary>Attempts at each step of a snapshot after its first page, since a failure discards all pages.</summary>
+    const int AttemptsMax = 4;
+
     static readonly TimeSpan TransferDeadline = TimeSpan.FromMinutes(1);
     static readonly HgReply BlobsUnavailable = new HgRefused(HgRefusal.Unavailable, "blobs");
 
@@ -130,7 +133,8 @@ sealed class ReplicationClient(
     {
         var (peer, cut, count) = (pull.Peer, gatherer.Versions, 0);
         var failed = new SnapshotCopied(pull, null, null);
-        while (await client.AskAsync(peer, new GetPast(replica.Shard.Number, cut, (uint)count)) is PastReply reply
+        var attempts = 1;
+        while (await RepeatAsync(AskForPageAsync, static reply => reply is not null, attempts) is PastReply reply
             && ShardPast.TryRead(reply.Page, out var page) && page!.Versions.Equals(cut)
             && (page.Ops.Count > 0 || count == reply.Total))
         {
@@ -139,7 +143,7 @@ sealed class ReplicationClient(
                 .Select(add => settings.Rules.BlobOf(add.Content)).OfType<BlobRef>().Select(blob => blob.Hash);
             foreach (var hashes in named.Distinct().Chunk(BatchPage.FetchedBlobsMax))
             {
-                if (!await FetchAsync(hashes, peer))
+                if (!await RepeatAsync(() => FetchAsync(hashes, peer), static hasAll => hasAll, attempts))
                     return failed;
             }
             var isLast = count >= reply.Total;
@@ -151,8 +155,19 @@ sealed class ReplicationClient(
             });
             if (isLast)
                 return new SnapshotCopied(pull, page with { Ops = OpSequence.Of([]) }, isSigned ? gatherer : null);
+            attempts = AttemptsMax;
         }
         return failed;
+
+        Task<HgReply?> AskForPageAsync() => client.AskAsync(peer, new GetPast(replica.Shard.Number, cut, (uint)count));
+    }
+
+    static async Task<T> RepeatAsync<T>(Func<Task<T>> step, Func<T, bool> isDone, int attempts)
+    {
+        var result = await step();
+        while (!isDone(result) && --attempts > 0)
+            result = await step();
+        return result;
     }
 
     /// <summary>Gets the blobs of pulled batches; answer: <see cref="PullReady"/>.</summary>

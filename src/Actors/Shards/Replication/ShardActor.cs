@@ -32,6 +32,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly ReplicationClient _replication;
     readonly ShardReplica _replica;
     readonly AtomFeed _feed;
+    readonly FeedBacklog _backlog = new();
     readonly ShardIndex _index;
     readonly BlobTrie _trie;
     readonly EntryCoordinator _entries;
@@ -46,7 +47,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly HashSet<Bytes32> _compacted = [];
     BlobHolds _holds;
     Instant? _wake;
-    Instant _pausedUntil;
+    Instant _pausedUntil, _purgesFrom;
     Instant? _compactsFrom;
     bool _isCommitting;
     bool _isLeaving;
@@ -217,6 +218,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _holds.Apply(batch.Ops, _replica.Versions);
         TellReleased();
         _feed.Flush(Context.Parent);
+        _backlog.OnTold(_feed.FactsTold, _feed.Projections, Now);
         Context.Parent.Tell(new ShardStatus(_name.Number, Tips));
         if (batch.Author == Own)
             _links.OnJournalled(batch.Sequence);
@@ -262,6 +264,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         {
             switch (message.Request)
             {
+                case AppendBatches or FencedAppend when _backlog.IsFull(Now):
+                    Answer(Sender, new HgRefused(HgRefusal.Unavailable, "this replica's indexes are catching up"));
+                    break;
                 case AppendBatches append:
                     Append(message.From, append, []);
                     break;
@@ -546,7 +551,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _replication.Append(send, _view);
         while (_links.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
-        if (_plan.TryTakePull(now, _replica.Versions, out var pull))
+        if (!_backlog.IsFull(now) && _plan.TryTakePull(now, _replica.Versions, out var pull))
             _replication.Ask(pull);
         while (_plan.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
@@ -609,12 +614,17 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     // Log compaction: drops the batches that all members hold and purges old tombstones.
     void CompactLog(ulong head)
     {
-        var isEarly = Now < _compactsFrom || _entries.IsTrieBehind;
+        var began = Now;
+        var isEarly = began < _compactsFrom || _entries.IsTrieBehind;
+        var mayPurge = _entries.IsAgreed && began >= _purgesFrom;
         var forgotten = isEarly ? [] : _compactor.OnHead(head, [.. _members.Select(member
-            => (member, member == Own ? _replica.Versions : _plan.VersionsOf(member)))], _entries.IsAgreed);
+            => (member, member == Own ? _replica.Versions : _plan.VersionsOf(member)))], mayPurge);
         foreach (var content in forgotten)
             _holds.Forget(content, head);
         _feed.Flush(Context.Parent);
+        // Purging takes at most half of the time, so that no requests queue up behind the frames.
+        if (forgotten.Count > 0)
+            _purgesFrom = Now + (Now - began);
         CompactJournal(forgotten.Count);
     }
 
@@ -695,7 +705,16 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _feed.Subscribe(message, mark is null ? null : _replica.Since(mark));
             Context.Parent.Tell(new InitialAtomsSent(_name.Number, message.Subscriber));
         });
-        Command<Terminated>(message => _feed.Forget(message.ActorRef));
+        Command<Terminated>(message =>
+        {
+            _feed.Forget(message.ActorRef);
+            _backlog.OnDrained(message.ActorRef);
+        });
+        Command<ActorIdentity>(answer =>
+        {
+            _backlog.OnDrained((IActorRef)answer.MessageId);
+            Pump();
+        });
         Command<WatchAgain>(message => _feed.WatchAgain(message.Shard, Context.Parent));
         Command<WatchAtom>(message => Context.Parent.Tell(_feed.Watch(message)));
         Command<AtomVisibility>(message => _feed.OnVisibility(message, Context.Parent));

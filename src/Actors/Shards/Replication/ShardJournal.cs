@@ -25,6 +25,9 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// <summary>The pause after a failed snapshot.</summary>
     const int RetryFrames = 60;
 
+    /// <summary>An idle shard that has more to purge waits this long, rather than snapshot its tombstones.</summary>
+    const int PurgingFrames = 16;
+
     /// <summary>The approximate memtable size of a purged atom.</summary>
     const int ForgottenBytes = 128;
 
@@ -253,6 +256,8 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             _stale += next.Ops;
             _events.Dequeue();
         }
+        if (forgotten >= ShardReplica.IdlePurgeMax / 2 && Replica.Past.Equals(Replica.Versions))
+            _pausedFrames = Math.Max(_pausedFrames, PurgingFrames);
         if (_pausedFrames > 0)
             _pausedFrames--;
         else if (_writer is null && IsSnapshotDue())

@@ -11,26 +11,36 @@ sealed class SnapshotSender(ShardReplica replica)
     /// <summary>The idle timeout, which is long because the receiver fetches blobs between pages.</summary>
     const int SilentFramesMax = 600;
 
-    readonly SortedDictionary<Bytes32, (PastPages Pages, int Silent)> _transfers = [];
+    readonly SortedDictionary<Bytes32, Transfer> _transfers = [];
 
     public HgReply Answer(Bytes32 member, GetPast get)
     {
-        _transfers.Remove(member, out var told);
-        var pages = get.From == 0 && replica.Has(get.Cut) ? replica.PagesAt(get.Cut) : told.Pages;
+        var known = _transfers.GetValueOrDefault(member);
+        // The reply was lost or late.
+        if (get.From > 0 && known?.Request == get)
+            return known.Reply;
+        var pages = get.From == 0 && replica.Has(get.Cut) ? replica.PagesAt(get.Cut) : known?.Rest;
         if (pages is null || pages.Told != get.From || !pages.Versions.Equals(get.Cut))
             return new HgRefused(HgRefusal.Unavailable, "this replica cannot serve that snapshot page");
         var page = pages.Next(ReplicationLimits.PageBytesMax);
-        if (pages.HasMore)
-            _transfers.Add(member, (pages, 0));
-        return new PastReply(pages.Told + (pages.HasMore ? 1u : 0), page.ToArray());
+        var reply = new PastReply(pages.Told + (pages.HasMore ? 1u : 0), page.ToArray());
+        if (pages.HasMore || get.From > 0) _transfers[member] = new Transfer(get, reply, pages.HasMore ? pages : null);
+        else _transfers.Remove(member);
+        return reply;
     }
 
     public void OnFrame()
     {
-        foreach (var (member, (pages, silent)) in _transfers.ToList())
+        foreach (var (member, transfer) in _transfers.ToList())
         {
-            if (silent < SilentFramesMax) _transfers[member] = (pages, silent + 1);
-            else _transfers.Remove(member);
+            if (++transfer.SilentFrames > SilentFramesMax)
+                _transfers.Remove(member);
         }
+    }
+
+    /// <param name="Rest">Null after the last page.</param>
+    sealed record Transfer(GetPast Request, PastReply Reply, PastPages? Rest)
+    {
+        public int SilentFrames { get; set; }
     }
 }

@@ -35,6 +35,9 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
 
     const ulong AskedFrames = 120;
 
+    /// <summary>The most purged blobs that are remembered. The sweeper has long asked about older ones.</summary>
+    const int ForgottenMax = 1 << 16;
+
     /// <summary>More removed blobs than this are left to a sweep after a restart.</summary>
     const int ReleasedAgainMax = 1 << 15;
 
@@ -82,6 +85,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
         if (rules.BlobOf(content) is not { } blob)
             return;
         _names.Remove(blob.Hash, content.Key);
+        if (_forgotten.Count == ForgottenMax)
+            _gone.Remove(_forgotten.Dequeue().Hash);
         _forgotten.Enqueue((frame + AskedFrames, blob.Hash));
         _gone.Add(blob.Hash);
     }

@@ -15,9 +15,15 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
 
     public IndexProof Index => new(atoms.Top, atoms.Words, rules);
 
-    /// <summary>The removed atoms whose tombstones may eventually be purged.</summary>
-    public IReadOnlyList<AtomHistory> Forgettable(int max)
-        => [.. atoms.All(AtomFilter.MayBeGone).Where(atom => atom.IsForgettable(rules)).Take(max)];
+    /// <summary>The removed atoms whose tombstones may eventually be purged, each with the hash of its ops.
+    /// </summary>
+    public Dictionary<AtomKey, Bytes32> Forgettable(int max) => atoms.Top.Atoms(atoms.Words, AtomFilter.MayBeGone)
+        .Where(atom => atom.Read(atoms.Words).IsForgettable(rules)).Take(max)
+        .ToDictionary(static atom => atom.Key, static atom => Hashes.Sha256(atom.Ops.Span));
+
+    /// <returns>Null if the atom has changed since <see cref="Forgettable"/> returned this hash.</returns>
+    public AtomHistory? FindUnchanged(AtomKey key, Bytes32 ops)
+        => atoms.FindPacked(key) is { } atom && Hashes.Sha256(atom.Ops.Span) == ops ? atom.Read(atoms.Words) : null;
 
     /// <summary>A copy without the given purged atoms.</summary>
     public ShardCut Without(IEnumerable<AtomKey> keys)

@@ -34,8 +34,9 @@ public sealed class ShardReplica
     /// <summary>Roots are cached because compaction needs one again several proposals later.</summary>
     const int RootsMax = 16;
 
-    /// <summary>The most atoms purged in one pass.</summary>
-    const int PurgeMax = 32_768;
+    /// <summary>The most atoms purged in one pass. A busy shard has one for each entry, an idle one for each frame.
+    /// </summary>
+    internal const int PurgeMax = 16_384, IdlePurgeMax = 4096;
 
     /// <summary>The batches of a <see cref="ShardDelta"/>, whose keys must fit in memory.</summary>
     const long DeltaBytesMax = 32 << 20;
@@ -49,7 +50,7 @@ public sealed class ShardReplica
     WeakReference<ShardCut>? _searched;
     ShardContent? _content;
     MarkedAtoms? _inTrie;
-    (VersionVector Until, IReadOnlyList<AtomHistory> Atoms)? _purgeCandidates;
+    (VersionVector Until, Dictionary<AtomKey, Bytes32> Atoms)? _purgeCandidates;
 
     public ShardReplica(ShardName shard, ISchemaRules rules, Func<AtomKey, bool> isForeign)
         : this(shard, rules, isForeign, IndexStore.InMemory)
@@ -347,21 +348,22 @@ public sealed class ShardReplica
         if (_purgeCandidates is null && !(_searched?.TryGetTarget(out var searched) == true && searched == _snapshot))
         {
             _searched = new WeakReference<ShardCut>(_snapshot);
-            if (_snapshot.Forgettable(PurgeMax) is { Count: > 0 } found)
+            if (_snapshot.Forgettable(Past.Equals(Versions) ? IdlePurgeMax : PurgeMax) is { Count: > 0 } found)
                 _purgeCandidates = (written, found);
         }
         if (_purgeCandidates is null || !Past.Covers(_purgeCandidates.Value.Until))
             return [];
-        var quiet = _purgeCandidates.Value.Atoms.Select(static atom => atom.Key).ToHashSet();
-        quiet.ExceptWith(OpsBetween(Past, Versions).Select(static op => op.Key));
-        var gone = _purgeCandidates.Value.Atoms
-            .Where(atom => quiet.Contains(atom.Key) && _snapshot.Atoms.Contains(atom)).ToList();
+        var quiet = _purgeCandidates.Value.Atoms;
         _purgeCandidates = null;
+        foreach (var op in OpsBetween(Past, Versions))
+            quiet.Remove(op.Key);
+        var gone = quiet.Select(one => _snapshot.FindUnchanged(one.Key, one.Value)).OfType<AtomHistory>()
+            .Select(static atom => (atom.Key, atom.Content)).ToList();
         if (gone.Count == 0)
             return [];
         _cuts.Clear();
-        foreach (var atom in gone)
-            State.Forget(atom.Key);
+        foreach (var (key, _) in gone)
+            State.Forget(key);
         _snapshot = Past.Equals(Versions)
             ? new ShardCut(Versions, State.Atoms, _rules)
             : _snapshot.Without(gone.Select(atom => atom.Key));

@@ -1,0 +1,39 @@
+using Akka.Actor;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>Detects that a projection is far behind a shard's feed, as it is for minutes after a large snapshot. Each
+/// queued change retains a map of atoms, so the shard then takes no batches from other members. The probe is Akka's
+/// <see cref="Identify"/>, which every actor answers in the order of its mailbox.</summary>
+sealed class FeedBacklog
+{
+    public const int FactsPerProbe = 1024;
+
+    public static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(5);
+
+    readonly HashSet<IActorRef> _awaited = [];
+    long _told, _toldAtProbe;
+    Instant _probedAt;
+
+    bool IsProbeDue => _told - _toldAtProbe >= FactsPerProbe;
+
+    public bool IsFull(Instant now) => _awaited.Count > 0 && IsProbeDue && now - _probedAt >= DelayMax;
+
+    /// <param name="facts">All that the feed has sent so far.</param>
+    public void OnTold(long facts, IEnumerable<IActorRef> projections, Instant now)
+    {
+        _told = facts;
+        if (_awaited.Count > 0 || !IsProbeDue)
+            return;
+        (_toldAtProbe, _probedAt) = (facts, now);
+        foreach (var projection in projections)
+        {
+            _awaited.Add(projection);
+            projection.Tell(new Identify(projection));
+        }
+    }
+
+    /// <summary>It has answered the probe, or stopped.</summary>
+    public void OnDrained(IActorRef projection) => _awaited.Remove(projection);
+}

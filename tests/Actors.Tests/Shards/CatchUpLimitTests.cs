@@ -1,0 +1,62 @@
+using Akka.Actor;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Tests.Shards;
+
+public sealed class CatchUpLimitTests
+{
+    readonly ShardReplica _replica = new(new ShardName(Vocabulary.App, 0), new OsSchema(), static _ => false);
+
+    [Fact]
+    public void Each_later_page_of_a_snapshot_can_be_asked_for_again()
+    {
+        Write(Enumerable.Range(0, 2500).Select(static number => new AddAtom(AtomContent.ChosenVertex(
+            Vocabulary.App, Address(number), 0, "t:v", new byte[1000]))));
+        var (sender, pages) = (new SnapshotSender(_replica), 0);
+        for (var from = 0u; from < 2500; pages++)
+        {
+            sender.Answer(default, new GetPast(0, _replica.Versions, from));
+            var reply = Assert.IsType<PastReply>(sender.Answer(default, new GetPast(0, _replica.Versions, from)));
+            Assert.True(ShardPast.TryRead(reply.Page, out var page));
+            from += (uint)page!.Ops.Count;
+        }
+        Assert.InRange(pages, 3, 4);
+    }
+
+    [Fact]
+    public void An_idle_shard_purges_its_tombstones_in_short_passes()
+    {
+        Write(Enumerable.Range(0, ShardReplica.IdlePurgeMax + 5)
+            .Select(static number => new RemoveAtom(AtomKey.Vertex(Vocabulary.App, Address(number)), 0)));
+        _replica.Fold(_replica.Versions);
+        foreach (var left in (int[])[5, 0])
+        {
+            _replica.Forget(_replica.Versions);
+            Assert.Equal(left, _replica.State.Atoms.Count);
+        }
+    }
+
+    [Fact]
+    public void A_feed_is_full_while_many_facts_have_waited_long()
+    {
+        var (backlog, late) = (new FeedBacklog(), default(Instant) + FeedBacklog.DelayMax);
+        backlog.OnTold(FeedBacklog.FactsPerProbe, [ActorRefs.Nobody], default);
+        Assert.False(backlog.IsFull(late));
+        backlog.OnTold(2 * FeedBacklog.FactsPerProbe, [ActorRefs.Nobody], default);
+        Assert.Equal((false, true), (backlog.IsFull(default), backlog.IsFull(late)));
+        backlog.OnDrained(ActorRefs.Nobody);
+        Assert.False(backlog.IsFull(late));
+    }
+
+    static Bytes32 Address(int number) => JoinedHash.Of(BitConverter.GetBytes(number));
+
+    void Write(IEnumerable<OpBody> ops)
+    {
+        foreach (var some in ops.Chunk(500))
+            _replica.Apply(_replica.Author(some, [], new OpSigner(new byte[32]), Instant.FromUnixMilliseconds(1)));
+    }
+}
