@@ -8,6 +8,7 @@ using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Indexes;
+using QuilActors.Storage.Lsm;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -98,6 +99,69 @@ public sealed class StoredIndexTests : IDisposable
             new ShardIndex(_replica).Commit();
             Assert.True(Start(_store));
         }
+    }
+
+    [Fact]
+    public void A_shard_that_restarts_with_a_gap_has_its_projection_rebuilt_and_committed()
+    {
+        var projection = new Projection<StripeCatalog>("stripes", (_, index) => new(index), (to, one) => to.Apply(one));
+        var follower = new ProjectionFollower<StripeCatalog>(Placement, _store, projection);
+        Put(0, 1);
+        Put(1, 2);
+        Feed(follower);
+        _tail.RemoveAt(1);
+        Start(IndexStore.InMemory);
+        Feed(follower);
+
+        Assert.Equal(FollowStripes(IndexStore.InMemory).UnstripedBytes, follower.Now.UnstripedBytes);
+        _facts = 0;
+        FollowStripes(_store);
+        Assert.Equal(0, _facts);
+    }
+
+    [Fact]
+    public void The_trie_of_blobs_continues_from_its_mark_without_listing_the_atoms()
+    {
+        Put(0, 1000);
+        var trie = OpenTrie();
+        trie.Apply(trie.StagedAfter(null).ConvertAll(static one
+            => new BlobLeaf(one.Change.Key, one.Change.Blob, BlobTrees.Hash(new byte[one.Change.Blob.Size]))));
+        trie.Commit();
+        Flush();
+        Put(1000, 1);
+        Start(_store);
+        _lsm.Bytes = 0;
+
+        var resumed = OpenTrie();
+
+        Assert.Equal(trie.Current.Root, resumed.Current.Root);
+        Assert.Equal(Address(1000), Assert.Single(resumed.StagedAfter(null)).Change.Blob.Hash);
+        Assert.InRange(_lsm.Bytes, 0, 50_000);
+
+        BlobTrie OpenTrie()
+        {
+            var opened = new BlobTrie(_store.Open(new IndexName(BlobTrie.Owner)));
+            _closers.Add(opened.Close);
+            _replica.ResumeTrie(opened.Ends ?? []);
+            opened.Stage(_replica.MoveTrieTo(_replica.Versions), new HashSet<Bytes32>());
+            return opened;
+        }
+    }
+
+    [Theory]
+    [InlineData(1000, 0)]
+    [InlineData(LsmDirectory.ReclaimedBytesMin, 1)]
+    public void A_manifest_that_leaves_much_space_obsolete_has_it_reclaimed(long bytes, int expected)
+    {
+        var reclaimed = 0;
+        using var files = new LsmDirectory(_folder.FullName, () => { }) { Reclaim = () => reclaimed++ };
+        var obsolete = files.Create();
+        obsolete.Append(new byte[bytes]);
+        obsolete.Complete();
+        files.Propose(new ShelfList(default, _replica.Shelve().Past, AtomMap.Empty()));
+        files.Confirm();
+        GC.KeepAlive(obsolete);
+        Assert.Equal(expected, reclaimed);
     }
 
     [Fact]
@@ -202,6 +266,11 @@ public sealed class StoredIndexTests : IDisposable
     {
         var follower = new ProjectionFollower<T>(
             Placement, store, projection with { Apply = projection.Apply + ((_, _) => _facts++) });
+        return Feed(follower);
+    }
+
+    T Feed<T>(ProjectionFollower<T> follower)
+    {
         _closers.Add(follower.Close);
         var subscription = follower.Subscription(new Receiver(message => follower.Take(message)));
         var feed = new AtomFeed(0, _replica.State, Placement, Rules, () => [.. _replica.Ends]);

@@ -109,8 +109,7 @@ sealed class StoredProjection<T>
             Known.Take(shard, first.Delta!.Before);
         foreach (var (shard, first) in _confirmations)
         {
-            var facts = first.Delta!.Changed.Where(static atom => !atom.IsStatement)
-                .Select(atom => AtomFact.Of(shard, atom, _rules)).OfType<AtomFact>();
+            var facts = FactsOf(shard, first.Delta!.Changed.Where(static atom => !atom.IsStatement));
             Apply(new AtomsChanged(shard, facts, first.Delta.After) { Ends = first.Ends });
         }
         foreach (var key in _residents.Order().ToList())
@@ -150,11 +149,28 @@ sealed class StoredProjection<T>
             _storedResidents.Remove(key.ToArray());
     }
 
+    void Rebuild()
+    {
+        var shards = _ends.Zip(Known.Shards).ToList();
+        Database.Clear();
+        _residents.Clear();
+        foreach (var shard in _ends.Keys)
+            Known.Take(shard, AtomMap.Empty());
+        (Value, IsResumed, _mayHaveGap) = (_projection.Create(Known, Database), false, false);
+        foreach (var ((shard, ends), atoms) in shards)
+            Apply(new AtomsChanged(shard, FactsOf(shard, atoms.All(AtomFilter.NoStatements)), atoms) { Ends = ends });
+    }
+
+    IEnumerable<AtomFact> FactsOf(uint shard, IEnumerable<AtomHistory> atoms)
+        => atoms.Select(atom => AtomFact.Of(shard, atom, _rules)).OfType<AtomFact>();
+
     void CommitIfDue()
     {
         var isDue = _isCommitWanted || Database.IsCommitDue;
-        if (_mayHaveGap || (_wasComplete && !isDue) || !Known.AreHeard || _ends.ContainsValue(null))
+        if ((_wasComplete && !isDue && !_mayHaveGap) || !Known.AreHeard || _ends.ContainsValue(null))
             return;
+        if (_mayHaveGap)
+            Rebuild();
         if (isDue || Database.IsWorthKeeping)
             Database.Commit(ProjectionMark.Of(_projection.Parameter, _ends));
         (_isCommitWanted, _wasComplete) = (false, true);
