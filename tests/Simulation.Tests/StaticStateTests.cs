@@ -27,7 +27,6 @@ public sealed class StaticStateTests
         ["RecordCodec.Known"] = "how types are written, which follows from the code alone",
         ["Scratch._idle"] = "an empty buffer of a thread",
         ["Scratch._second"] = "another one",
-        ["SqliteIndexFile.Users"] = "real files by path, which no two nodes share and no simulation opens",
         ["VirtualSystems.Settings"] = "settings that were read, equal for all",
         ["VirtualSystems._starting"] = "the host of the system that this thread is starting",
     };

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Data.Sqlite;
 using QuilActors.Crypto.Files;
@@ -24,9 +23,6 @@ sealed class SqliteIndexFile : IIndexFile
 
     static readonly WorkerThreads Checkpoints = new("index", 2);
 
-    /// <summary>A file has one user: opening it closes it for an actor that has not finished stopping.</summary>
-    static readonly ConcurrentDictionary<string, SqliteIndexFile> Users = [];
-
     readonly Lock _gate = new(), _writing = new();
     readonly Dictionary<string, TableSql> _tables = [];
     readonly string _path;
@@ -38,11 +34,7 @@ sealed class SqliteIndexFile : IIndexFile
     volatile bool _hasLog;
 
     public SqliteIndexFile(string path, StorageKey key, Func<DriveInfo, long> spareBytes)
-    {
-        (_path, _key, _spareBytes) = (path, key, spareBytes);
-        while (!Users.TryAdd(path, this))
-            Users.GetValueOrDefault(path)?.Close();
-    }
+        => (_path, _key, _spareBytes) = (path, key, spareBytes);
 
     IndexConnection Connection => _connection ?? throw Damaged(null);
 
@@ -151,7 +143,6 @@ sealed class SqliteIndexFile : IIndexFile
         {
             Disconnect();
             _isClosed = true;
-            Users.TryRemove(KeyValuePair.Create(_path, this));
         }
     }
 

@@ -17,6 +17,8 @@ public sealed class IndexDatabaseTests : IDisposable
 
     string FilePath => Path.Combine(_root, "test-0.db");
 
+    IndexFolder Folder => field ??= new(_root) { SpareBytes = _ => _isFull ? 0 : long.MaxValue };
+
     OrderedIndex Table => _database.Table("rows");
 
     public void Dispose()
@@ -115,8 +117,8 @@ public sealed class IndexDatabaseTests : IDisposable
 
     static string? Text(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes);
 
-    IndexDatabase Open(StorageKey? key = null) => new(
-        new IndexFolder(_root, key) { SpareBytes = _ => _isFull ? 0 : long.MaxValue }.Open(new("test")), 64 << 10);
+    IndexDatabase Open(StorageKey? key = null)
+        => new((key is null ? Folder : new IndexFolder(_root, key)).Open(new("test")), 64 << 10);
 
     void Fill()
     {
