@@ -20,6 +20,9 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     /// <summary>The pause between blob counts, as a multiple of the time that a count takes.</summary>
     const int CountingShare = 20;
 
+    /// <summary>Hashes are uniform, so this many files give the total of all within about 1 %.</summary>
+    const int SampledFiles = 1 << 15;
+
     static readonly TimeSpan CountEvery = TimeSpan.FromSeconds(5);
 
     readonly string _root;
@@ -179,12 +182,8 @@ public sealed class BlobFolder : IBlobStore, IDisposable
             if (_countedAt is not { } at || TimeProvider.System.GetElapsedTime(at, began) >= _countAfter)
             {
                 var (packed, full) = (_packs.Totals, await _segments.CountAsync());
-                _counted = (packed.Blobs + full.Blobs, packed.Bytes + full.Bytes);
-                for (var first = 0; first <= byte.MaxValue; first++)
-                {
-                    var blobs = await ListAsync((byte)first, withPacks: false);
-                    _counted = (_counted.Blobs + blobs.Count, _counted.Bytes + blobs.Sum(blob => blob.Length));
-                }
+                var loose = await CountFilesAsync(SampledFiles);
+                _counted = (packed.Blobs + full.Blobs + loose.Blobs, packed.Bytes + full.Bytes + loose.Bytes);
                 _countedAt = TimeProvider.System.GetTimestamp();
                 var took = TimeProvider.System.GetElapsedTime(began) * CountingShare;
                 _countAfter = took > CountEvery ? took : CountEvery;
@@ -196,6 +195,19 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         {
             _counting.Release();
         }
+    }
+
+    /// <summary>Counts the blobs that have a file of their own, and extrapolates beyond the sample.</summary>
+    internal async Task<(long Blobs, long Bytes)> CountFilesAsync(int sample)
+    {
+        const int Prefixes = byte.MaxValue + 1;
+        var (blobs, bytes, listed) = (0L, 0L, 0);
+        for (; listed < Prefixes && blobs < sample; listed++)
+        {
+            var files = await ListAsync((byte)listed, withPacks: false);
+            (blobs, bytes) = (blobs + files.Count, bytes + files.Sum(static file => file.Length));
+        }
+        return (blobs * Prefixes / listed, bytes * Prefixes / listed);
     }
 
     public async ValueTask KeepNoteAsync(string name, ReadOnlyMemory<byte> note)

@@ -16,6 +16,19 @@ public sealed class BlobFolderTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    public async Task Files_beyond_a_sample_are_estimated()
+    {
+        using var store = new BlobFolder(_root);
+        foreach (var first in (string[])["00", "03", "ff"])
+        {
+            var folder = Directory.CreateDirectory(Path.Combine(_root, first, "00"));
+            await File.WriteAllBytesAsync(Path.Combine(folder.FullName, first.PadRight(64, '0')), new byte[10]);
+        }
+        Assert.Equal((3, 30), await store.CountFilesAsync(sample: 4));
+        Assert.Equal((128, 1280), await store.CountFilesAsync(sample: 2));
+    }
+
+    [Fact]
     public async Task A_stored_blob_is_read_back_whole_and_in_parts()
     {
         using var store = new BlobFolder(_root);
