@@ -38,12 +38,19 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// key range, and waits while they are hashed.</summary>
     const int BusyStatementsPerFrame = 8 * 1024;
 
+    /// <summary>A shard with this many blobs and batches in a frame is written heavily, and counts so for a few frames.
+    /// Each of its entries then rehashes nearly all atoms.</summary>
+    const int HeavyBlobsMin = 200, HeavyBatchesMin = 4, HeavyForFrames = 4;
+
+    /// <summary>The frames between its proposals. The limit bounds the batches that a start replays.</summary>
+    const int HeavyFramesMin = 30, HeavyBlobsPerFrame = 2 * 1024, HeavyFramesMax = 150;
+
     readonly SortedDictionary<Bytes32, ReadOnlyMemory<byte>> _signatures = [];
     Bytes32[] _members = [];
     VersionVector _seen = VersionVector.Empty;
     VersionVector _atLastHead = VersionVector.Empty;
     VersionVector? _atFirstHead;
-    ulong _seenFrame;
+    ulong _seenFrame, _heavyUntil;
     bool _isClosing;
     bool _isOutdated;
 
@@ -98,6 +105,8 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
             (Open, _seen, _seenFrame) = (null, VersionVector.Empty, 0);
         (_isClosing, _atFirstHead) = (isClosing, _atFirstHead ?? own);
         var quiet = own.Equals(_atLastHead);
+        if (blobs >= HeavyBlobsMin && BatchesOf(own) - BatchesOf(_atLastHead) >= HeavyBatchesMin)
+            _heavyUntil = frame + HeavyForFrames;
         (Head, _atLastHead) = (frame, own);
         if (Open is { } open && frame > open.BaseFrame + RepeatFrames)
             Open = null;
@@ -109,6 +118,8 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
             return frame >= _seenFrame + RepeatFrames;
         var forStatements = statements / (quiet ? StatementsPerFrame : BusyStatementsPerFrame);
         var large = Math.Min((ulong)(blobs / BlobsPerFrame + forStatements), LargeFramesMax);
+        if (frame < _heavyUntil && !isClosing)
+            large = Math.Max(large, (ulong)Math.Min(HeavyFramesMin + blobs / HeavyBlobsPerFrame, HeavyFramesMax));
         return frame >= _seenFrame + large + (quiet ? 0 : BusyFrames);
     }
 
@@ -180,6 +191,8 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// <summary>The chain's cut as a vector.</summary>
     public static VersionVector VersionsOf(IReadOnlyList<AuthorCut> cut)
         => VersionVector.Of(cut.Select(entry => (entry.Author, entry.Sequence)));
+
+    static long BatchesOf(VersionVector versions) => versions.Entries.Sum(static entry => (long)entry.Sequence);
 
     bool IsMyTurn(ulong frame)
         => _members.Length > 0 && _members[(int)((frame + shard.Number) % (ulong)_members.Length)] == self;

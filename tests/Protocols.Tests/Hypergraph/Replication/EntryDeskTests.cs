@@ -67,6 +67,19 @@ public sealed class EntryDeskTests
     }
 
     [Theory]
+    [InlineData(100, 10, 39)]
+    [InlineData(1000, 1, 39)]
+    [InlineData(1000, 10, 69)]
+    [InlineData(1_000_000, 10, 189)]
+    public void Heavy_writes_postpone_the_proposal(int blobs, ulong batchesPerFrame, ulong frame)
+    {
+        var desk = Desk(Members[0]);
+        desk.OnSeen(Of(1), 35);
+        Assert.Equal(frame, Enumerable.Range(35, 200).Select(head => (ulong)head)
+            .First(head => desk.OnHead(head, Of(2 + (head - 35) * batchesPerFrame), blobs)));
+    }
+
+    [Theory]
     [InlineData(false, 39)]
     [InlineData(true, 54)]
     public void A_bulk_load_postpones_the_proposal(bool isLoading, ulong frame)
