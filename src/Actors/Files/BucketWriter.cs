@@ -18,6 +18,9 @@ sealed record SetBucketTriggers(string Bucket, TriggerPrefixes Triggers) : IFile
 /// <summary>Sets the bucket's <see cref="WriteLease"/>, unless it has a longer one.</summary>
 sealed record RaiseWriteLease(string Bucket, TimeSpan Lease) : IFilesRequest<BucketSet>;
 
+/// <summary>Shortens the bucket's <see cref="WriteLease"/>, unless it has changed.</summary>
+sealed record LowerWriteLease(string Bucket, TimeSpan From, TimeSpan To) : IFilesRequest<BucketSet>;
+
 /// <summary>Creates, deletes and configures buckets, each as a fenced write.</summary>
 static class BucketWriter
 {
@@ -81,6 +84,13 @@ static class BucketWriter
             {
                 Writes = raise.Lease > WriteLease.Of(catalog.SettingsOf(bucket))
                     ? [BucketOps.SetLease(bucket, raise.Lease)] : [],
+            },
+            // Later changes wait only for the new lease, so no write may still rely on the old one.
+            LowerWriteLease lower => new(intents, new BucketSet(bucket))
+            {
+                Writes = lower.From == WriteLease.Of(catalog.SettingsOf(bucket))
+                    ? [BucketOps.SetLease(bucket, lower.To)] : [],
+                Drains = true,
             },
             _ when catalog.HasObjects(bucket) => Refuse(FilesError.BucketNotEmpty, $"bucket '{bucket}' is not empty"),
             // An open intent may yet add an object, or bring back one that looks deleted.

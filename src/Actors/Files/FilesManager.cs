@@ -42,7 +42,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     readonly PerKeyQueue _changeQueue = new();
     readonly TimeGate _timeGate = new(Context.System, Context.Self);
     readonly IntentGate _intents;
-    readonly HashSet<string> _raisingLeases = [];
+    readonly HashSet<string> _changingLeases = [];
     readonly DistanceStatus _distance = DistanceStatus.Of(Context.System);
     readonly LevelStatus _level = LevelStatus.Of(Context.System);
 
@@ -213,7 +213,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<SetBucket>(message => ChangeBucket(message.Bucket, message));
         Receive<SetBucketTriggers>(message => ChangeBucket(message.Bucket, message));
         Receive<RaiseWriteLease>(message => ChangeBucket(message.Bucket, message));
-        Receive<LeaseRaiseEnded>(message => { _raisingLeases.Remove(message.Bucket); });
+        Receive<LowerWriteLease>(message => ChangeBucket(message.Bucket, message));
+        Receive<LeaseChangeEnded>(message => { _changingLeases.Remove(message.Bucket); });
         Receive<GetWriteLease>(message => Sender.Tell(LeaseOf(message.Bucket)));
         Receive<PlanBucket>(plan => AfterSync(sender => _intents.When(
             IntentSubject.Of(plan.Bucket), IntentWait.Readable, sender,
@@ -431,7 +432,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             message.Sender.Tell(message.Answer);
             _changeQueue.Leave(message.Bucket, message.Turn);
             if (message.Answer is NameChanged)
-                RaiseLeaseIfShort(message.Bucket);
+                AdjustLease(message.Bucket);
         });
     }
 
@@ -448,13 +449,21 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     TimeSpan LeaseOf(string bucket) => WriteLease.Of(_catalog.SettingsOf(bucket));
 
-    void RaiseLeaseIfShort(string bucket)
+    void AdjustLease(string bucket)
     {
-        var lease = WriteLease.For(_distance.Distance.Steady.GetValueOrDefault());
-        if (lease <= LeaseOf(bucket) || _level.Level < ChainLevel.Resilience || !_raisingLeases.Add(bucket))
-            return;
-        var raise = new RaiseWriteLease(bucket, lease);
-        Context.Continue(() => Self.AskFilesAsync(raise), _ => new LeaseRaiseEnded(bucket));
+        if (_level.Level >= ChainLevel.Resilience && LeaseChangeOf(bucket) is { } change && _changingLeases.Add(bucket))
+            Context.Continue(() => Self.AskFilesAsync(change), _ => new LeaseChangeEnded(bucket));
+    }
+
+    IFilesRequest<BucketSet>? LeaseChangeOf(string bucket)
+    {
+        var (lease, distance) = (LeaseOf(bucket), _distance.Distance);
+        var (own, all) = (WriteLease.For(distance.Steady.GetValueOrDefault()), WriteLease.ForAll(distance.Farthest));
+        if (own > lease)
+            return new RaiseWriteLease(bucket, own);
+        return all < lease && Context.System.Scheduler.HighResMonotonicClock - _leasesSince >= WriteLease.KeptFor
+            ? new LowerWriteLease(bucket, lease, all)
+            : null;
     }
 
     void Make<T>(NameChange change, Func<NameChanged, T> answerOf)
@@ -767,7 +776,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     sealed record KeyChangeEnded(string Bucket, string Turn, object Answer, IActorRef Sender);
 
-    sealed record LeaseRaiseEnded(string Bucket);
+    sealed record LeaseChangeEnded(string Bucket);
 
     sealed record SmallPutEnded(Bytes32 Id, object Answer, IActorRef Sender);
 

@@ -91,6 +91,34 @@ public sealed class RoundTripTests
             Assert.Equal(refusal, Assert.Single(answers.OfType<FilesFailed>()).Error);
         });
 
+    [Theory]
+    [InlineData(10, 1, 3200)]
+    [InlineData(10, 11, 400)]
+    [InlineData(150, 11, 1600)]
+    public void A_lease_that_no_member_needs_falls_after_a_while(int ms, int minutes, int lease) => _net.Run(async () =>
+    {
+        var node = await SpreadAsync(ms, 0);
+        await _net[1].AskAsync<BucketSet>(new RaiseWriteLease("docs", LongLease));
+        await _net.PassAsync(minutes * 60_000);
+        await node.AskAsync<SmallObjectPut>(Small("k"));
+        await _net.PassAsync(10_000);
+        Assert.Equal(TimeSpan.FromMilliseconds(lease), await _net[2].AskAsync(new GetWriteLease("docs")));
+    });
+
+    [Fact]
+    public void A_lease_falls_only_after_the_writes_that_rely_on_it() => _net.Run(async () =>
+    {
+        await _net[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
+        await _net[1].AskAsync<BucketSet>(new RaiseWriteLease("docs", LongLease));
+        await _net.PassAsync(100);
+        _net[1].StallMs = _ => 3000;
+        var put = _net[1].AskAsync<SmallObjectPut>(Small("k"));
+        await _net.PassAsync(100);
+        await _net[0].AskAsync<BucketSet>(new LowerWriteLease("docs", LongLease, WriteLease.Default));
+        Assert.Equal(FilesError.BucketNotEmpty, (await _net[0].AskAsync<FilesFailed>(new DeleteBucket("docs"))).Error);
+        await put;
+    });
+
     [Fact]
     public void A_raised_lease_does_not_extend_an_earlier_read() => _net.Run(async () =>
     {

@@ -7,11 +7,14 @@ namespace QuilActors.Protocols.Files.Intents;
 /// <summary>How long an unfenced write may rely on its quorum read. If it is acknowledged within the lease, it need not
 /// check its bucket again: a writer that drains waits longer between its intent and its check. After the lease, the
 /// shard refuses the write if it would replace or remove anything. The members agree on it through a register of the
-/// bucket, which only a fenced write raises, and nothing lowers while the bucket exists.</summary>
+/// bucket, which only a fenced write changes.</summary>
 static class WriteLease
 {
     /// <summary>That of a bucket without the register, and the only one before level 6.</summary>
     public static readonly TimeSpan Default = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>How long a raised lease stays at least, since lowering it pauses the bucket's writes.</summary>
+    public static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(10);
 
     static readonly TimeSpan Max = 8 * Default;
 
@@ -33,6 +36,9 @@ static class WriteLease
             lease *= 2;
         return lease;
     }
+
+    /// <summary>Suffices for every member: no two are further apart than twice this node's farthest.</summary>
+    public static TimeSpan ForAll(TimeSpan? farthest) => farthest is { } known ? For(2 * known) : Max;
 
     /// <summary>The pause that outlasts a lease, even if the rates of two clocks differ by a fifth.</summary>
     public static TimeSpan DrainOf(TimeSpan lease) => lease * 1.25;

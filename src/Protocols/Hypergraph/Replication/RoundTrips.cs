@@ -17,6 +17,9 @@ sealed record MajorityDistance(TimeSpan Latest, TimeSpan? Steady)
     /// <summary>Some member is far, though perhaps none of the nearest majority.</summary>
     public bool HasFarMember { get; init; }
 
+    /// <summary>The steady round trip to the farthest member; null unless all have answered enough.</summary>
+    public TimeSpan? Farthest { get; init; }
+
     /// <summary>The time for so many round trips, but at least <paramref name="least"/>.</summary>
     public TimeSpan TimeFor(int roundTrips, TimeSpan least)
         => roundTrips * Steady is { } time && time > least ? time : least;
@@ -50,9 +53,12 @@ sealed class RoundTrips
 
     public MajorityDistance ToMajority(Bytes32 self, IReadOnlyList<Bytes32> members)
     {
+        var steady = members.Select(one => one == self ? TimeSpan.Zero : SteadyOf(_samples.GetValueOrDefault(one)))
+            .ToList();
         return new(By(static samples => samples[^1]).GetValueOrDefault(), By(SteadyOf))
         {
-            HasFarMember = members.Any(one => SteadyOf(_samples.GetValueOrDefault(one)) >= MajorityDistance.Far),
+            HasFarMember = steady.Max() >= MajorityDistance.Far,
+            Farthest = steady.Contains(null) ? null : steady.Max(),
         };
 
         TimeSpan? By(Func<List<TimeSpan>, TimeSpan?> estimate) => members
