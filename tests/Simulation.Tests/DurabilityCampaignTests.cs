@@ -35,15 +35,15 @@ public sealed class DurabilityCampaignTests
     [InlineData("wrong-clocks", 3, "clock-ahead")]
     [InlineData("member-changes", 10, "member-left")]
     [InlineData("lagging-members", 1, "read-forwarded")]
-    [InlineData("long-links", 1, "write-lease-raised")]
+    [InlineData("long-links", 1, "write-lease-raised leader-moved")]
     [InlineData("old-backups", 1, "all-members-restored")]
     [Trait("speed", "slow")]
-    public void Acknowledged_data_survives(string incident, ulong seed, string hit)
+    public void Acknowledged_data_survives(string incident, ulong seed, string hits)
     {
         var result = ScenarioRun.Execute(With([new(incident, 0.25, 1)]) with { Seed = seed }, _catalog);
 
         Assert.True(result.Failure is null, result.Failure?.Report);
-        Assert.Contains(hit, result.Hits);
+        Assert.All(hits.Split(' '), hit => Assert.Contains(hit, result.Hits));
     }
 
     [Fact]

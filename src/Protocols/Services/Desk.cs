@@ -6,6 +6,7 @@ using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Wire;
 
@@ -131,7 +132,7 @@ public sealed class Desk
                 && _replica.Now.Ticks - forward.Timestamp
                     < (TableLimits.Silence + TableLimits.TimeFor(forward.PayloadBytes)).Ticks:
                 if (Decode(forward.Call, Call.Read) is { } call)
-                    _executor.Enqueue(from, forward.Ticket, call);
+                    Execute(from, forward.Ticket, call);
                 break;
             case TableMessage.ForwardRequest late:
                 Reply(from, late.Ticket, Answer.Unavailable("the request did not reach the leader in time; try again"));
@@ -205,7 +206,7 @@ public sealed class Desk
                 _awaitingLeader.Remove(ticket);
                 _sent[ticket] = since;
                 if (_executor is not null)
-                    _executor.Enqueue(leader, ticket, call);
+                    Execute(leader, ticket, call);
                 else
                     _replica.Send(leader, new TableMessage.ForwardRequest(
                         term, _replica.Leader!.Value.Timestamp, ticket, Encode(call)));
@@ -215,6 +216,13 @@ public sealed class Desk
         _executor?.Work(_now, _replica.Now);
         Transfer.Flush(isDrained: _sent.Count == 0);
         Reroute();
+    }
+
+    void Execute(Bytes32 caller, long ticket, Call call)
+    {
+        if (call is { Service: DatabaseCalls.Service, Action: nameof(DatabaseCalls.Append) })
+            _placement.OnCommit(caller);
+        _executor!.Enqueue(caller, ticket, call);
     }
 
     void UpdateExecutor()

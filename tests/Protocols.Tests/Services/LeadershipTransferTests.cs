@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Services;
@@ -94,6 +95,22 @@ public sealed class LeadershipTransferTests
         Spread(world, leaderMs, othersMs);
         CallForHalfAMinute(world);
         Assert.Equal(term, world.Leader.Log.Term);
+    }
+
+    [Theory]
+    [InlineData(100, 1, true)]
+    [InlineData(140, 1, false)]
+    [InlineData(100, 2, false)]
+    public void The_leadership_follows_the_only_busy_primary_if_that_is_as_near(int ms, int primaries, bool moves)
+    {
+        var world = Elect(3);
+        var (old, others) = (world.Leader, world.Nodes.Except([world.Leader]).ToList());
+        Spread(world, leaderMs: 100, othersMs: ms);
+        var commit = DatabaseCalls.Append(new DatabaseRound(new DatabaseLease("app", 1, 1), null));
+        foreach (var step in Enumerable.Range(0, 300))
+            world.After(200 * step, () => others[step % primaries].Submit(commit, _ => { }));
+        world.Run(90);
+        Assert.Same(moves ? others[0] : old, world.Leader);
     }
 
     static void Spread(TableWorld world, int leaderMs, int othersMs)

@@ -114,11 +114,14 @@ sealed class Incidents(Cluster cluster)
         node.Blobs.WriteDelay = TimeSpan.Zero;
     }
 
-    /// <summary>The members are 50 ms apart, and one is 300 or 450 ms away, sometimes until after another fault.
-    /// </summary>
+    /// <summary>The members are 50 ms apart, and the table's leader is 300 or 450 ms away, sometimes until after
+    /// another fault.</summary>
     public async Task SpreadAsync()
     {
-        var (far, farMs) = (_random.Pick(cluster.Nodes), _random.Pick([300, 450]));
+        var leader = _random.Pick(cluster.Nodes);
+        _world.On<ToReplica>((node, sent) => leader = sent.Message is TableMessage.AppendEntries ? node : leader);
+        await cluster.SleepAsync(2);
+        var (far, farMs) = (leader, _random.Pick([300, 450]));
         _world.On<RaiseWriteLease>((_, _) => _world.Hit(LeaseRaised));
         _world.On<FromReplica>((_, heard) =>
         {
