@@ -29,7 +29,7 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
                     "write the command after --, as in `quil app run shop -- ls -l`");
             // A plain word needs no shell, which an image may lack.
             if (words is [var line] && ShellWord.Quote(line) != line)
-                words = ProcessSpec.Shell(line);
+                words = AppProcess.Shell(line);
             using var admin = context.Admin(parsed);
             return await new RunVerb(context, admin, parsed.GetValue(app)!)
                 .RunAsync(new(words, parsed.GetValue(exclusive), HasInput: true, parsed.GetValue(service)), cancel);

@@ -31,7 +31,7 @@ sealed class Cgroup(string parent, string sandboxId)
             throw new Refusal(Refusal.Unavailable, $"cannot use {parent} ({fault.Message}); quil.apps.cgroup must "
                 + "name a cgroup (v2) that is delegated to the node's user and has no processes of its own");
         }
-        var join = ProcessSpec.Shell("""echo 0 > "$0/cgroup.procs" && exec "$@" """);
+        var join = AppProcess.Shell("""echo 0 > "$0/cgroup.procs" && exec "$@" """);
         return plan with { Command = [.. join, _folder, .. plan.Command] };
     }
 

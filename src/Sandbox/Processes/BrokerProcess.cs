@@ -68,7 +68,7 @@ sealed class BrokerProcess : IAsyncDisposable
     [
         .. Ids.Enter, settings.RequireProgram("unshare"),
         .. Environment.IsPrivilegedProcess || Ids.Namespace is not null ? [] : (string[])["--map-root-user"],
-        "--pid", "--kill-child", "--mount-proc", .. ProcessSpec.Shell("\"$@\"; exit"), "quil-broker",
+        "--pid", "--kill-child", "--mount-proc", .. AppProcess.Shell("\"$@\"; exit"), "quil-broker",
     ];
 
     SafeFileHandle[] Ask(BrokerVerb verb, byte[]? body, params SafeHandle[] handles)

@@ -159,7 +159,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     async Task TrialAsync()
     {
         string? said = null;
-        var spec = new ProcessSpec([], ProcessSpec.Shell(":")) { OnOutput = line => said ??= line };
+        var spec = new ProcessSpec([], AppProcess.Shell(":")) { OnOutput = line => said ??= line };
         await using var process = await LaunchAsync(spec, CancellationToken.None);
         if (await process.Exited is { IsSuccess: false } exit)
         {
@@ -170,7 +170,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
 
     async Task TryNetworkAsync()
     {
-        var spec = new ProcessSpec([], ProcessSpec.Shell(":")) { Host = new("trial", StackHost.NumberMax) };
+        var spec = new ProcessSpec([], AppProcess.Shell(":")) { Host = new("trial", StackHost.NumberMax) };
         await using var process = await LaunchAsync(spec, CancellationToken.None);
         if (await process.Exited is { IsSuccess: false } exit)
         {

@@ -40,7 +40,7 @@ static class SystemTool
         var (ours, theirs) = Descriptors.SocketPair(isStream: true);
         using var owned = ours;
         var limit = allowsNesting ? ":" : "echo 0 > /proc/sys/user/max_user_namespaces";
-        string[] command = [.. unshare, "--user", "--keep-caps", .. ProcessSpec.Shell($"{limit} && echo && read -r _")];
+        string[] command = [.. unshare, "--user", "--keep-caps", .. AppProcess.Shell($"{limit} && echo && read -r _")];
         int holder;
         using (theirs)
             holder = NativeProcesses.Spawn(command, [], theirs, theirs, theirs);

@@ -25,7 +25,7 @@ public sealed class TestSandbox : IAsyncLifetime, IAsyncDisposable
         FileTree.Delete(Folder);
     }
 
-    internal static ProcessSpec Shell(string script) => new([], ProcessSpec.Shell(script));
+    internal static ProcessSpec Shell(string script) => new([], AppProcess.Shell(script));
 
     internal async Task<TestProcess> StartAsync(ProcessSpec spec, params TestArchive[] archives)
     {

@@ -28,7 +28,7 @@ sealed class ScheduledRun(AppScope scope, LocalInstance instance, AppTrigger sch
         Log($"schedule {schedule.Source}: starting its command");
         await _console.ServeAsync(new(instance.Assigned.Id, InstanceOperation.Begin)
         {
-            Command = ProcessSpec.Shell(schedule.Command!),
+            Command = AppProcess.Shell(schedule.Command!),
             Service = schedule.Service,
         });
         await AskAsync(InstanceOperation.CloseInput);

@@ -104,7 +104,7 @@ static class LifecycleReader
     static string[]? ReadTest(Field test)
     {
         if (!test.IsList)
-            return test.NonEmpty() is { } line ? ProcessSpec.Shell(line) : null;
+            return test.NonEmpty() is { } line ? AppProcess.Shell(line) : null;
         switch (test.Texts())
         {
             case []:
@@ -114,7 +114,7 @@ static class LifecycleReader
             case ["CMD", _, ..] words:
                 return [.. words.Skip(1)];
             case ["CMD-SHELL", var line, .. var arguments]:
-                return [.. ProcessSpec.Shell(line), .. arguments];
+                return [.. AppProcess.Shell(line), .. arguments];
             default:
                 test.Refuse("must be NONE, or begin with CMD or CMD-SHELL and a command");
                 return null;

@@ -11,9 +11,9 @@ static class InstanceSpecs
     public static IReadOnlyList<string> CommandOf(AppProcess process, string type) => type switch
     {
         AppProcess.WebType when process is { Web: null, Image: { } image } => [.. image.Entrypoint, .. image.Cmd],
-        AppProcess.WebType => ProcessSpec.Shell(process.Web!),
-        AppProcess.ReleaseType => ProcessSpec.Shell(process.Release!),
-        _ => ProcessSpec.Shell(process.Workers[type]),
+        AppProcess.WebType => AppProcess.Shell(process.Web!),
+        AppProcess.ReleaseType => AppProcess.Shell(process.Release!),
+        _ => AppProcess.Shell(process.Workers[type]),
     };
 
     /// <param name="node">The name of the member that runs it.</param>

@@ -77,8 +77,6 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>The hashes of the archives in a container's mounts.</summary>
     public IEnumerable<string> MountedArchives()
         => (Container?.Mounts ?? []).Select(mount => mount.Archive?.Sha256).OfType<string>().Distinct();
-
-    public static string[] Shell(string commandLine) => AppProcess.Shell(commandLine);
 }
 
 /// <summary>The standard streams of a one-off command. The sandbox does not dispose them.</summary>
