@@ -23,7 +23,8 @@ static partial class ThreadNamespaces
         SetUpNetwork();
     }
 
-    /// <summary>Enters the namespaces that a process has inherited from <see cref="Enter"/>.</summary>
+    /// <summary>Enters the namespaces that a process has inherited from <see cref="Enter"/>. The thread gets a copy
+    /// of the mounts.</summary>
     public static void Join(int process)
     {
         Check(unshare(OwnDirectories), "leave the working directory");
@@ -32,6 +33,7 @@ static partial class ThreadNamespaces
             using var other = Open($"{process}", kind);
             Join(other);
         }
+        Check(unshare(NewMounts), "copy the mounts");
     }
 
     /// <param name="process">A name in <c>/proc</c>.</param>
@@ -86,6 +88,13 @@ static partial class ThreadNamespaces
         Check(mount(type, target, type, flags, options), $"mount {type} at {target}");
     }
 
+    /// <summary>Takes a mount out of the tree. Open descriptors of it stay usable.</summary>
+    public static void Detach(string target)
+    {
+        const int lazily = 2;
+        Check(umount2(target, lazily), $"unmount {target}");
+    }
+
     static void Join(SafeHandle other) => Check(setns(other, 0), "enter a namespace");
 
     static void SetUpNetwork()
@@ -115,6 +124,9 @@ static partial class ThreadNamespaces
 
     [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int mount(string source, string target, string? type, nuint flags, string? options);
+
+    [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int umount2(string target, int flags);
 
     [LibraryImport(Library, SetLastError = true)]
     private static partial int ioctl(SafeHandle socket, nuint command, ReadOnlySpan<byte> request);

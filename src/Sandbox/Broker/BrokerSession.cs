@@ -1,6 +1,4 @@
-using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
-using System.Text;
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Crypto.Linux;
 
@@ -81,18 +79,15 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
 
     void Start()
     {
-        string[] arguments = [.. _container?.Options ?? [], .. plan.HiddenArguments];
-        using var hidden = Descriptors.MemoryFile(
-            Encoding.UTF8.GetBytes(string.Concat(arguments.Select(argument => argument + '\0'))));
         var limits = new LimitWatch(plan, usage => node.Send(BrokerVerb.Usage, BrokerChannel.Encode(usage)));
-        var group = _group = _container?.Start(Spawn) ?? Spawn([]);
+        var group = _group = Spawn();
         CloseStreams();
         node.Send(BrokerVerb.Reply, BrokerChannel.Encode(group));
         new Thread(() => Supervise(group, limits)) { Name = "sandbox exit" }.Start();
-
-        int Spawn(SafeHandle[] further)
-            => NativeProcesses.Spawn(plan.Command, plan.Environment, [.. streams, hidden, .. further]);
     }
+
+    int Spawn() => !plan.IsIsolated ? NativeProcesses.Spawn(plan.Command, plan.Environment, [.. streams])
+        : _container?.Start(plan, streams) ?? BubblewrapProcess.Start(plan, streams, []).Monitor;
 
     void Stop(bool isGraceful)
     {

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
-using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Crypto.Linux;
 
@@ -18,14 +17,13 @@ sealed class ContainerProcess(string folder, ContainerPlan plan)
     int _monitor;
     volatile int _first;
 
-    /// <summary>For bubblewrap. The numbers are those of the descriptors in <see cref="Start"/>.</summary>
-    public string[] Options => ["--userns", "4", "--info-fd", "5", "--new-session", .. PidOptions];
+    string[] Options => ["--userns", BubblewrapProcess.FirstNamespace, "--new-session", .. PidOptions];
 
-    string[] PidOptions => plan.IsExec ? ["--pidns", "6"]
+    string[] PidOptions => plan.IsExec ? ["--pidns", BubblewrapProcess.SecondNamespace]
         : plan.Init == ContainerInit.None ? ["--unshare-pid", "--as-pid-1"] : ["--unshare-pid"];
 
-    /// <param name="spawn">Starts bubblewrap with these descriptors from 4 on.</param>
-    public int Start(Func<SafeHandle[], int> spawn)
+    /// <returns>The id of the process group.</returns>
+    public int Start(LaunchPlan launch, SafeHandle[] streams)
     {
         var host = !plan.IsExec ? null
             : Running.GetValueOrDefault(folder) ?? throw new IOException("its container has ended");
@@ -35,11 +33,8 @@ sealed class ContainerProcess(string folder, ContainerPlan plan)
         using var users = host?.Open("user")
             ?? SystemTool.CreateUserNamespace(plan.Unshare, MapIds, allowsNesting: false);
         using var processes = host?.Open("pid");
-        var (ours, theirs) = Descriptors.SocketPair(isStream: true);
-        using var info = new FileStream(ours, FileAccess.Read);
-        using (theirs)
-            _monitor = spawn(processes is null ? [users, theirs] : [users, theirs, processes]);
-        _first = ReadChild(info);
+        SafeHandle[] namespaces = processes is null ? [users] : [users, processes];
+        (_monitor, _first) = BubblewrapProcess.Start(launch, streams, Options, namespaces);
         if (host is null)
             Running[folder] = this;
         return _monitor;
@@ -69,20 +64,6 @@ sealed class ContainerProcess(string folder, ContainerPlan plan)
         if (_first > 0)
             NativeProcesses.Wait(_first);
         _first = 0;
-    }
-
-    /// <returns>Zero if bubblewrap has failed.</returns>
-    static int ReadChild(Stream info)
-    {
-        try
-        {
-            using var report = JsonDocument.Parse(info);
-            return report.RootElement.GetProperty("child-pid").GetInt32();
-        }
-        catch (JsonException)
-        {
-            return 0;
-        }
     }
 
     SafeFileHandle Open(string kind) => ThreadNamespaces.Open($"{(kind == "pid" ? _first : _monitor)}", kind);

@@ -8,6 +8,7 @@ namespace QuilActors.Sandbox;
 /// <summary>Copies the files of an image or a project into a volume. It writes through the mount, because other
 /// services may be running on that. Files are staged in the node's folder and then renamed, so that a copy which a
 /// failover interrupts is either repeated or completed.</summary>
+/// <remarks>Staging follows links, so no sandbox may mount the node's folder.</remarks>
 [SupportedOSPlatform("linux")]
 sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
 {

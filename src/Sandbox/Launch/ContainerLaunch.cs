@@ -59,9 +59,11 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
         },
     };
 
+    /// <summary>Bubblewrap's monitor is in the container's user namespace, but has the machine's files. It keeps a
+    /// group that the container cannot take, and therefore cannot be traced from there.</summary>
     string[] BecomeUser() =>
     [
-        settings.RequireProgram("setpriv"), $"--reuid={_ids.Outside(_user.Id)}", $"--regid={_ids.Outside(_user.Group)}",
+        settings.RequireProgram("setpriv"), $"--reuid={_ids.Outside(_user.Id)}", $"--regid={_ids.Unmapped}",
         $"--groups={string.Join(',', _user.Groups.Select(_ids.Outside))}",
     ];
 

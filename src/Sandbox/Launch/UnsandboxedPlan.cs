@@ -30,7 +30,7 @@ sealed partial class UnsandboxedPlan(SandboxSettings settings, SandboxFolder fol
             Folder = folder.Root,
             IsIsolated = false,
             Layers = folder.Layers,
-            Command = [.. AppProcess.Shell("""cd "$0" && exec "$@" 3<&-"""),
+            Command = [.. AppProcess.Shell("""cd "$0" && exec "$@" """),
                 Relocate(Spec.WorkingDirectory ?? Spec.MountPoint), .. Spec.Command.Select(RelocateAll)],
             Environment = [.. variables.Select(pair => $"{pair.Key}={Adapt(pair.Key, pair.Value)}")],
             Writable = [Relocate(Spec.MountPoint), Relocate("/tmp"), Relocate(ProcessSpec.DataPath)],

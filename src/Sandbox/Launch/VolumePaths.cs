@@ -8,7 +8,7 @@ namespace QuilActors.Sandbox;
 [SupportedOSPlatform("linux")]
 static class VolumePaths
 {
-    static readonly string[] Kernel = ["/proc", "/dev", "/sys"];
+    static readonly string[] Reserved = ["/proc", "/dev", "/sys", $"/{ServiceRules.NodeFolder}"];
     static readonly string[] Generated = ["/etc", "/var/tmp", SandboxFolder.CommandsPath];
 
     /// <summary>Creates the mount points among the app's files.</summary>
@@ -17,8 +17,8 @@ static class VolumePaths
     {
         if (folder.Spec is not { Volume.Mounts: var mounts } spec)
             return [];
-        List<string> taken = spec.IsImage ? [.. Kernel]
-            : [.. Kernel, .. Generated, .. SharedPaths.OfSystem(), .. SharedPaths.Of(runtimes), .. spec.Files.Keys];
+        List<string> taken = spec.IsImage ? [.. Reserved]
+            : [.. Reserved, .. Generated, .. SharedPaths.OfSystem(), .. SharedPaths.Of(runtimes), .. spec.Files.Keys];
         foreach (var (path, subfolder) in mounts)
         {
             if (!IsNormal(path) || !IsNormal($"/{subfolder}") || FileTree.Contains(path, spec.MountPoint))

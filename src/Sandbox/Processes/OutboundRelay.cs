@@ -104,7 +104,9 @@ sealed class OutboundRelay(
             return query.Answer(service);
         if (names.Resolve(query.Name, out var forgotten) is not { } route)
         {
-            if (query.WantsIpv4)
+            if (query.WantsIpv4 && names.MeansService(query.Name))
+                note($"the name {query.Name} was not found, because the stack has no such service");
+            else if (query.WantsIpv4)
                 Refuse(names.WhyNot(query.Name));
             return query.NoSuchName();
         }

@@ -80,7 +80,7 @@ sealed class PreparedSandbox : IDisposable
         Delete(_settings, _id);
     }
 
-    /// <summary>A null character would end a value early, and turn its rest into options of bubblewrap.</summary>
+    /// <summary>A null character would end a value early.</summary>
     static void RequireValid(ProcessSpec spec)
     {
         if (spec.Command.Count == 0 || spec.Command.Append(spec.WorkingDirectory ?? "").Any(HasNull))

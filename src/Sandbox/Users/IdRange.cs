@@ -9,6 +9,9 @@ sealed record IdRange(int First, int App)
 {
     public const int AppId = 1_000;
 
+    /// <summary>The id of the range that no container has, since <see cref="App"/> takes its place.</summary>
+    public int Unmapped => First + AppId;
+
     public int Outside(int id) => id == AppId ? App : First + id;
 
     public FileRights Rights(int user, int group, int mode) => new(Outside(user), Outside(group), mode);

@@ -13,6 +13,9 @@ sealed record SubordinateIds(string? Problem)
     // Above the ranges that useradd and systemd hand out.
     const int DefaultOfRoot = 0x7000_0000;
 
+    // Bubblewrap changes to a container's group only if its own has another number, so the two ranges must not overlap.
+    const int FirstInNamespace = Count;
+
     static readonly Lazy<SubordinateIds> Found = new(Find);
 
     /// <summary>The first use blocks.</summary>
@@ -21,8 +24,7 @@ sealed record SubordinateIds(string? Problem)
     /// <summary>The first user and group on the machine.</summary>
     public (long User, long Group) First { get; init; }
 
-    /// <summary>For an ordinary user: a user namespace in which it is root, and the subordinate ids count from 1.
-    /// </summary>
+    /// <summary>For an ordinary user: a user namespace in which it is root, and has the subordinate ids.</summary>
     public SafeFileHandle? Namespace { get; init; }
 
     /// <summary>Put before a command that is passed <see cref="Namespace"/>, it runs that there.</summary>
@@ -38,14 +40,14 @@ sealed record SubordinateIds(string? Problem)
     /// <param name="owner">The id of process apps under root.</param>
     /// <exception cref="Refusal">There are no ids.</exception>
     public IdRange RangeFor(int? owner) => Problem is not null ? throw new Refusal(Refusal.Unavailable, Problem)
-        : new(Namespace is null ? (int)First.User : 1, owner ?? 0);
+        : new(Namespace is null ? (int)First.User : FirstInNamespace, owner ?? 0);
 
     static SubordinateIds Find() => !OperatingSystem.IsLinux() ? new($"{Need}, which only Linux has")
         : Environment.IsPrivilegedProcess ? FindForRoot() : FindForUser();
 
     static SubordinateIds FindForRoot()
     {
-        var first = FirstIn(LinesOf("/etc/subuid"), "root", "0") is <= int.MaxValue - Count and { } listed
+        var first = FirstIn(LinesOf("/etc/subuid"), "root", "0") is >= Count and <= int.MaxValue - Count and { } listed
             ? listed : DefaultOfRoot;
         return IsMapped("uid_map") && IsMapped("gid_map") ? new(Problem: null) { First = (first, first) }
             : new($"{Need}, but this container lacks those from {first}; give root {Count} others in /etc/subuid");
@@ -72,8 +74,9 @@ sealed record SubordinateIds(string? Problem)
         {
             var created = SystemTool.CreateUserNamespace([unshare], process =>
             {
-                SystemTool.Run([mapUsers, $"{process}", "0", user, "1", "1", $"{users}", $"{Count}"]);
-                SystemTool.Run([mapGroups, $"{process}", "0", group, "1", "1", $"{groups}", $"{Count}"]);
+                string id = $"{process}", first = $"{FirstInNamespace}";
+                SystemTool.Run([mapUsers, id, "0", user, "1", first, $"{users}", $"{Count}"]);
+                SystemTool.Run([mapGroups, id, "0", group, "1", first, $"{groups}", $"{Count}"]);
             });
             string[] enter = [nsenter, $"--user={SystemTool.PassedPath}", "--preserve-credentials"];
             return new(Problem: null) { First = (users, groups), Namespace = created, Enter = enter };

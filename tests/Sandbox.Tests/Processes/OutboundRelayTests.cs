@@ -79,6 +79,8 @@ public sealed class OutboundRelayTests
 
         Assert.Equal(["new", "OUT"], await box.RunAsync(ask));
         Assert.Equal(["new"], await box.RunAsync(InStack(Shell("curl -sS db/name"), 4)));
+        Assert.Equal(["the name redis was not found, because the stack has no such service"],
+            (await box.RunAsync(InStack(Shell("curl -s redis; :"), 5))).Distinct());
         await using var fromNode = await web.Process.ConnectAsync(80, default);
         Assert.StartsWith("172.30.0.1:", $"{((NetworkStream)fromNode!).Socket.LocalEndPoint}");
 

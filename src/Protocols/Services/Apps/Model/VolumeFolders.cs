@@ -5,7 +5,7 @@ static class VolumeFolders
 {
     public const int CountMax = 32;
 
-    static readonly string[] KernelFolders = ["/proc", "/dev", "/sys", "/run/quil"];
+    static readonly string[] NodeFolders = ["/proc", "/dev", "/sys", "/run/quil", $"/{ServiceRules.NodeFolder}"];
 
     /// <summary>Without an image, a sandbox has these from its machine.</summary>
     static readonly string[] MachineFolders = ["/usr", "/etc", "/bin", "/sbin", "/lib", "/lib32", "/lib64"];
@@ -31,7 +31,7 @@ static class VolumeFolders
         if (!IsPlain(path))
             return "an absolute path as the app sees it, such as \"/data\" or \"/app/uploads\", without .. or a colon";
         // Before the build, it is not known whether there is an image.
-        string[] reserved = [.. KernelFolders, .. process is { Image: null, Archives: [_, ..] } ? MachineFolders : []];
+        string[] reserved = [.. NodeFolders, .. process is { Image: null, Archives: [_, ..] } ? MachineFolders : []];
         return Array.Find(reserved, folder => Covers([folder], path) || Covers([path], folder)) is { } taken
             ? $"apart from {taken}, which the sandbox provides; use a folder such as \"/data\"" : null;
     }

@@ -63,6 +63,10 @@ sealed class OutboundNames
         return _routes[name] = new(name, address, ports);
     }
 
+    /// <summary>In a stack, a name without a dot means a service, unless the app's list has it.</summary>
+    public bool MeansService(string name)
+        => _host is not null && !name.Contains('.') && !_wanted.Any(entry => entry.Host == name);
+
     public string WhyNot(string name) => _wanted.FirstOrDefault(entry => entry.PortsOf(name).Length > 0) is { } wanted
         ? NeedsOperator(wanted.Port == 0 ? new("https", name, 443) : wanted with { Host = name })
         : $"connections to {name} are not allowed; app.conf needs outbound = [\"https://{name}\"] or "
