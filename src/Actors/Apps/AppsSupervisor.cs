@@ -61,6 +61,8 @@ sealed class AppsSupervisor : Keeper, IInspectable
         Keep(AppPeersActor.Name, () => _runtime.PeersProps);
         Keep(DatabaseCollector.Name, () => DatabaseCollector.Props(_runtime.Scope));
         Keep(SignalWatcher.Name, () => SignalWatcher.Props(_runtime.Scope));
+        if (_runtime.Scope.Ports is { Tasks: { } runner, JobSlots: var slots })
+            Keep(TaskSupervisor.Name, () => TaskSupervisor.Props(_runtime.Scope, new LocalPlacement(runner, slots)));
         foreach (var app in _directory.All())
             Start(app.Name);
         Poll();

@@ -20,8 +20,11 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     /// <summary>Null on a node that cannot start processes.</summary>
     public Lazy<IFunctionHost>? Functions { get; init; }
 
-    /// <summary>The most calls of one app's jobs that run at once.</summary>
+    /// <summary>The most calls of one app's jobs, and the most tasks, that run at once.</summary>
     public int JobSlots { get; init; } = 1;
+
+    /// <summary>Null on a node that runs no commands.</summary>
+    public Lazy<ITaskRunner>? Tasks { get; init; }
 
     /// <summary>Null on a node that runs no process apps.</summary>
     public Lazy<ProcessPorts>? Processes { get; init; }

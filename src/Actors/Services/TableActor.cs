@@ -201,7 +201,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     void AnnounceApps()
     {
-        if (_hasApps || !(AppRows.Any(_log.Rows) || DatabaseRetention.HasRows(_log.Rows)))
+        if (_hasApps
+            || !(AppRows.Any(_log.Rows) || DatabaseRetention.HasRows(_log.Rows) || JobStore.HasCommands(_log.Rows)))
             return;
         _hasApps = true;
         Context.System.EventStream.Publish(new AppsFound());

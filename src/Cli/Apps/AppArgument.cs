@@ -9,12 +9,19 @@ sealed class AppArgument : Argument<string>
         Description = "app name";
         CustomParser = result =>
         {
-            // Shells complete the app's folder with a trailing slash.
-            var name = result.Tokens[0].Value.Trim().TrimEnd('/').ToLowerInvariant();
-            if (name.Length == 0 || !name.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-'))
+            var name = NameIn(result.Tokens[0].Value);
+            if (name is null)
                 result.AddError($"'{result.Tokens[0].Value}' is not an app name; use letters, digits and hyphens");
             return name;
         };
+    }
+
+    /// <summary>Null if the text is not an app's name.</summary>
+    public static string? NameIn(string text)
+    {
+        // Shells complete the app's folder with a trailing slash.
+        var name = text.Trim().TrimEnd('/').ToLowerInvariant();
+        return name.Length > 0 && name.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-') ? name : null;
     }
 
     /// <summary>The route for the app that the command names.</summary>

@@ -7,97 +7,127 @@ static class JobCommand
 {
     static AppJobJson Json => AppJobJson.Default;
 
-    public static Command Build(CliContext context) => Verb.Group("job", "Map and reduce over a bucket on all members",
+    public static Command Build(CliContext context) => Verb.Group("job", "Run an app or a WASI command over a bucket",
         Run(context), List(context), Show(context), Cancel(context));
 
     static Command Run(CliContext context)
     {
-        var app = new AppArgument();
+        var program = new Argument<string>("app") { Description = "app name, or the .wasm file of a WASI command" };
         var over = new Option<string>("--over") { Description = "the input, as BUCKET[/PREFIX]", Required = true };
         var output = new Option<string>("--out") { Description = "the output, as BUCKET[/PREFIX]", Required = true };
         var rounds = new Option<int>("--rounds")
         {
-            Description = "how often to map and reduce; each round gets the previous result",
+            Description = "how often an app maps and reduces; each round gets the previous result",
             DefaultValueFactory = _ => 1,
         };
         var detach = new Option<bool>("--detach") { Description = "do not wait for the job to end" };
+        var command = new CommandJobOptions();
         return Verb.Ask(context, "run", "Start a job and show its progress", async (parsed, admin, print, cancel) =>
         {
-            var request = new AppJobRequest(parsed.GetValue(over)!, parsed.GetValue(output)!, parsed.GetValue(rounds));
-            var job = await admin.CallAsync(app.Route(parsed, AppJobRoutes.Start), request, cancel);
+            var job = await StartAsync(parsed, admin, cancel);
             if (parsed.GetValue(detach))
-                Print(print, job);
+                Print(context, print, job);
             else
-                Finish(print, await new JobProgress(context, parsed, admin).FollowAsync(job, cancel));
-        }, app, over, output, rounds, detach);
+                Finish(context, print, await new JobProgress(context, parsed, admin).FollowAsync(job, cancel));
+        }, [program, over, output, rounds, detach, .. command.Symbols]);
+
+        async Task<AppJobView> StartAsync(ParseResult parsed, AdminClient admin, CancellationToken cancel)
+        {
+            var (name, from, to) = (parsed.GetValue(program)!, parsed.GetValue(over)!, parsed.GetValue(output)!);
+            if (AppArgument.NameIn(name) is { } app)
+            {
+                if (command.FindGiven(parsed) is { } given)
+                    throw Misuse($"the job of an app takes no {given}", $"if {name} is a file, write ./{name}");
+                return await admin.CallAsync(AppJobRoutes.Start.With(AppRoutes.App, app),
+                    new AppJobRequest(from, to, parsed.GetValue(rounds)), cancel);
+            }
+            if (parsed.GetValue(rounds) != 1)
+                throw Misuse("the job of a command takes no --rounds", "run another job over its output");
+            var request = await command.RequestAsync(parsed, name, from, to, cancel);
+            context.Say(parsed, $"compiling {name}; a large module takes minutes the first time");
+            return await admin.CallAsync(CommandJobRoutes.Start, request, cancel);
+        }
     }
 
     static Command List(CliContext context)
     {
-        var app = new AppArgument();
-        return Verb.Ask(context, "ls", "List an app's running and recent jobs", async (parsed, admin, print, cancel)
-            => print.List((await admin.CallAsync(app.Route(parsed, AppJobRoutes.List), cancel)).Items, Json.AppJobView,
+        var app = new AppArgument
+        {
+            Description = "app name; without it, the jobs of commands are listed",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        return Verb.Ask(context, "ls", "List running and recent jobs", async (parsed, admin, print, cancel) =>
+        {
+            var isApp = parsed.GetResult(app) is { Tokens.Count: > 0 };
+            var route = isApp ? app.Route(parsed, AppJobRoutes.List) : CommandJobRoutes.List;
+            print.List((await admin.CallAsync(route, cancel)).Items, Json.AppJobView,
                 new("JOB", job => job.Id), new("STATE", job => job.State),
-                new("ROUND", job => $"{job.Round}/{job.Rounds}", Right: true),
-                new("OBJECTS", job => $"{job.Mapped}/{job.Objects}", Right: true), new("STARTED", job => job.Started),
-                new("INPUT", job => job.Over), new("OUTPUT", job => job.Out, WideOnly: true)), app);
+                isApp ? new("ROUND", job => $"{job.Round}/{job.Rounds}", Right: true)
+                    : new("COMMAND", job => job.Command!.Name),
+                new("OBJECTS", job => $"{job.Mapped}/{JobProgress.TotalOf(job)}", Right: true),
+                new("STARTED", job => job.Started), new("INPUT", job => job.Over),
+                new("OUTPUT", job => job.Out, WideOnly: true));
+        }, app);
     }
 
     static Command Show(CliContext context)
     {
-        var (app, id) = (new AppArgument(), IdArgument());
+        var named = new JobArguments();
         var wait = new Option<bool>("--wait") { Description = "show progress until the job ends, and fail if it does" };
-        return Verb.Ask(context, "show", "Show a job's progress or result", async (parsed, admin, print, cancel) =>
+        return named.AddTo(Verb.Ask(context, "show", "Show a job's progress or result", ShowAsync, wait));
+
+        async Task ShowAsync(ParseResult parsed, AdminClient admin, Printer print, CancellationToken cancel)
         {
-            var job = await admin.CallAsync(
-                app.Route(parsed, AppJobRoutes.Get).With(AppJobRoutes.Job, parsed.GetValue(id)), cancel);
+            var job = await admin.CallAsync(named.Route(parsed, AppJobRoutes.Get, CommandJobRoutes.Get), cancel);
             if (parsed.GetValue(wait))
-                Finish(print, await new JobProgress(context, parsed, admin).FollowAsync(job, cancel));
+                Finish(context, print, await new JobProgress(context, parsed, admin).FollowAsync(job, cancel));
             else
-                Print(print, job);
-        }, app, id, wait);
+                Print(context, print, job);
+        }
     }
 
     static Command Cancel(CliContext context)
     {
-        var (app, id) = (new AppArgument(), IdArgument());
-        return Verb.Ask(context, "cancel", "Stop a job and keep its results", async (parsed, admin, print, cancel)
-            => Print(print, await admin.CallAsync(
-                app.Route(parsed, AppJobRoutes.Cancel).With(AppJobRoutes.Job, parsed.GetValue(id)), cancel)), app, id);
+        var named = new JobArguments();
+        return named.AddTo(Verb.Ask(context, "cancel", "Stop a job and keep its results",
+            async (parsed, admin, print, cancel) => Print(context, print,
+                await admin.CallAsync(named.Route(parsed, AppJobRoutes.Cancel, CommandJobRoutes.Cancel), cancel))));
     }
 
-    static Argument<string> IdArgument() => new("job")
-    {
-        Description = "job id",
-        CustomParser = result =>
-        {
-            var id = result.Tokens[0].Value.Trim();
-            if (id.Length == 0 || !id.All(char.IsAsciiHexDigit))
-                result.AddError($"'{id}' is not a job id; see `quil app job ls`");
-            return id;
-        },
-    };
+    static CliException Misuse(string message, string hint) => new(ExitCode.Usage, "Usage", message, hint);
 
-    static void Finish(Printer print, AppJobView job)
+    static void Finish(CliContext context, Printer print, AppJobView job)
     {
-        Print(print, job);
+        Print(context, print, job);
         if (job.State == nameof(JobState.Cancelled))
             throw new CliException(ExitCode.Failed, "JobCancelled", $"the job {job.Id} was cancelled");
         if (job.State != nameof(JobState.Succeeded))
             throw new CliException(ExitCode.Failed, "JobFailed", $"the job {job.Id} failed: {JobProgress.ErrorOf(job)}",
-                $"see `quil app logs {job.App}`");
+                job.Command is null ? $"see `quil app logs {job.App}`"
+                    : "remove the cause and run it again; it then computes only what is missing or changed");
     }
 
-    static void Print(Printer print, AppJobView job)
+    static void Print(CliContext context, Printer print, AppJobView job)
     {
+        var command = job.Command;
         (string Name, string? Value)[] lines =
         [
-            ("job", job.Id), ("app", $"{job.App}, version {job.Version}"), ("state", job.State),
-            ("progress", JobProgress.TextOf(job)), ("input", job.Over), ("output", job.Out),
+            ("job", job.Id),
+            command is null ? ("app", $"{job.App}, version {job.Version}")
+                : ("command", string.Join(' ', [command.Name, .. command.Arguments ?? []])),
+            ("state", job.State), ("progress", JobProgress.TextOf(job)),
+            ("fuel", command?.Fuel.ToString("N0", CultureInfo.InvariantCulture)),
+            ("input", job.Over), ("output", job.Out),
             ("started", print.Time(job.Started)), ("ended", job.Ended is { } ended ? print.Time(ended) : null),
-            ("result", job.Result), ("error", JobProgress.ErrorOf(job)),
+            ("result", job.Result), ("error", JobProgress.ErrorOf(job)), ("all errors", command?.Errors),
         ];
         print.One(job, Json.AppJobView,
             [.. lines.Where(line => line.Value is not null).Select(line => (line.Name, line.Value!))]);
+        foreach (var failure in print.IsTable ? command?.Failures ?? [] : [])
+        {
+            context.Print("\n" + Plain.Line($"{failure.Key}: {failure.Error}"));
+            foreach (var line in failure.Log.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
+                context.Print($"  {Plain.Line(line)}");
+        }
     }
 }

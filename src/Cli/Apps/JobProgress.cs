@@ -10,9 +10,14 @@ sealed class JobProgress(CliContext context, ParseResult parsed, AdminClient adm
     static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250), RetryDelay = TimeSpan.FromSeconds(1);
 
     readonly ProgressLine _line = new(context, parsed);
+    readonly HashSet<string> _failedKeys = [];
 
-    public static string TextOf(AppJobView job)
-        => $"round {job.Round} of {job.Rounds}, {job.Mapped} of {job.Objects} objects";
+    public static string TextOf(AppJobView job) => job.Command is { } command
+        ? $"{job.Mapped} of {TotalOf(job)} objects, {command.Reused} reused, {command.Failed} failed"
+        : $"round {job.Round} of {job.Rounds}, {job.Mapped} of {job.Objects} objects";
+
+    public static string TotalOf(AppJobView job)
+        => job.Command is { IsListed: false } ? $"{job.Objects}+" : $"{job.Objects}";
 
     public static string? ErrorOf(AppJobView job) => job.ErrorKey is { } key ? $"{key}: {job.Error}" : job.Error;
 
@@ -26,8 +31,12 @@ sealed class JobProgress(CliContext context, ParseResult parsed, AdminClient adm
                 if (job.Error is not null && job.Error != said)
                 {
                     said = job.Error;
-                    _line.Clear();
-                    context.Say(parsed, $"delayed: {ErrorOf(job)}");
+                    Say($"delayed: {ErrorOf(job)}");
+                }
+                foreach (var failure in job.Command?.Failures ?? [])
+                {
+                    if (_failedKeys.Add(failure.Key))
+                        Say($"failed: {failure.Key}: {failure.Error}");
                 }
                 _line.Show(() => BarOf(job));
             }
@@ -36,28 +45,38 @@ sealed class JobProgress(CliContext context, ParseResult parsed, AdminClient adm
         finally
         {
             _line.Clear();
+            var name = job.Command is null ? $"{job.App} {job.Id}" : job.Id;
             if (job.Ended is null)
-                context.Complain($"the job continues; follow it with `quil app job show {job.App} {job.Id} --wait`");
+                context.Complain($"the job continues; follow it with `quil app job show {name} --wait`");
         }
     }
 
     static string BarOf(AppJobView job)
     {
+        if (job.Command is { IsListed: false })
+            return TextOf(job);
         var steps = job.Objects + 1L;
-        var (done, total) = (((job.Round - 1) * steps) + job.Mapped, job.Rounds * steps);
+        var (done, total) = job.Command is { } command ? (job.Mapped + command.Failed, job.Objects)
+            : (((job.Round - 1) * steps) + job.Mapped, job.Rounds * steps);
         return $"{ProgressLine.Bar(done, total)} {100 * done / total} %, {TextOf(job)}";
+    }
+
+    void Say(string text)
+    {
+        _line.Clear();
+        context.Say(parsed, Plain.Line(text));
     }
 
     async Task<AppJobView> PollAsync(AppJobView job, CancellationToken cancel)
     {
+        var route = job.Command is null ? AppJobRoutes.Get.With(AppRoutes.App, job.App) : CommandJobRoutes.Get;
         var failures = 0;
         while (true)
         {
             await Task.Delay(failures == 0 ? PollInterval : RetryDelay, cancel);
             try
             {
-                return await admin.CallAsync(
-                    AppJobRoutes.Get.With(AppRoutes.App, job.App).With(AppJobRoutes.Job, job.Id), cancel);
+                return await admin.CallAsync(route.With(AppJobRoutes.Job, job.Id), cancel);
             }
             catch (CliException fault)
                 when (fault.ExitCode is ExitCode.Unavailable or ExitCode.Timeout && failures < FailuresMax)

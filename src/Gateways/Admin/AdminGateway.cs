@@ -42,7 +42,8 @@ public sealed class AdminGateway
             new ServiceEndpoints(context.Services, context.Files), new AdminTokenEndpoints(context.Services),
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
             new AppProcessEndpoints(context), new AppRunEndpoints(context), new AppDatabaseEndpoints(context),
-            new AppJobEndpoints(context), new AppReceiptEndpoints(context), new StripeEndpoints(context),
+            new AppJobEndpoints(context), new CommandJobEndpoints(context),
+            new AppReceiptEndpoints(context), new StripeEndpoints(context),
             new AccountEndpoints(context), new AppForwardEndpoints(context),
             mqtt,
         ], [.. new ProbeEndpoints(context).Handlers, .. mqtt.PublicHandlers]);

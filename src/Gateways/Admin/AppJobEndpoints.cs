@@ -25,19 +25,39 @@ sealed class AppJobEndpoints(AdminContext context) : ICommandPalette
         AppJobRoutes.Cancel.Handle(context, (http, platform) => ReplyAsync(http, platform, JobCalls.Cancel)),
     ];
 
+    public static string NewId() => RandomNumberGenerator.GetHexString(IdChars, lowercase: true);
+
+    public static async Task CreateOutputAsync(AdminContext context, JobSpec spec, CancellationToken cancel)
+    {
+        if (await context.Files.AskAsync<object>(new CreateBucket(spec.Out.Bucket), cancel)
+            is FilesFailed { Error: not FilesError.BucketAlreadyOwned } failed)
+            throw new FilesException(failed.Error, failed.Message);
+    }
+
+    public static AppJobView ViewOf(JobRow job)
+    {
+        var (spec, bucket) = (job.Spec, job.Spec.Out.Bucket);
+        return new(spec.Id, spec.App, job.Version, $"{job.State}", $"{spec.Over}", $"{bucket}/{spec.Folder}",
+            job.Round, spec.Rounds, job.Mapped, job.Objects, Instant.FromUnixMilliseconds(job.Created))
+        {
+            Ended = job.IsActive ? null : Instant.FromUnixMilliseconds(job.Changed),
+            Result = job.State == JobState.Succeeded ? $"{bucket}/{spec.ReduceKey(spec.Rounds)}" : null,
+            Error = job.Error,
+            ErrorKey = job.ErrorKey,
+        };
+    }
+
     async Task<AppJobView> StartAsync(HttpContext http, AppPlatform platform)
     {
         if (await AppJobRoutes.Start.ReadAsync(http) is not { Over: not null, Out: not null } request)
             throw AdminException.BadRequest("the body must be JSON with the fields over and out");
-        var spec = new JobSpec(AppRequests.Name(http), RandomNumberGenerator.GetHexString(IdChars, lowercase: true),
+        var spec = new JobSpec(AppRequests.Name(http), NewId(),
             JobLocation.Parse(request.Over), JobLocation.Parse(request.Out), request.Rounds ?? 1);
         spec.Check();
         // A mistyped app or input must not leave a new bucket behind.
         await AskAsync<JobList>(http, JobCalls.List(spec.App));
         await context.Files.AskAsync(new HeadBucket(spec.Over.Bucket), http.RequestAborted);
-        if (await context.Files.AskAsync<object>(new CreateBucket(spec.Out.Bucket), http.RequestAborted)
-            is FilesFailed { Error: not FilesError.BucketAlreadyOwned } failed)
-            throw new FilesException(failed.Error, failed.Message);
+        await CreateOutputAsync(context, spec, http.RequestAborted);
         var starter = new JobStarter(
             platform.Objects, call => context.Services!.AskAsync(call, CancellationToken.None));
         var job = await starter.StartAsync(spec, http.RequestAborted);
@@ -61,16 +81,7 @@ sealed class AppJobEndpoints(AdminContext context) : ICommandPalette
         => JobJson.Default.Decode<T>(await context.Services!.AskAsync(call, http.RequestAborted));
 
     static AppJobView ViewOf(JobRow job, AppPlatform platform)
-    {
-        var (spec, bucket) = (job.Spec, job.Spec.Out.Bucket);
-        var isPaused = job.IsActive && platform.Client.Directory.Find(spec.App) is { IsDisabled: true };
-        return new(spec.Id, spec.App, job.Version, $"{job.State}", $"{spec.Over}", $"{bucket}/{spec.Folder}",
-            job.Round, spec.Rounds, job.Mapped, job.Objects, Instant.FromUnixMilliseconds(job.Created))
-        {
-            Ended = job.IsActive ? null : Instant.FromUnixMilliseconds(job.Changed),
-            Result = job.State == JobState.Succeeded ? $"{bucket}/{spec.ReduceKey(spec.Rounds)}" : null,
-            Error = isPaused ? $"the app is disabled; run `quil app enable {spec.App}`" : job.Error,
-            ErrorKey = isPaused ? null : job.ErrorKey,
-        };
-    }
+        => job.IsActive && platform.Client.Directory.Find(job.Spec.App) is { IsDisabled: true }
+            ? ViewOf(job) with { Error = $"the app is disabled; run `quil app enable {job.Spec.App}`", ErrorKey = null }
+            : ViewOf(job);
 }

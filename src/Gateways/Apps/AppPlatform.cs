@@ -53,6 +53,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     public IGuestRunner Runner => ports.Runner;
 
+    public ITaskRunner Tasks => ports.Tasks?.Value ?? throw new Refusal(Refusal.Invalid, "this node runs no commands");
+
     public IFunctionHost Functions
         => ports.Functions?.Value ?? throw new Refusal(Refusal.Invalid, "this node runs no processes");
 

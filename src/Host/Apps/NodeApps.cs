@@ -20,7 +20,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly TaskCompletionSource<AppPlatform> _platform = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly Meter _meter = new("quil.apps");
     readonly NodeSettings _settings;
-    readonly Lazy<IGuestRunner> _runner;
+    readonly Lazy<RunnerClient> _runner;
     readonly Lazy<IProcessSandbox> _sandbox;
     readonly Lazy<IVolumeFiles> _volumes;
     readonly Func<long> _spareBytes;
@@ -51,11 +51,12 @@ sealed class NodeApps : IAsyncDisposable
             () => NodeSandbox.Volumes(_sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData)));
         if (settings.Apps.Processes is { IsIsolated: false })
             warn("quil.apps.sandbox is off, so process apps can read this node's keys and reach any address");
-        var deferred = new DeferredPorts(_runner, _platform.Task);
+        var deferred = new DeferredPorts(new(() => _runner.Value), _platform.Task);
         Ports = new AppPorts(deferred, deferred, deferred)
         {
             Slots = settings.Apps.Slots,
             JobSlots = Math.Max(1, Environment.ProcessorCount / 2),
+            Tasks = new(() => _runner.Value.Tasks),
             Processes = new(() => new(_sandbox.Value, deferred, deferred, MachineMemory.Available)
             {
                 IsDiskFull = () => DiskPolicy.IsExhausted(Disk()),

@@ -9,9 +9,57 @@ namespace QuilActors.Protocols.Admin;
 /// <param name="Rounds">1 to 10,000; the default is 1.</param>
 sealed record AppJobRequest(string Over, string Out, int? Rounds = null);
 
+/// <summary>A request to run a WASI command once for each object.</summary>
+/// <param name="Name">The program's name, which it gets before its arguments.</param>
+/// <param name="Module">The WebAssembly module, of up to 32 MiB, in Base64.</param>
+/// <param name="Over">The input, as <c>BUCKET</c> or <c>BUCKET/PREFIX</c>.</param>
+/// <param name="Out">Where the outputs go, in the same form. The bucket is created if it is missing.</param>
+sealed record CommandJobRequest(string Name, byte[] Module, string Over, string Out)
+{
+    /// <summary>The program's arguments.</summary>
+    public IReadOnlyList<string>? Arguments { get; init; }
+
+    /// <summary>Objects that every task sees as files, each as <c>BUCKET[/PREFIX][=/FOLDER]</c>.</summary>
+    public IReadOnlyList<string>? With { get; init; }
+
+    /// <summary>The fuel limit of each task.</summary>
+    public long? Fuel { get; init; }
+
+    /// <summary>The memory limit of each task.</summary>
+    public long? MemoryBytes { get; init; }
+
+    /// <summary>The time limit of each task.</summary>
+    public int? Seconds { get; init; }
+}
+
+/// <summary>A task that has failed.</summary>
+/// <param name="Key">The key of its object.</param>
+/// <param name="Error">The error's name and its cause.</param>
+/// <param name="Log">The end of its error output.</param>
+sealed record TaskFailureView(string Key, string Error, string Log);
+
+/// <summary>The command of a job, and what its tasks have done.</summary>
+/// <param name="Name">The program's name.</param>
+/// <param name="Sha256">The hash of its module.</param>
+/// <param name="IsListed">False while the number of objects may still grow.</param>
+/// <param name="Reused">The objects whose outputs were up to date.</param>
+/// <param name="Failed">The objects whose task has failed.</param>
+/// <param name="Fuel">The fuel that the tasks have used.</param>
+sealed record JobCommandView(string Name, string Sha256, bool IsListed, int Reused, int Failed, long Fuel)
+{
+    /// <summary>The program's arguments; absent in a list.</summary>
+    public IReadOnlyList<string>? Arguments { get; init; }
+
+    /// <summary>The first five failures; absent in a list.</summary>
+    public IReadOnlyList<TaskFailureView>? Failures { get; init; }
+
+    /// <summary>Bucket and prefix of the failed tasks' errors; absent in a list.</summary>
+    public string? Errors { get; init; }
+}
+
 /// <summary>A job and its progress.</summary>
 /// <param name="Id">Identifies it among the app's jobs.</param>
-/// <param name="App">The app's name.</param>
+/// <param name="App">The app's name; empty for the job of a command.</param>
 /// <param name="Version">The version that runs it.</param>
 /// <param name="State"><c>Listing</c>, <c>Running</c>, <c>Succeeded</c>, <c>Failed</c> or <c>Cancelled</c>.</param>
 /// <param name="Over">Bucket and prefix of its input.</param>
@@ -36,12 +84,16 @@ sealed record AppJobView(
 
     /// <summary>The key of the object that the error concerns.</summary>
     public string? ErrorKey { get; init; }
+
+    /// <summary>Absent for the job of an app.</summary>
+    public JobCommandView? Command { get; init; }
 }
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(InstantConverter)])]
 [JsonSerializable(typeof(AppJobRequest))]
+[JsonSerializable(typeof(CommandJobRequest))]
 [JsonSerializable(typeof(AppJobView))]
 [JsonSerializable(typeof(ItemList<AppJobView>), TypeInfoPropertyName = "Jobs")]
 sealed partial class AppJobJson : JsonSerializerContext;

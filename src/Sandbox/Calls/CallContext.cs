@@ -12,7 +12,7 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
     public const long NanosecondsPerMillisecond = 1_000_000;
 
     /// <summary>The host's work costs fuel too, or a loop over an imported function would be almost free.</summary>
-    const int ImportFuel = 2_000;
+    public const int ImportFuel = 2_000;
 
     const int HostCallFuel = 50_000, RandomByteFuel = 8;
 
@@ -30,6 +30,9 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
 
     /// <summary>The object that implements the imports that are specific to this kind of guest.</summary>
     public object? Owner { get; set; }
+
+    /// <summary>Whether sleeping only advances the guest's clock.</summary>
+    public bool SkipsSleep { get; init; }
 
     public GuestLog Log { get; } = new();
 

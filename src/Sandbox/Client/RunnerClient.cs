@@ -26,6 +26,9 @@ sealed class RunnerClient(
     /// <summary>Null while no runner is alive.</summary>
     public int? ProcessId => _runners.Current?.Id;
 
+    public ITaskRunner Tasks
+        => LazyInitializer.EnsureInitialized(ref field, () => new TaskRunner(_runners, SendAsync));
+
     /// <summary>The user's cache folder, which lets all nodes of a machine share one compilation of QuickJS.</summary>
     /// <param name="fallback">For a user without a writable home folder.</param>
     public static string CacheFolder(string fallback)

@@ -30,12 +30,12 @@ sealed class RunnerConnection(FrameChannel channel) : IDisposable
     }
 
     /// <summary>Returns null if the program is not loaded.</summary>
-    public async Task<GuestResult?> RunAsync(CallRequest request, IGuestHost? host)
+    public async Task<GuestResult?> RunAsync(CallRequest request, IGuestHost? host, CancellationToken cancel)
     {
         (_deadline, _overdueChecks, HasSentCall) = (After(request.Limits.Time), 0, false);
         await channel.Write(request).SendAsync();
         HasSentCall = true;
-        var frame = await channel.ReceiveAsync();
+        var frame = await channel.ReceiveAsync(cancel);
         if (host is not null && NeedsHost(frame))
             frame = await ServeGuestAsync(frame, host);
         _deadline = NoDeadline;
@@ -66,7 +66,7 @@ sealed class RunnerConnection(FrameChannel channel) : IDisposable
 
     async Task<Frame> ServeGuestAsync(Frame frame, IGuestHost host, CancellationToken timeout)
     {
-        for (; NeedsHost(frame); frame = await channel.ReceiveAsync())
+        for (; NeedsHost(frame); frame = await channel.ReceiveAsync(CancellationToken.None))
         {
             if (frame.Kind == FrameKind.EarlyOutput)
                 host.OnEarlyOutput(new(frame.Payload));

@@ -71,13 +71,15 @@ sealed class RunnerProcess
 
     /// <summary>Returns null if the call did not start, because the program is not loaded or the runner was gone.
     /// </summary>
-    public async Task<GuestResult?> TryRunAsync(CallRequest request, IGuestHost? host)
+    /// <param name="cancel">Closes the connection, which stops a task.</param>
+    public async Task<GuestResult?> TryRunAsync(
+        CallRequest request, IGuestHost? host, CancellationToken cancel = default)
     {
         var (connection, isReusable) = (_connections.TakeIdle(), false);
         try
         {
             connection ??= await _connections.ConnectAsync();
-            var result = await connection.RunAsync(request, host);
+            var result = await connection.RunAsync(request, host, cancel);
             isReusable = true;
             return result;
         }

@@ -10,12 +10,15 @@ namespace QuilActors.Sandbox;
 /// methods and the node the asynchronous ones. All throw <see cref="IOException"/> when the peer is gone.</summary>
 sealed class FrameChannel(Socket socket) : IDisposable
 {
-    const int HeaderBytes = 5, BufferBytes = 32 << 10, PayloadBytesMax = 2 * AppLimits.CodeBytesMax;
+    const int HeaderBytes = 5, BufferBytes = 32 << 10, PayloadBytesMax = TaskLimits.EncodedBytesMax;
 
     readonly NetworkStream _stream = new(socket, ownsSocket: true);
     readonly byte[] _input = new byte[BufferBytes];
     ArrayBufferWriter<byte> _output = new();
     int _buffered;
+
+    /// <summary>Whether the peer has sent something, or has closed the connection.</summary>
+    public bool IsReadable => _stream.Socket.Poll(0, SelectMode.SelectRead);
 
     /// <summary>Starts the frame that the next send transmits.</summary>
     public CanonicalWriter Begin(FrameKind kind)
@@ -41,13 +44,13 @@ sealed class FrameChannel(Socket socket) : IDisposable
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Frame> ReceiveAsync()
+    public async ValueTask<Frame> ReceiveAsync(CancellationToken cancel = default)
     {
         while (_buffered < HeaderBytes)
-            Advance(await _stream.ReadAsync(_input.AsMemory(_buffered)));
+            Advance(await _stream.ReadAsync(_input.AsMemory(_buffered), cancel));
         var frame = TakeBuffered(out var missing);
         if (!missing.IsEmpty)
-            await _stream.ReadExactlyAsync(missing);
+            await _stream.ReadExactlyAsync(missing, cancel);
         return frame;
     }
 

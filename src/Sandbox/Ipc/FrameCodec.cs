@@ -79,6 +79,7 @@ static class FrameCodec
         writer.B32(source.Id);
         writer.Text(source.Main);
         writer.Flag(source.IsJavaScript);
+        writer.Flag(source.IsCommand);
         writer.Flag(source.HasFirstRuntime);
         writer.Flag(source.HasReceipts);
         writer.I64(source.MemoryBytes);
@@ -104,6 +105,7 @@ static class FrameCodec
             Id = reader.B32(),
             Main = ReadText(ref reader),
             IsJavaScript = reader.Flag(),
+            IsCommand = reader.Flag(),
             HasFirstRuntime = reader.Flag(),
             HasReceipts = reader.Flag(),
             MemoryBytes = reader.I64(),

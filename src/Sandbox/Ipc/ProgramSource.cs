@@ -20,6 +20,9 @@ sealed class ProgramSource
 
     public bool IsJavaScript { get; init; }
 
+    /// <summary>Whether its calls are tasks.</summary>
+    public bool IsCommand { get; init; }
+
     public bool HasFirstRuntime { get; init; }
 
     public bool HasReceipts { get; init; }

@@ -22,8 +22,8 @@ sealed class ProgramHost(CodeCache cache) : IDisposable
             return loaded;
         try
         {
-            IGuestProgram program = source.IsJavaScript
-                ? new ScriptProgram(ScriptEngineOf(source), _instances, source)
+            IGuestProgram program = source.IsCommand ? new CommandProgram(_deterministic, cache, source)
+                : source.IsJavaScript ? new ScriptProgram(ScriptEngineOf(source), _instances, source)
                 : new WasiProgram(source.HasReceipts ? _deterministic : _fast.Value, cache, source);
             _programs.Add(source.Id, program);
             _programs.Trim();
@@ -31,9 +31,12 @@ sealed class ProgramHost(CodeCache cache) : IDisposable
         }
         finally
         {
-            Volatile.Write(ref _hasGarbage, true);
+            NoteGarbage();
         }
     }
+
+    /// <summary>Makes the next <see cref="Trim"/> collect garbage.</summary>
+    public void NoteGarbage() => Volatile.Write(ref _hasGarbage, true);
 
     /// <inheritdoc cref="WasmEngine.Interrupt"/>
     public void Interrupt()

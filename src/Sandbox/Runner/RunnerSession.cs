@@ -6,6 +6,7 @@ namespace QuilActors.Sandbox;
 sealed class RunnerSession(FrameChannel channel, ProgramHost programs, ProcessorGate processors) : INodeChannel
 {
     ProcessorGate.Claim? _claim;
+    bool _runsTask;
 
     public void Serve()
     {
@@ -41,7 +42,13 @@ sealed class RunnerSession(FrameChannel channel, ProgramHost programs, Processor
         return response;
     }
 
-    public void AwaitTurn() => _claim!.AwaitTurn();
+    public void AwaitTurn()
+    {
+        // The node sends nothing during a task, so it has closed the connection.
+        if (_runsTask && channel.IsReadable)
+            throw GuestFault.TimedOut;
+        _claim!.AwaitTurn();
+    }
 
     public void SendEarlyOutput(GuestMessage output) => channel.Write(FrameKind.EarlyOutput, output).Send();
 
@@ -72,9 +79,13 @@ sealed class RunnerSession(FrameChannel channel, ProgramHost programs, Processor
         _claim = claim;
         try
         {
-            return programs.Find(request.ProgramId) is { } program
-                ? channel.Write(program.Run(request, this))
-                : channel.Write(FrameKind.NotLoaded);
+            if (programs.Find(request.ProgramId) is not { } program)
+                return channel.Write(FrameKind.NotLoaded);
+            _runsTask = program is CommandProgram;
+            var result = program.Run(request, this);
+            if (_runsTask)
+                programs.NoteGarbage();
+            return channel.Write(result);
         }
         catch (Exception fault)
         {

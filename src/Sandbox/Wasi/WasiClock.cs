@@ -49,7 +49,7 @@ static class WasiClock
     {
         call.Now += nanoseconds;
         var milliseconds = nanoseconds / CallContext.NanosecondsPerMillisecond;
-        if (milliseconds == 0)
+        if (milliseconds == 0 || call.SkipsSleep)
             return;
         var response = call.Ask(GuestMessage.Of(new() { ["op"] = "sleep", ["ms"] = milliseconds }).Bytes.Span);
         if (response.ParseHead().Object("error").Text("message") is { } reason)

@@ -7,8 +7,9 @@ namespace QuilActors.Sandbox;
 /// still be running when it is evicted.</summary>
 sealed class WasiProgram : IGuestProgram
 {
+    public const int NativeBytesPerModuleByte = 5;
+
     const string Remedy = "build a program with a main function for WASI preview 1 (wasm32-wasip1)";
-    const int NativeBytesPerModuleByte = 5;
 
     readonly WasmEngine _engine;
     readonly Module _module;

@@ -56,7 +56,7 @@ static class WasiStreams
     }
 
     /// <summary>Further vectors are ignored, which the guest sees as a short read or write.</summary>
-    static Span<IoVector> Vectors(CallContext call, int address, int count)
+    public static Span<IoVector> Vectors(CallContext call, int address, int count)
     {
         var vectors = call.At<IoVector>(address, Math.Min(count, VectorsMax));
         call.Charge(VectorFuel * vectors.Length);
@@ -86,5 +86,5 @@ static class WasiStreams
 
     static int Check(int file) => file is >= StandardInput and <= StandardError ? Errno.Success : Errno.BadDescriptor;
 
-    readonly record struct IoVector(int Address, int Length);
+    public readonly record struct IoVector(int Address, int Length);
 }

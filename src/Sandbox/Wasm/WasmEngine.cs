@@ -72,8 +72,10 @@ sealed class WasmEngine : IDisposable
 
     public bool IsMetered => (Options & EngineOptions.Metering) != 0;
 
-    public Bytes32 Id => JoinedHash.Of(System.Text.Encoding.UTF8.GetBytes(
-        $"wasmtime {typeof(Store).Assembly.GetName().Version}, host {HostVersion}, options {(int)Options}"));
+    public Bytes32 Id => IdOf(Options);
+
+    public static Bytes32 IdOf(EngineOptions options) => JoinedHash.Of(System.Text.Encoding.UTF8.GetBytes(
+        $"wasmtime {typeof(Store).Assembly.GetName().Version}, host {HostVersion}, options {(int)options}"));
 
     public Store NewStore(long memoryBytes)
     {

@@ -28,9 +28,7 @@ sealed class JobStarter(IAppObjects objects, Func<Call, Task<Answer>> askTable)
         while (await objects.ListAsync(IAppObjects.Root, spec.Over.Bucket, spec.Over.Prefix, after, cancel)
             is [.., var last] page)
         {
-            // Graphical S3 clients represent a folder as an empty object.
-            var files = page.Where(one => one is not { Size: 0, Key: [.., '/'] });
-            foreach (var chunk in files.Chunk(JobListing.ObjectsMax))
+            foreach (var chunk in page.Where(one => !one.IsFolder).Chunk(JobListing.ObjectsMax))
             {
                 if (await AddAsync(new(spec, count, chunk, IsLast: false)) is { IsActive: false } cancelled)
                     return cancelled;

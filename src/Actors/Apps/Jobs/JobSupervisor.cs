@@ -10,8 +10,6 @@ namespace QuilActors.Actors.Apps;
 /// their leases until they are done.</summary>
 sealed class JobSupervisor : AppWorker
 {
-    static readonly TimeSpan RenewInterval = TimeSpan.FromMilliseconds(JobScheduler.LeaseMs / 3);
-
     JobSupervisor(AppScope scope, DeployedApp app)
         : base(scope, app, JobCalls.SignalOf(app.Serial), scope.Ports.JobSlots)
     {
@@ -31,12 +29,11 @@ sealed class JobSupervisor : AppWorker
         claimed(claim.HasMore);
         if (claim.Part is not { } part)
             return WorkOutcome.Idle;
-        var running = RunAsync(app, part, slot);
-        Background.Run(() => RenewAsync(part, () => running.IsCompleted));
-        var (status, error) = await Scope.Claims.HoldAsync(running,
-            release: () => Scope.AskTableAsync(JobCalls.Report(part, PartStatus.Postponed, "its node was stopped")));
-        (await Scope.AskTableAsync(JobCalls.Report(part, status, error))).Open();
-        return status == PartStatus.Postponed ? WorkOutcome.Postponed : WorkOutcome.Performed;
+        return await new HeldPart(Scope, part).RunAsync(async _ =>
+        {
+            var (status, error) = await RunAsync(app, part, slot);
+            return part.ReportOf(status, error);
+        });
     }
 
     async Task<(PartStatus, string?)> RunAsync(DeployedApp live, JobPart part, IDisposable slot)
@@ -60,16 +57,6 @@ sealed class JobSupervisor : AppWorker
                 PartRun.Changed => PartStatus.Fatal,
                 _ => PartStatus.Failed,
             }, FailureText.Of(refusal.Message));
-        }
-    }
-
-    async Task RenewAsync(JobPart part, Func<bool> hasEnded)
-    {
-        await Scope.System.Delay(RenewInterval);
-        while (!hasEnded())
-        {
-            await Scope.AskTableAsync(JobCalls.Report(part, PartStatus.Running));
-            await Scope.System.Delay(RenewInterval);
         }
     }
 }

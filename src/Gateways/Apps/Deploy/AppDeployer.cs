@@ -133,6 +133,29 @@ sealed class AppDeployer(
         return AppCalls.ReadUpdate(await services.AskAsync(AppCalls.SetSecret(name, secret, value, user), cancel));
     }
 
+    /// <summary>Stores files under an upload lease.</summary>
+    /// <param name="commit">Ends the lease that it is given, in the transaction that refers to the files.</param>
+    public async Task<T> StoreAsync<T>(List<AppContent> contents, Func<long, Task<T>> commit, CancellationToken cancel)
+    {
+        await ReservedBucket.EnsureAsync(files, services.Account, cancel);
+        var lease = AppCalls.Read<UploadLease>(
+            await services.AskAsync(FileCleanup.BeginUpload(), CancellationToken.None));
+        try
+        {
+            await appFiles.StoreAsync(lease, contents, cancel);
+            return await commit(lease.Id);
+        }
+        catch
+        {
+            await services.AskAsync(FileCleanup.EndUpload(lease.Id), CancellationToken.None);
+            throw;
+        }
+        finally
+        {
+            _sweeper.Schedule(SweepAfter);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _sweeper.DisposeAsync();
@@ -197,33 +220,18 @@ sealed class AppDeployer(
             ManifestRules.CheckExports(program.Manifest, exports);
     }
 
-    async Task<AppUpdate> CommitAsync(Signer user, Plan plan, Func<Task> storeArchives, CancellationToken cancel)
-    {
-        await ReservedBucket.EnsureAsync(files, services.Account, cancel);
-        var lease = AppCalls.Read<UploadLease>(
-            await services.AskAsync(FileCleanup.BeginUpload(), CancellationToken.None));
-        try
+    Task<AppUpdate> CommitAsync(Signer user, Plan plan, Func<Task> storeArchives, CancellationToken cancel)
+        => StoreAsync(plan.Contents, async lease =>
         {
-            await appFiles.StoreAsync(lease, plan.Contents, cancel);
             await storeArchives();
             if (await appFiles.MissingAsync(plan.Archives, cancel) is [var absent, ..])
                 throw new Refusal(AppCalls.Conflict, $"{absent.Path} was neither uploaded nor stored; deploy again");
             var notes = await _buckets.CreateAsync(plan.MissingBuckets, cancel);
             if (plan.Note is { } note)
                 notes.Add(note);
-            var answer = await services.AskAsync(AppCalls.Deploy(plan.Manifest, user, plan.Options, lease.Id), cancel);
+            var answer = await services.AskAsync(AppCalls.Deploy(plan.Manifest, user, plan.Options, lease), cancel);
             return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
-        }
-        catch
-        {
-            await services.AskAsync(FileCleanup.EndUpload(lease.Id), CancellationToken.None);
-            throw;
-        }
-        finally
-        {
-            _sweeper.Schedule(SweepAfter);
-        }
-    }
+        }, cancel);
 
     async Task<AppUpdate> FinishAsync(AppUpdate update, List<string> notes, CancellationToken cancel)
     {

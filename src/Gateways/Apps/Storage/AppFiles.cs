@@ -17,7 +17,7 @@ sealed record AppContent(AppFile File, Func<Stream> Open)
 /// <see cref="FilesClient"/>. Thread-safe.</summary>
 sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time)
 {
-    const string Prefix = "files/";
+    const string Prefix = AppNames.FilePrefix;
 
     /// <summary>Concurrent writes share their replication, which is what makes a large site fast.</summary>
     const int ParallelMax = 32;

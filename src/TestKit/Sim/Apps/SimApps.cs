@@ -18,6 +18,11 @@ sealed class SimApps
     /// <summary>By the name of the app.</summary>
     public Dictionary<string, SimHandler> Handlers { get; } = [];
 
+    public SimCommand Command { get; set; } = static (_, task) => SimTaskRunner.Echo(task);
+
+    /// <summary>The virtual time that a task takes.</summary>
+    public TimeSpan TaskTime { get; set; } = TimeSpan.FromSeconds(1);
+
     public SimProcesses Processes { get; } = new();
 
     /// <summary>The database files on all nodes.</summary>
@@ -54,6 +59,7 @@ sealed class SimApps
         return new(new SimGuestRunner(this, context.Node, context.System), new SimBindings(os, objects), objects)
         {
             Slots = Slots,
+            Tasks = new(new SimTaskRunner(this, context.Node, context.System)),
             Functions = Functions is null ? null : new(Functions),
             Databases = new(new SimDatabaseFiles(DatabaseFolders, context.Node, context.System))
             {

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -8,7 +10,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="Module">The SHA-256 of the module.</param>
 /// <param name="Arguments">The first is the program's name.</param>
 /// <param name="Input">Standard input, and the file <c>/in/object</c>.</param>
-/// <param name="Shared">Further read-only files.</param>
+/// <param name="Shared">Further files. No task sees the changes of another.</param>
 sealed record WasiTask(
     Bytes32 Engine, Bytes32 Module, IReadOnlyList<string> Arguments, long Fuel, long MemoryBytes,
     ReadOnlyMemory<byte> Input, IReadOnlyList<TaskFile> Shared) : ICanonical<WasiTask>

@@ -10,12 +10,19 @@ sealed record JobListing(JobSpec Spec, int From, IReadOnlyList<AppObjectInfo> Ob
     public const int ObjectsMax = 500;
 }
 
+/// <param name="Lease">The <see cref="UploadLease"/> under which the command's files were stored.</param>
+sealed record CommandStart(JobSpec Spec, long Lease);
+
 /// <param name="Jobs">The oldest comes first.</param>
 sealed record JobList(IReadOnlyList<JobRow> Jobs);
 
 /// <summary>A claimed part of the job's current round.</summary>
-/// <param name="Object">Null for the reduce step.</param>
-sealed record JobPart(JobRow Job, int Number, long Token, AppObjectInfo? Object);
+/// <param name="Object">Null for the reduce step of an app, and for the listing of a command.</param>
+sealed record JobPart(JobRow Job, int Number, long Token, AppObjectInfo? Object)
+{
+    public PartReport ReportOf(PartStatus status, string? error = null)
+        => new(Job.Serial, Job.Spec.Id, Job.Round, Number, Token, status, error);
+}
 
 /// <param name="HasMore">Whether the signal of the app's jobs is still set.</param>
 sealed record ClaimResponse(JobPart? Part, bool HasMore);
@@ -28,7 +35,7 @@ enum PartStatus
     /// <summary>The result is stored.</summary>
     Done,
 
-    /// <summary>The guest failed. The third failure of a part ends the job.</summary>
+    /// <summary>The third failure of a part ends the job, or only the task if the report has one.</summary>
     Failed,
 
     /// <summary>The node could not run it for now, which is not counted.</summary>
@@ -36,9 +43,20 @@ enum PartStatus
 
     /// <summary>No retry can succeed, so the job ends.</summary>
     Fatal,
+
+    /// <summary>A task failed, and would fail again. The job continues with the other objects.</summary>
+    Rejected,
 }
 
-sealed record PartReport(long Serial, string Job, int Round, int Part, long Token, PartStatus Status, string? Error);
+sealed record PartReport(long Serial, string Job, int Round, int Part, long Token, PartStatus Status, string? Error)
+{
+    public JobPage? Page { get; init; }
+
+    public TaskSummary? Task { get; init; }
+}
+
+/// <param name="IsObsolete">The job has ended, or the part was complete already.</param>
+sealed record ReportResponse(bool IsObsolete);
 
 /// <summary>Builds the calls of <see cref="JobService"/>. All but <see cref="Claim"/> are idempotent.</summary>
 static class JobCalls
@@ -46,10 +64,14 @@ static class JobCalls
     public const string Service = "app-jobs", NoSuchJob = "NoSuchJob";
 
     /// <summary>The signal that is set while a part of one of the app's jobs can be claimed.</summary>
-    public static string SignalOf(long serial) => "jobs/" + TableTransaction.Sorted(serial);
+    public static string SignalOf(long serial, JobPlace place = JobPlace.Members)
+        => $"jobs/{TableTransaction.Sorted(serial)}" + (place == JobPlace.Members ? "" : $"/{(int)place}");
 
     /// <summary>Response: <see cref="JobRow"/>, as for <see cref="Get"/> and <see cref="Cancel"/>.</summary>
     public static Call Add(JobListing listing) => Of(nameof(Add), listing).Idempotent();
+
+    /// <summary>Starts the job of a command. Response: <see cref="JobRow"/>.</summary>
+    public static Call Start(CommandStart start) => Of(nameof(Start), start).Idempotent();
 
     public static Call Get(string app, string id)
         => Call.Of(Service, nameof(Get), new() { ["App"] = app, ["Id"] = id }).Idempotent();
@@ -60,11 +82,14 @@ static class JobCalls
     public static Call List(string app) => Call.Of(Service, nameof(List), new() { ["App"] = app }).Idempotent();
 
     /// <summary>Response: <see cref="ClaimResponse"/>.</summary>
-    public static Call Claim(long serial) => Call.Of(Service, nameof(Claim), new() { ["Serial"] = serial });
+    public static Call Claim(long serial, JobPlace place = JobPlace.Members)
+        => Call.Of(Service, nameof(Claim), new() { ["Serial"] = serial, ["Place"] = (int)place });
 
-    public static Call Report(JobPart part, PartStatus status, string? error = null) => Of(nameof(Report),
-        new PartReport(part.Job.Serial, part.Job.Spec.Id, part.Job.Round, part.Number, part.Token, status, error))
-        .Idempotent();
+    /// <summary>Response: <see cref="ReportResponse"/>.</summary>
+    public static Call Report(PartReport report) => Of(nameof(Report), report).Idempotent();
+
+    public static Call Report(JobPart part, PartStatus status, string? error = null)
+        => Report(part.ReportOf(status, error));
 
     static Call Of<T>(string action, T input) => new(Service, action, Call.Root, "", JobJson.Default.Encode(input));
 }

@@ -12,4 +12,7 @@ namespace QuilActors.Protocols.Services.Apps;
 [JsonSerializable(typeof(JobListing))]
 [JsonSerializable(typeof(ClaimResponse))]
 [JsonSerializable(typeof(PartReport))]
+[JsonSerializable(typeof(ReportResponse))]
+[JsonSerializable(typeof(CommandStart))]
+[JsonSerializable(typeof(TaskRecord))]
 sealed partial class JobJson : JsonSerializerContext;

@@ -22,6 +22,14 @@ sealed record JobLocation(string Bucket, string Prefix)
             : throw new Refusal(Refusal.Invalid, $"the bucket {AppNames.Bucket} is reserved; use another one");
     }
 
+    /// <summary>The part of a key after the last slash of the prefix.</summary>
+    public string NameOf(string key) => key[(Prefix.LastIndexOf('/') + 1)..];
+
+    public bool Contains(JobLocation other)
+        => Bucket == other.Bucket && other.Prefix.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public Refusal NoObjects() => new(Refusal.Invalid, $"there are no objects under {this}");
+
     public override string ToString() => $"{Bucket}/{Prefix}";
 }
 
@@ -31,8 +39,16 @@ sealed record JobSpec(string App, string Id, JobLocation Over, JobLocation Out, 
 {
     public const int RoundsMax = 10_000, ObjectsMax = 100_000;
 
-    /// <summary>The prefix of all of the job's results.</summary>
-    internal string Folder => Out.Prefix is "" or [.., '/'] ? $"{Out.Prefix}{Id}/" : $"{Out.Prefix}/{Id}/";
+    /// <summary>Null for the job of an app.</summary>
+    public CommandSpec? Command { get; init; }
+
+    internal JobPlace Place => Command?.Place ?? JobPlace.Members;
+
+    /// <summary>The prefix of all of the job's results. The jobs of a command share it, to reuse them.</summary>
+    internal string Folder
+        => (Out.Prefix is "" or [.., '/'] ? Out.Prefix : $"{Out.Prefix}/") + (Command is null ? $"{Id}/" : "");
+
+    JobLocation Results => Out with { Prefix = Folder };
 
     public string MapKey(int round, int part) => $"{Folder}round-{round:D5}/part-{part:D5}.json";
 
@@ -44,14 +60,28 @@ sealed record JobSpec(string App, string Id, JobLocation Over, JobLocation Out, 
     {
         if (Rounds is < 1 or > RoundsMax)
             throw Input.Wrong($"the number of rounds, {Rounds},", $"from 1 to {RoundsMax}");
-        if (Out.Bucket == Over.Bucket && Folder.StartsWith(Over.Prefix, StringComparison.Ordinal))
-            throw new Refusal(Refusal.Invalid, $"the output {Out} lies within the input {Over}, "
-                + "so the next job would read this one's results; choose another prefix or bucket");
+        CheckApart(Over);
+        Command?.Check();
     }
+
+    /// <exception cref="Refusal">The results would mix with this input.</exception>
+    public void CheckApart(JobLocation input)
+    {
+        if (input.Contains(Results))
+            throw new Refusal(Refusal.Invalid, $"the output {Out} lies within the input {input}, "
+                + "so the next job would read this one's results; choose another prefix or bucket");
+        if (Results.Contains(input))
+            throw new Refusal(Refusal.Invalid, $"the input {input} lies within the output {Out}, "
+                + "so results could overwrite it; choose another prefix or bucket");
+    }
+
+    /// <summary>Whether both jobs would write the outputs of the same objects to the same place.</summary>
+    public bool CollidesWith(JobSpec other)
+        => Results == other.Results && (Over.Contains(other.Over) || other.Over.Contains(Over));
 }
 
-/// <summary>A job and its progress. A round has one part for each object, and then one more for the reduce step. Times
-/// are milliseconds since 1970.</summary>
+/// <summary>A job and its progress. A round has one part for each object, and for an app one more for the reduce step.
+/// Times are milliseconds since 1970.</summary>
 /// <param name="Serial">The app's.</param>
 /// <param name="Version">The version of the app that was live at the start.</param>
 /// <param name="Number">Orders jobs by their start.</param>
@@ -78,6 +108,25 @@ sealed record JobRow(JobSpec Spec, long Serial, int Version, long Number, long C
 
     /// <summary>The object that <see cref="Error"/> concerns.</summary>
     public string? ErrorKey { get; init; }
+
+    /// <summary>For a command, as are those below: the key after which objects have yet to be listed. Null once all
+    /// are.</summary>
+    public string? ListAfter { get; init; }
+
+    /// <summary>The objects whose outputs an earlier job had stored.</summary>
+    public int Reused { get; init; }
+
+    /// <summary>The objects of this round whose task has failed for good.</summary>
+    public int Failed { get; init; }
+
+    /// <summary>The first few of those.</summary>
+    public IReadOnlyList<TaskFailure>? Failures { get; init; }
+
+    public long Fuel { get; init; }
+
+    /// <summary>Makes it pass over all objects again before it ends, because it no longer trusts some results.
+    /// </summary>
+    public bool NeedsAnotherRound { get; init; }
 
     internal bool IsActive => State is JobState.Listing or JobState.Running;
 }

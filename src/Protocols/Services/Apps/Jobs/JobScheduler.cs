@@ -1,6 +1,7 @@
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Hands out the parts of one app's jobs under leases, oldest job first, and counts their results.</summary>
+/// <summary>Hands out the parts of jobs under leases, and counts their results. The jobs of an app run oldest first,
+/// and those of commands take turns.</summary>
 sealed class JobScheduler(TableTransaction tx, long serial)
 {
     public const int LeaseMs = 15_000;
@@ -9,60 +10,73 @@ sealed class JobScheduler(TableTransaction tx, long serial)
 
     readonly JobStore _store = new(tx, serial);
 
-    public ClaimResponse Claim()
+    CommandProgress Commands => new(tx, _store);
+
+    public ClaimResponse Claim(JobPlace place)
     {
-        if (Next() is not var (job, lease))
-            return new(null, UpdateSignal());
+        if (Next(place) is not var (job, lease))
+            return new(null, UpdateSignal(place));
         lease = lease with { Token = tx.NextNumber(), Until = tx.Now + LeaseMs };
         tx.Put(_store.LeaseKey(job, lease.Part), lease);
-        job = _store.Save(job with { Claimed = Math.Max(job.Claimed, lease.Part + 1) });
-        return new(new(job, lease.Part, lease.Token, ObjectOf(job, lease.Part)), UpdateSignal());
+        job = _store.Save(lease.Part == job.Claimed ? job with { Claimed = job.Claimed + 1 } : job);
+        return new(new(job, lease.Part, lease.Token, ObjectOf(job, lease.Part)), UpdateSignal(place));
     }
 
     /// <summary>A stored result counts whoever holds the lease now. Other reports count only for the holder.</summary>
-    public void Report(PartReport report)
+    public ReportResponse Report(PartReport report)
     {
         if (_store.Find(report.Job) is not { State: JobState.Running } job || job.Round != report.Round
             || tx.Get<PartLease>(_store.LeaseKey(job, report.Part)) is not { } lease)
-            return;
-        if (report.Status == PartStatus.Done)
-            Complete(job, lease.Part);
+            return new(IsObsolete: true);
+        if (report.Status == PartStatus.Done && (report.Page is null || lease.Token == report.Token))
+            Complete(job, report);
         else if (lease.Token == report.Token && report.Status == PartStatus.Running)
             tx.Put(_store.LeaseKey(job, lease.Part), lease with { Until = tx.Now + LeaseMs });
         else if (lease.Token == report.Token)
-            Fail(job with { Error = report.Error, ErrorKey = ObjectOf(job, lease.Part)?.Key }, lease, report.Status);
-        UpdateSignal();
+            Fail(job with { Error = report.Error, ErrorKey = ObjectOf(job, lease.Part)?.Key }, lease, report);
+        UpdateSignal(job.Spec.Place);
+        return new(IsObsolete: false);
     }
 
     /// <returns>Whether a part can be claimed.</returns>
-    public bool UpdateSignal()
+    public bool UpdateSignal(JobPlace place)
     {
-        var hasWork = Next() is not null;
-        tx.SetSignal(JobCalls.SignalOf(serial), hasWork);
+        var hasWork = Next(place) is not null;
+        tx.SetSignal(JobCalls.SignalOf(serial, place), hasWork);
         return hasWork;
     }
 
     /// <summary>A lease with more than its full time left was granted while the clocks were ahead.</summary>
     bool IsExpired(PartLease lease) => lease.Until <= tx.Now || lease.Until > tx.Now + LeaseMs + Alarms.ClockStepMs;
 
-    (JobRow Job, PartLease Lease)? Next()
+    (JobRow Job, PartLease Lease)? Next(JobPlace place)
     {
-        foreach (var job in _store.Active.Where(job => job.State == JobState.Running))
+        var running = _store.Active.Where(job => job.State == JobState.Running && job.Spec.Place == place);
+        foreach (var job in serial == CommandSpec.Serial ? running.OrderBy(job => job.Changed) : running)
         {
             if (_store.LeasesOf(job).FirstOrDefault(IsExpired) is { } expired)
                 return (job, expired);
-            if (job.Claimed < job.Objects || (job.Claimed == job.Objects && job.Mapped == job.Objects))
-                return (job, new PartLease(job.Claimed, 0, 0, 0));
+            if (NextPart(job) is { } part)
+                return (job, new PartLease(part, 0, 0, 0));
         }
         return null;
     }
 
-    void Complete(JobRow job, int part)
+    int? NextPart(JobRow job) => job.Spec.Command is not null ? Commands.NextPart(job)
+        : job.Claimed < job.Objects || (job.Claimed == job.Objects && job.Mapped == job.Objects) ? job.Claimed
+        : null;
+
+    void Complete(JobRow job, PartReport report)
     {
+        var (part, key) = (report.Part, ObjectOf(job, report.Part)?.Key);
         tx.Remove(_store.LeaseKey(job, part));
-        if (job.Error is not null && job.ErrorKey == ObjectOf(job, part)?.Key)
+        if (job.ErrorKey == key)
             job = job with { Error = null, ErrorKey = null };
-        if (part < job.Objects)
+        if (report.Page is { } page)
+            Commands.AddPage(job, page);
+        else if (report.Task is { } task)
+            Commands.AddTask(job, key!, report, task);
+        else if (part < job.Objects)
             _store.Save(job with { Mapped = job.Mapped + 1 });
         else if (job.Round < job.Spec.Rounds)
             _store.Save(job with { Round = job.Round + 1, Claimed = 0, Mapped = 0 });
@@ -70,16 +84,18 @@ sealed class JobScheduler(TableTransaction tx, long serial)
             _store.End(job, JobState.Succeeded);
     }
 
-    void Fail(JobRow job, PartLease lease, PartStatus status)
+    void Fail(JobRow job, PartLease lease, PartReport report)
     {
-        var failures = lease.Failures + (status == PartStatus.Failed ? 1 : 0);
-        if (status == PartStatus.Fatal || failures == FailuresMax)
+        var failures = lease.Failures + (report.Status == PartStatus.Failed ? 1 : 0);
+        if (report.Status is PartStatus.Failed or PartStatus.Postponed && failures < FailuresMax)
         {
-            _store.End(job, JobState.Failed);
-            return;
+            _store.Save(job);
+            tx.Put(_store.LeaseKey(job, lease.Part), new PartLease(lease.Part, 0, tx.Now + RetryMs, failures));
         }
-        _store.Save(job);
-        tx.Put(_store.LeaseKey(job, lease.Part), new PartLease(lease.Part, 0, tx.Now + RetryMs, failures));
+        else if (report.Task is not null)
+            Complete(job, report);
+        else
+            _store.End(job, JobState.Failed);
     }
 
     AppObjectInfo? ObjectOf(JobRow job, int part) => tx.Get<AppObjectInfo>(_store.ObjectKey(job, part));

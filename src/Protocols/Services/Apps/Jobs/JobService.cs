@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -6,7 +7,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The table service behind <see cref="JobCalls"/>. Only nodes can reach it.</summary>
 sealed class JobService(TableTransaction tx, Input input)
 {
-    public const string Alarm = "app-job";
+    public const string Alarm = "app-job", CommandFeature = "the job of a WASI command";
 
     const int ActiveMax = 10;
 
@@ -23,34 +24,71 @@ sealed class JobService(TableTransaction tx, Input input)
     {
         var serial = TableTransaction.NumberAt(name, 0);
         var store = new JobStore(tx, serial);
-        if (AppRows.Find(tx, serial) is not { } app || store.Find(name.Split(' ')[1]) is not { IsActive: true } job)
+        if (!Exists(tx, serial) || store.Find(name.Split(' ')[1]) is not { IsActive: true } job)
             return;
         if (job.State == JobState.Listing && tx.Now - job.Changed > ListingTimeoutMs)
         {
             store.End(job with { Error = "the listing of its objects was interrupted; run it again" }, JobState.Failed);
             return;
         }
-        new JobScheduler(tx, serial).UpdateSignal();
-        tx.SetAlarm(tx.Now + (app.IsDisabled ? JobScheduler.LeaseMs : CheckMs), Alarm, name);
+        new JobScheduler(tx, serial).UpdateSignal(job.Spec.Place);
+        tx.SetAlarm(tx.Now + (IsPaused(tx, serial) ? JobScheduler.LeaseMs : CheckMs), Alarm, name);
     }
 
     public JsonObject Run(string action) => action switch
     {
         nameof(JobCalls.Add) => Json.ToOutput(Add(Json.Decode<JobListing>(input))),
+        nameof(JobCalls.Start) => Json.ToOutput(Start(Json.Decode<CommandStart>(input))),
         nameof(JobCalls.Get) => Json.ToOutput(Job()),
-        nameof(JobCalls.List) => Json.ToOutput(new JobList(Store().All)),
+        nameof(JobCalls.List) => Json.ToOutput(List()),
         nameof(JobCalls.Cancel) => Json.ToOutput(Cancel(Job())),
         nameof(JobCalls.Claim) => Json.ToOutput(Claim(input.RequiredNumber("Serial", 0, long.MaxValue))),
-        nameof(JobCalls.Report) => Report(Json.Decode<PartReport>(input)),
+        nameof(JobCalls.Report) => Json.ToOutput(Report(Json.Decode<PartReport>(input))),
         _ => throw Refusal.UnknownAction(action),
     };
 
-    JobStore Store() => new(tx, AppRows.Require(tx, input.Required("App")).Serial);
+    static bool Exists(TableTransaction tx, long serial)
+        => serial == CommandSpec.Serial || AppRows.Find(tx, serial) is not null;
+
+    static bool IsPaused(TableTransaction tx, long serial) => AppRows.Find(tx, serial) is { IsDisabled: true };
+
+    JobStore Store()
+    {
+        var app = input.Required("App");
+        return new(tx, app == CommandSpec.App ? CommandSpec.Serial : AppRows.Require(tx, app).Serial);
+    }
+
+    JobList List() => new(Store().All.ConvertAll(job => job with { Failures = null }));
 
     JobRow Job() => Store().Find(input.Required("Id")) ?? throw NoSuchJob(input.Required("App"), input.Required("Id"));
 
-    static Refusal NoSuchJob(string app, string id)
-        => new(JobCalls.NoSuchJob, $"the app {app} has no job '{id}'; see `quil app job ls {app}`");
+    static Refusal NoSuchJob(string app, string id) => new(JobCalls.NoSuchJob, app == CommandSpec.App
+        ? $"no command has a job '{id}'; see `quil app job ls`, or name the job's app before its id"
+        : $"the app {app} has no job '{id}'; see `quil app job ls {app}`");
+
+    JobRow Start(CommandStart start)
+    {
+        var (spec, store) = (start.Spec, new JobStore(tx, CommandSpec.Serial));
+        if (store.Find(spec.Id) is { } started)
+            return started;
+        tx.RequireLevel(ChainLevel.Resilience, CommandFeature);
+        tx.RequireSpace();
+        spec.Check();
+        if (store.Active.Find(job => job.Spec.CollidesWith(spec)) is { Spec.Id: var other })
+            throw new Refusal(AppCalls.Conflict, $"the job {other} is still writing to {spec.Out}; "
+                + $"follow it with `quil app job show {other} --wait`, or cancel it");
+        if (store.Active.Count >= ActiveMax)
+            throw new Refusal(Refusal.OverLimit, $"commands have {ActiveMax} unfinished jobs; wait, or cancel one");
+        if (!FileCleanup.TryEndLease(tx, start.Lease))
+            throw new Refusal(AppCalls.Conflict, "storing the command's files took too long; run it again");
+        var created = store.Create(spec, spec.Command!);
+        ScheduleChecks(CommandSpec.Serial, spec);
+        new JobScheduler(tx, CommandSpec.Serial).UpdateSignal(spec.Place);
+        return created;
+    }
+
+    void ScheduleChecks(long serial, JobSpec spec)
+        => tx.SetAlarm(tx.Now + CheckMs, Alarm, $"{TableTransaction.Sorted(serial)} {spec.Id}");
 
     JobRow Add(JobListing page)
     {
@@ -68,7 +106,7 @@ sealed class JobService(TableTransaction tx, Input input)
             Objects = page.From + page.Objects.Count,
             State = page.IsLast ? JobState.Running : JobState.Listing,
         });
-        new JobScheduler(tx, app.Serial).UpdateSignal();
+        new JobScheduler(tx, app.Serial).UpdateSignal(job.Spec.Place);
         return job;
     }
 
@@ -83,7 +121,7 @@ sealed class JobService(TableTransaction tx, Input input)
             throw new Refusal(Refusal.Invalid, $"the function {app.Name} runs as a process; only Wasm apps run jobs");
         if (store.Active.Count >= ActiveMax)
             throw new Refusal(Refusal.OverLimit, $"the app has {ActiveMax} unfinished jobs; wait, or cancel one");
-        tx.SetAlarm(tx.Now + CheckMs, Alarm, $"{TableTransaction.Sorted(app.Serial)} {spec.Id}");
+        ScheduleChecks(app.Serial, spec);
         return store.Create(spec, app.Version);
     }
 
@@ -92,7 +130,7 @@ sealed class JobService(TableTransaction tx, Input input)
         tx.RequireSpace();
         var count = page.From + page.Objects.Count;
         if (count == 0)
-            throw new Refusal(Refusal.Invalid, $"there are no objects under {page.Spec.Over}");
+            throw page.Spec.Over.NoObjects();
         if (count > JobSpec.ObjectsMax)
             throw new Refusal(Refusal.OverLimit,
                 $"there are more than {JobSpec.ObjectsMax} objects under {page.Spec.Over}; use a longer prefix");
@@ -106,18 +144,14 @@ sealed class JobService(TableTransaction tx, Input input)
         if (!job.IsActive)
             return job;
         job = Store().End(job with { Error = null, ErrorKey = null }, JobState.Cancelled);
-        new JobScheduler(tx, job.Serial).UpdateSignal();
+        new JobScheduler(tx, job.Serial).UpdateSignal(job.Spec.Place);
         return job;
     }
 
-    ClaimResponse Claim(long serial) => AppRows.Find(tx, serial) is { IsDisabled: false }
-        ? new JobScheduler(tx, serial).Claim()
+    ClaimResponse Claim(long serial) => Exists(tx, serial) && !IsPaused(tx, serial)
+        ? new JobScheduler(tx, serial).Claim((JobPlace)(input.Number("Place", 0, byte.MaxValue) ?? 0))
         : throw new Refusal(MessageReceiver.Outdated, "the app was disabled or removed");
 
-    JsonObject Report(PartReport report)
-    {
-        if (AppRows.Find(tx, report.Serial) is not null)
-            new JobScheduler(tx, report.Serial).Report(report);
-        return [];
-    }
+    ReportResponse Report(PartReport report)
+        => Exists(tx, report.Serial) ? new JobScheduler(tx, report.Serial).Report(report) : new(IsObsolete: true);
 }

@@ -1,11 +1,14 @@
+using QuilActors.Protocols.Os.Table;
+
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>The rows of one app's jobs.</summary>
+/// <summary>The rows of one app's jobs, or of all commands' jobs.</summary>
 sealed class JobStore(TableTransaction tx, long serial)
 {
     const int EndedKept = 50;
+    const string ActiveFolder = "job/active/";
 
-    readonly string _active = AppRows.DataPrefix(serial) + "job/active/";
+    readonly string _active = AppRows.DataPrefix(serial) + ActiveFolder;
     readonly string _ended = AppRows.DataPrefix(serial) + "job/ended/";
 
     /// <summary>The oldest comes first.</summary>
@@ -13,12 +16,28 @@ sealed class JobStore(TableTransaction tx, long serial)
 
     public List<JobRow> All => [.. Active.Concat(tx.All<JobRow>(_ended)).OrderBy(job => job.Number)];
 
+    public static bool HasCommands(Rows rows)
+        => rows.CountUnder(AppRows.DataPrefix(CommandSpec.Serial) + ActiveFolder) > 0;
+
     public JobRow? Find(string id) => tx.Get<JobRow>(_active + id) ?? tx.Get<JobRow>(_ended + id);
 
     public JobRow Create(JobSpec spec, int version)
     {
         AppRows.Pin(tx, serial, version, HolderOf(spec));
         return Save(new JobRow(spec, serial, version, tx.NextNumber(), tx.Now) { Round = 1 });
+    }
+
+    /// <summary>A manifest keeps the command's files from being swept while the job runs.</summary>
+    public JobRow Create(JobSpec spec, CommandSpec command)
+    {
+        var job = Save(new JobRow(spec, serial, Version: 0, tx.NextNumber(), tx.Now)
+        {
+            State = JobState.Running,
+            Round = 1,
+            ListAfter = "",
+        });
+        AppRows.PutManifest(tx, job.Number, new() { Name = spec.App, Code = command.Files });
+        return job;
     }
 
     public JobRow Save(JobRow job)
@@ -33,7 +52,10 @@ sealed class JobStore(TableTransaction tx, long serial)
     {
         tx.Remove(_active + job.Spec.Id);
         tx.Discard(WorkOf(job));
-        AppRows.Unpin(tx, serial, job.Version, HolderOf(job.Spec));
+        if (job.Spec.Command is null)
+            AppRows.Unpin(tx, serial, job.Version, HolderOf(job.Spec));
+        else
+            AppRows.RemoveManifest(tx, job.Number);
         foreach (var old in tx.All<JobRow>(_ended).OrderBy(one => (one.Changed, one.Number)).SkipLast(EndedKept - 1))
             tx.Remove(_ended + old.Spec.Id);
         return Save(job with { State = state });

@@ -9,6 +9,9 @@ static class AppNames
     /// <summary>Holds files, receipts and job listings. S3 clients cannot write to it.</summary>
     public const string Bucket = "quil-apps";
 
+    /// <summary>In <see cref="Bucket"/>; the SHA-256 of a file follows.</summary>
+    public const string FilePrefix = "files/";
+
     /// <summary>Leaves room for the prefix in the 64 characters of a user name.</summary>
     public const int CharsMax = 60;
 

@@ -36,6 +36,10 @@ interface IAppObjects
     Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel);
 }
 
-sealed record AppObjectInfo(string Key, string ETag, long Size);
+sealed record AppObjectInfo(string Key, string ETag, long Size)
+{
+    /// <summary>Graphical S3 clients represent a folder as an empty object.</summary>
+    internal bool IsFolder => Size == 0 && Key.EndsWith('/');
+}
 
 sealed record AppObject(AppObjectInfo Info, ReadOnlyMemory<byte> Content);

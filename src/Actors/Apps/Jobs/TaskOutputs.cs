@@ -1,0 +1,74 @@
+using System.Text;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The stored outputs of one object, with their <see cref="TaskRecord"/>.</summary>
+sealed class TaskOutputs(IAppObjects objects, string bucket, TaskKeys keys, CancellationToken cancel)
+{
+    const int ParallelWrites = 8;
+
+    /// <summary>The paths of the recorded outputs that still exist unchanged.</summary>
+    readonly List<string> _intact = [];
+    TaskRecord? _record;
+
+    public TaskKeys Keys => keys;
+
+    /// <summary>Call it first.</summary>
+    /// <returns>The record of the last run, if all its outputs are intact.</returns>
+    public async Task<TaskRecord?> LoadAsync()
+    {
+        if ((_record = await ReadRecordAsync()) is not { Outputs: var outputs })
+            return null;
+        for (string? after = null; _intact.Count < outputs.Count;)
+        {
+            var page = await objects.ListAsync(IAppObjects.Root, bucket, keys.Folder, after, cancel);
+            if (page.Count == 0)
+                return null;
+            _intact.AddRange(
+                from item in page
+                let path = item.Key[keys.Folder.Length..]
+                where outputs.GetValueOrDefault(path) == item.ETag
+                select path);
+            after = page[^1].Key;
+        }
+        return _record;
+    }
+
+    /// <summary>Replaces the outputs. It deletes only what the last run has recorded and nobody has changed.</summary>
+    public async Task StoreAsync(TaskRecord record, IReadOnlyList<TaskFile> files)
+    {
+        foreach (var chunk in files.Chunk(ParallelWrites))
+            await Task.WhenAll(chunk.Select(file => PutAsync(keys.Folder + file.Path, file.Content)));
+        foreach (var surplus in _intact.Except(record.Outputs.Keys))
+            await objects.DeleteAsync(IAppObjects.Root, bucket, keys.Folder + surplus, cancel);
+        if (_record is { Fingerprint: null })
+            await objects.DeleteAsync(IAppObjects.Root, bucket, keys.Error, cancel);
+        await PutAsync(keys.Record, record.Encode());
+    }
+
+    /// <summary>Earlier outputs stay.</summary>
+    public async Task StoreErrorAsync(string text)
+    {
+        var failed = new TaskRecord(Fingerprint: null, _record?.Outputs ?? new Dictionary<string, string>());
+        await PutAsync(keys.Record, failed.Encode());
+        await PutAsync(keys.Error, Encoding.UTF8.GetBytes(text));
+    }
+
+    async Task<TaskRecord?> ReadRecordAsync()
+    {
+        try
+        {
+            var found = await objects.GetAsync(IAppObjects.Root, bucket, keys.Record, TaskRecord.BytesMax, cancel);
+            return found is null ? null : TaskRecord.Parse(found.Content.Span);
+        }
+        catch (Refusal refusal) when (refusal.Code is IAppObjects.TooLarge or IAppObjects.Unreadable)
+        {
+            return null;
+        }
+    }
+
+    Task<bool> PutAsync(string key, ReadOnlyMemory<byte> content)
+        => objects.PutAsync(IAppObjects.Root, bucket, key, content, onlyIfAbsent: false, cancel);
+}
