@@ -63,8 +63,10 @@ public sealed class CodeCacheTests : IDisposable
     [InlineData(120, 4, null)]
     [InlineData(121, 1, "120 s of processor time")]
     [InlineData(1, 5, "4 GiB of memory")]
-    public void Compiling_is_limited(int seconds, long gibibytes, string? limit)
-        => Assert.Equal(limit, Compiler.ExceededLimit(TimeSpan.FromSeconds(seconds), gibibytes << 30));
+    [InlineData(450, 1, null, 30 << 20)]
+    [InlineData(451, 1, "450 s of processor time", 30 << 20)]
+    public void Compiling_is_limited(int seconds, long gibibytes, string? limit, int bytes = 1 << 20)
+        => Assert.Equal(limit, Compiler.ExceededLimit(TimeSpan.FromSeconds(seconds), gibibytes << 30, bytes));
 
     /// <summary>Loads a module with the given export, and returns the export of the result.</summary>
     string Load(string export, long bytesMax = 1 << 20)

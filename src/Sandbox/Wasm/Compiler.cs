@@ -7,10 +7,13 @@ namespace QuilActors.Sandbox;
 /// <summary>Compiles a module in a process of its own, because a compilation cannot be interrupted.</summary>
 static class Compiler
 {
-    const int InvalidModuleExit = 2, ProcessorSecondsMax = 120, MemoryGibibytesMax = 4;
+    const int InvalidModuleExit = 2, MemoryGibibytesMax = 4;
+
+    /// <summary>Processor time. A slow machine needs about half of this rate for a module that is all code.</summary>
+    const int SecondsPerMebibyte = 15, SecondsAtLeast = 120;
 
     /// <summary>Elapsed time, which matters only on an overloaded machine.</summary>
-    public static TimeSpan TimeMax => TimeSpan.FromMinutes(10);
+    public static TimeSpan TimeMax => TimeSpan.FromMinutes(20);
 
     /// <summary>Returns the serialized native code.</summary>
     /// <exception cref="Refusal">The module is invalid or exceeds a limit, or the process failed.</exception>
@@ -41,7 +44,7 @@ static class Compiler
     {
         using var input = new BinaryReader(Console.OpenStandardInput());
         var bytes = input.ReadBytes(input.ReadInt32());
-        new Thread(EnforceLimits) { IsBackground = true }.Start();
+        new Thread(() => EnforceLimits(bytes.Length)) { IsBackground = true }.Start();
         if (isUserCode)
             NativePriority.LowerCurrentThread();
         using var engine = new WasmEngine(options);
@@ -60,19 +63,22 @@ static class Compiler
         }
     }
 
-    public static string? ExceededLimit(TimeSpan processorTime, long memoryBytes)
-        => processorTime.TotalSeconds > ProcessorSecondsMax ? $"{ProcessorSecondsMax} s of processor time"
+    public static string? ExceededLimit(TimeSpan processorTime, long memoryBytes, int moduleBytes)
+    {
+        var secondsMax = Math.Max(SecondsAtLeast, SecondsPerMebibyte * (moduleBytes >> 20));
+        return processorTime.TotalSeconds > secondsMax ? $"{secondsMax} s of processor time"
             : memoryBytes > (long)MemoryGibibytesMax << 30 ? $"{MemoryGibibytesMax} GiB of memory"
             : null;
+    }
 
-    static void EnforceLimits()
+    static void EnforceLimits(int moduleBytes)
     {
         var age = Stopwatch.StartNew();
         var parent = new Thread(ChildProcess.WaitForParent) { IsBackground = true };
         parent.Start();
         while (!parent.Join(TimeSpan.FromMilliseconds(200)))
         {
-            if (ExceededLimit(Environment.CpuUsage.TotalTime, Environment.WorkingSet) is { } limit)
+            if (ExceededLimit(Environment.CpuUsage.TotalTime, Environment.WorkingSet, moduleBytes) is { } limit)
                 Exit(InvalidModuleExit, $"compiling takes more than {limit}; build a smaller, optimized module");
             if (age.Elapsed > TimeMax)
                 Exit(1, "the machine is too busy");
