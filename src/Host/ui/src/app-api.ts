@@ -52,7 +52,8 @@ export interface AppLogPage { items: AppLogLine[]; unreachable: string[] }
 export interface AppActor { class: string; id: string; keys: number; bytes: number; alarm?: string }
 export interface AppJob {
   id: string; state: string; over: string; round: number; rounds: number; mapped: number; objects: number;
-  started: string; ended?: string; result?: string; error?: string;
+  started: string; ended?: string; out: string; result?: string; error?: string; errorKey?: string;
+  command?: { name: string; isListed: boolean; reused: number; failed: number };
 }
 export interface Paged<T> { items: T[]; next?: string }
 

@@ -1,5 +1,6 @@
 import { get, post } from "./api";
-import { AppActor, AppDetail, AppJob, AppNode, AppVersion, Paged, totals } from "./app-api";
+import { AppActor, AppDetail, AppNode, AppVersion, Paged, totals } from "./app-api";
+import { jobsOf } from "./app-jobs";
 import { AppLog } from "./app-log";
 import { DatabaseCard, instancesOf } from "./app-processes";
 import { portsOf, schedulesOf, servicesOf } from "./app-stacks";
@@ -134,21 +135,6 @@ function actorsOf(app: string): Listing<AppActor> {
     },
     cells: one => [one.class, one.id, group(one.keys), bytes(one.bytes), one.alarm && time(one.alarm)],
     acts: () => [],
-  };
-}
-
-function jobsOf(app: string): Listing<AppJob> {
-  return {
-    title: "Jobs", columns: ["job", "state", "input", "progress", "started", "result"], empty: "No jobs.",
-    from: async () => [(await get<Paged<AppJob>>(`apps/${app}/jobs`)).items, undefined],
-    cells: job => [
-      job.id, el("span", { class: job.state === "Failed" ? "error figure" : "figure" }, job.state), job.over,
-      `round ${job.round} of ${job.rounds}, ${group(job.mapped)} of ${group(job.objects)} objects`,
-      time(job.started), job.error ?? job.result,
-    ],
-    acts: ({ id, ended }) => ended ? [] : [
-      { name: "cancel", warning: "the job cannot be resumed", run: () => post(`apps/${app}/jobs/${id}/cancel`) },
-    ],
   };
 }
 

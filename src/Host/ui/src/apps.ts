@@ -1,13 +1,14 @@
 import "./apps.css";
 import { get, post } from "./api";
 import { App, Paged, totals } from "./app-api";
+import { jobsOf } from "./app-jobs";
 import { AppPanel } from "./app-panel";
 import { formationText, stateLabel } from "./app-processes";
 import { el } from "./dom";
 import { group } from "./format";
 import { Action, ServiceCard } from "./service-card";
 
-/** The list of apps, and the details of the one that the URL selects. */
+/** The list of apps, the details of the one that the URL selects, and the jobs of commands. */
 export class Apps {
   private readonly list = new ServiceCard<App & { isSelected: boolean }>({
     title: "Apps", empty: "No apps yet. Create one with: quil app new hello && quil app deploy hello",
@@ -28,7 +29,8 @@ export class Apps {
     },
     acts: app => app.formation && !app.isDisabled ? [restartOf(app), switchOf(app)] : [switchOf(app)],
   });
-  readonly root = el("main", { class: "services apps" }, this.list.root);
+  private readonly commands = new ServiceCard(jobsOf());
+  readonly root = el("main", { class: "services apps" }, this.list.root, this.commands.root);
   readonly pollMilliseconds = 3000;
   private panel?: AppPanel;
 
@@ -36,7 +38,7 @@ export class Apps {
 
   async load(): Promise<void> {
     await this.list.load();
-    await this.panel?.load();
+    await Promise.all([this.panel?.load(), this.commands.load()]);
   }
 
   /** Falls back to the first app if the URL names none of these. */
@@ -47,7 +49,7 @@ export class Apps {
     this.panel?.root.remove();
     this.panel = name === undefined ? undefined : new AppPanel(name, this.reload);
     if (this.panel)
-      this.root.append(this.panel.root);
+      this.list.root.after(this.panel.root);
   }
 
   private nameButton(name: string, isSelected: boolean): HTMLElement {
