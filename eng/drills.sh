@@ -29,6 +29,7 @@ each_drill() { # a function that takes a name and a command
   "$1" frameworks eng/frameworks.sh
   "$1" package-managers eng/package-managers.py
   "$1" sparql eng/sparql-differential.py --quil "$QUIL" --seeds "$(size 3 20)"
+  "$1" wasi-suite eng/wasi-suite.py "${WASI_SUITE:-artifacts/wasi-testsuite}"
   "$1" database-faults eng/databases/faults.py --rate 20 --faults "$(size 6 200)"
   "$1" database-gate-off eng/databases/faults.py --gate-off --faults 3
   "$1" database-large eng/databases/large.py --size "$(size 128 1088)"

@@ -9,7 +9,7 @@ static class Compiler
 {
     const int InvalidModuleExit = 2, MemoryGibibytesMax = 4;
 
-    /// <summary>Processor time. A slow machine needs about half of this rate for a module that is all code.</summary>
+    /// <summary>Processor time. A slow machine needs a third of this rate for a module that is all code.</summary>
     const int SecondsPerMebibyte = 15, SecondsAtLeast = 120;
 
     /// <summary>Elapsed time, which matters only on an overloaded machine.</summary>

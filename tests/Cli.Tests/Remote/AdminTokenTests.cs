@@ -34,6 +34,7 @@ public sealed class AdminTokenTests : IAsyncLifetime
     {
         var open = await OpenToAsync("read-only");
         Assert.Contains(NodeRoutes.ListPalettes, open);
+        Assert.DoesNotContain(CommandJobRoutes.Get, open);
         Assert.All(open, route => Assert.Equal("GET", route.Method));
         // That route lists only public keys.
         Assert.All(open.Except([AccountRoutes.GetKeys]), route => Assert.DoesNotMatch(

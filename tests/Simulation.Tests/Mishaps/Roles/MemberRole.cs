@@ -17,7 +17,7 @@ sealed class MemberRole : Role
         Machines.AddRange(Cluster.Nodes.Select(node => new MemberMachine(this, node)));
         Parts.AddRange([
             _objects, new GraphPart(Cluster, Network), new QueuePart(Cluster), new KmsPart(Cluster),
-            .. TablePart.All(Cluster), new ActorPart(Cluster, apps),
+            .. TablePart.All(Cluster), new ActorPart(Cluster, apps), new CommandJobPart(Cluster),
             new ProcessPart("app databases", Cluster, apps, new() { Web = "journal", HasDatabase = true }),
             new ProcessPart("volumes", Cluster, apps, new() { Web = "gallery", Volumes = ["/files"] }),
             new ProcessPart("stacks", Cluster, apps, SimServices.Stack(SimServices.Of("blog", "blog"))),

@@ -1,0 +1,129 @@
+using System.Text;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Apps;
+
+namespace QuilActors.Simulation.Tests.Apps;
+
+/// <summary>The network has no apps. The command writes a file that is named after its input.</summary>
+public sealed class CommandJobTests : IDisposable
+{
+    const string Bucket = "data";
+
+    readonly AppNetwork _net = new();
+    readonly List<(SimNode Node, string Input)> _runs = [];
+    int _node, _jobs;
+
+    public CommandJobTests()
+    {
+        _net.Ask<BucketCreated>(new CreateBucket(Bucket));
+        _net.Ask<BucketCreated>(new CreateBucket(AppNames.Bucket));
+        _net.Apps.Command = (node, task) =>
+        {
+            var input = Encoding.UTF8.GetString(task.Input.Span);
+            _runs.Add((node, input));
+            return input == "bad" ? WasiResult.Failure(WasiOutcome.Trap, "why") with { Log = "last words" }
+                : new(WasiOutcome.Ok, 0, 10, [new(input, task.Input)]);
+        };
+        foreach (var name in "abcd")
+            Put($"in/{name}", $"{name}");
+    }
+
+    SimAppObjects Objects => new(() => _net.Os(_node));
+
+    string Computed => string.Join(' ', _runs.Select(run => run.Input).Order());
+
+    string Outputs => string.Join(' ', List("out/").Where(TaskKeys.IsInput).Select(item => item.Key[4..]));
+
+    public void Dispose() => _net.Dispose();
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_job_survives_the_loss_of_any_member(int lost)
+    {
+        _net.Apps.TaskTime = TimeSpan.FromSeconds(20);
+        Start();
+        _net.Run(5);
+        var interrupted = Assert.Single(_runs, run => run.Node.Index == lost).Input;
+
+        _net.World.At(_net.World.Now).Crash(_net.World.Nodes[lost]);
+        _node = (lost + 1) % 3;
+
+        Assert.True(Finish() is { State: JobState.Succeeded, Mapped: 4, Fuel: 40 });
+        Assert.Equal(("a/a b/b c/c d/d", 2), (Outputs, _runs.Count(run => run.Input == interrupted)));
+    }
+
+    [Fact]
+    public void Another_job_computes_only_what_is_missing_or_changed_and_deletes_only_recorded_outputs()
+    {
+        Run();
+        Assert.Equal((4, ""), (Run().Reused, Computed));
+
+        Put("in/a", "new");
+        Put("out/a/notes", "mine");
+        Put("out/b/b", "edited");
+        _net.Ask<ObjectDeleted>(new DeleteObject(Bucket, "out/c/c"));
+        Put("in/e", "e");
+        Assert.Equal((1, "b c e new"), (Run().Reused, Computed));
+        Assert.Equal("a/new a/notes b/b c/c d/d e/e", Outputs);
+
+        Put("out/.quil-tasks/records/d.json", "{}");
+        Assert.Equal((4, "d"), (Run().Reused, Computed));
+        Assert.Equal(0, Run("--other").Reused);
+    }
+
+    [Fact]
+    public void A_failed_task_names_its_object_and_leaves_an_error_until_it_succeeds()
+    {
+        Put("in/a", "bad");
+        var failed = Run();
+        Assert.Equal(new("in/a", "Trap: why", "last words"), Assert.Single(failed.Failures!));
+        Assert.Equal((JobState.Failed, "b bad c d"), (failed.State, Computed));
+        Assert.Single(List(TaskKeys.ErrorsOf(failed.Spec)));
+
+        Put("in/a", "good");
+        Assert.Equal((JobState.Succeeded, "good"), (Run().State, Computed));
+        Assert.Empty(List(TaskKeys.ErrorsOf(failed.Spec)));
+    }
+
+    [Fact]
+    public void The_running_tasks_of_a_cancelled_job_store_nothing()
+    {
+        _net.Apps.TaskTime = TimeSpan.FromSeconds(4);
+        Start();
+        _net.Run(3);
+        _net.Call(JobCalls.Cancel(CommandSpec.App, $"{_jobs}")).Open();
+        _net.Run(10);
+        Assert.Equal(("a b c", ""), (Computed, Outputs));
+    }
+
+    JobRow Run(params string[] arguments)
+    {
+        Start(arguments);
+        return Finish();
+    }
+
+    void Start(params string[] arguments)
+    {
+        _runs.Clear();
+        var spec = SimCommandJobs.SpecOf($"{++_jobs}", "data/in/", "data/out", arguments);
+        _net.Await(() => SimCommandJobs.StartAsync(spec, Objects, call => new TableClient(_net.Os()).AskAsync(call)));
+    }
+
+    JobRow Finish() => Enumerable.Range(0, 60).Select(_ =>
+    {
+        _net.Run(2);
+        return _net.Call(JobCalls.Get(CommandSpec.App, $"{_jobs}"), _node);
+    }).Where(answer => !answer.IsRefusal).Select(JobJson.Default.Decode<JobRow>).First(job => !job.IsActive);
+
+    void Put(string key, string text) => _net.Await(
+        () => Objects.PutAsync(IAppObjects.Root, Bucket, key, Encoding.UTF8.GetBytes(text), false, default));
+
+    IReadOnlyList<AppObjectInfo> List(string prefix)
+        => _net.Await(() => Objects.ListAsync(IAppObjects.Root, Bucket, prefix, null, default));
+}
