@@ -79,7 +79,7 @@ sealed class JobService(TableTransaction tx, Input input)
                 + $"follow it with `quil app job show {other} --wait`, or cancel it");
         if (store.Active.Count >= ActiveMax)
             throw new Refusal(Refusal.OverLimit, $"commands have {ActiveMax} unfinished jobs; wait, or cancel one");
-        if (!FileCleanup.TryEndLease(tx, start.Lease))
+        if (!UploadLeases.TryEnd(tx, start.Lease))
             throw new Refusal(AppCalls.Conflict, "storing the command's files took too long; run it again");
         var created = store.Create(spec, spec.Command!);
         ScheduleChecks(CommandSpec.Serial, spec);

@@ -74,7 +74,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var manifest = RegistryJson.From<AppManifest>(input.Object("Manifest"));
         var options = RegistryJson.From<DeployOptions>(input.Object("Options"));
         var (old, lease) = (AppRows.Find(tx, manifest.Name), input.Number("Lease", 1, long.MaxValue));
-        if (lease is { } id && !FileCleanup.TryEndLease(tx, id))
+        if (lease is { } id && !UploadLeases.TryEnd(tx, id))
             return Repeated(old, id);
         var action = options.Action ?? (old is null || options.MustBeNew ? "CreateFunction" : UpdateCode);
         Authorize(action, options.MustBeNew ? null : old, manifest.FunctionName, FunctionUrls.AuthTypeOf(manifest),

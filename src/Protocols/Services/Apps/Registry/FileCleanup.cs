@@ -24,8 +24,7 @@ sealed class FileCleanup(TableTransaction tx, Input input)
 {
     public const string Service = "app-files";
 
-    const string LeasePrefix = "app-upload/", BatchKey = "app-deletion";
-    const long LeaseMs = 6 * 3_600_000;
+    const string BatchKey = "app-deletion";
 
     long Id => input.RequiredNumber(nameof(Id), 0, long.MaxValue);
 
@@ -46,35 +45,17 @@ sealed class FileCleanup(TableTransaction tx, Input input)
 
     public static Call EndDeletion(long batch) => Call.Of(Service, nameof(EndDeletion), new() { [nameof(Id)] = batch });
 
-    public static bool TryEndLease(TableTransaction tx, long lease)
-    {
-        var key = LeaseKey(lease);
-        if (tx.Rows[key] is null)
-            return false;
-        tx.ClearAlarm(tx.Get<long>(key), Alarms.Trash, key);
-        tx.Remove(key);
-        return true;
-    }
-
     public JsonObject Run(string action) => action switch
     {
         nameof(BeginUpload) => RegistryJson.ToNode(GrantLease()),
-        nameof(EndUpload) => new() { ["Ended"] = TryEndLease(tx, Id) },
+        nameof(EndUpload) => new() { ["Ended"] = UploadLeases.TryEnd(tx, Id) },
         nameof(Mark) => RegistryJson.ToNode(ListReferences()),
         nameof(BeginDeletion) => RegistryJson.ToNode(tx.Get<DeletionBatch>(BatchKey) ?? StartBatch()),
         nameof(EndDeletion) => FinishBatch(),
         _ => throw Refusal.UnknownAction(action),
     };
 
-    static string LeaseKey(long lease) => LeasePrefix + TableTransaction.Sorted(lease);
-
-    UploadLease GrantLease()
-    {
-        var id = tx.NextNumber();
-        tx.Put(LeaseKey(id), tx.Now + LeaseMs);
-        tx.SetAlarm(tx.Now + LeaseMs, Alarms.Trash, LeaseKey(id));
-        return new(id, tx.Get<DeletionBatch>(BatchKey));
-    }
+    UploadLease GrantLease() => new(UploadLeases.Grant(tx), tx.Get<DeletionBatch>(BatchKey));
 
     FileReferences ListReferences()
     {
@@ -88,7 +69,7 @@ sealed class FileCleanup(TableTransaction tx, Input input)
 
     DeletionBatch StartBatch()
     {
-        if (tx.Rows.CountUnder(LeasePrefix) > 0 || UnseenManifests.Any())
+        if (UploadLeases.Any(tx) || UnseenManifests.Any())
             throw new Refusal(AppCalls.Conflict, "a deploy may need these files");
         var batch = new DeletionBatch(tx.NextNumber(), input.Map("ETags", 64));
         tx.Put(BatchKey, batch);
