@@ -18,6 +18,7 @@ size() { if [ -n "$full" ]; then echo "$2"; else echo "$1"; fi; } # default, wit
 
 each_drill() { # a function that takes a name and a command
   "$1" recovery env RATE="$(size 32KB/s 512KB/s)" eng/recovery-drill.sh "$(size docs/guides "")"
+  "$1" backups env MEBIBYTES="$(size 20 400)" eng/backups.py
   "$1" rolling-upgrade eng/rolling-upgrade.sh "$old" "$QUIL"
   "$1" theft eng/theft-drill.sh
   "$1" node-keys eng/node-keys-drill.sh

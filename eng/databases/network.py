@@ -139,16 +139,18 @@ class Network:
 
 
 @contextlib.contextmanager
-def running(*settings: str, app: Sequence[str] = DATABASE_APP, nodes: Sequence[str] = NODES) -> Iterator[Network]:
+def running(*settings: str, app: Sequence[str] = DATABASE_APP, nodes: Sequence[str] = NODES,
+            home: str = "") -> Iterator[Network]:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     work = tempfile.mkdtemp(prefix="quil-drill-")
     say(f"the home and the logs are in {work}")
-    options = ["--home", f"{work}/home", "--base-port", str(BASE_PORT), *(f"--set={one}" for one in settings)]
+    home = home or f"{work}/home"
+    options = ["--home", home, "--base-port", str(BASE_PORT), *(f"--set={one}" for one in settings)]
     options += ["--nodes", str(len(nodes))]
     with open(f"{work}/up.log", "w") as log:
         up = subprocess.Popen([*QUIL, "up", *options], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
     try:
-        network = Network(f"{work}/home", up)
+        network = Network(home, up)
         wait_for("the nodes", lambda: all(map(network.is_ready, nodes)))
         if app:
             network.quil("app", "deploy", *app, "--name", "drill", "--public")

@@ -110,6 +110,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has no recovery point; see quil account status"
+      - alert: QuilBackupFailing
+        expr: quil_health{check="backup"} > 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} reports a failed, missed or damaged backup; see quil backup status"
       - alert: QuilMoneyEnding
         expr: (quil_storage_money_ends_timestamp_seconds > 0) - time() < 7 * 86400
         for: 1h

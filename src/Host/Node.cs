@@ -14,6 +14,7 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Gateways.Admin;
 using QuilActors.Host.Apps;
+using QuilActors.Host.BackupTargets;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
@@ -183,6 +184,7 @@ public sealed class Node : IAsyncDisposable
             RootAccessKey = () => credentials.RootKey.ToJson(),
             RootKeyFingerprint = () => credentials.RootFingerprint,
             RefreshCredentials = credentials.Refresh,
+            OpenBackups = BackupStores.Open,
             Storage = settings.Steward.Over(StorageTuning.Of(genesis.Profile)),
             // Pieces stay on one disk, so a node that can fail over to another machine holds none.
             Holder = store.Shared is null ? OwnPieces(settings) : null,

@@ -145,10 +145,23 @@ sealed class RecoveryWorld : IDisposable
         { Force = force, Market = market, Point = point };
         var machine = new SimRestore(World, Network) { BeforeRequest = BeforeRestoreRequest };
         var report = World.Await(() => machine.RunAsync(request), Patience);
+        SwitchTo(machine);
+        return report;
+    }
+
+    /// <summary>The same, from a scheduled backup.</summary>
+    public void RestoreBackup(byte[]? key = null, string? id = null)
+    {
+        var machine = new SimRestore(World, Network);
+        World.Await(() => machine.RunAsync(new(Network.Backups, key ?? Network.ClusterKey), id), Patience);
+        SwitchTo(machine);
+    }
+
+    void SwitchTo(SimRestore machine)
+    {
         machine.StartMember();
         Member = machine.Node;
         Run(5);
-        return report;
     }
 
     static T Expect<T>(object answer)

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
@@ -10,12 +11,15 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services.Backups;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Admin;
 
 /// <param name="Answer">Null if none came in time.</param>
+[Secret]
 sealed record Probed(HealthProbes.Kind Kind, object? Answer);
 
 /// <summary>Measures whether the node can serve by trying it, with one probe of each kind under way at most. Part of
@@ -49,6 +53,7 @@ sealed class HealthProbes(
     string[] _olderNames = [];
     TimeSpan? _leaderlessSince;
     string? _tableProblem;
+    BackupPlan? _backups;
     string? _readFailure, _appsProblem, _processProblem;
     bool _hasRead;
 
@@ -108,6 +113,9 @@ sealed class HealthProbes(
             LostBlocks = _blocks.Lost,
             Fence = FenceStatus.Of(system).Fence is { } fence ? (fence.Reason, fence.Remedy) : null,
             StorageProblems = feed.Storage.Fence is null ? feed.Storage.Problems : feed.Storage.Market?.Problems ?? [],
+            BackupProblem = _backups is { } plan ? BackupStatus.Problems(plan, Clock.Now(system)).FirstOrDefault()
+                : null,
+            LastBackupMs = _backups?.State.Last?.Time ?? 0,
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
             ProofInterval = TimeSpan.FromMilliseconds(node.SlotMilliseconds) * active.Length,
             RecentProofs =
@@ -131,6 +139,9 @@ sealed class HealthProbes(
             case (Kind.Table, var table):
                 _leaderlessSince = table is TableHealth { LacksLeader: false } ? null : _leaderlessSince ?? Now;
                 _tableProblem = (table as TableHealth)?.SpaceProblem;
+                _backups = table is TableHealth health ? health.Backups : _backups;
+                if (table is TableHealth { LacksLeader: false, Backups: { } plan } && _readFailure is null)
+                    actors.Storage.Tell(new BackupPlanSeen(plan), self);
                 break;
             case (Kind.Apps, AppsHealth apps):
                 (_appsProblem, _processProblem) = apps;

@@ -12,6 +12,7 @@ using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
@@ -87,6 +88,10 @@ public sealed record NodePorts
 
     /// <summary>Updates the node's key files after a rotation, and returns why it could not.</summary>
     internal Func<string?> RefreshCredentials { get; init; } = static () => null;
+
+    /// <summary>Opens the target of scheduled backups. The token ends its requests.</summary>
+    internal Func<BackupTarget, CancellationToken, IBackupStore> OpenBackups { get; init; }
+        = static (_, _) => throw new BackupStoreException("this node's host has no access to backup targets");
 
     internal ScrubSettings Scrub { get; init; } = new();
 

@@ -14,6 +14,7 @@ using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -98,7 +99,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Command<DeleteMessagesFailure>(_ => _isTrimming = false);
         Input<MemberStanding>(OnMembers);
         Command<ResourcesMirrored>(_ => _isMirroring = false);
-        Command<GetTableHealth>(_ => Sender.Tell(new TableHealth(_router.Leader is null, _router.SpaceProblem)));
+        Command<GetTableHealth>(_ => Sender.Tell(
+            new TableHealth(_router.Leader is null, _router.SpaceProblem, BackupPlan.Of(_log.Rows))));
         Command<FlushDue>(_ => Flush());
     }
 

@@ -8,8 +8,8 @@ using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Actors.Stripes;
 
-/// <summary>/user/storage: supervises the actors of storage on holders, and routes operators' requests. Until the
-/// account has a holder, none of them has a timer or sends anything. They have no journals, so a failed one restarts.
+/// <summary>/user/storage: supervises the actors of holders and backups, and routes operators' requests. Without a
+/// holder or a schedule, none of them has a timer or sends anything. They have no journals, so a failed one restarts.
 /// </summary>
 sealed class StorageSupervisor : ReceiveActor
 {
@@ -52,11 +52,15 @@ sealed class StorageSupervisor : ReceiveActor
         Receive<FenceLifted>(lifted => Recovery.Forward(lifted.Command));
         Receive<RecoveryCommand>(command => Recovery.Forward(command));
         Receive<StewardRoundEnded>(round => Recovery.Forward(round));
+        Receive<BackupRequest>(request => Backups.Forward(request));
+        Receive<BackupPlanSeen>(seen => Backups.Forward(seen));
     }
 
     IActorRef Steward => field ??= Context.ActorOf(StewardActor.Props(_ports, _newDeals), "steward");
 
     IActorRef Recovery => field ??= Context.ActorOf(RecoveryActor.Props(_scope, Steward), "recovery");
+
+    IActorRef Backups => field ??= Context.ActorOf(BackupActor.Props(_scope), "backups");
 
     StewardDirectory Stewards => field ??= new StewardDirectory(_scope, Steward);
 

@@ -58,9 +58,20 @@ static class RestoreVerb
         => point is null ? [("recovery point", "none")] :
         [
             ("recovery point", $"{point.Number}, made {printer.Time(point.Time)}"),
-            ("contents", $"{Units.Count(point.Objects, "object")}, {Units.Count(point.Statements, "statement")}, "
-                + $"{Units.Count(point.Rows, "service row")} ({Units.Bytes(point.Bytes)} of metadata)"),
+            ("contents", ContentsOf(point)),
         ];
+
+    public static string ContentsOf(RecoveryPointView point)
+        => $"{Units.Count(point.Objects, "object")}, {Units.Count(point.Statements, "statement")}, "
+            + $"{Units.Count(point.Rows, "service row")} ({Units.Bytes(point.Bytes)} of metadata)";
+
+    public static CliException ErrorOf(RecoveryException failure) => new(failure.Fault switch
+    {
+        RecoveryFault.NotFound => ExitCode.NotFound,
+        RecoveryFault.Conflict => ExitCode.Conflict,
+        RecoveryFault.Damaged => ExitCode.Integrity,
+        _ => ExitCode.Unavailable,
+    }, $"{failure.Fault}", failure.Message, failure.Hint);
 
     static HolderRecord[] AddressesOf(string[] texts, bool areOptional) => texts.Length == 0 && !areOptional
         ? throw new CliException(
@@ -92,12 +103,7 @@ static class RestoreVerb
         }
         catch (RecoveryException e)
         {
-            throw new CliException(e.Fault switch
-            {
-                RecoveryFault.NotFound => ExitCode.NotFound,
-                RecoveryFault.Conflict => ExitCode.Conflict,
-                _ => ExitCode.Unavailable,
-            }, $"{e.Fault}", e.Message, e.Hint);
+            throw ErrorOf(e);
         }
         finally
         {

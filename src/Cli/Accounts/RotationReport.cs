@@ -25,6 +25,7 @@ static class RotationReport
     static IEnumerable<(string, string)> Describe(StolenSecretsView? secrets)
     {
         yield return ("replaced", "the root key, the TLS authority and each admin.token; run `quil env` again");
+        yield return ("backups", "if they go to a bucket, revoke its key and give `quil backup schedule` a new one");
         if (secrets is null)
             yield break;
         yield return ("disabled", $"{Units.Count(secrets.DisabledAccessKeys, "access key")}, "

@@ -6,11 +6,14 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Backup;
 
-/// <summary><c>quil backup</c>: works on the files and databases of nodes, whether they run or not.</summary>
+/// <summary><c>quil backup</c>: scheduled backups, and copies of the files and databases of nodes.</summary>
 static class BackupCommand
 {
     public static Command Build(CliContext context) => Verb.Group("backup", "Back up and restore a network",
-        Create(context), Verify(context), Restore(context));
+        [.. ScheduleVerbs.Build(context), Create(context), Verify(context), Restore(context)]);
+
+    static Argument<string> Source() => new("backup")
+    { Description = "the folder of a backup, or the target of a schedule: a folder or https://HOST/BUCKET[/PREFIX]" };
 
     static Command Create(CliContext context)
     {
@@ -39,10 +42,13 @@ static class BackupCommand
 
     static Command Verify(CliContext context)
     {
-        var folder = new Argument<string>("backup") { Description = "the folder of a backup" };
+        var (folder, scheduled) = (Source(), new RepositoryOptions(context));
         return Verb.Plain("verify", "Check a whole backup for damage", async (parsed, cancel) =>
         {
-            var backup = Open(parsed.GetValue(folder)!);
+            var location = parsed.GetValue(folder)!;
+            if (scheduled.Applies(parsed, location))
+                return await scheduled.RestoreAsync(parsed, location, home: null, skipsDamagedBlocks: false, cancel);
+            var backup = Open(location);
             var faults = await backup.VerifyAsync(backup.Manifest.Files, cancel);
             var losses = faults.Count > 0 ? backup.Manifest.Losses : await backup.FindLossesAsync();
             var view = BackupView.Of(backup.Folder, backup.Manifest);
@@ -57,20 +63,26 @@ static class BackupCommand
                 backup.RequirePassphrase(backup.Manifest.Files);
             WarnIfPlain(context, parsed, backup);
             return losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
-        }, folder);
+        }, [folder, .. scheduled.All]);
     }
 
     static Command Restore(CliContext context)
     {
-        var folder = new Argument<string>("backup") { Description = "the folder of a backup" };
+        var (folder, scheduled) = (Source(), new RepositoryOptions(context));
         var skip = new Option<bool>("--skip-damaged-blocks")
         { Description = "skip damaged blocks and restore the rest" };
         var sets = ConfigOptions.SetOption(
             "override where data is restored: quil.node.data or a setting under quil.journal");
         return Verb.Plain("restore", "Restore into an empty --home, or one --node of a home", async (parsed, cancel) =>
         {
-            var backup = Open(parsed.GetValue(folder)!);
+            var location = parsed.GetValue(folder)!;
             var (home, node) = (FullPath(context.HomeOf(parsed)), parsed.GetValue(context.Options.Node));
+            if (scheduled.Applies(parsed, location))
+            {
+                TargetOptions.Refuse(parsed, "does not apply to a scheduled backup", sets, context.Options.Node);
+                return await scheduled.RestoreAsync(parsed, location, home, parsed.GetValue(skip), cancel);
+            }
+            var backup = Open(location);
             if (node is not null)
                 await RequireRestorableAsync(backup, home, node, cancel);
             var blocks = await new BackupRestore(backup, home, line => context.Say(parsed, line))
@@ -94,7 +106,7 @@ static class BackupCommand
                 ? $"restored; stop the original nodes, then start these with `quil up{option}` or `quil run`"
                 : $"restored; start it with `quil lab restart {node}{option}`, `quil up{option}` or `quil run`");
             return ExitCode.Ok;
-        }, folder, skip, sets);
+        }, [folder, skip, sets, .. scheduled.All]);
     }
 
     /// <summary>Whoever gives a passphrase expects a lock, and so is told even with --quiet.</summary>
@@ -126,7 +138,7 @@ static class BackupCommand
         : throw new CliException(ExitCode.NotFound, "NoFile", $"there is no folder {FullPath(path)}",
             "name a folder that `quil backup create` wrote");
 
-    static string FullPath(string path) => string.IsNullOrWhiteSpace(path)
+    public static string FullPath(string path) => string.IsNullOrWhiteSpace(path)
         ? throw new CliException(ExitCode.Usage, "NoFile", "the folder name is empty", "give a folder path")
         : Path.TrimEndingDirectorySeparator(
             Path.GetFullPath(Hocon.HomePath.Expand(path, Directory.GetCurrentDirectory())));

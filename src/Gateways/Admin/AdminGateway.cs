@@ -44,7 +44,7 @@ public sealed class AdminGateway
             new AppProcessEndpoints(context), new AppRunEndpoints(context), new AppDatabaseEndpoints(context),
             new AppJobEndpoints(context), new CommandJobEndpoints(context),
             new AppReceiptEndpoints(context), new StripeEndpoints(context),
-            new AccountEndpoints(context), new AppForwardEndpoints(context),
+            new AccountEndpoints(context), new BackupEndpoints(context), new AppForwardEndpoints(context),
             mqtt,
         ], [.. new ProbeEndpoints(context).Handlers, .. mqtt.PublicHandlers]);
     }

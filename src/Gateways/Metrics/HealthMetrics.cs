@@ -41,6 +41,8 @@ static class HealthMetrics
         Gauge("quil_blocks_lost", now => now.Blocks.Lost, "Blocks of which no member has an intact copy.");
         Gauge("quil_scrub_completed_timestamp_seconds", now => now.Blocks.Scrub.CompletedMs / 1000,
             "When the last scrub pass ended; 0 if none has.");
+        Gauge("quil_backup_timestamp_seconds", now => now.Facts.LastBackupMs / 1000,
+            "When the last verified scheduled backup was made; 0 if there is none.");
         meter.CreateObservableCounter("quil_blocks_repaired_total", () => feed.Vitals.Blocks.Repaired,
             description: "Missing or damaged blocks that were replaced from another member.");
         meter.CreateObservableCounter("quil_scrub_bytes_total", () => feed.Vitals.Blocks.Scrub.Bytes,

@@ -10,16 +10,18 @@ using QuilActors.Host.Net;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Accounts;
 
-/// <summary>Runs an <see cref="AccountRestore"/> with real sockets and files. It opens no port.</summary>
+/// <summary>Restores from holders or from a scheduled backup, with real sockets and files. It opens no port.</summary>
 static class RestoreHost
 {
     /// <param name="home">Null to only check the recovery point.</param>
@@ -46,6 +48,29 @@ static class RestoreHost
         => ExplainAsync(
             () => ConnectAsync(request, (restore, _, _) => restore.ListPointsAsync().WaitAsync(cancel), cancel));
 
+    /// <exception cref="SetupException">The home is in use or cannot be written.</exception>
+    /// <exception cref="RecoveryException">The backup is damaged.</exception>
+    public static Task RunAsync(OpenedBackup backup, string home) => ExplainAsync(async () =>
+    {
+        var (member, header) = (NewMember(), backup.Manifest.Header);
+        await using var target = new RestoredHome(home);
+        var journal = await target.NewJournalAsync(member);
+        KeyRing keys;
+        using (var blobs = target.NewBlobs(header.Genesis.Level))
+            keys = await backup.RestoreAsync(member, journal, blobs, Now(), RandomNumberGenerator.GetBytes);
+        var genesis = header.Successor(member.PublicKey, backup.NextEpoch, Now(), RandomNumberGenerator.GetBytes);
+        await target.CompleteAsync(genesis, member, keys, header);
+        return genesis;
+
+        static Instant Now() => new(TimeProvider.System.GetUtcNow().UtcTicks);
+    });
+
+    static NodeIdentity NewMember()
+    {
+        var seed = RandomNumberGenerator.GetBytes(Ed25519.SeedBytes);
+        return new NodeIdentity("n1", seed, new Bytes32(Ed25519.PublicKeyFromSeed(seed)));
+    }
+
     static async Task<T> ExplainAsync<T>(Func<Task<T>> run)
     {
         try
@@ -56,6 +81,11 @@ static class RestoreHost
         {
             throw new SetupException($"the account's genesis cannot be used: {e.Message}", "upgrade this program");
         }
+        catch (BlobStoreException e)
+        {
+            throw new SetupException(e.Message, "restore to a working disk with room for all data",
+                e.Fault == BlobFault.DiskFull ? SetupFault.DiskFull : SetupFault.Setup);
+        }
         catch (Exception e) when (StartErrors.Explain(e) is { } explained)
         {
             throw explained;
@@ -65,8 +95,8 @@ static class RestoreHost
     static async Task<T> ConnectAsync<T>(
         RestoreRequest request, Func<AccountRestore, NodeIdentity, ActorSystem, Task<T>> run, CancellationToken cancel)
     {
-        var seed = RandomNumberGenerator.GetBytes(Ed25519.SeedBytes);
-        var member = new NodeIdentity("n1", seed, new Bytes32(Ed25519.PublicKeyFromSeed(seed)));
+        var member = NewMember();
+        var seed = member.Seed.ToArray();
         await using var transport = new TcpTransport(
             new ConnectionIdentity(member.PublicKey.ToArray(), seed, RandomNumberGenerator.GetBytes(32)),
             TimeProvider.System, new TcpSettings());

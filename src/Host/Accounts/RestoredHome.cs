@@ -4,6 +4,7 @@ using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 
@@ -54,6 +55,16 @@ sealed class RestoredHome : IAsyncDisposable
         _store = SqliteStore.Open(Path.Combine(DataOf(_layout), DataFolder.JournalFile));
         await StorageEncryption.BeginAsync(_store.Database, member.Seed);
         return _store.Journal;
+    }
+
+    /// <summary>Opens an empty blob store, discarding any earlier one. Dispose it before the last step.</summary>
+    public BlobFolder NewBlobs(int level)
+    {
+        if (new DirectoryInfo(DataFolder.BlobsOf(DataOf(_layout))) is { Exists: true } earlier)
+            earlier.Delete(recursive: true);
+        var blobs = DataFolder.OpenBlobs(DataOf(_layout));
+        blobs.OnLevel(level);
+        return blobs;
     }
 
     public async Task CompleteAsync(Genesis genesis, NodeIdentity member, KeyRing keys, RecoveryHeader header)

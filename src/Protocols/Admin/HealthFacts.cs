@@ -68,6 +68,12 @@ sealed record HealthFacts
     /// <summary>Null unless the members are read-only.</summary>
     public (string Reason, string Remedy)? Fence { get; init; }
 
+    /// <summary>A failed, missed or incomplete backup; null if there is none.</summary>
+    public string? BackupProblem { get; init; }
+
+    /// <summary>The time of the last scheduled backup in milliseconds since 1970; 0 if there is none.</summary>
+    public long LastBackupMs { get; init; }
+
     public long RecentRepairs { get; init; }
 
     public (long Accepted, long Missed) RecentProofs { get; init; }

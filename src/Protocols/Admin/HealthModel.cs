@@ -12,12 +12,12 @@ static class HealthModel
         Disk = "disk", Blocks = "blocks", Repairs = "repairs", Finality = "finality", Proofs = "proofs",
         Release = "release", Apps = "apps", Storage = "storage";
 
-    public const string Certificate = "certificate", Audit = "audit";
+    public const string Certificate = "certificate", Audit = "audit", Backup = "backup";
 
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
-        Finality, Proofs, Release, Apps, Storage, Certificate, Audit,
+        Finality, Proofs, Release, Apps, Storage, Certificate, Audit, Backup,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -140,6 +140,8 @@ static class HealthModel
             yield return Fault(Storage, fence.Reason, fence.Remedy);
         if (facts.StorageProblems is [var worst, ..])
             yield return Warning(Storage, worst, "see `quil storage status`");
+        if (facts.BackupProblem is { } backup)
+            yield return Warning(Backup, backup, "see `quil backup status`; `quil backup now` tries again");
         if (facts.RecentRepairs > 0)
             yield return Warning(Repairs, $"{CountOf(facts.RecentRepairs)} repaired in the last hour",
                 "check this node's disk, and run `quil fs check`");

@@ -10,7 +10,7 @@ public static class Seal
     /// <summary>The overhead of <see cref="To"/>: an ephemeral public key and the tag.</summary>
     public const int OverheadBytes = Bytes32.Length + Aead.TagBytes;
 
-    const int WrapBytes = Aead.LongNonceBytes + Aead.TagBytes;
+    internal const int WrapBytes = Aead.LongNonceBytes + Aead.TagBytes;
 
     static ReadOnlySpan<byte> ZeroNonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 

@@ -6,6 +6,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Services.Compromise;
 using QuilActors.Protocols.Services.Graphs;
@@ -47,6 +48,7 @@ static class ServiceDispatcher
             ("scheduler", _) => new ScheduleService(tx, input).Run(call.Action),
             (CertificateCalls.Service, _) => new CertificateService(tx, input).Run(call.Action),
             (AdminTokenCalls.Service, _) => new AdminTokenService(tx, input).Run(call.Action),
+            (BackupCalls.Service, _) => new BackupService(tx, input).Run(call.Action),
             (CompromiseCalls.Service, _) => new CompromiseService(tx, input).Run(call.Action),
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
             (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
@@ -130,6 +132,7 @@ sealed partial class RowJson : JsonSerializerContext
     public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)
         ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
         ?? CertificateJson.Default.GetTypeInfo(type) ?? AdminTokenJson.Default.GetTypeInfo(type)
+        ?? BackupRowJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)

@@ -33,6 +33,8 @@ static class BinaryFormats
     static readonly AuditCipher Audit = new(NodeKeyRing.Of(ClusterKey), new(Bytes32.Zero, AuditKinds.Change));
     static readonly PieceMask Mask = new(ClusterKey, new Bytes32(SHA256.HashData("stripe"u8)));
     static readonly ErasureCode Code = new(2, 4);
+    static readonly BackupRunId BackupRun = new("0123abcd", 7, "0123456789abcdef");
+    static readonly BackupCipher Backups = new(KeyRing.Of(ClusterKey), 0);
 
     public static Dictionary<string, BinaryFormat> All { get; } = new(Events().Concat(MarketRequests()).ToDictionary())
     {
@@ -48,6 +50,10 @@ static class BinaryFormats
         ["audit.anchor"] = OfFields(AuditAnchor.Read, anchor => anchor.Write),
         ["audit.batch"] = Of(bytes => Audit.Decrypt(new(2, bytes))?.Batch,
             batch => Audit.Encrypt(batch, length => new byte[length]).Row.Box),
+        ["backup.manifest"] = Of(bytes => BackupCipher.DecryptManifest(KeyRing.Of(ClusterKey), BackupRun, bytes),
+            manifest => Backups.EncryptManifest(BackupRun, manifest, length => new byte[length]), isExact: false),
+        ["backup.pack"] = Of(bytes => Backups.DecryptPack(BackupRun.Pack(1), bytes) is { } items
+            ? new { Items = items, Records = RecoverySegment.OfItems(items.Select(item => item.Data)) } : null),
         ["catalog.amendment"] = OfFields(AmendmentIntent.Read, intent => intent.Write),
         ["catalog.checkpoint"] = OfFields(TrustedCheckpoint.Read, checkpoint => checkpoint.Write),
         ["catalog.fence"] = OfFields(AccountFence.Read, fence => fence.Write),

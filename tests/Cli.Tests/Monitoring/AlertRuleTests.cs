@@ -37,6 +37,7 @@ public sealed partial class AlertRuleTests : IDisposable
         new("StorageWarning", "quil_health{check='storage'} 0 1"),
         new("HoldersFilling", "quil_storage_free_bytes 0 9", "quil_storage_capacity_bytes 0 100"),
         new("NoRecoveryPoint", "quil_storage_recovery_point_timestamp_seconds 0", "quil_storage_stripes 0 1"),
+        new("BackupFailing", "quil_health{check='backup'} 0 1"),
         new("MoneyEnding", "quil_storage_money_ends_timestamp_seconds 700000 600000"),
         new("MoneyEnding", "quil_storage_money_ends_timestamp_seconds 0 1"),
         new("ServiceWarning", "quil_health{check='certificate'} 0 1"),

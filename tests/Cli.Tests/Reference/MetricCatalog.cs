@@ -45,6 +45,7 @@ static class MetricCatalog
             new("quil_blocks_repaired_total"),
             new("quil_scrub_bytes_total"),
             new("quil_scrub_completed_timestamp_seconds"),
+            new("quil_backup_timestamp_seconds"),
         ]),
         new("Stripes and holders", """
             Every member exports the steward's figures for the whole account, so do not add them up. These series exist

@@ -17,7 +17,7 @@ await withBrowser(async newPage => {
 
   await page.goto(address);
   await see("Apps", / up$/);
-  await see("Last recovery point", /None|ago/);
+  await see("Last backup", /None|ago/);
   if (pictures) await page.screenshot({ path: `${pictures}/overview.png` });
   await page.click("nav a[href='/node']");
   await page.waitForSelector(".page[data-state=ready]");

@@ -100,6 +100,10 @@ async function checkOverview(page) {
   await expect("1 of 2 up", "the app shop is down", "Replicated", "2026-02-01");
   assert.equal(await page.isVisible(".first-app"), false);
 
+  const backups = { schedule: { target: "/mnt" }, last: { time: "2026-03-04T05:00:00Z" } };
+  await patch(page, "backups/status", { ...backups, failures: 1, problems: ["the bucket is away"] });
+  await expect("Failed", "the bucket is away", "2026-03-04");
+
   for (const [check, isFault, headline] of [["disk", true, "Disk nearly full"], ["blocks", false, "Damaged"]]) {
     await patch(page, "status", { health: { ready: !isFault, issues: [{ check, isFault, message: "m", fix: "f" }] } });
     await expect(headline);

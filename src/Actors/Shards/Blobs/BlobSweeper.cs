@@ -32,12 +32,16 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
 
     readonly IBlobStore _store;
     readonly IActorRef _region;
+    readonly BlobHold _hold = BlobHold.Of(Context.System);
     readonly OrphanWatch _orphans = new(UnnamedMax * 0.8);
     readonly Instant _started = NetworkTime.Of(Context.System).Wall;
     readonly Func<BlobWalk>? _newWalk;
 
     /// <summary>Released blobs that the shards could not be asked about yet.</summary>
     readonly List<Bytes32> _released = [];
+
+    /// <summary>Garbage that a running backup may need. The periodic sweep finds what does not fit.</summary>
+    readonly HashSet<Bytes32> _held = [];
 
     /// <summary>Orphans according to the stored indexes.</summary>
     readonly HashSet<Bytes32> _unconfirmed = [];
@@ -50,6 +54,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         (_store, _newWalk, _region) = (store, newWalk, Context.Parent);
         ReceiveAsync(Background.Handler<BlobsReleased>(message => ReleaseAsync(message.Hashes)));
         ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => UpdateFloorAsync(_ => new OrphanFloor(Episode, default))));
+        Receive<CheckHold>(_ => ReleaseHeld());
         Receive<SweepSoon>(_ => PlanSweep());
         ReceiveAsync(Background.Handler<Sweep>(SweepAsync));
     }
@@ -71,6 +76,23 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         => Timers.StartPeriodicTimer(nameof(Sweep), new Sweep(IsFull: false), SweepEvery, SweepEvery);
 
     void PlanSweep() => Timers.StartSingleTimer(nameof(SweepSoon), new Sweep(IsFull: true), SweepAfter);
+
+    void Hold(Bytes32 hash)
+    {
+        if (_held.Count == 0)
+            Timers.StartPeriodicTimer(nameof(CheckHold), new CheckHold(), SweepAfter);
+        if (_held.Count < 4 * StepBlobs)
+            _held.Add(hash);
+    }
+
+    void ReleaseHeld()
+    {
+        if (_hold.IsHeld)
+            return;
+        Timers.Cancel(nameof(CheckHold));
+        Self.Tell(new BlobsReleased([.. _held]));
+        _held.Clear();
+    }
 
     async Task ReleaseAsync(IReadOnlyList<Bytes32> hashes)
     {
@@ -223,6 +245,11 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             };
             if (isNeeded)
                 continue;
+            if (_hold.IsHeld && standings.Items[i] != BlobStanding.Striped)
+            {
+                Hold(hashes[i]);
+                continue;
+            }
             try
             {
                 await _store.DeleteAsync(hashes[i]);
@@ -237,6 +264,8 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             _region.Tell(new StripedBlobsFreed());
         return true;
     }
+
+    sealed record CheckHold;
 
     sealed record Sweep(bool IsFull);
 }

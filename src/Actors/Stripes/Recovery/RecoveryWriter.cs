@@ -1,16 +1,12 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
-using QuilActors.Actors.Graphs;
-using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
-using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -35,6 +31,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     static readonly TimeSpan StewardTimeout = TimeSpan.FromMinutes(10);
 
     readonly ShardClient _shards = new(scope.Shards, scope.Ports.Genesis.Placement);
+    readonly AccountReader _account = new(system, scope);
     readonly RecoveryCipher _cipher = RecoveryState.CipherOf(scope.Ports);
     readonly AccountFingerprint _fingerprint = new();
 
@@ -48,7 +45,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
             return Tuning.RoundInterval;
         var state = await RecoveryState.ReadAsync(scope);
         if (isChanged || state.IsUnreadable || state.Current is not { } current
-            || current.Fingerprint != FingerprintOf(await ViewAsync(), await ReadTableAsync()))
+            || current.Fingerprint != FingerprintOf(await _account.ViewAsync(), await _account.ReadTableAsync()))
             return await MakeAsync(state, force: false);
         await ReleasePinsAsync();
         return Tuning.RecoveryInterval;
@@ -61,7 +58,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
         if (state.Obstacle(force) is { } obstacle)
             throw obstacle;
         // A new member's replica starts only when the leader reaches it.
-        if (!force && state.Survey.Newest?.Point.Rows > 0 && await ReadTableAsync() is null)
+        if (!force && state.Survey.Newest?.Point.Rows > 0 && await _account.ReadTableAsync() is null)
             throw new StorageUnavailableException("this member has not received the service table yet");
         // With little left to stripe after the cut, its blocks reach the holders before they can be collected.
         await StripeBlocksAsync();
@@ -96,16 +93,13 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportAsync(RecoveryState state, StoragePin pin, bool force)
     {
         var (time, keyEpoch) = (Clock.Now(system), scope.Ports.Keys.Current.Epoch);
-        // Rows first: the files of an app are stored before its rows name them.
-        var (table, cut, parts) = (await ReadTableAsync(), await CutAsync(), await ViewAsync());
+        var (table, cut, parts) = await _account.CutAsync();
         // The rows name the newest version of each app, which would not run without its files.
         if (await StripeBlocksAsync() > 0 && parts.UnstripedAppBlocks().ToList() is [_, ..] code)
             await AskStewardAsync<DataStriped>(new StripeNarrowly(code), StewardTimeout);
         var started = Clock.Steady(system);
-        var (marks, stripes) = (await ViewAsync(), await ViewAsync());
-        if (table?.Rows is { } rows && DatabaseRetention.HasRows(rows)
-            && DatabaseRetention.WasPrunedBetween(rows, (await ReadTableAsync())?.Rows ?? rows))
-            throw new StorageUnavailableException("the history of an app was pruned meanwhile; try again");
+        var (marks, stripes) = (await _account.ViewAsync(), await _account.ViewAsync());
+        await _account.RequireUnprunedAsync(table);
         RecoveryExport? export = null;
         var chain = force ? null : await TryStoreChangesAsync(Export, state, pin);
         if (chain is null)
@@ -114,20 +108,11 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
                 chain = await AppendAsync(chain, segment);
             chain = await FitHeaderAsync(chain!);
         }
-        var header = new RecoveryHeader
+        var point = new RecoveryPointView(
+            pin.Number, time, chain.Bytes, export!.Objects, export.Statements, export.Rows, export.Omitted);
+        var header = _account.HeaderOf(point, cut, table) with
         {
-            Point = new RecoveryPointView(
-                pin.Number, time, chain.Bytes, export!.Objects, export.Statements, export.Rows, export.Omitted),
-            GenesisJson = GenesisFile.ToJson(scope.Ports.Genesis with
-            {
-                MemberKeys = [scope.Ports.Identity.PublicKey],
-                ShardBits = cut.Placement.ShardBits,
-                Level = Math.Max(ChainLevel.Stripes, LevelStatus.Of(system).Level),
-            }),
-            Epoch = scope.Ports.Genesis.AccountEpoch,
             KeyEpoch = keyEpoch,
-            RootAccessKey = scope.Ports.RootAccessKey(),
-            TableTerm = table?.LeaderTerm ?? 0,
             Fingerprint = FingerprintOf(cut, table),
             Code = await scope.QueryAsync(static catalog => catalog.Code!.Value),
             Holders = await scope.QueryAsync(static catalog => catalog.Holders),
@@ -253,51 +238,6 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
 
     UInt128 FingerprintOf(AccountAtoms atoms, TableView? table)
         => _fingerprint.Of(atoms, table?.Rows ?? Rows.Empty, scope.Ports.RootAccessKey().Span);
-
-    /// <summary>A view that has each graph transaction completely or not at all.</summary>
-    async Task<AccountAtoms> CutAsync()
-    {
-        if (scope.Services is not { } services)
-            return await ViewAsync();
-        var transactions = new GraphTransactions(
-            system, new RegionAtoms(scope.Shards, _shards.Placement), services, scope.Ports.RandomBytes);
-        try
-        {
-            var view = await transactions.SnapshotAsync(async () =>
-            {
-                var atoms = await ViewAsync();
-                return new GraphView(atoms.Placement, atoms.Shards);
-            });
-            return new AccountAtoms(view.Placement, view.Shards) { Overlay = view.Overlay };
-        }
-        catch (GraphException failed)
-        {
-            throw new StorageUnavailableException(failed.Message);
-        }
-    }
-
-    async Task<AccountAtoms> ViewAsync()
-    {
-        while (true)
-        {
-            await scope.SyncAsync();
-            var placement = _shards.Placement;
-            if (await _shards.TryReadAtomsAsync(placement) is { } maps)
-            {
-                return maps.IsOk ? new AccountAtoms(placement, [.. maps.Value])
-                    : throw new StorageUnavailableException(maps.Failure.Message);
-            }
-        }
-    }
-
-    /// <returns>Null if the services were never used.</returns>
-    async Task<TableView?> ReadTableAsync()
-    {
-        if (scope.Services is null)
-            return null;
-        var seen = await new TableClient(scope.Services).ReadAsync();
-        return seen.Fault is { } fault ? throw new StorageUnavailableException(fault) : seen.View;
-    }
 
     async Task WriteAsync(OpBody[] ops)
     {

@@ -5,15 +5,17 @@ import { stateLabel } from "./app-processes";
 import { card, el, note, number, placeholder, table } from "./dom";
 import { group, quil } from "./format";
 import { StorageStatus } from "./storage";
-import { appsVerdict, dataVerdict, isTroubled, recoveryVerdict, stateOfApp, Verdict } from "./verdicts";
+import {
+  appsVerdict, BackupStatus, backupVerdict, dataVerdict, isTroubled, recoveryVerdict, stateOfApp, Verdict,
+} from "./verdicts";
 
 const appsShown = 10;
 
-/** Whether apps are up and data is safe, the last recovery point, earnings, and what needs attention. */
+/** Whether apps are up and data is safe, the last backup, earnings, and what needs attention. */
 export class Overview {
   private readonly answers = {
     apps: new Answer("Apps", "/apps"), data: new Answer("Data", "/storage"),
-    recovery: new Answer("Last recovery point", "/storage"),
+    recovery: new Answer("Last backup", "/storage"),
     earned: new Answer("Earned by this node, QUIL", "/earnings"),
   };
   private readonly attention = el("div", {}, placeholder());
@@ -40,7 +42,8 @@ export class Overview {
     await Promise.all([
       this.answers.apps.show(apps.then(appsVerdict)),
       this.answers.data.show(Promise.all([status, members, storage]).then(all => dataVerdict(...all))),
-      this.answers.recovery.show(storage.then(recoveryVerdict)),
+      this.answers.recovery.show(get<BackupStatus>("backups/status")
+        .then(backups => backupVerdict(backups) ?? storage.then(recoveryVerdict))),
       this.answers.earned.show(get<Earnings>("earnings").then(earningsVerdict)),
       apps.then(page => this.showApps(page.items)),
       status.then(({ health }) => this.health = health).then(() => this.showAttention()),

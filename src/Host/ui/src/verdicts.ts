@@ -6,10 +6,15 @@ import { StorageStatus } from "./storage";
 
 export interface Verdict { tone: "good" | "warn" | "error" | "plain"; headline: string; detail: string }
 
+export interface BackupStatus {
+  schedule?: { target: string }; last?: { time: string }; failures: number; problems: string[];
+}
+
 /** The health checks that concern the copies of stored data. */
 const dataChecks = ["startup", "membership", "quorum", "shards", "learner", "blocks", "storage", "disk", "component"];
 
 const count = (number: number, noun: string) => `${group(number)} ${noun}${number === 1 ? "" : "s"}`;
+const ago = (then: string) => `${duration(Math.max(0, Date.now() - Date.parse(then)) / 1000)} ago`;
 
 export function stateOfApp(app: App): string {
   return app.isDisabled ? "disabled"
@@ -52,12 +57,21 @@ export function dataVerdict(status: Status, members: number, storage: StorageSta
   return { tone: "good", headline: "Replicated", detail };
 }
 
+/** Undefined without a schedule. */
+export function backupVerdict({ schedule, last, failures, problems }: BackupStatus): Verdict | undefined {
+  if (schedule === undefined)
+    return undefined;
+  const headline = failures > 0 ? "Failed" : last ? ago(last.time) : "None yet";
+  const state = last ? `The 24 words restore the state of ${time(last.time)}.` : "No backup is complete yet.";
+  return problems.length > 0 ? { tone: failures > 0 ? "error" : "warn", headline, detail: `${problems[0]}. ${state}` }
+    : { tone: last ? "good" : "plain", headline, detail: state };
+}
+
 export function recoveryVerdict({ recoveryPoint, holders }: StorageStatus): Verdict {
   if (recoveryPoint === undefined) {
     return holders.length > 0 ? { tone: "warn", headline: "None yet", detail: "`quil account status` says why." }
-      : { tone: "plain", headline: "None", detail: "Recovery points need holders. Without them, use `quil backup`." };
+      : { tone: "plain", headline: "None", detail: "`quil backup schedule` backs up to a folder or a bucket." };
   }
-  const age = Math.max(0, Date.now() - Date.parse(recoveryPoint.time)) / 1000;
   const detail = `The 24 words restore the state of ${time(recoveryPoint.time)}.`;
-  return { tone: "plain", headline: `${duration(age)} ago`, detail };
+  return { tone: "plain", headline: ago(recoveryPoint.time), detail };
 }

@@ -7,6 +7,7 @@ enum RecoveryFault
 
     /// <summary>Too few members or holders answer.</summary>
     Unavailable,
+    Damaged,
 }
 
 /// <summary>A recovery point cannot be made or restored.</summary>

@@ -14,7 +14,7 @@ namespace QuilActors.Protocols.Stripes;
 /// <param name="parts">Has their Files, blocks and hyperedges.</param>
 /// <param name="marks">Taken after striping; says which blocks are on holders.</param>
 /// <param name="stripes">Has the stripes of those blocks.</param>
-sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms marks, AccountAtoms stripes, Rows rows)
+sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms? marks, AccountAtoms? stripes, Rows rows)
 {
     /// <summary>Files of several blocks of which one is not on holders.</summary>
     readonly HashSet<AtomKey> _incomplete = [];
@@ -36,6 +36,10 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
     /// <summary>The name vertices whose objects were left out.</summary>
     public IReadOnlySet<AtomKey> OmittedNames => _omittedNames;
 
+    /// <summary>For a backup, which copies the blocks itself. It has no stripes, striped marks or market.</summary>
+    public static RecoveryExport WithoutHolders(AccountAtoms cut, AccountAtoms parts, Rows rows)
+        => new(cut, parts, null, null, rows);
+
     /// <summary>Adds the atoms. Each step gives the segments that reach about this size; enumerate it once.</summary>
     public IEnumerable<RecoverySegment> Begin(int bytesMax)
     {
@@ -56,7 +60,8 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
     public IEnumerable<RecoverySegment> End(int bytesMax, CarriedObjects? carried = null)
     {
         Objects += carried?.Count ?? 0;
-        foreach (var full in Split(stripes.All(AtomFilter.NoStatements).Select(atom => AddStripe(atom, carried))
+        var layout = stripes?.All(AtomFilter.NoStatements) ?? [];
+        foreach (var full in Split(layout.Select(atom => AddStripe(atom, carried))
             .Concat(PortableRows.Of(rows).Select(AddRow)), bytesMax))
             yield return full;
         yield return _segment;
@@ -82,6 +87,7 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
     {
         Vocabulary.File or Vocabulary.Block or Vocabulary.FileBlocks or Vocabulary.Holder or Vocabulary.Storage => 0,
         _ when AccountAtoms.IsBookkeeping(atom) || atom.IsGone(AccountAtoms.Rules) => 0,
+        Vocabulary.StorageMarket when stripes is null => 0,
         Vocabulary.ObjectName => AddName(atom),
         _ => Add(atom),
     };
@@ -103,7 +109,7 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
         { TypeIri: Vocabulary.File } => AddFile(atom),
         { TypeIri: Vocabulary.FileBlocks } edge when IsKept(edge.Members[0].Target) => Add(atom),
         { TypeIri: Vocabulary.Block } block when atom.IsAlive && BlockBody.TryRead(block.Body.Span, out var body)
-            && IsKept(new AtomKey(AtomKind.Vertex, body.FileParent)) && IsStriped(atom) => Add(atom),
+            && IsKept(new AtomKey(AtomKind.Vertex, body.FileParent)) && IsStored(atom) => Add(atom),
         _ => 0,
     };
 
@@ -126,9 +132,9 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
             .. atom.Ops.Select(static op => op.Body).Where(op => op is SetValue { Value: not null } or AddValue
                 && op.Incarnation == record.Incarnation && !StripedMark.IsSetBy(op)),
         ];
-        var hasBlock = AccountAtoms.Rules.BlobOf(atom.Content!) is not null;
+        var isMarked = marks is not null && AccountAtoms.Rules.BlobOf(atom.Content!) is not null;
         Statements += atom.IsStatement ? 1 : 0;
-        return AddOps(hasBlock ? [.. ops, StripedMark.Set(atom.Key)] : ops);
+        return AddOps(isMarked ? [.. ops, StripedMark.Set(atom.Key)] : ops);
     }
 
     long AddOps(OpBody[] ops)
@@ -181,11 +187,11 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
     }
 
     bool IsComplete(AtomKey file, FileBody body)
-        => body.OnlyBlock is null ? !_incomplete.Contains(file) : IsStriped(parts.Find(file)!);
+        => body.OnlyBlock is null ? !_incomplete.Contains(file) : IsStored(parts.Find(file)!);
 
     bool LacksBlock(AtomContent edge) => edge.TypeIri == Vocabulary.FileBlocks && edge.Members.Any(member
         => member.Role == Vocabulary.RoleBlock
-            && !(parts.Find(member.Target) is { IsAlive: true } block && IsStriped(block)));
+            && !(parts.Find(member.Target) is { IsAlive: true } block && IsStored(block)));
 
-    bool IsStriped(AtomHistory atom) => atom.IsStriped || marks.Find(atom.Key) is { IsStriped: true };
+    bool IsStored(AtomHistory atom) => marks is null || atom.IsStriped || marks.Find(atom.Key) is { IsStriped: true };
 }

@@ -5,7 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
 
-/// <summary>The root of a recovery point, which every holder keeps in encrypted form.</summary>
+/// <summary>The root of a recovery point, which every holder keeps in encrypted form. That of a scheduled backup
+/// has no fingerprint, code, holders or segments.</summary>
 sealed record RecoveryHeader
 {
     /// <summary>The space for all holders' addresses.</summary>
@@ -28,13 +29,13 @@ sealed record RecoveryHeader
     public required long TableTerm { get; init; }
 
     /// <summary>See <see cref="AccountFingerprint"/>.</summary>
-    public required UInt128 Fingerprint { get; init; }
+    public UInt128 Fingerprint { get; init; }
 
-    public required ErasureCode Code { get; init; }
+    public ErasureCode Code { get; init; }
 
-    public required IReadOnlyList<HolderRecord> Holders { get; init; }
+    public IReadOnlyList<HolderRecord> Holders { get; init; } = [];
 
-    public required SegmentLink Last { get; init; }
+    public SegmentLink Last { get; init; } = new([], []);
 
     /// <exception cref="GenesisException">It needs a newer program.</exception>
     public Genesis Genesis => field ??= GenesisFile.Parse(GenesisJson);

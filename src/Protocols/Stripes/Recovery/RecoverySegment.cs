@@ -42,6 +42,8 @@ sealed class RecoverySegment
 {
     public const int DigestBytes = 16;
 
+    const byte AtomItem = 1, StripeItem = 2, RowItem = 3, OmittedItem = 4;
+
     public SegmentLink? Previous { get; set; }
 
     /// <summary>The ops of each atom, beginning with the one that adds it.</summary>
@@ -67,9 +69,40 @@ sealed class RecoverySegment
         Removed = reader.Remaining == 0 ? [] : [.. reader.List(int.MaxValue, DigestBytes, static (ref r) => r.U128())],
     };
 
-    /// <summary>Identifies each item by its contents: an atom, a stripe, a row or an omitted name.</summary>
-    public IEnumerable<UInt128> Digests() => Atoms.Select(Encode).Concat(Stripes.Select(Encode))
-        .Concat(Rows.Select(Encode)).Concat(Omitted.Select(Encode)).Select(DigestOf);
+    /// <summary>The atoms and rows among some <see cref="Items"/>.</summary>
+    public static RecoverySegment OfItems(IEnumerable<ReadOnlyMemory<byte>> items)
+    {
+        var segment = new RecoverySegment();
+        foreach (var item in items)
+        {
+            if (item.Span is [AtomItem, .. var atom])
+                segment.Atoms.Add(Fields.Split(atom, ReadAtom));
+            else if (item.Span is [RowItem, .. var row])
+                segment.Rows.AddRange(Fields.Split(row, Row.ReadAll));
+        }
+        return segment;
+    }
+
+    public static UInt128 DigestOf(byte[] item) => DigestOf(Hashes.Sha256(item));
+
+    public static UInt128 DigestOf(Bytes32 hash) => BinaryPrimitives.ReadUInt128BigEndian(hash.ToArray());
+
+    /// <summary>Encodes each item by itself: an atom, a stripe, a row or an omitted name.</summary>
+    public IEnumerable<byte[]> Items() => Atoms.Select(Encode).Concat(Stripes.Select(Encode))
+        .Concat(Rows.Select(Encode)).Concat(Omitted.Select(Encode));
+
+    /// <summary>Identifies each item by its contents.</summary>
+    public IEnumerable<UInt128> Digests() => Items().Select(DigestOf);
+
+    /// <summary>The blocks that the atoms name.</summary>
+    public IEnumerable<(AtomKey Atom, BlobRef Block)> Blocks()
+    {
+        foreach (var atom in Atoms)
+        {
+            if (atom[0] is AddAtom add && AccountAtoms.Rules.BlobOf(add.Content) is { } block)
+                yield return (add.Key, block);
+        }
+    }
 
     /// <summary>Removes items by their digests.</summary>
     /// <returns>The size of those that remain.</returns>
@@ -120,15 +153,13 @@ sealed class RecoverySegment
             writer.U128(digest);
     }
 
-    static UInt128 DigestOf(byte[] item) => BinaryPrimitives.ReadUInt128BigEndian(Hashes.Sha256(item).ToArray());
+    static byte[] Encode(OpBody[] atom) => [AtomItem, .. Fields.Join(writer => WriteAtom(writer, atom))];
 
-    static byte[] Encode(OpBody[] atom) => [1, .. Fields.Join(writer => WriteAtom(writer, atom))];
+    static byte[] Encode(Stripe stripe) => [StripeItem, .. Fields.Join(stripe.Write)];
 
-    static byte[] Encode(Stripe stripe) => [2, .. Fields.Join(stripe.Write)];
+    static byte[] Encode(Row row) => [RowItem, .. Fields.Join(writer => Row.WriteAll(writer, [row]))];
 
-    static byte[] Encode(Row row) => [3, .. Fields.Join(writer => Row.WriteAll(writer, [row]))];
-
-    static byte[] Encode(string omitted) => [4, .. Fields.Join(writer => writer.Text(omitted))];
+    static byte[] Encode(string omitted) => [OmittedItem, .. Fields.Join(writer => writer.Text(omitted))];
 
     static void WriteAtom(CanonicalWriter writer, OpBody[] atom)
     {

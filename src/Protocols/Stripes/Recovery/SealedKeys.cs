@@ -17,6 +17,10 @@ static class SealedKeys
             : (last = Tuple.Create(now, KeysOf(now, signatures, random))).Item2;
     }
 
+    /// <returns>Nothing for an account without an owner.</returns>
+    public static byte[] BoxOf(KeyRing ring, Entropy random)
+        => ring.History.LastRotation is { } last ? Seal.To(last.OwnerSealingKey, ring.Export(), random) ?? [] : [];
+
     /// <returns>Null unless this owner has certified the ring's newest key. Anyone can seal a box.</returns>
     public static KeyRing? Open(OwnerKey owner, ReadOnlySpan<byte> box)
     {
@@ -30,7 +34,7 @@ static class SealedKeys
         => new([.. ring.All.Select(key => new AccountKey(key.Span, signatures))])
         {
             Certificate = ring.History.LastRotation?.Certificate,
-            Sealed = ring.History.LastRotation is { } last ? Seal.To(last.OwnerSealingKey, ring.Export(), random) : [],
+            Sealed = BoxOf(ring, random),
             Revoked = [.. ring.History.Changes.OfType<KeyChange.Revocation>().Select(static one => one.Node)
                 .TakeLast(HolderRequest.RevokedMax)],
         };

@@ -73,6 +73,9 @@ public sealed class HouseNetwork
 
     internal SignatureScheme Signatures => IsReal ? SignatureScheme.Ed25519 : _signatures;
 
+    /// <summary>The target of every schedule.</summary>
+    internal MemoryBackupStore Backups { get; } = new();
+
     internal KeepRule Keep => _settings.Keep;
 
     internal ChainInvariants Invariants { get; }
@@ -253,6 +256,7 @@ public sealed class HouseNetwork
         var history = context.Node.Journal.RowsNow(KeyJournal.Id) is [.., var last]
             ? KeyJournal.HistoryOf(last) : KeyHistory.Empty;
         var keys = KeyRing.Of(foreignKey ?? _clusterKey).FollowStored(history, identity.PublicKey, identity.Seed.Span);
+        var life = context.Node.Starts;
         var ports = new NodePorts
         {
             Identity = identity,
@@ -271,6 +275,7 @@ public sealed class HouseNetwork
             Audit = _settings.Audit,
             Storage = _settings.Storage,
             Scrub = _settings.Scrub,
+            OpenBackups = (_, _) => Backups.Until(() => !context.Node.IsUp || context.Node.Starts != life),
             HasServices = _settings.HasServices,
             Apps = _settings.Apps?.PortsOf(context, () => ((HouseView)context.Node.View!).Actors.Files),
             RandomBytes = context.RandomBytes,

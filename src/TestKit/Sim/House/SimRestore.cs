@@ -10,7 +10,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>A new machine that runs <c>quil account restore</c>, and then the restored member.</summary>
+/// <summary>A new machine that restores an account from holders or a backup, and then runs its member.</summary>
 sealed class SimRestore
 {
     readonly World _world;
@@ -43,11 +43,18 @@ sealed class SimRestore
             Node.Journal.Crash(CrashMode.WipeDisk);
             return Task.FromResult<IJournal>(Node.Journal);
         });
-        var genesis = header.Successor(
-            _network.IdentityOf(Node).PublicKey, report.Epoch, Clock.Now(Node.System!), _world.Stream("restore").Bytes);
-        // A header has only the name of the profile, whose constants a simulation may have changed.
-        Genesis = genesis with { Profile = _network.Genesis.Profile };
+        Succeed(header, report.Epoch);
         return report;
+    }
+
+    /// <exception cref="RecoveryException">The backup cannot be restored.</exception>
+    public async Task<OpenedBackup> RunAsync(RepositoryReader reader, string? id)
+    {
+        var backup = await reader.OpenAsync(id);
+        await backup.RestoreAsync(_network.IdentityOf(Node), Node.Journal, Node.Blobs, Clock.Now(Node.System!),
+            _world.Stream("restore").Bytes);
+        Succeed(backup.Manifest.Header, backup.NextEpoch);
+        return backup;
     }
 
     /// <summary>Call it outside the node's turn.</summary>
@@ -56,6 +63,14 @@ sealed class SimRestore
         Node.Crash(CrashMode.KeepJournal);
         _world.SetInCore(Node, true);
         Node.Start();
+    }
+
+    void Succeed(RecoveryHeader header, uint epoch)
+    {
+        var genesis = header.Successor(
+            _network.IdentityOf(Node).PublicKey, epoch, Clock.Now(Node.System!), _world.Stream("restore").Bytes);
+        // A header has only the name of the profile, whose constants a simulation may have changed.
+        Genesis = genesis with { Profile = _network.Genesis.Profile };
     }
 
     void Connect(SimNodeContext context)

@@ -1,0 +1,136 @@
+using System.Text;
+using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Backups;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>Carries out operators' requests about scheduled backups. Thread-safe.</summary>
+sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember member)
+{
+    const string ProbeFolder = "probe/";
+
+    /// <summary>Longer than the lease of a member that has died.</summary>
+    const int IdlePollsMax = 90;
+
+    static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
+
+    readonly TableClient _table = new(scope.Files);
+
+    static ReadOnlySpan<byte> MarkerText
+        => "Encrypted backups of a QuilActors network. `quil backup restore` needs its 24 words.\n"u8;
+
+    public static StorageRefused RefusalOf(Exception failure) => new((failure as Refusal)?.Code switch
+    {
+        Refusal.Invalid => StorageRefusal.Invalid,
+        BackupCalls.NoSchedule => StorageRefusal.NotFound,
+        _ => StorageRefusal.Unavailable,
+    }, failure.Message);
+
+    public async Task<object> RunAsync(BackupRequest request) => request switch
+    {
+        ScheduleBackups schedule => StatusOf(await ScheduleAsync(schedule.Change)),
+        UnscheduleBackups => await UnscheduleAsync(),
+        MakeBackup make => StatusOf(await MakeAsync(make.ReadsAll)),
+        ListBackups => await ListAsync(),
+        _ => (object)StatusOf(await FindAsync()),
+    };
+
+    BackupStatusView StatusOf(BackupPlan? plan)
+        => BackupStatus.Of(plan, Clock.Now(system), scope.Ports.Keys.Current.Epoch);
+
+    async Task<BackupPlan?> FindAsync()
+        => await new AccountReader(system, scope).ReadTableAsync() is { } table ? BackupPlan.Of(table.Rows) : null;
+
+    async Task<BackupPlan> RequireAsync() => await FindAsync() ?? throw BackupCalls.Unscheduled;
+
+    BackupRepository RepositoryIn(IBackupStore store)
+        => new(store, scope.Ports.Keys.Current, scope.Ports.Genesis.Filter.ToShortString());
+
+    async Task<BackupPlan> ScheduleAsync(BackupScheduleRequest change)
+    {
+        if (LevelStatus.Of(system).Level < BackupService.Level)
+            throw TableTransaction.LevelTooLow(BackupService.Level, BackupService.Feature);
+        if (change.Target is null && (change.AccessKeyId ?? change.SecretAccessKey ?? change.Region) is not null)
+            throw new Refusal(Refusal.Invalid, "name the target together with its credentials and region");
+        var target = change.Target is null ? null
+            : new BackupTarget(change.Target, change.AccessKeyId, change.SecretAccessKey, change.Region);
+        var before = (await FindAsync())?.Schedule ?? BackupSchedule.Default(target ?? throw BackupCalls.Unscheduled);
+        var schedule = new BackupSchedule(target ?? before.Target, change.EverySeconds ?? before.EverySeconds,
+            change.Keep ?? before.Keep, change.KeepDaily ?? before.KeepDaily, change.KeepWeekly ?? before.KeepWeekly);
+        if (schedule.FindFault() is { } fault)
+            throw new Refusal(Refusal.Invalid, fault);
+        if (target is not null)
+            await ProbeAsync(target);
+        return BackupCalls.Read(await _table.AskAsync(BackupCalls.Set(schedule, target is null ? null : member)));
+    }
+
+    /// <summary>Tries each kind of request that a backup needs.</summary>
+    async Task ProbeAsync(BackupTarget target)
+    {
+        var rootKey = Encoding.UTF8.GetString(scope.Ports.RootAccessKey().Span);
+        if (target.IsBucket && rootKey.Contains($"\"{target.AccessKeyId}\"", StringComparison.Ordinal))
+            throw new Refusal(Refusal.Invalid, "that is this network's own access key; give the other provider's");
+        using var store = scope.Ports.OpenBackups(target, Background.Stopping);
+        var content = scope.Ports.RandomBytes(BackupRunId.NonceBytes);
+        var name = ProbeFolder + Convert.ToHexStringLower(content);
+        try
+        {
+            await RepositoryIn(store).PutAsync(name, content);
+            var isListed = (await store.ListAsync(ProbeFolder)).Exists(file => file.Name == name);
+            await store.DeleteAsync(name);
+            if (!isListed)
+                throw new BackupStoreException($"{target} does not list a file that was just written");
+            await store.PutAsync(IBackupStore.Marker, MarkerText.ToArray());
+        }
+        catch (BackupStoreException e)
+        {
+            throw new Refusal(Refusal.Invalid, $"{member.Name} cannot use the target: {e.Message}");
+        }
+    }
+
+    async Task<BackupStatusView> UnscheduleAsync()
+    {
+        if (await FindAsync() is not null)
+            (await _table.AskAsync(BackupCalls.Stop())).Open();
+        return new();
+    }
+
+    /// <summary>Any member may serve the request, so this one watches the table.</summary>
+    async Task<BackupPlan> MakeAsync(bool readsAll)
+    {
+        await RequireAsync();
+        var plan = BackupCalls.Read(await _table.AskAsync(BackupCalls.Request(readsAll)));
+        for (var (request, idlePolls) = (plan.State.Requested, 0); plan.State.Served < request;)
+        {
+            idlePolls = plan.IsRunning(Clock.Now(system).UnixMilliseconds) ? 0 : idlePolls + 1;
+            if (idlePolls > IdlePollsMax)
+            {
+                throw new StorageUnavailableException(plan.State.FolderOwner is { } owner
+                    ? $"{owner.Name} has the folder, but does not begin the backup; start it, or choose another target"
+                    : "no member begins the backup; see `quil status`");
+            }
+            await system.Delay(Poll);
+            if ((await _table.ReadAsync()).View is { } table)
+                plan = BackupPlan.Of(table.Rows) ?? throw BackupCalls.Unscheduled;
+        }
+        return plan.State.Failures == 0 ? plan
+            : throw new StorageUnavailableException($"the backup failed: {plan.State.Error}");
+    }
+
+    async Task<ItemList<StoredBackupView>> ListAsync()
+    {
+        var (schedule, state) = await RequireAsync();
+        if (state.FolderOwner is { } owner && owner.Key != member.Key)
+            throw new Refusal(Refusal.Invalid, $"the folder {schedule.Target} is on {owner.Name}; ask that member");
+        using var store = scope.Ports.OpenBackups(schedule.Target, Background.Stopping);
+        var runs = await BackupRepository.RunsInAsync(store, BackupRunId.Manifests);
+        return new((await RepositoryIn(store).DescribeAsync(runs)).ConvertAll(static one => one.View));
+    }
+}
