@@ -34,7 +34,10 @@ static class SaleSetup
         var market = MarketSetup.Read(settings.Holder.MarketFile!);
         return new HolderSale(market, MarketChecker.Real(market.Genesis), folders, settings.Holder.Price!.Value,
             () => Publishable(market, addresses()))
-        { Checkpoints = new CheckpointFile(settings.Node.KeyFile, settings.Holder.MarketFile!) };
+        {
+            ReadPrice = settings.Holder.ReadPrice,
+            Checkpoints = new CheckpointFile(settings.Node.KeyFile, settings.Holder.MarketFile!),
+        };
     }
 
     /// <summary>The addresses that the market's users dial and its chain has room for, direct ones first.</summary>

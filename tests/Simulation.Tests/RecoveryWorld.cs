@@ -25,7 +25,7 @@ sealed class RecoveryWorld : IDisposable
 
     public RecoveryWorld(
         ulong seed = 1, int members = 1, int intervalSeconds = 5, int level = ChainLevel.Highest, int holders = 5,
-        int dials = 2)
+        int dials = 2, int pieceBytes = 1_024)
     {
         // The built-in invariants assume one chain.
         World = World.Create(seed, new WorldOptions { BuiltIn = false });
@@ -42,7 +42,7 @@ sealed class RecoveryWorld : IDisposable
                 RecoveryInterval = TimeSpan.FromSeconds(intervalSeconds),
                 LostAfter = TimeSpan.FromSeconds(10),
                 DeleteAfter = TimeSpan.FromSeconds(2),
-                PieceBytes = 1_024,
+                PieceBytes = pieceBytes,
             },
         });
         Member = World.Nodes[0];

@@ -79,6 +79,82 @@ public sealed class RentingTests
     }
 
     [Fact]
+    public void Reads_and_work_are_paid_once_despite_a_lost_steward_an_old_holder_a_rotation_and_a_restore()
+    {
+        using var sim = new RecoveryWorld(members: 3, intervalSeconds: 20, holders: 0);
+        var (market, key) = (Open(sim, readPrice: Rent << 23), KeyOf(sim));
+        var members = sim.World.Core.OrderBy(node => sim.Network.IdentityOf(node).PublicKey).ToList();
+        (sim.Member, var holder) = (members[^1], sim.Holders[0]);
+        Join(sim, market, key, 1_000 * Rent, budget: 200 * Rent);
+        sim.Put("a", "one");
+        Until(sim, "reads are paid", status => sim.Get("a") == "one" && status.Market!.Vouchers?.ReadUnits > 0);
+        var deal = market.State.DealOf(key, holder.Identity.PublicKey)!;
+        Pay(100);
+
+        var restoreHolder = holder.Backup();
+        Pay(200);
+        members[0].Crash(CrashMode.LoseUnsynced);
+        holder.Node.Crash(CrashMode.KeepJournal);
+        restoreHolder(holder);
+        holder.Node.Start();
+        Until(sim, "the next steward repeats the voucher", _ => holder.StoredVoucher!.Total.Work == 200);
+
+        members[0].Start();
+        sim.Run(10);
+        var owner = new SimOwner(sim.Network, sim.World.Stream("owner"));
+        sim.Rotate(owner, isCompromised: false, members);
+        Until(sim, "the new key signs", _ => sim.Get("a") == "one" && holder.StoredVoucher!.Signer != key);
+        sim.Backup();
+        var due = market.State.Deals.Find(deal.Key)!.Vouchers.RedeemableAt;
+        Pay(250);
+        Until(sim, "a new period begins", _ => market.State.Deals.Find(deal.Key)!.Vouchers.RedeemableAt > due);
+        Pay(300);
+
+        sim.KillMembers();
+        sim.Restore(key: owner.Phrase, market: market.File);
+        Assert.Equal(300UL, Pay(0).WorkUnits);
+        Assert.True(market.State.EscrowOf(key).Vouchers.WorkPaid < 300);
+        Pay(301);
+        Until(sim, "all is redeemed", _ => market.State.EscrowOf(key).Vouchers.WorkPaid == 301);
+        Assert.True(market.State.EscrowOf(key).Vouchers.ReadsPaid > 0);
+
+        WorkPayment Pay(ulong total)
+        {
+            var request = new PayForWork(deal.Holder, deal.OpenedAt, total, Rent);
+            Until(sim, $"{total} are paid", _ => sim.Storage<WorkPayment>(request).State == PaymentState.Paid);
+            return sim.Storage<WorkPayment>(request);
+        }
+    }
+
+    [Fact]
+    public void Beyond_its_budget_and_credit_an_account_is_slowed_down_but_reads_audits_and_is_restored()
+    {
+        using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 0, pieceBytes: 1 << 20);
+        var (market, key, text) = (Open(sim, readPrice: 1UL << 40), KeyOf(sim), new string('x', 1_000_000));
+        Join(sim, market, key, 1_000 * Rent, budget: 100 * Rent);
+        sim.Put("a", text);
+        Until(sim, "released", status => status.StripedBytes > 0 && sim.Member.Blobs.Deleted.Count > 0);
+        sim.Backup();
+        Until(sim, "the budget is used up", status => sim.Get("a") == text && Mentions(status, "budget is used up"));
+
+        Assert.InRange(Enumerable.Range(0, 300).First(_ => ReadTime() > HolderRanking.HedgeMin), 64, 299);
+        Assert.Contains(Enumerable.Range(0, 80).Select(_ => ReadTime()).ToList(), time => time.TotalSeconds > 0.2);
+        var status = sim.Storage<StorageCheckView>(new CheckStorage(ReadsAll: true)).Status;
+        Assert.Equal(0, status.DegradedStripes);
+        Assert.InRange(status.Market!.Vouchers!.ReadUnits, 90 * Rent, 100 * Rent);
+        sim.KillMembers();
+        sim.Restore(market: market.File);
+        Assert.True(sim.Get("a") == text);
+
+        TimeSpan ReadTime()
+        {
+            var start = sim.World.Now;
+            Assert.True(sim.Get("a") == text);
+            return sim.World.Now - start;
+        }
+    }
+
+    [Fact]
     public void Repair_needs_no_market_and_lost_or_leaving_holders_are_replaced()
     {
         using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 0);
@@ -185,9 +261,9 @@ public sealed class RentingTests
     static bool Mentions(StorageStatusView status, string text)
         => status.Problems.Any(problem => problem.Contains(text, StringComparison.Ordinal));
 
-    static SimMarket Open(RecoveryWorld sim)
+    static SimMarket Open(RecoveryWorld sim, ulong readPrice = 0)
     {
-        var market = new SimMarket(sim.World, sim.Network);
+        var market = new SimMarket(sim.World, sim.Network) { ReadPrice = readPrice };
         Await(sim, market.OpenAsync);
         for (var i = 0; i < 4; i++)
             Await(sim, market.AddSellerAsync);

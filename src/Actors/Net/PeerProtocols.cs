@@ -37,6 +37,10 @@ static class PeerProtocols
         StewardRequest.ProtocolId, Members, StewardRequest.BytesMax, StewardReport.BytesMax,
         static request => request.Encode(), static bytes => StewardReport.Decode(bytes.Span));
 
+    public static readonly PeerProtocol<PaymentRequest, WorkPayment?> Payments = new(
+        PaymentRequest.ProtocolId, Members, PaymentRequest.BytesMax, WorkPayment.Bytes,
+        static request => request.Encode(), static bytes => WorkPayment.Decode(bytes.Span));
+
     /// <summary>A channel of sealed <see cref="TableMessage"/> frames.</summary>
     public static readonly PeerProtocol Table = new(TableMessage.ProtocolId, Members) { IsTraced = true };
 
@@ -112,7 +116,7 @@ static class PeerProtocols
     public static readonly FrozenDictionary<string, PeerProtocol> ById = ((PeerProtocol[])
     [
         Replication, Steward, Table, Apps, AppHttp, Audit, Keys, Witness, Sync, Clock, Discovery, DuplicateKey, Locate,
-        Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage,
+        Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage, Payments,
         .. Enumerable.Range(ChainLevel.Initial + 1, ChainLevel.Highest - ChainLevel.Initial).Select(Level),
     ]).ToFrozenDictionary(static protocol => protocol.Id);
 

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Stripes;
@@ -43,6 +44,12 @@ sealed record HolderPorts(IHolderDisk Disk)
 sealed record HolderSale(
     MarketFile Market, MarketChecker Checker, IAccountDisks Disks, ulong Price, Func<IReadOnlyList<string>> Addresses)
 {
+    /// <summary>Units for reading one TiB, in new deals.</summary>
+    public ulong ReadPrice { get; init; }
+
+    /// <summary>It is read at each poll.</summary>
+    public Func<ComputeOffer> Compute { get; init; } = static () => default;
+
     /// <summary>Null keeps the checkpoint in memory only.</summary>
     public ICheckpointStore? Checkpoints { get; init; }
 }

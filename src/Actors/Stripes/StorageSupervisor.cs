@@ -16,6 +16,7 @@ sealed class StorageSupervisor : ReceiveActor
     readonly StorageScope _scope;
     readonly NodeStewardPorts _ports;
     readonly MarketAccess _market;
+    readonly VoucherPayer _payer;
     readonly Func<DealRound> _newDeals;
     readonly Queue<(StorageCommand Command, IActorRef Sender)> _changes = new();
     bool _isInUse;
@@ -30,7 +31,8 @@ sealed class StorageSupervisor : ReceiveActor
         _ports = new NodeStewardPorts(Context.System, _scope);
         var (system, log) = (Context.System, Context.GetLogger());
         _market = new MarketAccess(system, _scope, _ports);
-        _newDeals = () => new DealMaker(system, _scope, _ports, _market, log).RunAsync;
+        _payer = new VoucherPayer(_ports, keys);
+        _newDeals = () => new DealMaker(system, _scope, _ports, _market, _payer, log).RunAsync;
         Receive<StorageInUse>(_ => Activate());
         Receive<StorageCommand>(command =>
         {
@@ -45,6 +47,7 @@ sealed class StorageSupervisor : ReceiveActor
             _changes.TryDequeue(out _);
             StartChange();
         });
+        Receive<PayForWork>(work => Payments.Forward(work));
         Receive<StripeBlocksNow>(request => Steward.Forward(request));
         Receive<MakeRecoveryPoint>(static make => make.Force, make
             => Background.Pipe(() => Steward.Ask<object>(new LiftFence(), MakeRecoveryPoint.Timeout), Self, Sender,
@@ -61,6 +64,8 @@ sealed class StorageSupervisor : ReceiveActor
     IActorRef Recovery => field ??= Context.ActorOf(RecoveryActor.Props(_scope, Steward), "recovery");
 
     IActorRef Backups => field ??= Context.ActorOf(BackupActor.Props(_scope), "backups");
+
+    IActorRef Payments => field ??= Context.ActorOf(PaymentActor.Props(_scope, _ports, Stewards, _payer), "payments");
 
     StewardDirectory Stewards => field ??= new StewardDirectory(_scope, Steward);
 
@@ -79,6 +84,8 @@ sealed class StorageSupervisor : ReceiveActor
         _isInUse = true;
         Context.ActorOf(StripeReadActor.Props(_scope), "reader");
         Context.ActorOf(StewardElectionActor.Props(_scope, Stewards, _ports.Tuning), "election");
+        var payments = Payments;
+        _scope.Holders.OnRead = read => payments.Tell(read, ActorRefs.NoSender);
     }
 
     /// <summary>A member that is starting or behind must not report that there are no holders.</summary>

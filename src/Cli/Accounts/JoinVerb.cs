@@ -11,7 +11,7 @@ static class JoinVerb
         { Description = "market.json or its URL; omit it to change the budget", Arity = ArgumentArity.ZeroOrOne };
         var budget = new Option<string>("--budget")
         {
-            Description = "the most rent for 30 days (devnet: 10 minutes); 0 drains all rented holders",
+            Description = "the most for rent and reads in 30 days (devnet: 10 minutes); 0 drains all rented holders",
             HelpName = "QUIL",
             Required = true,
         };
@@ -46,6 +46,13 @@ static class JoinVerb
                 + Units.Count(view.Deals.Count(static deal => deal.LimitBytes > 0), "deal"));
             yield return ("escrow balance", Units.FineQuil(view.BalanceUnits));
             yield return ("rent paid", Units.FineQuil(view.PaidUnits));
+        }
+        if (view.Vouchers is { } vouchers)
+        {
+            yield return ("reads paid", $"{Units.FineQuil(vouchers.ReadUnits)}; in this term "
+                + $"{Units.FineQuil(vouchers.TermReadUnits)} of {Units.FineQuil(vouchers.TermReadBudgetUnits)}");
+            yield return ("jobs paid", Units.FineQuil(vouchers.WorkUnits));
+            yield return ("locked", $"{Units.FineQuil(vouchers.LockedUnits)} of the balance, for reads and jobs");
         }
         if (view.ArrearsUnits > 0)
             yield return ("rent overdue", Units.FineQuil(view.ArrearsUnits));

@@ -25,11 +25,14 @@ static class HolderEarnings
     public static void Now(Printer print, HolderMarketView view) => print.One(
         view, HolderProcessJson.Default.HolderMarketView,
         [
-            ("total", Units.FineQuil(view.RentUnits + view.EmissionUnits)),
+            ("total", Units.FineQuil(view.EarnedUnits)),
             ("rent", Units.FineQuil(view.RentUnits)),
+            ("reads", Units.FineQuil(view.ReadUnits)),
+            ("jobs", Units.FineQuil(view.WorkUnits)),
             ("emission", Units.FineQuil(view.EmissionUnits)),
             .. ValidatorPay(view).Select(static part => ($"  for {part.Name}", Units.FineQuil(part.Pay.Units))),
             ("to claim", Units.FineQuil(view.AvailableUnits)),
+            ("to redeem", Units.FineQuil(view.UnredeemedUnits)),
             ("paid for", Units.Bytes(view.Deals.Sum(static deal => (double)deal.PaidBytes))),
             ("frame", $"{view.Frame}  (final)"),
         ]);
@@ -40,15 +43,21 @@ static class HolderEarnings
         [
             Line("  funded", view.FundedUnits),
             Line("+ rent", view.RentUnits),
+            Line("+ reads", view.ReadUnits),
+            Line("+ jobs", view.WorkUnits),
             Line("+ emission", view.EmissionUnits),
             Line("- fees", view.FeeUnits),
             Line("- claimed", view.ClaimedUnits),
             Line("- bond", view.BondUnits),
             Line("= to claim", view.AvailableUnits),
+            Line("  to redeem", view.UnredeemedUnits),
             ("rent", $"byte-frames x price / (2^40 bytes x {view.TermFrames} frames)"),
+            ("reads", "bytes x read price / 2^40 bytes, in vouchers that are redeemed once a period"),
+            ("jobs", "fuel x fuel price / 10^12, with the tasks' bytes and any advance, in the same vouchers"),
             ("emission", "the score of all deals x unit reward, divided among them by bytes"),
             .. ValidatorLines(view),
         ]);
+        PrintVouchers(print, [.. view.Deals.Where(static deal => deal.Vouchers is not null)]);
         var periods = view.Deals.Where(static deal => deal.LastPeriod is not null)
             .Select(static deal => (Deal: deal, Last: deal.LastPeriod!)).ToList();
         if (!print.IsTable || periods.Count == 0)
@@ -65,6 +74,20 @@ static class HolderEarnings
 
         static (string, string) Line(string name, UInt128 units)
             => (name, $"{units,16} units  {Units.FineQuil(units)}");
+    }
+
+    static void PrintVouchers(Printer print, List<HolderDealView> deals)
+    {
+        if (!print.IsTable || deals.Count == 0)
+            return;
+        print.Table(deals,
+            new("ACCOUNT", deal => deal.Account.ToShortString()),
+            new("READ PRICE", deal => $"{deal.Vouchers!.ReadPriceUnits}", Right: true),
+            new("READS", deal => $"{deal.Vouchers!.ReadUnits}", Right: true),
+            new("JOBS", deal => $"{deal.Vouchers!.WorkUnits}", Right: true),
+            new("REDEEMED", deal => $"{deal.Vouchers!.RedeemedUnits}", Right: true),
+            new("ALLOWANCE", deal => $"{deal.Vouchers!.AllowanceUnits}", Right: true),
+            new("SLOWED READS", deal => $"{deal.Vouchers!.SlowedReads}", Right: true));
     }
 
     static (string Name, ValidatorPayView Pay)[] ValidatorPay(HolderMarketView view)

@@ -21,6 +21,7 @@ sealed class HolderInitCommand(CliContext context)
     readonly Option<string?> _market = Text("--market", "file",
         "sell storage on the market of this market.json or URL (experimental); needs --size and --price");
     readonly Option<string?> _price = Text("--price", "quil", "the rent for one TiB and one term (30 days on mainnet)");
+    readonly Option<string?> _readPrice = Text("--read-price", "quil", "the price of reading one TiB; default: 0");
     readonly Option<string?> _name = Text("--name", "name", "its folder in the home; default: h1");
     readonly Option<string?> _data = Text("--data", "folder", "where pieces are stored; default: in its folder");
     readonly Option<string?> _listen = Text("--listen", "ip:port",
@@ -38,7 +39,7 @@ sealed class HolderInitCommand(CliContext context)
     {
         Run(parsed, await ReadMarketAsync(parsed, cancel));
         return ExitCode.Ok;
-    }, _genesis, _account, _market, _price, _size, _peers, _listen, _announce, _relays, _name, _data);
+    }, _genesis, _account, _market, _price, _readPrice, _size, _peers, _listen, _announce, _relays, _name, _data);
 
     /// <exception cref="CliException">The size is too small.</exception>
     public static long? SizeOf(ParseResult parsed, Option<long?> option) => parsed.GetValue(option) switch
@@ -120,6 +121,7 @@ sealed class HolderInitCommand(CliContext context)
             Account = AccountOf(parsed),
             SizeBytes = SizeOf(parsed, _size),
             Price = HolderSettings.ParsePrice(parsed.GetValue(_price)),
+            ReadPrice = ReadPriceOf(parsed, market),
             Peers = peers,
             Relays = relays,
             IsListening = relays.Length == 0 || announce.Length > 0 || parsed.GetValue(_listen) is not null,
@@ -127,6 +129,11 @@ sealed class HolderInitCommand(CliContext context)
         };
         return parsed.GetValue(_data) is { Length: > 0 } data ? files with { Data = FullPath(data) } : files;
     }
+
+    ulong ReadPriceOf(ParseResult parsed, MarketFile? market) => parsed.GetValue(_readPrice) is not { } text ? 0
+        : market is null ? throw Usage("--read-price needs --market", "a holder's own account reads for free")
+        : HolderSettings.ParsePrice(text)
+            ?? throw Usage($"--read-price '{text}' is not a price", $"write {HolderSettings.ReadPriceRule}");
 
     Multiaddr[] RelaysOf(ParseResult parsed) => [.. (parsed.GetValue(_relays) ?? [])
         .SelectMany(static list => list.Split(','))

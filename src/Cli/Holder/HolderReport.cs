@@ -59,13 +59,17 @@ static class HolderReport
             yield return ("offer", $"{Units.Bytes(market.OfferedBytes)} at {Units.Quil(market.PriceUnits)} per TiB and "
                 + Duration(market, market.TermFrames));
         }
+        if (market.ReadPriceUnits > 0)
+            yield return ("reads", $"{Units.FineQuil(market.ReadPriceUnits)} per TiB, in new deals");
+        if (market.Cores > 0)
+            yield return ("cores", $"{market.Cores} at {Units.FineQuil(market.FuelPriceUnits)} per 10^12 fuel");
         if (market.BondUnits > 0)
         {
             yield return ("bond", Units.FineQuil(market.BondUnits)
                 + (market.BondUnlocksAt is { } frame ? $"; returns {When(market, frame)} at the earliest" : ""));
         }
         if (market.Frame > 0)
-            yield return ("earned", $"{Units.Quil(market.RentUnits + market.EmissionUnits)} by frame {market.Frame}");
+            yield return ("earned", $"{Units.Quil(market.EarnedUnits)} by frame {market.Frame}");
         if (market.Deals.Sum(static deal => deal.RetainedBytes) is > 0 and var retained)
             yield return ("retained", $"{Units.Bytes(retained)} of dropped pieces, until their last proof");
         if (market.Validator is { } validator)

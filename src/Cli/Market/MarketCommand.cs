@@ -45,6 +45,9 @@ static class MarketCommand
             new("SIZE", offer => offer.SizeBytes == 0 ? "leaving" : Units.Bytes(offer.SizeBytes), Right: true),
             new("PRICE/TIB", offer => Units.Quil(offer.PriceUnits), Right: true),
             new("BOND", offer => Units.Quil(offer.BondUnits), Right: true),
+            new("READ/TIB", offer => Units.Quil(offer.ReadPriceUnits), Right: true),
+            new("CORES", offer => $"{offer.Cores}", Right: true),
+            new("FUEL/10^12", offer => offer.Cores == 0 ? "-" : Units.FineQuil(offer.FuelPriceUnits), Right: true),
             new("ADDRESSES", offer => string.Join(' ', offer.Addresses), WideOnly: true)));
 
     static Command Deals(CliContext context) => Verb.Ask(
@@ -56,7 +59,9 @@ static class MarketCommand
             new("STATE", deal => deal.State),
             new("SIZE", deal => Units.Bytes(deal.PaidBytes), Right: true),
             new("LIMIT", deal => Units.Bytes(deal.LimitBytes), Right: true),
-            new("RENT/TERM", deal => Units.FineQuil(deal.CostUnits), Right: true)));
+            new("RENT/TERM", deal => Units.FineQuil(deal.CostUnits), Right: true),
+            new("READS", deal => Units.FineQuil(deal.ReadUnits), Right: true),
+            new("JOBS", deal => Units.FineQuil(deal.WorkUnits), Right: true)));
 
     static Command Open(CliContext context)
     {

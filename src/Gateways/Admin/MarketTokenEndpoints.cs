@@ -84,7 +84,8 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find) : ICommandPalet
         var escrow = position.Escrow;
         return new MarketBalanceView(escrow.Owner, position.Head.Frame,
             [.. position.Coins.Select(static coin => coin.Id)], payment.CoinUnits, escrow.Balance,
-            payment.ClaimableUnits, escrow.Bond, escrow.Funded, escrow.Withdrawn, escrow.RentPaid, escrow.RentEarned);
+            payment.ClaimableUnits, escrow.Bond, escrow.Funded, escrow.Withdrawn, escrow.RentPaid, escrow.RentEarned,
+            escrow.Vouchers.Paid, escrow.Vouchers.Earned, escrow.FeesPaid);
     }
 
     static AdminException Unavailable(string failure)

@@ -18,10 +18,12 @@ static class MarketViews
         {
             OfferCount = offers.Count,
             Offers = [.. offers.OrderByDescending(static offer => offer.Bond).Take(MarketView.ItemsMax).Select(
-                static one => new MarketOfferView(one.Holder, one.Addresses, one.SizeBytes, one.Price, one.Bond))],
+                static one => new MarketOfferView(one.Holder, one.Addresses, one.SizeBytes, one.Price, one.Bond,
+                    one.ReadPrice, one.Compute.Cores, one.Compute.FuelPrice))],
             DealCount = deals.Count,
             Deals = [.. deals.Take(MarketView.ItemsMax).Select(deal => new MarketDealView(deal.Account, deal.Holder,
-                StateOf(deal), deal.PaidBytes, deal.LimitBytes, terms.RentPerTerm(deal.PaidBytes, deal.Price)))],
+                StateOf(deal), deal.PaidBytes, deal.LimitBytes, terms.RentPerTerm(deal.PaidBytes, deal.Price),
+                deal.Vouchers.Redeemed.Reads, deal.Vouchers.Redeemed.Work))],
         };
     }
 

@@ -23,6 +23,11 @@ static class HolderMetrics
         OnChain("quil_holder_paid_bytes", now => now.Deals.Sum(deal => (double)deal.PaidBytes),
             "Bytes for which the chain pays it.");
         OnChain("quil_holder_rent_units", now => (double)now.RentUnits, "Rent that it has earned in all.");
+        OnChain("quil_holder_read_units", now => (double)now.ReadUnits, "Pay for reads that it has redeemed in all.");
+        OnChain("quil_holder_work_units", now => (double)now.WorkUnits, "Pay for jobs that it has redeemed in all.");
+        OnChain("quil_holder_unredeemed_units", now => (double)now.UnredeemedUnits, "Value of its open vouchers.");
+        OnChain("quil_holder_reads_slowed", now => now.Deals.Sum(deal => deal.Vouchers?.SlowedReads ?? 0),
+            "Reads of its present accounts that it has delayed since its start, for lack of pay.");
         OnChain("quil_holder_emission_units", now => (double)now.EmissionUnits, "Emission that it has earned in all.");
         OnChain("quil_holder_bond_units", now => (double)now.BondUnits, "Its bond.");
         Validator("quil_validator_seats", now => now.Record?.Seats, "Its seats in open consensus.");

@@ -26,10 +26,18 @@ static class StorageMetrics
         Gauge("quil_storage_money_ends_timestamp_seconds",
             now => (now.Market?.MoneyEnds?.UnixMilliseconds ?? 0) / 1000,
             "When the money for rented holders is used up; 0 if that is not in sight.");
+        Paid("quil_storage_read_units", now => now.ReadUnits, "What the account has paid for reads in all.");
+        Paid("quil_storage_work_units", now => now.WorkUnits, "What the account has paid for jobs in all.");
+        Gauge("quil_storage_reads_unpaid", now => now.Market?.Vouchers is { LeavesReadsUnpaid: true } ? 1 : 0,
+            "1 while the budget or the money does not cover reads.");
         meter.CreateObservableGauge("quil_storage_holders", () => Enum.GetValues<HolderCondition>().Select(state
             => new Measurement<int>(feed.Storage.Holders.Count(holder => holder.State == state),
                 new KeyValuePair<string, object?>("state", $"{state}".ToLowerInvariant()))),
             description: "Holders, by state.");
+
+        void Paid(string name, Func<VoucherView, UInt128> read, string description)
+            => Gauge(name, now => now.Market?.Vouchers is { } paid ? long.CreateSaturating(read(paid)) : 0,
+                description);
 
         void Gauge(string name, Func<StorageStatusView, long> read, string description)
             => meter.CreateObservableGauge(name, () => read(feed.Storage), description: description);

@@ -15,6 +15,8 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
 
     public const string PriceRule = "QUIL for one TiB and one term, from 0 to 1000000000, such as 2.5";
 
+    public const string ReadPriceRule = "QUIL for reading one TiB, from 0 to 1000000000, such as 0.5";
+
     public static HolderSettings Default { get; } = new(false, null, null, TimeSpan.FromDays(30));
 
     public TimeSpan TrashTime { get; init; } = HolderOptions.DefaultTrashTime;
@@ -24,6 +26,9 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
 
     /// <summary>In units.</summary>
     public ulong? Price { get; init; }
+
+    /// <summary>In units.</summary>
+    public ulong ReadPrice { get; init; }
 
     /// <summary>Converts QUIL to units, rounding up; null if the text breaks <see cref="PriceRule"/>.</summary>
     public static ulong? ParsePrice(string? text)
@@ -44,9 +49,19 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
             c.Reject("must be the account's public key, 64 hex digits", "account");
         else if (text is not null && !settings.IsStandalone)
             c.Reject("needs standalone = on, because a member holds pieces only for its own account", "account");
-        settings = settings.WithMarket(c);
+        settings = settings.WithMarket(c).WithReadPrice(c);
         c.Done();
         return settings;
+    }
+
+    HolderSettings WithReadPrice(HoconReader c)
+    {
+        var price = ParsePrice(c.TextOrNull("read-price") ?? "0");
+        if (price is null)
+            c.Reject($"must be {ReadPriceRule}", "read-price");
+        else if (price > 0 && MarketFile is null)
+            c.Reject("needs a market-file, because a holder's own account reads for free", "read-price");
+        return this with { ReadPrice = price ?? 0 };
     }
 
     HolderSettings WithMarket(HoconReader c)

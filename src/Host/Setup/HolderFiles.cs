@@ -35,6 +35,9 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     /// <summary>In units. If set, the holder sells on the market whose file is in its folder.</summary>
     public ulong? Price { get; init; }
 
+    /// <summary>In units.</summary>
+    public ulong ReadPrice { get; init; }
+
     /// <summary>Whether it follows the chain before it is drawn, if it validates.</summary>
     public bool FollowsAlways { get; init; }
 
@@ -52,7 +55,7 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     public string Text => $$"""
         {{Heading}}
         quil {
-          holder { standalone = on, size = {{Size}}{{MarketFields}}
+          holder { standalone = on, size = {{Size}}{{MarketFields}}{{ReadPriceField}}
                    account = {{(Account is { } account ? Quote(account) : "null")}} }
           node { name = {{Quote(Name)}}, data = {{Quote(Data)}}
                  key-file = "./node.key", genesis-file = "./genesis.json" }
@@ -74,6 +77,9 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
 
     string MarketFields => Price is not { } units ? "" : string.Create(CultureInfo.InvariantCulture,
         $", market-file = \"./{MarketFile.Name}\", price = {(decimal)units / Emission.UnitsPerQuil}");
+
+    string ReadPriceField => ReadPrice == 0 ? ""
+        : string.Create(CultureInfo.InvariantCulture, $", read-price = {(decimal)ReadPrice / Emission.UnitsPerQuil}");
 
     /// <summary>On a market, the members of many accounts connect.</summary>
     string PeersField => Price is null ? "" : ", peers-max = 1024";

@@ -15,8 +15,8 @@ static class OfferStates
         Offered = "offered", Leaving = "leaving", Left = "left";
 }
 
-/// <summary>A holder's offer, money and deals. Funded, rent and emission, less fees, claims and the bond, equal what
-/// is available.</summary>
+/// <summary>A holder's offer, money and deals. Funded, rent, reads, work and emission, less fees, claims and the
+/// bond, equal what is available.</summary>
 /// <param name="Address">Where to send coins for the bond.</param>
 /// <param name="Frame">The newest final frame that the holder has read; 0 if none.</param>
 sealed record HolderMarketView(string State, string Address, ulong Frame)
@@ -33,6 +33,15 @@ sealed record HolderMarketView(string State, string Address, ulong Frame)
     /// <summary>For one TiB and one term.</summary>
     public UInt128 PriceUnits { get; init; }
 
+    /// <summary>For reading one TiB.</summary>
+    public UInt128 ReadPriceUnits { get; init; }
+
+    /// <summary>The cores that its offer has for jobs.</summary>
+    public int Cores { get; init; }
+
+    /// <summary>For 10^12 fuel.</summary>
+    public UInt128 FuelPriceUnits { get; init; }
+
     /// <summary>What the offer still lacks.</summary>
     public UInt128 NeededUnits { get; init; }
 
@@ -40,7 +49,18 @@ sealed record HolderMarketView(string State, string Address, ulong Frame)
 
     public UInt128 RentUnits { get; init; }
 
+    /// <summary>Redeemed for reads.</summary>
+    public UInt128 ReadUnits { get; init; }
+
+    /// <summary>Redeemed for jobs.</summary>
+    public UInt128 WorkUnits { get; init; }
+
+    /// <summary>What its vouchers will pay when it next redeems them.</summary>
+    public UInt128 UnredeemedUnits { get; init; }
+
     public UInt128 EmissionUnits { get; init; }
+
+    internal UInt128 EarnedUnits => RentUnits + ReadUnits + WorkUnits + EmissionUnits;
 
     public UInt128 FeeUnits { get; init; }
 
@@ -72,7 +92,18 @@ sealed record HolderDealView(
 
     /// <summary>Its notice period is over, or it was pruned.</summary>
     public bool IsInTrash { get; init; }
+
+    /// <summary>Absent if the deal has neither a read price nor an allowance.</summary>
+    public HolderVoucherView? Vouchers { get; init; }
 }
+
+/// <summary>What an account has paid in one deal for reads and jobs.</summary>
+/// <param name="ReadPriceUnits">For reading one TiB.</param>
+/// <param name="RedeemedUnits">The part of the pay for reads and work that is in the holder's escrow.</param>
+/// <param name="SlowedReads">Reads that exceeded the account's credit since the holder started.</param>
+sealed record HolderVoucherView(
+    UInt128 ReadPriceUnits, UInt128 ReadUnits, UInt128 WorkUnits, UInt128 RedeemedUnits, UInt128 AllowanceUnits,
+    long SlowedReads);
 
 /// <summary>The pay for the period of a deal that ended in this frame.</summary>
 /// <param name="HasFailed">A challenged piece is missing or damaged.</param>

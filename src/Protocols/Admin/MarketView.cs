@@ -37,14 +37,21 @@ sealed record MarketView(
 /// <summary>A holder's offer.</summary>
 /// <param name="SizeBytes">0 if the holder is leaving.</param>
 /// <param name="PriceUnits">For one TiB and one term.</param>
+/// <param name="ReadPriceUnits">For reading one TiB.</param>
+/// <param name="Cores">0 if the holder runs no jobs.</param>
+/// <param name="FuelPriceUnits">For 10^12 fuel.</param>
 sealed record MarketOfferView(
-    Bytes32 Holder, IReadOnlyList<string> Addresses, ulong SizeBytes, UInt128 PriceUnits, UInt128 BondUnits);
+    Bytes32 Holder, IReadOnlyList<string> Addresses, ulong SizeBytes, UInt128 PriceUnits, UInt128 BondUnits,
+    UInt128 ReadPriceUnits, int Cores, UInt128 FuelPriceUnits);
 
 /// <summary>A deal between an account and a holder, which are named by their public keys.</summary>
 /// <param name="State">One of: empty, active, unproved, arrears, ended.</param>
 /// <param name="CostUnits">The rent for one term.</param>
+/// <param name="ReadUnits">What the holder has redeemed for reads.</param>
+/// <param name="WorkUnits">What it has redeemed for jobs.</param>
 sealed record MarketDealView(
-    Bytes32 Account, Bytes32 Holder, string State, ulong PaidBytes, ulong LimitBytes, UInt128 CostUnits);
+    Bytes32 Account, Bytes32 Holder, string State, ulong PaidBytes, ulong LimitBytes, UInt128 CostUnits,
+    UInt128 ReadUnits, UInt128 WorkUnits);
 
 /// <summary>A member's vote to open the market with this bond for one TiB.</summary>
 /// <param name="IsOwn">Whether it is this node's.</param>
@@ -66,7 +73,7 @@ sealed record MarketFileView(string Text);
 sealed record MarketBalanceView(
     Bytes32 Address, ulong Frame, IReadOnlyList<Bytes32> Coins, UInt128 CoinUnits, UInt128 EscrowUnits,
     UInt128 ClaimableUnits, UInt128 BondUnits, UInt128 FundedUnits, UInt128 WithdrawnUnits, UInt128 RentPaidUnits,
-    UInt128 RentEarnedUnits);
+    UInt128 RentEarnedUnits, UInt128 VouchersPaidUnits, UInt128 VouchersEarnedUnits, UInt128 FeeUnits);
 
 /// <summary>A submitted step of a payment. It is final once its coin is spent, or the withdrawn total has changed.
 /// </summary>

@@ -32,6 +32,7 @@ public enum RequestKind : byte
     SeedStep = 23,
     ReplaceKey = 24,
     RaiseLevel = 25,
+    Redeem = 26,
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>

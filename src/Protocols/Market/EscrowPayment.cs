@@ -10,9 +10,7 @@ namespace QuilActors.Protocols.Market;
 /// <param name="keepUnits">The escrow balance that is never withdrawn.</param>
 sealed class EscrowPayment(MarketPosition position, ConsensusProfile profile, UInt128 keepUnits)
 {
-    /// <summary>A light client does not know the size of the world state. Fees are highest for the smallest.</summary>
-    readonly Fees _fees = profile.ChargesFees ? new Fees(profile.EmissionDifficulty, 0) : default;
-
+    readonly Fees _fees = HighestFees(profile);
     readonly Escrow _escrow = position.Escrow;
 
     public UInt128 CoinUnits => position.Coins.Aggregate(UInt128.Zero, static (sum, coin) => sum + coin.Amount);
@@ -21,6 +19,10 @@ sealed class EscrowPayment(MarketPosition position, ConsensusProfile profile, UI
         => UInt128.Min(_escrow.Available, _escrow.Balance - UInt128.Min(_escrow.Balance, keepUnits));
 
     UInt128 WithdrawalFee => _fees.Of(new WithdrawEscrow(0, 0));
+
+    /// <summary>A light client does not know the size of the world state. Fees are highest for the smallest.</summary>
+    public static Fees HighestFees(ConsensusProfile profile)
+        => profile.ChargesFees ? new Fees(profile.EmissionDifficulty, 0) : default;
 
     /// <summary>Null if there is nothing to claim.</summary>
     public PricedRequest? Claim() => Withdraw(ClaimableUnits);

@@ -60,14 +60,17 @@ static class BinaryFormats
         ["catalog.holder"] = OfFields(HolderRecord.Read, holder => holder.Write),
         ["catalog.market"] = OfFields(MarketChoice.Read, market => market.Write),
         ["catalog.stripe"] = OfFields(Stripe.Read, stripe => stripe.Write),
+        ["catalog.voucher"] = OfFields(VoucherRecord.Read, record => record.Write),
         ["chain.roots"] = Of(bytes => Canonical.TryRead<FrameNode>(bytes, out var frame)
             ? new { frame.State.StateRoot, MarketRoot = frame.State.Market.Summary.Root, Check = frame.CheckRoots() }
             : null),
         ["chain.validators"] = OfFields(ValidatorState.Read, state => state.Write),
         ["database.round"] = Of(ReadDatabaseRound, read => read.Round.Encode()),
         ["volume.round"] = Of(bytes => DatabaseRound.Decode(bytes), round => round.Encode()),
+        ["deal.bill"] = OfFields(DealBill.Read, bill => bill.Write),
         ["deal.log"] = Of(ReadDealLog),
         ["deal.state"] = Of(bytes => DealState.Decode(bytes), state => state.Encode()),
+        ["market.deal"] = OfFields(ChainDeal.Read, deal => deal.Write),
         ["market.escrow"] = OfFields(Escrow.Read, escrow => escrow.Write),
         ["recovery.keys"] = Of(bytes => SealedKeys.Open(new OwnerKey(ClusterKey), bytes)?.All),
         ["keys.object"] = Of(bytes => ObjectKeys.Of(SampleKeys.Rotate(), Bytes32.Zero, bytes).ToList()),

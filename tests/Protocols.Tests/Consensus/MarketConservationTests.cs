@@ -16,7 +16,8 @@ public sealed class MarketConservationTests
         var applied = new HashSet<RequestKind>();
         for (var seed = 0; seed < Tier.Count(fast: 2, all: 4, soak: 200); seed++)
         {
-            var (market, random) = (new TestMarket(chargesFees: seed % 2 == 1), new Random(seed));
+            var market = new TestMarket(chargesFees: seed % 2 == 1, level: ChainLevel.Resilience);
+            var random = new Random(seed);
             TestParty[] parties = [market.Holder(), market.Holder(), market.Holder(4 * TestMarket.PieceBytes)];
             var kinds = new Dictionary<Bytes32, RequestKind>();
             for (var frame = 0; frame < 400; frame++)
@@ -31,7 +32,7 @@ public sealed class MarketConservationTests
             }
             AssertAllIsReleased(market);
         }
-        Assert.Equal(7, applied.Count);
+        Assert.Equal(8, applied.Count);
     }
 
     static void AssertAllIsReleased(TestMarket market)
@@ -62,6 +63,9 @@ public sealed class MarketConservationTests
             < 12 => market.Sign(account, new WithdrawEscrow(escrow.Available, escrow.Withdrawn)),
             < 18 => market.Sign(holder, market.Commit(account, holder, random.Next(6))),
             < 32 when deal?.Challenge is not null => market.Sign(holder, market.Answer(deal)),
+            < 34 when deal is not null => market.Sign(holder, new Redeem(
+                market.VoucherOf(account, holder, (ulong)random.Next(1_000_000), (ulong)random.Next(1_000_000)))),
+            < 36 => market.Sign(account, set with { Allowance = (ulong)random.Next(2_000_000) }),
             _ => market.Sign(account, set),
         };
     }

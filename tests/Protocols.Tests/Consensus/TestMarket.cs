@@ -142,6 +142,11 @@ sealed class TestMarket
         Send([.. holders.Select(holder => Sign(holder, NextProof(account, holder)))]),
         result => Assert.Equal(RequestResult.Applied, result));
 
+    /// <param name="signer">By default the account's first key.</param>
+    public Voucher VoucherOf(TestParty account, TestParty holder, ulong reads, ulong work = 0, TestParty? signer = null)
+        => Voucher.Issue(Chain.Genesis.Filter, DealOf(account, holder), new(reads, work), (signer ?? account).Key,
+            digest => Ed25519.Sign((signer ?? account).Seed, digest.ToArray()));
+
     public Request Sign(TestParty signer, IRequestBody body) => new PricedRequest(body)
         .ToRequest(Chain.Genesis.Filter, _nonce++, Head.Number + 100, signer.Key).Signed(signer.Seed);
 
@@ -185,6 +190,8 @@ sealed class TestMarket
             + Sum(Head.State.Coins, coin => coin.Amount) + Sum(State.Offers, offer => offer.Bond)
             + Sum(State.Escrows, escrow => escrow.Balance + escrow.FeesPaid));
         Assert.Equal(Sum(State.Deals, deal => deal.Reserve(Terms)), Sum(State.Escrows, escrow => escrow.Reserved));
+        Assert.Equal(Sum(State.Deals, deal => deal.Vouchers.Locked), Sum(State.Escrows, one => one.Vouchers.Locked));
+        Assert.DoesNotContain(State.Escrows, escrow => escrow.Vouchers.Locked > escrow.Balance);
         Assert.Equal((UInt128)State.Totals.PaidBytes, Sum(State.Deals, deal => deal.PaidBytes));
     }
 

@@ -1,4 +1,5 @@
 using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
@@ -18,9 +19,9 @@ sealed class TestHolder
     readonly Random _random = new(1);
     readonly List<IMarketRequest> _outbox = [];
 
-    public TestHolder(ulong units = TestMarket.Wealth, bool chargesFees = false)
+    public TestHolder(ulong units = TestMarket.Wealth, bool chargesFees = false, int level = ChainLevel.Market)
     {
-        Chain = new TestMarket(chargesFees: chargesFees);
+        Chain = new TestMarket(chargesFees: chargesFees, level: level);
         Party = Chain.Party(units);
         Restart();
         Run(8);

@@ -12,7 +12,8 @@ namespace QuilActors.Actors.Stripes;
 /// <summary>A steward's <see cref="DealRound"/>: it keeps the deals of the account's own holders on its own chain, and
 /// those of rented holders on its market.</summary>
 sealed class DealMaker(
-    ActorSystem system, StorageScope scope, IStewardPorts ports, MarketAccess access, ILoggingAdapter log)
+    ActorSystem system, StorageScope scope, IStewardPorts ports, MarketAccess access, VoucherPayer payer,
+    ILoggingAdapter log)
 {
     /// <summary>Deals of own holders change rarely, so they are read less often.</summary>
     const int PollsPerOwnRound = 3;
@@ -33,7 +34,7 @@ sealed class DealMaker(
             return StorageSupply.None;
         var market = access.Open(choice);
         if (_joined is not { } joined || !ReferenceEquals(joined.Market, market))
-            _joined = joined = (market, new Purchaser(ports, market, scope.Ports.RandomBytes.Invoke, log));
+            _joined = joined = (market, new Purchaser(ports, market, payer, scope.Ports.RandomBytes.Invoke, log));
         // In the catalog, the checkpoint reaches the next steward and the recovery points.
         if (demand.Catalog.Fence is null && market.Client.Trust.Checkpoint is { } checkpoint
             && checkpoint.Outdates(choice.Checkpoint, market.File.Genesis.Profile))

@@ -9,7 +9,8 @@ namespace QuilActors.Actors.Stripes;
 
 /// <summary>Rents holders on a market: it reads the final state, and carries out what the <see cref="DealPlanner"/>
 /// decides. Like the steward, it stores nothing of its own and may stop at any point.</summary>
-sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random, ILoggingAdapter log)
+sealed class Purchaser(
+    IStewardPorts ports, JoinedMarket market, VoucherPayer payer, Entropy random, ILoggingAdapter log)
 {
     /// <summary>A failure is reported once it has lasted this many rounds, since requests can race with others.
     /// </summary>
@@ -20,6 +21,7 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
     readonly OfferPicker _picker = new(market.Account, OfferAddresses.Of(market.File), random);
     readonly OfferCache _offers = new(ports, market.Client);
     MarketPosition? _position;
+    VoucherPlan _vouchers = VoucherPlan.None;
     string? _shortage;
     int _failedRounds;
 
@@ -34,6 +36,7 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
         {
             failure = e.Message;
         }
+        payer.Settle(demand.Holders.Where(static one => one.Answers).Select(static one => one.Record.Key));
         _failedRounds = failure is null ? 0 : _failedRounds + 1;
         return new StorageSupply(ViewOf(demand.Catalog, failure), _planner.Quotas)
         {
@@ -45,7 +48,10 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
     {
         var view = catalog.Market!.ToView(market.Account);
         if (_position is not null)
+        {
             view = PurchaseStatus.With(view, _position, market.File.Terms, catalog.Holders);
+            view = PurchaseStatus.WithVouchers(view, _vouchers.View);
+        }
         var problem = _failedRounds >= FailedRoundsMax ? $"deals on the market cannot change: {failure}" : _shortage;
         return problem is null ? view : view with { Problems = [.. view.Problems, problem] };
     }
@@ -56,6 +62,7 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
         var answer = await market.Client.AccountAsync(market.Account);
         if (answer is not { IsOk: true, Value: { } position })
             return answer.Failure;
+        _vouchers = await payer.PlanAsync(market.File, position, demand.Catalog.Market!.Budget);
         _position = position;
         // Requests with the earlier key would fail once the replacement is executed.
         if (await IsReplacingKeyAsync(position))
@@ -70,7 +77,7 @@ sealed class Purchaser(IStewardPorts ports, JoinedMarket market, Entropy random,
             return await SubmitAsync([.. _planner.Funding(position, demand.Catalog.Market!.Budget)], position);
         }
         await _offers.RefreshAsync(_planner.Review(demand, position, _offers.Find).Rentals);
-        var portfolio = _planner.Review(demand, position, _offers.Find);
+        var portfolio = _planner.Review(demand, position, _offers.Find) with { Vouchers = _vouchers };
         _picker.Update(portfolio);
         await UpdateCatalogAsync(portfolio);
         var (budget, lacksMoney, failure) = await AddDealsAsync(portfolio);

@@ -240,6 +240,9 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
                 _longJobs += work.IsLong ? 1 : 0;
                 offload(Background.Blocking(() => RunOutside(job, work, self)), work.IsLong);
                 break;
+            case HolderStep.Delayed delayed:
+                Timers.StartSingleTimer(new object(), new Resume(job, delayed.Next), delayed.Delay);
+                break;
             case HolderStep.Update update:
                 Advance(job, HolderStep.Guard(update.Run));
                 break;

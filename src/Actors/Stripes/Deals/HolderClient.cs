@@ -30,6 +30,9 @@ sealed class HolderClient(HolderLink link, Bytes32 member, Func<AccountKeys> key
     /// four times as long.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
+    /// <summary>Learns of each range that a rented holder has delivered.</summary>
+    public Action<ReadReport>? OnRead { get; set; }
+
     /// <summary>The epoch of the key that this holder accepts, as far as is known.</summary>
     public int KeyEpochAt(Bytes32 holder) => _channel.KeyEpochAt(holder);
 
@@ -104,6 +107,8 @@ sealed class HolderClient(HolderLink link, Bytes32 member, Func<AccountKeys> key
     {
         var answer = await SendAsync(holder, new HolderRequest.Get(root, offset, length), timeout);
         answer.Value?.Lent?.MarkEncrypted();
+        if (holder.IsRented && answer.Value?.Bytes.Length == length)
+            OnRead?.Invoke(new ReadReport(holder.Key, (ulong)length));
         return answer.IsOk && answer.Value.Bytes.Length != length ? Wrong("number of bytes") : answer;
     }
 
@@ -133,6 +138,10 @@ sealed class HolderClient(HolderLink link, Bytes32 member, Func<AccountKeys> key
     /// <summary>The newest header, or the one that many before it; empty if the holder has none.</summary>
     public Task<HolderResult<HolderBytes>> GetHeaderAsync(HolderAddress holder, byte age = 0)
         => SendAsync(holder, age == 0 ? new HolderRequest.GetHeader() : new HolderRequest.GetEarlierHeader(age));
+
+    /// <inheritdoc cref="HolderRequest.Pay"/>
+    public Task<HolderResult<HolderBytes>> PayAsync(HolderAddress holder, Voucher? voucher)
+        => SendAsync(holder, new HolderRequest.Pay(voucher));
 
     /// <summary>Whether the holder serves a piece, listed or not. The content is not checked.</summary>
     public async Task<bool> HasAsync(HolderAddress holder, PieceEntry piece)

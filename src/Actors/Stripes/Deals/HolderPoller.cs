@@ -19,6 +19,9 @@ sealed class HolderPoller(
     HolderAccounts accounts, HolderPorts ports, ActorSystem system, IActorRef net, ILoggingAdapter log,
     Action<HolderStep> run)
 {
+    const string NeedsUpgradedMarket
+        = "if the market has not finished its upgrade from 0.4.0, offer no read price and no cores until it has";
+
     /// <summary>For a member that has no market, because its program or its chain's level is older.</summary>
     static readonly TimeSpan GenesisRetry = TimeSpan.FromMinutes(1);
 
@@ -171,7 +174,7 @@ sealed class HolderPoller(
 
     void Offer(HolderSale sale)
     {
-        _market!.Offer(sale.Price, sale.Addresses());
+        _market!.Offer(sale.Price, sale.Addresses(), sale.ReadPrice, sale.Compute());
         if (_market.Plan!.Request is null)
             _refusal = null;
         if (_announced != _market.Plan.State)
@@ -201,7 +204,9 @@ sealed class HolderPoller(
     void OnSubmitted(string? refusal)
     {
         var (request, head) = _outbox.Dequeue();
-        if (request is StorageOffer or FundEscrow)
+        if (request is StorageOffer { UsesVouchers: true } && refusal is not null)
+            _refusal = $"{refusal}; {NeedsUpgradedMarket}";
+        else if (request is StorageOffer or FundEscrow)
             _refusal = refusal;
         if (refusal is not null)
         {

@@ -16,11 +16,17 @@ sealed class StewardDirectory(StorageScope scope, IActorRef local)
 
     volatile Election? _last;
 
+    /// <summary>The winner of the last election.</summary>
+    public Bytes32? Elected => _last?.Member;
+
     Bytes32 Own => scope.Ports.Identity.PublicKey;
 
     public async Task<MemberStanding> MembersAsync()
         => await scope.Consensus.TryAsk(GetMembers.Instance, Deadlines.Replica) as MemberStanding
             ?? MemberStanding.None;
+
+    public async Task<bool> IsFromMemberAsync(RequestReceived received)
+        => received.From.Ed25519Key() is { } sender && (await MembersAsync()).CurrentKeys.Contains(sender);
 
     /// <summary>Holds an election, and tells the local steward its result.</summary>
     /// <returns>The winner's report; null if no active member answers.</returns>
@@ -52,7 +58,7 @@ sealed class StewardDirectory(StorageScope scope, IActorRef local)
 
     /// <summary>The response to another member's request.</summary>
     public async Task<object> ServeAsync(RequestReceived received)
-        => received.From.Ed25519Key() is { } sender && (await MembersAsync()).CurrentKeys.Contains(sender)
+        => await IsFromMemberAsync(received)
             && StewardRequest.Decode(received.Payload.Span) is { } request && await AskAsync(Own, request) is { } report
             ? new SendResponse(report.Encode())
             : new RefuseRequest("not a member's request, or the steward is busy");

@@ -3,10 +3,14 @@ import { get } from "./api";
 import { amount, card, el, note, placeholder, stats, table } from "./dom";
 import { bytes, duration, group, quil, short, time } from "./format";
 
-interface Offer { holder: string; addresses: string[]; sizeBytes: number; priceUnits: string; bondUnits: string }
+interface Offer {
+  holder: string; addresses: string[]; sizeBytes: number; priceUnits: string; bondUnits: string;
+  readPriceUnits: string; cores: number; fuelPriceUnits: string;
+}
 
 interface Deal {
   account: string; holder: string; state: string; paidBytes: number; limitBytes: number; costUnits: string;
+  readUnits: string; workUnits: string;
 }
 
 interface State {
@@ -15,9 +19,13 @@ interface State {
   votes: { member: string; bondUnits: string }[];
 }
 
+interface Vouchers {
+  termReadUnits: string; termReadBudgetUnits: string; readUnits: string; workUnits: string; lockedUnits: string;
+}
+
 interface Purchase {
   address: string; budgetUnits: string; balanceUnits: string; costUnits: string; paidUnits: string;
-  asOf?: string; moneyEnds?: string; problems: string[];
+  asOf?: string; moneyEnds?: string; problems: string[]; vouchers?: Vouchers;
 }
 
 const dots: Record<string, string> = { active: "running", unproved: "restarting", arrears: "failed" };
@@ -26,8 +34,10 @@ const dots: Record<string, string> = { active: "running", unproved: "restarting"
 export class Market {
   private readonly cost = el("div", {}, placeholder());
   private readonly summary = el("div", {}, placeholder());
-  private readonly deals = table(["holder", "account", "state", "size", "limit", "QUIL per term"], "No deals yet.");
-  private readonly offers = table(["holder", "size", "QUIL per TiB and term", "bond in QUIL", "addresses"],
+  private readonly deals = table(["holder", "account", "state", "size", "limit", "QUIL per term",
+    "redeemed for reads", "redeemed for jobs"], "No deals yet.");
+  private readonly offers = table(["holder", "size", "QUIL per TiB and term", "QUIL per TiB read", "cores",
+    "QUIL per 10¹² fuel", "bond in QUIL", "addresses"],
     "No offers yet. Try a local market with: quil up --market --ephemeral");
   readonly root = el("main", { class: "storage" },
     card("This account", "half", this.cost), card("Market (experimental)", "half", this.summary),
@@ -52,9 +62,11 @@ export class Market {
       key(deal.holder), key(deal.account),
       el("span", { class: "figure" }, el("span", { class: `dot ${dots[deal.state] ?? ""}` }), deal.state),
       bytes(deal.paidBytes), bytes(deal.limitBytes), amount(deal.costUnits),
+      amount(deal.readUnits), amount(deal.workUnits),
     ]));
     this.offers.rows(state.offers.map(offer => [
       key(offer.holder), offer.sizeBytes > 0 ? bytes(offer.sizeBytes) : "leaving", amount(offer.priceUnits),
+      amount(offer.readPriceUnits), group(offer.cores), offer.cores > 0 ? amount(offer.fuelPriceUnits) : "–",
       amount(offer.bondUnits), offer.addresses.join(" "),
     ]));
   }
@@ -69,10 +81,23 @@ function costOf(purchase: Purchase): HTMLElement[] {
       "balance, QUIL": quil(purchase.balanceUnits), "cost per term": quil(purchase.costUnits),
       "budget per term": quil(purchase.budgetUnits), "rent paid": quil(purchase.paidUnits),
     }),
+    ...purchase.vouchers ? payOf(purchase.vouchers) : [],
     el("p", {}, ...purchase.moneyEnds
       ? ["At this cost the money ends on ", el("b", { class: "figure" }, time(purchase.moneyEnds))]
       : ["At this cost the money does not run out."]),
     note(`Pay to ${purchase.address}`), ...problems,
+  ];
+}
+
+function payOf(vouchers: Vouchers): HTMLElement[] {
+  return [
+    stats({
+      "reads paid": quil(vouchers.readUnits), "jobs paid": quil(vouchers.workUnits),
+      "locked for both": quil(vouchers.lockedUnits),
+    }),
+    note(`In this term, reads have used ${quil(vouchers.termReadUnits)} of the ${quil(vouchers.termReadBudgetUnits)} `
+      + "QUIL that the rent leaves of the budget. Reads are paid by the byte and jobs by their fuel, with vouchers "
+      + "that holders redeem once a period."),
   ];
 }
 

@@ -13,19 +13,24 @@ sealed class DealRules(ChainState chain, MarketState market, ulong frame, Market
 {
     public MarketOutcome Set(SetDeal set, UInt128 fee)
     {
+        if (set.UsesVouchers && !market.IsOpen)
+            return RequestResult.MarketClosed;
         var (old, escrow) = (Find(set.Account, set.Holder), market.EscrowOf(set.Account));
         var epoch = market.IsOpen ? set.Epoch : escrow.Epoch;
         var failure = CheckAccount(set.Account, set.Epoch)
             ?? (old is null ? CheckOpening(set, escrow) : CheckChange(set, old, epoch > escrow.Epoch));
         if (failure is { } result)
             return result;
-        if (fee > escrow.Balance)
+        if (fee > escrow.Unlocked)
             return RequestResult.EscrowTooLow;
-        var deal = old ?? Open(set);
+        // Accruing rounds down, so a new allowance alone must not do it, or jobs would change the emission.
+        var keepsAccrual = set.UsesVouchers && set.LimitBytes == old?.LimitBytes;
+        var deal = keepsAccrual ? market.DealOf(set.Account, set.Holder)! : old ?? Open(set);
+        var vouchers = deal.Vouchers with { Allowance = Math.Max(deal.Vouchers.Allowance, set.Allowance) };
         var next = market.With(escrow with { Epoch = epoch, FeesPaid = escrow.FeesPaid + fee })
-            .With(deal with { LimitBytes = set.LimitBytes }, terms);
+            .With(deal with { LimitBytes = set.LimitBytes, Vouchers = vouchers }, terms);
         escrow = next.EscrowOf(set.Account);
-        if (set.LimitBytes > deal.LimitBytes && escrow.Balance < escrow.Reserved)
+        if ((set.LimitBytes > deal.LimitBytes || vouchers != deal.Vouchers) && escrow.Balance < escrow.Reserved)
             return RequestResult.EscrowTooLow;
         return next;
     }
@@ -77,7 +82,41 @@ sealed class DealRules(ChainState chain, MarketState market, ulong frame, Market
         var reason = signer == end.Holder ? DealEnd.ByHolder : DealEnd.ByAccount;
         // An open challenge keeps its deadline, or the account could cancel a period's rent.
         var due = deal.OpenChallenge is null ? Math.Min(deal.Due, frame) : deal.Due;
-        return market.With(deal with { End = reason, LimitBytes = 0, Due = due }, terms);
+        return market.With(deal.Ended(reason, terms) with { Due = due }, terms);
+    }
+
+    /// <summary>It leaves the deal's accrual alone, so not even rounding lets vouchers change the emission.</summary>
+    /// <param name="voucher">Its signature is verified.</param>
+    public MarketOutcome Redeem(Voucher voucher, UInt128 fee)
+    {
+        if (market.Deals.Find(voucher.Deal) is not { } deal || !voucher.IsFor(deal))
+            return RequestResult.UnknownDeal;
+        if (deal.Holder != signer || !SignsVouchers(voucher.Signer, deal.Account))
+            return RequestResult.NotAuthorized;
+        var (pay, redeemed) = (deal.Vouchers.PayFor(voucher.Total), deal.Vouchers.Redeemed);
+        if (pay.Sum == 0)
+            return RequestResult.NoChange;
+        if (frame < deal.Vouchers.RedeemableAt)
+            return RequestResult.LimitReached;
+        if (pay.Sum <= fee)
+            return RequestResult.FeeTooLow;
+        var vouchers = deal.Vouchers with
+        {
+            Redeemed = new VoucherTotal(redeemed.Reads + pay.Reads, redeemed.Work + pay.Work),
+            RedeemableAt = frame + terms.PeriodFrames,
+        };
+        var idlePeriods = deal.Content.Bytes == 0 ? default : deal.IdlePeriods;
+        var (account, holder) = (market.EscrowOf(deal.Account), market.EscrowOf(deal.Holder));
+        return market.With(account with { Vouchers = account.Vouchers.WithPaid(pay) })
+            .With(holder with { Vouchers = holder.Vouchers.WithEarned(pay), FeesPaid = holder.FeesPaid + fee })
+            .With(deal with { Vouchers = vouchers, IdlePeriods = idlePeriods }, terms);
+    }
+
+    bool SignsVouchers(Bytes32 key, Bytes32 account)
+    {
+        var own = market.EscrowOf(key);
+        return key == market.SignerOf(account)
+            || (own.Certificate?.Account == account && frame < own.Vouchers.KeyExpiresAt);
     }
 
     ChainDeal? Find(Bytes32 account, Bytes32 holder)
@@ -100,19 +139,26 @@ sealed class DealRules(ChainState chain, MarketState market, ulong frame, Market
             return set.Price > 0 ? RequestResult.WrongPrice : null;
         if (market.OfferOf(set.Holder) is not { IsLeaving: false } offer)
             return RequestResult.NoOffer;
-        return set.Price < offer.Price ? RequestResult.WrongPrice : null;
+        return set.Price < offer.Price || set.ReadPrice < offer.ReadPrice ? RequestResult.WrongPrice : null;
     }
 
     RequestResult? CheckChange(SetDeal set, ChainDeal deal, bool raisesEpoch)
         => HasEnded(deal) ? RequestResult.DealEnded
             : set.Price != deal.Price ? RequestResult.WrongPrice
-            : set.LimitBytes == deal.LimitBytes && !raisesEpoch ? RequestResult.NoChange
+            : set.LimitBytes == deal.LimitBytes && set.Allowance <= deal.Vouchers.Allowance && !raisesEpoch
+                ? RequestResult.NoChange
             : null;
 
     ChainDeal Open(SetDeal set)
     {
         var deal = new ChainDeal(set.Account, set.Holder, set.Price, terms.Deposit(market.Totals.BondPerTiB), frame);
-        return deal with { Due = frame + terms.PeriodFrames, AccruedAt = frame, PoolIndex = market.Totals.PoolIndex };
+        return deal with
+        {
+            Due = frame + terms.PeriodFrames,
+            AccruedAt = frame,
+            PoolIndex = market.Totals.PoolIndex,
+            Vouchers = new DealVouchers { ReadPrice = set.ReadPrice },
+        };
     }
 
     /// <summary>A list that shrinks keeps only that share of the period's pay, since the challenge will not sample
@@ -125,7 +171,7 @@ sealed class DealRules(ChainState chain, MarketState market, ulong frame, Market
     {
         var (account, holder) = (market.EscrowOf(deal.Account), market.EscrowOf(deal.Holder));
         var owed = deal.Arrears + terms.Rent(pay.ByteFrames, deal.Price);
-        var rent = UInt128.Min(owed, account.Balance);
+        var rent = UInt128.Min(owed, account.Unlocked);
         var since = rent == owed ? 0 : deal.Arrears == 0 ? frame : deal.ArrearsSince;
         holder = holder with
         {

@@ -32,6 +32,7 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
             CommitManifest commit => commit.Manifest.IsSignedBy(
                 commit.Signer ?? commit.Manifest.Account, commit.AccountSignature, signatures),
             RegisterValidator register => register.ProvesPossession(request.Filter, request.PublicKey, signatures),
+            Redeem redeem => redeem.Voucher.IsSigned(request.Filter, signatures),
             _ => true,
         };
 
@@ -51,12 +52,14 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
         var body = IMarketRequest.Of(request);
         MarketOutcome outcome = body switch
         {
+            not null when UsesVouchers(body) && before.Level < ChainLevel.Resilience => RequestResult.BadBody,
             SetDeal set => deals.Set(set, Market.IsOpen ? FeeOf(request) : UInt128.Zero),
             CommitManifest commit when commit.Signer != Market.EscrowOf(commit.Manifest.Account).Certificate?.Signer
                 => RequestResult.NotAuthorized,
             CommitManifest commit => deals.Commit(commit.Manifest),
             ProveDeal proof => deals.Prove(proof),
             EndDeal end => deals.End(end),
+            Redeem redeem => deals.Redeem(redeem.Voucher, FeeOf(request)),
             FundEscrow fund => Fund(fund, signer, FeeOf(request)),
             WithdrawEscrow withdraw => Withdraw(withdraw, signer, request),
             ReplaceKey replace when before.Level >= LevelOf(replace) => Replace(replace, request),
@@ -72,8 +75,12 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
     }
 
     static int LevelOf(IMarketRequest body)
-        => body is IValidatorRequest or ReplaceKey or CommitManifest { Signer: not null }
-            ? ChainLevel.Safety : ChainLevel.Market;
+        => UsesVouchers(body) ? ChainLevel.Resilience
+            : body is IValidatorRequest or ReplaceKey or CommitManifest { Signer: not null } ? ChainLevel.Safety
+            : ChainLevel.Market;
+
+    static bool UsesVouchers(IMarketRequest body)
+        => body is Redeem or SetDeal { UsesVouchers: true } or StorageOffer { UsesVouchers: true };
 
     RegistryRules Registry(Bytes32 signer)
         => new(before, Market, Validators, ExecutedIn ?? frame, profile, ChainHashes.AddressOf(signer));
@@ -113,15 +120,22 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
         var (owner, signer) = (Market.EscrowOf(certificate.Owner), Market.EscrowOf(certificate.Signer));
         if (account.Certificate == certificate)
             return RequestResult.NoChange;
-        if (fee > account.Balance || (account.DealCount == 0 && account.Balance == 0))
+        if (fee > account.Unlocked || (account.DealCount == 0 && account.Balance == 0))
             return RequestResult.EscrowTooLow;
         // All three keys have signed, so nobody's key is bound to an account against its will.
         if (request.PublicKey != certificate.Signer || signer.Certificate is not null
             || (owner.Certificate ?? certificate).Account != certificate.Account
             || !certificate.Follows(account.Certificate))
             return RequestResult.NotAuthorized;
-        return Market.With(owner with { Certificate = certificate }).With(signer with { Certificate = certificate })
+        var next = Market.With(owner with { Certificate = certificate })
+            .With(signer with { Certificate = certificate })
             .With(account with { Certificate = certificate, Epoch = replace.Epoch, FeesPaid = account.FeesPaid + fee });
+        if (account.Vouchers.Locked == 0)
+            return next;
+        // Each replaced key has its own deadline, so further rotations cannot void its vouchers early.
+        var replaced = next.EscrowOf(Market.SignerOf(certificate.Account));
+        var vouchers = replaced.Vouchers with { KeyExpiresAt = frame + profile.Market.VoucherGraceFrames };
+        return next.With(replaced with { Vouchers = vouchers });
     }
 
     MarketOutcome Offer(StorageOffer offer, UInt128 fee)

@@ -26,7 +26,7 @@ public static class Vocabulary
     /// <summary>The vertices of storage on holders.</summary>
     internal const string Stripe = OsxPrefix + "Stripe", Holder = OsxPrefix + "Holder", Pin = OsxPrefix + "Pin",
         Storage = OsxPrefix + "Storage", StorageMarket = OsxPrefix + "StorageMarket",
-        Amendment = OsxPrefix + "Amendment";
+        Amendment = OsxPrefix + "Amendment", Voucher = OsxPrefix + "Voucher";
 
     public const uint RoleFile = 0;
     public const uint RoleBlock = 1;

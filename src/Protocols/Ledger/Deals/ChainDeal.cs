@@ -30,6 +30,9 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
     /// <summary>The keys of one account's deals share this many leading bits.</summary>
     public const int AccountPrefixBits = 128;
 
+    /// <summary>Set in the encoded <see cref="End"/> if <see cref="Vouchers"/> ends the record.</summary>
+    const byte VouchersFlag = 0x80;
+
     static readonly TaggedHash Tag = new("qa/market/deal"), KeyTag = new("qa/market/key");
 
     /// <summary>The most that the account pays for; zero once the deal has ended.</summary>
@@ -65,6 +68,8 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
     /// <summary>That of its last turn, even if answered; null if that period accrued nothing.</summary>
     public DealChallenge? Challenge { get; init; }
 
+    public DealVouchers Vouchers { get; init; }
+
     public DealChallenge? OpenChallenge => Challenge is { IsAnswered: false } ? Challenge : null;
 
     public Bytes32 Key => KeyOf(Account, Holder);
@@ -86,8 +91,10 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
         return new Bytes32(key);
     }
 
-    /// <summary>What the account cannot withdraw: the deposit, what it owes, and a term's rent for the limit.</summary>
-    public UInt128 Reserve(MarketTerms terms) => Deposit + Arrears + terms.RentPerTerm(LimitBytes, Price)
+    /// <summary>What the account cannot withdraw: the deposit, what it owes, the unredeemed allowance, and a term's
+    /// rent for the limit.</summary>
+    public UInt128 Reserve(MarketTerms terms) => Deposit + Arrears + Vouchers.Locked
+        + terms.RentPerTerm(LimitBytes, Price)
         + terms.Rent(Accrued.ByteFrames + (OpenChallenge?.Pay.ByteFrames ?? UInt128.Zero), Price);
 
     public ulong BondedBytes(MarketTerms terms) => IsBonded ? terms.Billed(Content.Bytes) : 0;
@@ -101,6 +108,14 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
         var accrued = new DealAccrual(Accrued.ByteFrames + byteFrames, Accrued.EmissionUnits + units);
         return this with { Accrued = accrued, AccruedAt = frame, PoolIndex = poolIndex };
     }
+
+    /// <summary>Ends it at <see cref="AccruedAt"/>.</summary>
+    public ChainDeal Ended(DealEnd reason, MarketTerms terms) => this with
+    {
+        End = reason,
+        LimitBytes = 0,
+        Vouchers = Vouchers with { ReleasedAt = Vouchers.Locked > 0 ? AccruedAt + terms.VoucherGraceFrames : 0 },
+    };
 
     public Bytes32 ValueHash() => Tag.Of(output => Write(new CanonicalWriter(output)));
 
@@ -121,9 +136,11 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
         writer.U64(ArrearsSince);
         writer.U16(IdlePeriods);
         writer.U8(Commits);
-        writer.U8((byte)End);
+        writer.U8((byte)((byte)End | (Vouchers == default ? 0 : VouchersFlag)));
         writer.Flag(Challenge is not null);
         Challenge?.Write(writer);
+        if (Vouchers != default)
+            Vouchers.Write(writer);
     }
 
     public static ChainDeal Read(ref CanonicalReader reader)
@@ -143,6 +160,8 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
             End = (DealEnd)reader.U8(),
             Challenge = reader.Flag() ? DealChallenge.Read(ref reader) : null,
         };
+        if ((byte)deal.End >= VouchersFlag)
+            deal = deal with { End = deal.End - VouchersFlag, Vouchers = DealVouchers.Read(ref reader) };
         if (deal.End > DealEnd.Expired)
             reader.Fail();
         return deal;

@@ -62,10 +62,11 @@ static class DealTurns
     {
         if (deal.OpenChallenge is { } missed)
             market = market with { Totals = market.Totals.WithForfeit(missed.Pay.EmissionUnits) };
-        if (deal.End != DealEnd.None && deal.Accrued.IsEmpty)
+        var awaitsVouchers = deal.Vouchers.Locked > 0 && deal.AccruedAt < deal.Vouchers.ReleasedAt;
+        if (deal.End != DealEnd.None && deal.Accrued.IsEmpty && !awaitsVouchers)
             return market.Without(deal, terms);
         if (deal.End == DealEnd.None && (IsAbandoned(deal, terms) || market.IsOpen != deal.IsBonded))
-            deal = deal with { End = DealEnd.Expired, LimitBytes = 0 };
+            deal = deal.Ended(DealEnd.Expired, terms);
         deal = deal with
         {
             Challenge = deal.Accrued.IsEmpty ? null

@@ -11,8 +11,8 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
 {
     public const int BytesMin = Bytes32.Length + (8 * 16) + (2 * 4) + (2 * 8);
 
-    /// <summary>Set in the encoded <see cref="DealCount"/> if a certificate ends the record.</summary>
-    const uint CertificateFlag = 1u << 31;
+    /// <summary>Set in the encoded <see cref="DealCount"/> for the optional parts that end the record.</summary>
+    const uint CertificateFlag = 1u << 31, VouchersFlag = 1u << 30;
 
     static readonly TaggedHash Tag = new("qa/market/escrow");
 
@@ -51,8 +51,15 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
     /// owner and its signers have one that leads to the account.</summary>
     public KeyCertificate? Certificate { get; init; }
 
+    public EscrowVouchers Vouchers { get; init; }
+
     /// <summary>Without the bond.</summary>
-    public UInt128 Balance => Funded + RentEarned + EmissionEarned - RentPaid - FeesPaid - Withdrawn - Bond;
+    public UInt128 Balance
+        => Funded + RentEarned + EmissionEarned + Vouchers.Earned
+            - RentPaid - Vouchers.Paid - FeesPaid - Withdrawn - Bond;
+
+    /// <summary>What rent and fees can take.</summary>
+    public UInt128 Unlocked => Balance - Vouchers.Locked;
 
     /// <summary>What can be withdrawn, bonded or reserved for more storage.</summary>
     public UInt128 Available => Balance - UInt128.Min(Balance, Reserved);
@@ -70,11 +77,14 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
         writer.U128(Withdrawn);
         writer.U128(Bond);
         writer.U128(Reserved);
-        writer.U32((uint)DealCount | (Certificate is null ? 0 : CertificateFlag));
+        writer.U32((uint)DealCount | (Certificate is null ? 0 : CertificateFlag)
+            | (Vouchers == default ? 0 : VouchersFlag));
         writer.U32(Epoch);
         writer.U64(BondedBytes);
         writer.U64(BondUnlocksAt);
         Certificate?.Write(writer);
+        if (Vouchers != default)
+            Vouchers.Write(writer);
     }
 
     public static Escrow Read(ref CanonicalReader reader) => new(reader.B32())
@@ -87,17 +97,19 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
         Withdrawn = reader.U128(),
         Bond = reader.U128(),
         Reserved = reader.U128(),
-        DealCount = ReadDealCount(ref reader, out var hasCertificate),
+        DealCount = ReadDealCount(ref reader, out var flags),
         Epoch = reader.U32(),
         BondedBytes = reader.U64(),
         BondUnlocksAt = reader.U64(),
-        Certificate = hasCertificate ? KeyCertificate.Read(ref reader) : null,
+        Certificate = (flags & CertificateFlag) != 0 ? KeyCertificate.Read(ref reader) : null,
+        Vouchers = (flags & VouchersFlag) != 0 ? EscrowVouchers.Read(ref reader) : default,
     };
 
-    static int ReadDealCount(ref CanonicalReader reader, out bool hasCertificate)
+    static int ReadDealCount(ref CanonicalReader reader, out uint flags)
     {
         var encoded = reader.U32();
-        (hasCertificate, var count) = (encoded >= CertificateFlag, (int)(encoded & ~CertificateFlag));
+        flags = encoded & (CertificateFlag | VouchersFlag);
+        var count = (int)(encoded - flags);
         if (count > MarketTerms.DealsPerAccountMax)
             reader.Fail();
         return count;

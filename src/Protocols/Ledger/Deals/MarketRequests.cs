@@ -15,7 +15,8 @@ interface IMarketRequest : IRequestBody
     Bytes32 Subject { get; }
 
     static bool IsKind(byte kind)
-        => (RequestKind)kind is (>= RequestKind.SetDeal and <= RequestKind.ConfirmSeats) or RequestKind.ReplaceKey;
+        => (RequestKind)kind is (>= RequestKind.SetDeal and <= RequestKind.ConfirmSeats) or RequestKind.ReplaceKey
+            or RequestKind.Redeem;
 
     /// <summary>Decodes the body; null for another kind or a malformed request.</summary>
     static IMarketRequest? Of(Request request)
@@ -37,16 +38,26 @@ interface IMarketRequest : IRequestBody
             RequestKind.LeaveValidators => request.BodyAs<LeaveValidators>(),
             RequestKind.ConfirmSeats => request.BodyAs<ConfirmSeats>(),
             RequestKind.ReplaceKey => request.BodyAs<ReplaceKey>(),
+            RequestKind.Redeem => request.BodyAs<Redeem>(),
             _ => null,
         };
     }
 }
 
-/// <summary>Opens a deal or changes its limit. The account signs it, or on a closed market an Active member.</summary>
+/// <summary>Opens a deal, changes its limit or raises its allowance. The account signs it, or on a closed market an
+/// Active member.</summary>
 /// <param name="Epoch">The account epoch.</param>
 sealed record SetDeal(Bytes32 Account, Bytes32 Holder, uint Epoch, ulong Price, ulong LimitBytes)
     : IMarketRequest, ICanonical<SetDeal>
 {
+    /// <summary>Units for reading one TiB. It counts only when the deal is opened.</summary>
+    public ulong ReadPrice { get; init; }
+
+    /// <summary>Ignored unless it is above the deal's.</summary>
+    public ulong Allowance { get; init; }
+
+    public bool UsesVouchers => ReadPrice > 0 || Allowance > 0;
+
     public RequestKind Kind => RequestKind.SetDeal;
 
     public Bytes32 Subject => ChainDeal.KeyOf(Account, Holder);
@@ -60,12 +71,20 @@ sealed record SetDeal(Bytes32 Account, Bytes32 Holder, uint Epoch, ulong Price, 
         writer.U32(Epoch);
         writer.U64(Price);
         writer.U64(LimitBytes);
+        if (!UsesVouchers)
+            return;
+        writer.U64(ReadPrice);
+        writer.U64(Allowance);
     }
 
     public static SetDeal Read(ref CanonicalReader reader)
     {
         var set = new SetDeal(reader.B32(), reader.B32(), reader.U32(), reader.U64(), reader.U64());
-        if (set.LimitBytes is 0 or > MarketTerms.DealBytesMax || set.Account == set.Holder)
+        var isExtended = reader.Remaining > 0;
+        if (isExtended)
+            set = set with { ReadPrice = reader.U64(), Allowance = VoucherTotal.ReadUnits(ref reader) };
+        if (set.LimitBytes is 0 or > MarketTerms.DealBytesMax || set.Account == set.Holder
+            || isExtended != set.UsesVouchers)
             reader.Fail();
         return set;
     }

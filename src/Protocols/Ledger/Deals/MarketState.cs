@@ -93,10 +93,12 @@ sealed record MarketState : ICanonical<MarketState>
         var (before, after) = (ShareOf(old, terms), ShareOf(next, terms));
         var schedule = old is null ? Schedule : Schedule.Remove((old.Due, key));
         var (account, holder) = (EscrowOf(deal.Account), EscrowOf(deal.Holder));
+        var locked = checked(account.Vouchers.Locked - (old?.Vouchers.Locked ?? 0) + (next?.Vouchers.Locked ?? 0));
         account = account with
         {
             Reserved = checked(account.Reserved - before.Reserve + after.Reserve),
             DealCount = account.DealCount - before.Count + after.Count,
+            Vouchers = account.Vouchers with { Locked = locked },
         };
         holder = holder with { BondedBytes = checked(holder.BondedBytes - before.Bonded + after.Bonded) };
         if (after.Bonded < before.Bonded)

@@ -26,6 +26,9 @@ sealed record MarketTerms(ulong PeriodFrames, ulong TermFrames, ulong DealBytesM
     /// <summary>A deal ends after this many consecutive periods without a proof.</summary>
     public ulong IdlePeriodsMax => (TermFrames + PeriodFrames - 1) / PeriodFrames;
 
+    /// <summary>How long vouchers stay redeemable after their deal has ended, or their key was replaced.</summary>
+    public ulong VoucherGraceFrames => 2 * PeriodFrames;
+
     /// <summary>The size that counts for rent and bond.</summary>
     public ulong Billed(ulong bytes) => bytes == 0 ? 0 : Math.Max(bytes, DealBytesMin);
 

@@ -9,8 +9,11 @@ namespace QuilActors.Protocols.Stripes;
 /// <param name="Most">What it can take.</param>
 sealed record DealSlot(Bytes32 Holder, ulong Price, ulong Limit, ulong Least, ulong Most)
 {
+    /// <summary>For a deal that is not open yet.</summary>
+    public ulong ReadPrice { get; init; }
+
     public static DealSlot Of(StorageOffer offer, ulong stored = 0)
-        => new(offer.Holder, offer.Price, 0, stored, offer.SizeBytes);
+        => new(offer.Holder, offer.Price, 0, stored, offer.SizeBytes) { ReadPrice = offer.ReadPrice };
 
     public ulong LimitAt(ulong level) => Math.Min(MarketTerms.DealBytesMax, Math.Max(Least, Math.Min(level, Most)));
 }

@@ -76,6 +76,11 @@ sealed class DealPlanner(Bytes32 account, uint epoch, MarketTerms terms, int pie
         // This stops the members from before a restore.
         if (escrow.Epoch < epoch && portfolio.Rentals.FirstOrDefault(static one => one.IsOpen)?.Deal is { } deal)
             requests.Add(new SetDeal(account, deal.Holder, epoch, deal.Price, deal.LimitBytes));
+        foreach (var (holder, allowance) in portfolio.Vouchers.Allowances)
+        {
+            var open = portfolio.Position.Deals.First(one => one.Holder == holder);
+            requests.Add(new SetDeal(account, holder, epoch, open.Price, open.LimitBytes) { Allowance = allowance });
+        }
         requests.AddRange(Funding(portfolio.Position, portfolio.Budget));
         UpdateQuotas(portfolio, budget, changes.ToDictionary(static one => one.Slot.Holder, static one => one.Limit));
         return [.. requests.DistinctBy(static request => request.Subject).Where(request => !Pending.Contains(request))];
@@ -102,7 +107,8 @@ sealed class DealPlanner(Bytes32 account, uint epoch, MarketTerms terms, int pie
     {
         if (limit < slot.Limit)
             limit = Math.Max(limit, Quotas.TryGetValue(slot.Holder, out var quota) ? (ulong)quota.Bytes : slot.Limit);
-        return limit == slot.Limit ? null : new SetDeal(account, slot.Holder, epoch, slot.Price, limit);
+        return limit == slot.Limit ? null
+            : new SetDeal(account, slot.Holder, epoch, slot.Price, limit) { ReadPrice = slot.ReadPrice };
     }
 
     void UpdateQuotas(Portfolio portfolio, DealBudget budget, Dictionary<Bytes32, ulong> targets)
@@ -138,12 +144,15 @@ sealed class DealPlanner(Bytes32 account, uint epoch, MarketTerms terms, int pie
     /// <param name="spare">How many more holders than needed would remain.</param>
     string? MayLeave(Portfolio portfolio, Rental rental, int spare)
     {
-        if (AgeOf(rental, Symptom.Slow, portfolio.Position) >= terms.PeriodFrames)
+        var isUnpaid = rental.Deal?.Vouchers.ReadPrice > 0 && portfolio.Vouchers.View?.LeavesReadsUnpaid != false;
+        if (!isUnpaid && AgeOf(rental, Symptom.Slow, portfolio.Position) >= terms.PeriodFrames)
             return "it is slow";
         if (AgeOf(rental, Symptom.Unrenewed, portfolio.Position) >= 4 * terms.PeriodFrames)
             return "its deal has expired, and could not be renewed";
         if (AgeOf(rental, Symptom.Lost, portfolio.Position) >= 2 * terms.PeriodFrames && rental.Deal?.IdlePeriods <= 1)
             return "it collects rent, but does not answer";
+        if (portfolio.Vouchers.Workers.Contains(rental.Key))
+            return null;
         return portfolio.Needed > 0 && rental is { IsKept: true, IsFull: false } && !portfolio.Demand.LacksRoom
             && spare >= 2 * (portfolio.Wanted - portfolio.Needed) ? "there are more holders than needed" : null;
     }

@@ -10,12 +10,12 @@ namespace QuilActors.Protocols.Stripes;
 /// whole bond would be drawn for certain. Successive weighted draws lack this property.</summary>
 static class OfferDraw
 {
-    /// <summary>Twice the median price by bond; zero without offers.</summary>
+    /// <summary>Twice the median <see cref="StorageOffer.ComparedPrice"/> by bond; zero without offers.</summary>
     public static ulong PriceMax(IEnumerable<StorageOffer> offers)
     {
-        var byPrice = offers.Where(static offer => !offer.IsLeaving).OrderBy(static offer => offer.Price).ToList();
+        var byPrice = offers.Where(static offer => !offer.IsLeaving).OrderBy(static one => one.ComparedPrice).ToList();
         var left = byPrice.Sum(static offer => (double)offer.Bond) / 2;
-        var median = byPrice.Find(offer => (left -= (double)offer.Bond) < 0)?.Price ?? 0;
+        var median = byPrice.Find(offer => (left -= (double)offer.Bond) < 0)?.ComparedPrice ?? 0;
         return ulong.CreateSaturating((UInt128)median * 2);
     }
 

@@ -31,7 +31,7 @@ sealed class OfferPicker(Bytes32 account, OfferAddresses addresses, Entropy rand
     public IEnumerable<(HolderRecord Holder, DealSlot Slot)> Pick(Portfolio portfolio, IReadOnlyList<StorageOffer> all)
     {
         var (priceMax, vacancies) = (OfferDraw.PriceMax(all), portfolio.Vacancies);
-        foreach (var rental in portfolio.Rentals.Where(one => one.IsRenewable && one.Offer?.Price <= priceMax))
+        foreach (var rental in portfolio.Rentals.Where(one => one.IsRenewable && one.Offer?.ComparedPrice <= priceMax))
         {
             vacancies--;
             if (rental.Deal is null)
@@ -41,7 +41,7 @@ sealed class OfferPicker(Bytes32 account, OfferAddresses addresses, Entropy rand
         var kept = portfolio.Rentals.Where(static one => one.IsKept).Select(static one => one.Key).ToHashSet();
         HashSet<Bytes32> excluded = [account, .. _silent.Keys, .. portfolio.Rentals.Select(static one => one.Key),
             .. portfolio.Demand.Holders.Select(static one => one.Record.Key)];
-        var offers = all.Where(offer => kept.Contains(offer.Holder) || (offer.Price <= priceMax
+        var offers = all.Where(offer => kept.Contains(offer.Holder) || (offer.ComparedPrice <= priceMax
             && offer.SizeBytes >= portfolio.Terms.DealBytesMin && !excluded.Contains(offer.Holder)
             && addresses.RecordOf(offer, subnets).Addresses.Count > 0)).ToList();
         var fresh = offers.FindAll(offer => !_dismissed.ContainsKey(offer.Holder));

@@ -24,5 +24,6 @@ sealed class PendingRequests
 
     public void Update(MarketPosition position) => _sent.RemoveAll(one => position.Head.Frame >= one.Frame + Frames
         || (one.Request is SetDeal set && (position.Escrow.Epoch >= set.Epoch || !position.Head.Totals.IsOpen)
-            && position.Deals.Any(deal => (deal.Holder, deal.LimitBytes) == (set.Holder, set.LimitBytes))));
+            && position.Deals.Any(deal => (deal.Holder, deal.LimitBytes) == (set.Holder, set.LimitBytes)
+                && deal.Vouchers.Allowance >= set.Allowance)));
 }

@@ -48,6 +48,8 @@ sealed record Portfolio(MarketTerms Terms, StorageDemand Demand, MarketPosition 
 {
     public UInt128 Budget => Demand.Catalog.Market!.Budget;
 
+    public VoucherPlan Vouchers { get; init; } = VoucherPlan.None;
+
     /// <summary>The holders with room without which nothing can be striped.</summary>
     public int Needed => Budget == 0 ? 0 : Demand.Catalog.Code?.N ?? 0;
 

@@ -18,7 +18,8 @@ static class PurchaseStatus
         RentedDealView[] deals = [.. position.Deals.Select(deal => new RentedDealView(
             (holders.FirstOrDefault(one => one.Key == deal.Holder) ?? HolderRecord.Rented(deal.Holder, [])).Name,
             deal.Holder, deal.Price, (long)deal.PaidBytes, (long)deal.LimitBytes,
-            terms.RentPerTerm(deal.PaidBytes, deal.Price))).OrderBy(static one => one.Name, StringComparer.Ordinal)];
+            terms.RentPerTerm(deal.PaidBytes, deal.Price), deal.Vouchers.ReadPrice))
+            .OrderBy(static one => one.Name, StringComparer.Ordinal)];
         var (balance, cost) = (position.Escrow.Balance, Sum(deals.Select(static deal => deal.CostUnits)));
         var owed = Sum(position.Deals.Select(deal => OwedFor(deal, position.Head.Frame, terms)));
         var seconds = (double)(balance - UInt128.Min(balance, owed)) / (double)cost * view.TermSeconds;
@@ -33,6 +34,24 @@ static class PurchaseStatus
             Deals = deals,
         };
         return view with { Problems = MoneyProblem(view, position) is { } problem ? [problem] : [] };
+    }
+
+    /// <summary>Adds the steward's figures about vouchers, and a warning if reads are not paid for.</summary>
+    /// <param name="vouchers">Null if no deal uses them, or the members cannot sign any yet.</param>
+    public static PurchaseView WithVouchers(PurchaseView view, VoucherView? vouchers)
+    {
+        var cause = vouchers switch
+        {
+            _ when view.BudgetUnits == 0 => null,
+            null when view.Deals.Any(static deal => deal.ReadPriceUnits > 0 && deal.LimitBytes > 0)
+                => "upgrade all members, then run `quil upgrade finish`",
+            null or { LeavesReadsUnpaid: false } => null,
+            _ when vouchers.TermReadUnits + (uint)view.Deals.Count > vouchers.TermReadBudgetUnits
+                => "this term's budget is used up; raise it with `quil account join --budget QUIL`",
+            _ => Remedy(view.Address),
+        };
+        string[] problems = cause is null ? [] : [$"reads are not paid for, so holders slow them down: {cause}"];
+        return view with { Vouchers = vouchers, Problems = [.. view.Problems, .. problems] };
     }
 
     /// <summary>Why the account cannot rent what it needs; null if it can.</summary>
@@ -59,7 +78,7 @@ static class PurchaseStatus
 
     static string? MoneyProblem(PurchaseView view, MarketPosition position)
     {
-        if (view.ArrearsUnits > view.BalanceUnits)
+        if (view.ArrearsUnits > position.Escrow.Unlocked)
             return $"rent is overdue, and holders delete the pieces a term after it fell due; {Remedy(view.Address)}";
         if (view.MoneyEnds - view.AsOf is { } left && left.TotalSeconds < view.TermSeconds)
         {

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Stripes;
 
 /// <summary>The market on which an account rents holders.</summary>
 /// <param name="Json">A valid <see cref="MarketFile"/>.</param>
-/// <param name="Budget">The most rent for one term, in units; zero while the account leaves.</param>
+/// <param name="Budget">The most for rent and reads in one term, in units; zero while the account leaves.</param>
 sealed record MarketChoice(string Json, UInt128 Budget)
 {
     const byte Version = 1;

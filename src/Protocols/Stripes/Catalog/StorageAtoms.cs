@@ -22,9 +22,11 @@ static class StorageAtoms
     static readonly Bytes32 Holders = Property("holders"), Retired = Property("retired"), Record = Property("holder"),
         Code = Property("code"), Completed = Property("completed"), Choice = Property("market"),
         Fence = Property("fence"), Intent = Property("amendment"), Checkpoint = Property("checkpoint"),
-        Base = Property("base"), MarketAddress = new PrefixHash("QA/os/market/v1").Of(ReadOnlySpan<byte>.Empty);
+        Base = Property("base"), Voucher = Property("voucher"),
+        MarketAddress = new PrefixHash("QA/os/market/v1").Of(ReadOnlySpan<byte>.Empty);
 
-    static readonly PrefixHash HolderAddress = new("QA/os/holder/v1"), IntentAddress = new("QA/os/amendment/v1");
+    static readonly PrefixHash HolderAddress = new("QA/os/holder/v1"), IntentAddress = new("QA/os/amendment/v1"),
+        VoucherAddress = new("QA/os/voucher/v1");
 
     /// <summary>The vertex with the code. It exists from the first holder on, and is never removed.</summary>
     public static AtomKey Root { get; } = KeyOf(new PrefixHash("QA/os/storage/v1").Of(ReadOnlySpan<byte>.Empty));
@@ -89,6 +91,13 @@ static class StorageAtoms
         return [Add(address, Vocabulary.Amendment, []), Set(address, Intent, intent.Write)];
     }
 
+    /// <summary>Needs chain level 6. Recovery points leave it out.</summary>
+    public static IReadOnlyList<OpBody> SetVoucher(VoucherRecord record)
+    {
+        var address = VoucherAddress.Of(CatalogTable.Pair(record.Market, record.Holder));
+        return [Add(address, Vocabulary.Voucher, []), Set(address, Voucher, record.Write)];
+    }
+
     /// <summary>Like the other readers, null for an atom that is removed, malformed or of another type.</summary>
     public static Stripe? ReadStripe(AtomHistory? atom)
     {
@@ -135,6 +144,9 @@ static class StorageAtoms
 
     public static AmendmentIntent? ReadIntent(AtomHistory? atom)
         => atom is null ? null : Parse(BytesOf(atom, Intent), AmendmentIntent.Read);
+
+    public static VoucherRecord? ReadVoucher(AtomHistory? atom)
+        => atom is null ? null : Parse(BytesOf(atom, Voucher), VoucherRecord.Read);
 
     static Bytes32 Property(string name) => Names.PropertyId(Vocabulary.OsxPrefix + name);
 

@@ -22,6 +22,7 @@ sealed class StripeCatalog(IndexDatabase index)
     readonly SortedDictionary<Bytes32, HolderRecord> _holders = [];
     readonly SortedDictionary<Bytes32, StoragePin> _pins = [];
     readonly SortedDictionary<Bytes32, AmendmentIntent> _intents = [];
+    readonly SortedDictionary<Bytes32, VoucherRecord> _vouchers = [];
     HashSet<Bytes32> _removed = [], _removedEarlier = [];
 
     public ErasureCode? Code { get; private set; }
@@ -38,6 +39,9 @@ sealed class StripeCatalog(IndexDatabase index)
 
     /// <summary>An immutable list, by number.</summary>
     public IReadOnlyList<StoragePin> Pins => [.. _pins.Values.OrderBy(static pin => pin.Number)];
+
+    /// <summary>An immutable list.</summary>
+    public IReadOnlyList<VoucherRecord> Vouchers => [.. _vouchers.Values];
 
     /// <summary>At least the order of every stripe, including unconfirmed and retired ones.</summary>
     public ulong HighestOrder => unchecked((ulong)_highestOrder.Value);
@@ -58,7 +62,7 @@ sealed class StripeCatalog(IndexDatabase index)
     {
         Vocabulary.Stripe => !fact.Alive,
         Vocabulary.Holder or Vocabulary.Pin or Vocabulary.Storage or Vocabulary.Amendment or Vocabulary.StorageMarket
-            => fact.Alive,
+            or Vocabulary.Voucher => fact.Alive,
         _ => false,
     };
 
@@ -86,6 +90,9 @@ sealed class StripeCatalog(IndexDatabase index)
                 break;
             case Vocabulary.Amendment:
                 Set(_intents, address, StorageAtoms.ReadIntent(atom));
+                break;
+            case Vocabulary.Voucher:
+                Set(_vouchers, address, StorageAtoms.ReadVoucher(atom));
                 break;
             case Vocabulary.StorageMarket:
                 Market = StorageAtoms.ReadMarket(atom);

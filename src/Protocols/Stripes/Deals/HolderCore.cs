@@ -32,6 +32,7 @@ sealed class HolderCore
     {
         (_options, _disk, Log) = (options, disk, new HolderLog(disk));
         (_unlisted, Access) = (new UnlistedPieces(Log), new HolderAccess(options, Log));
+        Billing = new DealBilling(Log, options.Signatures);
         Scrub = new HolderScrub(disk, Log, _unlisted, options.ScrubInterval);
         if (Log.Newest is { } bound && (bound.Holder != options.Key || bound.Account != Account))
             throw new HolderDiskException($"the pieces belong to holder {bound.Holder} and account {bound.Account}");
@@ -43,6 +44,8 @@ sealed class HolderCore
     public HolderLog Log { get; }
 
     public HolderAccess Access { get; }
+
+    public DealBilling Billing { get; }
 
     public HolderScrub Scrub { get; }
 
@@ -188,7 +191,8 @@ sealed class HolderCore
                 [.. Unlisted.After(page.After).Take(PieceChanges.CountMax)]).Write),
             HolderRequest.Amend amend => Amend(amend, credential),
             HolderRequest.SetKeys keys => Access.Set(keys),
-            HolderRequest.Get get => Get(get),
+            HolderRequest.Get get => Billing.Pace(Get(get), get.Length, now),
+            HolderRequest.Pay pay => Billing.Accept(pay.Voucher),
             HolderRequest.Audit audit => Audit(audit),
             HolderRequest.PutHeader header => PutHeader(header, credential.Epoch),
             HolderRequest.GetEarlierHeader get => HolderStep.Success(writer => writer.Raw(Log.HeaderAt(get.Age).Span)),

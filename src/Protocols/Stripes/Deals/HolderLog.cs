@@ -47,6 +47,9 @@ sealed class HolderLog
         Certificate,
         SealedKeys,
         Revoked,
+
+        // Written only for vouchers, which need a market at level 6.
+        Bill,
     }
 
     /// <summary>Names the account and its highest epoch; null until a member has called with the present key.
@@ -76,6 +79,8 @@ sealed class HolderLog
     public RetainedLists Retained { get; private set; } = RetainedLists.None;
 
     public DealStanding Standing { get; private set; }
+
+    public DealBill? Bill { get; private set; }
 
     /// <summary>It has a file of its own, because earlier programs reject a log with other kinds of records.</summary>
     public DealState State
@@ -113,6 +118,8 @@ sealed class HolderLog
         if (standing != Standing)
             Append(Record(Kind.Standing, standing.Write));
     }
+
+    public void SetBill(DealBill bill) => Append(Record(Kind.Bill, bill.Write));
 
     public void SetNewest(HolderCredential credential) => Append(Record(Kind.Credential, credential.Write));
 
@@ -177,6 +184,8 @@ sealed class HolderLog
         }
         if (Standing != default)
             yield return Record(Kind.Standing, Standing.Write);
+        if (Bill is { } bill)
+            yield return Record(Kind.Bill, bill.Write);
         foreach (var page in _damaged.Chunk(PieceChanges.CountMax))
             yield return DamageRecord(page, isDamaged: true);
         foreach (var (version, header) in _headers.DefaultIfEmpty())
@@ -248,6 +257,9 @@ sealed class HolderLog
                 break;
             case Kind.Revoked:
                 _revoked.UnionWith(Canonical.ReadHashes(ref reader, HolderRequest.RevokedMax));
+                break;
+            case Kind.Bill:
+                Bill = DealBill.Read(ref reader);
                 break;
             default:
                 reader.Fail();

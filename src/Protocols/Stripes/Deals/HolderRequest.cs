@@ -29,13 +29,14 @@ abstract record HolderRequest
         GetEarlierHeader,
         SetKeys,
         GetKeys,
+        Pay,
     }
 
     /// <summary>Bytes that follow the encoded fields without being copied.</summary>
     public virtual ReadOnlyMemory<byte> Body => default;
 
     /// <summary>Whether members of an earlier account epoch are refused.</summary>
-    public bool IsWrite => this is Put or Amend or PutHeader or Reclaim or SetKeys { Revoked.Count: > 0 };
+    public bool IsWrite => this is Put or Amend or PutHeader or Reclaim or Pay or SetKeys { Revoked.Count: > 0 };
 
     /// <summary>Everything except the <see cref="Body"/>.</summary>
     public byte[] Encode(HolderCredential credential)
@@ -67,6 +68,7 @@ abstract record HolderRequest
             Kind.SetKeys => new SetKeys(reader.Flag() ? KeyCertificate.Read(ref reader) : null,
                 Canonical.ReadHashes(ref reader, RevokedMax), reader.Bytes(SealedKeysBytesMax).ToArray()),
             Kind.GetKeys => new GetKeys(),
+            Kind.Pay => new Pay(reader.Flag() ? Voucher.Read(ref reader) : null),
             _ => null,
         };
         return reader.Complete ? request : null;
@@ -201,6 +203,19 @@ abstract record HolderRequest
             Certificate?.Write(writer);
             Canonical.WriteHashes(writer, Revoked);
             writer.Bytes(Sealed.Span);
+        }
+    }
+
+    /// <summary>The answer is the holder's highest voucher, or empty. It is <see cref="HolderFault.Conflict"/> if the
+    /// chain, as the holder last read it, would not pay this one in full.</summary>
+    /// <param name="Voucher">Null only asks.</param>
+    internal sealed record Pay(Voucher? Voucher) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Pay);
+            writer.Flag(Voucher is not null);
+            Voucher?.Write(writer);
         }
     }
 

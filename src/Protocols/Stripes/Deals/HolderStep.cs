@@ -24,11 +24,12 @@ abstract record HolderStep
         }
     }
 
-    /// <summary>Runs all remaining steps on this thread.</summary>
+    /// <summary>Runs all remaining steps on this thread, without their delays.</summary>
     public Reply RunToEnd() => this switch
     {
         DiskWork work => Guard(work.Run).RunToEnd(),
         Update update => Guard(update.Run).RunToEnd(),
+        Delayed delayed => delayed.Next.RunToEnd(),
         _ => (Reply)this,
     };
 
@@ -42,6 +43,8 @@ abstract record HolderStep
     /// <summary>Uses only the disk, so it may run on any thread while the core serves other requests.</summary>
     /// <param name="IsLong">It flushes or hashes, rather than reading one range.</param>
     internal sealed record DiskWork(Func<HolderStep> Run, bool IsLong = true) : HolderStep;
+
+    internal sealed record Delayed(TimeSpan Delay, HolderStep Next) : HolderStep;
 
     /// <summary>Changes the core, so it runs in the owner's turn.</summary>
     internal sealed record Update(Func<HolderStep> Run) : HolderStep;

@@ -85,7 +85,8 @@ sealed class HolderAccounts
         if (!deal.Core.IsMember(from))
             return step;
         caller = deal;
-        if (kind is HolderRequest.Kind.Status or HolderRequest.Kind.Amend && deal.Core.Account is { } account)
+        if (kind is HolderRequest.Kind.Status or HolderRequest.Kind.Amend or HolderRequest.Kind.Pay
+            && deal.Core.Account is { } account)
             Lookups.Add(account);
         return step;
     }
@@ -111,7 +112,8 @@ sealed class HolderAccounts
     public HeldDeal? Admit(Bytes32 account)
     {
         // Empty deals pay no rent, so they give way. Such an account is admitted again when it next calls.
-        if (_deals.Count >= CountMax && Deals.OrderBy(static deal => deal.TrashBytes)
+        if (_deals.Count >= CountMax && Deals.Where(static deal => deal.Core.Billing.UnredeemedUnits == 0)
+            .OrderBy(static deal => deal.TrashBytes)
             .FirstOrDefault(static deal => deal.Core.Trash.HasDeal || deal.Core.IsEmpty) is { } empty)
             Remove(empty.Core.Account!.Value);
         if (_deals.Count >= CountMax || _unreadable.ContainsKey(account))

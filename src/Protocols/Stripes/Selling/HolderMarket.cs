@@ -48,10 +48,11 @@ sealed class HolderMarket(
     }
 
     /// <summary>Makes, changes or withdraws the offer. Call it after <see cref="Observe"/>.</summary>
-    public void Offer(ulong price, IReadOnlyList<string> addresses)
+    public void Offer(ulong price, IReadOnlyList<string> addresses, ulong readPrice = 0, ComputeOffer compute = default)
     {
         var size = accounts.IsLeaving ? 0 : (ulong)(accounts.Options.SizeBytes ?? 0);
-        Plan = OfferPlan.Of(Position!, new StorageOffer(accounts.Options.Key, addresses, size, price, 0), Profile);
+        var wanted = new StorageOffer(accounts.Options.Key, addresses, size, price, 0);
+        Plan = OfferPlan.Of(Position!, wanted with { ReadPrice = readPrice, Compute = compute }, Profile);
         if (Plan.Request is { } request && TryBegin(request.Kind, request.Subject, ResendFrames))
             send(request);
     }
@@ -85,9 +86,13 @@ sealed class HolderMarket(
 
     HolderStep Update(Bytes32 account, HeldDeal deal, ChainDeal? record)
     {
+        var certificate = Position!.Certificates.FirstOrDefault(one => one.Account == account);
+        deal.Core.Billing.Observe(genesis.Filter, record, certificate?.Signer ?? account);
+        RedeemIfDue(deal.Core.Billing, record);
         deal.Observe(record, Frame);
+        deal.Core.Billing.Expire(Frame, Terms);
         // A holder that was away, or is new to the account, learns of a rotation before any member calls.
-        if (Position!.Certificates.FirstOrDefault(one => one.Account == account) is { } certificate)
+        if (certificate is not null)
             deal.Core.Access.Offer(certificate);
         if (deal.IsCommitDue(Terms))
         {
@@ -99,6 +104,16 @@ sealed class HolderMarket(
         if (accounts.Own is null && Recognize(account, deal, record))
             Enforce(account, deal.Core, record);
         return HolderStep.Done;
+    }
+
+    void RedeemIfDue(DealBilling billing, ChainDeal? record)
+    {
+        if (billing.Voucher is not { } voucher || Frame < record?.Vouchers.RedeemableAt)
+            return;
+        var request = new Redeem(voucher);
+        if (billing.UnredeemedUnits > EscrowPayment.HighestFees(Profile).Of(request)
+            && TryBegin(request.Kind, request.Subject, Math.Min(ResendFrames, Terms.PeriodFrames / 2)))
+            send(request);
     }
 
     /// <summary>Whether this state of the market says what became of the deal. An absent deal has ended only if the

@@ -40,9 +40,16 @@ static class HolderViews
             TermFrames = market.Profile.Market.TermFrames,
             OfferedBytes = position?.Offer?.SizeBytes ?? 0,
             PriceUnits = position?.Offer?.Price ?? 0,
+            ReadPriceUnits = position?.Offer?.ReadPrice ?? 0,
+            Cores = position?.Offer?.Compute.Cores ?? 0,
+            FuelPriceUnits = position?.Offer?.Compute.FuelPrice ?? 0,
             NeededUnits = market.Plan?.NeededUnits ?? UInt128.Zero,
             FundedUnits = escrow.Funded,
             RentUnits = escrow.RentEarned,
+            ReadUnits = escrow.Vouchers.ReadsEarned,
+            WorkUnits = escrow.Vouchers.WorkEarned,
+            UnredeemedUnits = accounts.Deals.Aggregate(
+                UInt128.Zero, static (sum, deal) => sum + deal.Core.Billing.UnredeemedUnits),
             EmissionUnits = escrow.EmissionEarned,
             FeeUnits = escrow.FeesPaid,
             ClaimedUnits = escrow.Withdrawn,
@@ -94,6 +101,10 @@ static class HolderViews
         {
             IsUnknown = deal.IsUnknown,
             IsInTrash = deal.Core.Trash.HasDeal,
+            Vouchers = Of(deal.Core.Billing, record?.Vouchers ?? default),
         };
     }
+
+    static HolderVoucherView? Of(DealBilling billing, DealVouchers deal) => deal == default ? null : new(
+        deal.ReadPrice, billing.Paid.Reads, billing.Paid.Work, deal.Redeemed.Sum, deal.Allowance, billing.SlowedReads);
 }

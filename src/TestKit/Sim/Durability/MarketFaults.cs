@@ -17,7 +17,8 @@ sealed class MarketFaults(Cluster cluster, StorageOperator storage)
     /// <summary>Less than the account would like, so that the budget decides the limits.</summary>
     const ulong Budget = 60 * SimMarket.RentPerMiB;
 
-    readonly SimMarket _market = new(cluster.World, storage.Network);
+    readonly SimMarket _market = new(cluster.World, storage.Network) { ReadPrice = SimMarket.RentPerMiB << 23 };
+    readonly List<Voucher> _vouchers = [];
     readonly SimRandom _random = cluster.World.Stream("market-faults");
     readonly AccountKey _account = new(storage.Network.ClusterKey.Span);
 
@@ -42,6 +43,7 @@ sealed class MarketFaults(Cluster cluster, StorageOperator storage)
 
     public async Task HaltAsync()
     {
+        ReplayVouchers();
         cluster.World.Hit(Halted);
         cluster.Note("kill the market");
         _market.Node.Crash(CrashMode.LoseUnsynced);
@@ -93,17 +95,32 @@ sealed class MarketFaults(Cluster cluster, StorageOperator storage)
         await storage.AwaitRepairsAsync();
     });
 
-    /// <returns>Null once rent has been paid, the limits keep the budget, and the holders bill their pieces.</returns>
+    /// <returns>Null once rent and reads have been paid, the limits keep the budget, and the holders bill their
+    /// pieces.</returns>
     public string? Unsettled()
     {
         var (state, account) = (_market.State, _account.PublicKey);
         if (state.EscrowOf(account).RentPaid == 0)
             return "no rent was paid";
+        if (state.EscrowOf(account).Vouchers.ReadsPaid == 0)
+            return "no read was paid";
+        ReplayVouchers();
         if (_market.RentOfLimits(account) is var rent && rent > Budget)
             return $"the limits allow a rent of {rent}, above the budget of {Budget}";
         return storage.Network.Holders.FirstOrDefault(holder => holder.Disk.Pieces.Count > 0
             && state.DealOf(account, holder.Identity.PublicKey) is { LimitBytes: > 0, PaidBytes: 0 }) is { } unpaid
             ? $"{unpaid} has committed none of its pieces" : null;
+    }
+
+    /// <summary>Tries the vouchers that the holders have now, and all that earlier calls have found.</summary>
+    void ReplayVouchers()
+    {
+        _vouchers.AddRange(storage.Holders.Select(static holder => holder.StoredVoucher).OfType<Voucher>());
+        foreach (var voucher in _vouchers)
+        {
+            if (MarketChecks.ReplayFault(_market.Final!.State, voucher, File.Terms) is { } fault)
+                cluster.World.Break(SimMarket.Invariant, $"the market {fault}");
+        }
     }
 
     void SwitchMembers(bool isOn)

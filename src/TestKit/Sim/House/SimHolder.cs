@@ -1,6 +1,7 @@
 using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Validating;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -59,6 +60,22 @@ sealed class SimHolder
     {
         get => _sells && !Accounts.Disks.ContainsKey(_account) ? new() : (MemoryHolderDisk)Accounts.Open(_account);
         set => Accounts.Disks[_account] = value;
+    }
+
+    /// <summary>That of the account under test; null if it has none, or its log is damaged.</summary>
+    public Voucher? StoredVoucher
+    {
+        get
+        {
+            try
+            {
+                return new HolderLog(Disk).Bill?.Voucher;
+            }
+            catch (HolderDiskException)
+            {
+                return null;
+            }
+        }
     }
 
     /// <summary>The request that makes the members use it.</summary>

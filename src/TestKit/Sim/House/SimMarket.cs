@@ -47,6 +47,9 @@ sealed class SimMarket
 
     public MarketState State => Final?.State.Market ?? MarketState.None;
 
+    /// <summary>Units for reading one TiB, which a seller offers from its next start.</summary>
+    public ulong ReadPrice { get; set; }
+
     /// <summary>That of each seller.</summary>
     public UInt128 Bond => File.Terms.OfferBond(SimHolder.SizeBytes, BondPerTiB);
 
@@ -80,8 +83,10 @@ sealed class SimMarket
     {
         var validator = validates ? new SimValidator(_world, _network, file) : null;
         validator?.Node.ForeignObserver += Observe;
-        return _network.StartHolder(
-            (disks, address) => new HolderSale(file, Checker, disks, RentPerMiB << 20, () => [address]), validator);
+        return _network.StartHolder(SaleOf, validator);
+
+        HolderSale SaleOf(IAccountDisks disks, string address)
+            => new(file, Checker, disks, RentPerMiB << 20, () => [address]) { ReadPrice = ReadPrice };
     }
 
     public Task PayAsync(Bytes32 key, UInt128 units)
@@ -114,8 +119,9 @@ sealed class SimMarket
     {
         if (message is not FinalMarketRead { Final: { } final } || final.Header.Number <= Final?.Header.Number)
             return;
+        var fault = MarketChecks.SupplyFault(final.State) ?? MarketChecks.AllowanceFault(State, final, File.Terms);
         Final = final;
-        if (MarketChecks.SupplyFault(final.State) is { } fault)
+        if (fault is not null)
             _world.Break(Invariant, $"frame {final.Header.Number} of the market {fault}");
     }
 

@@ -1,4 +1,7 @@
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
 
@@ -23,6 +26,37 @@ sealed class LedgerPart(ValidatorRole role) : Part("ledger and bonds", role.Clus
             throw Failure("a bond was burned");
         var all = await Task.WhenAll(role.Validators.Select(static machine => machine.StatusAsync()));
         return wanted.Where(record => all.Any(status => status.Final?.Header.Number >= _frames[record]));
+    }
+}
+
+/// <summary>Each record is one more unit paid to a holder. It is kept while that has a voucher for it, and for no more
+/// than the account has asked to pay.</summary>
+sealed class VoucherPart(ValidatorRole role) : Part("vouchers", role.Cluster)
+{
+    const ulong ReserveUnits = 10_000;
+
+    readonly Dictionary<string, ulong> _totals = [];
+
+    SimHolder Holder => role.Network.Holders[0];
+
+    public override async Task WriteAsync(SimNode node, string record)
+    {
+        var deal = Expect<ChainDeal>(
+            role.Market.State.Deals.FirstOrDefault(one => one.Holder == Holder.Identity.PublicKey));
+        var total = _totals[record] = (ulong)_totals.Count + 1;
+        var answer = await Cluster.AskAsync(
+            node, static one => one.Storage, new PayForWork(deal.Holder, deal.OpenedAt, total, ReserveUnits));
+        if (answer is not WorkPayment { State: PaymentState.Paid })
+            throw Failure(answer);
+    }
+
+    public override Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
+    {
+        var held = Holder.StoredVoucher?.Total.Work ?? 0;
+        var redeemed = role.Market.State.EscrowOf(Holder.Identity.PublicKey).Vouchers.Earned;
+        return redeemed <= held && held <= (ulong)_totals.Count
+            ? Task.FromResult(wanted.Where(record => _totals[record] <= held))
+            : throw Failure($"{_totals.Count} units were paid, but {held} signed and {redeemed} redeemed");
     }
 }
 

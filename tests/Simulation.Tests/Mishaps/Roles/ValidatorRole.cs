@@ -19,6 +19,7 @@ sealed class ValidatorRole : Role
     {
         Market = new SimMarket(World, Network);
         Parts.AddRange([new ObjectPart("rented pieces", Cluster), new LedgerPart(this), new SigningKeyPart(this)]);
+        Parts.Add(new VoucherPart(this));
         Commands["quil validator resume --force"] = ResumeAsync;
         Commands["quil market file"] = _ => PublishFileAsync();
         // The clocks are right by now, and the same message says to wait.
