@@ -16,6 +16,7 @@ using QuilActors.Gateways.Admin;
 using QuilActors.Host.Apps;
 using QuilActors.Host.BackupTargets;
 using QuilActors.Host.Cluster;
+using QuilActors.Host.Joining;
 using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
@@ -195,6 +196,7 @@ public sealed class Node : IAsyncDisposable
             SpareBytes = () => DiskUsage.SpareOf(settings.Node.Data),
             Scrub = settings.Files.Scrub,
             ReplacedKeys = () => home.ReplacedKeys,
+            SharedFiles = new SharedFiles(settings.Node, genesis, home, keys, credentials),
             Keep = settings.Journal.Keep,
             Vault = await ChatStreams.HideAsync(
                 await OpenVaultAsync(settings, identity, store), store.Actors.Database, genesis.Level, output.Info),

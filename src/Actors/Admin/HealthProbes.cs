@@ -11,6 +11,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
@@ -87,12 +88,15 @@ sealed class HealthProbes(
             _missed.Clear();
         }
         Bytes32[] unreachable = [.. others[false].Select(static one => one.Address)];
+        var isLearner = RollbackStatus.Of(system).Verdict.IsLearner(StateParts.Shards | StateParts.Table);
         return new NodeVitals(new HealthFacts
         {
             IsStarting = !feed.AreShardsRead || !_hasRead,
             IsOutsider = feed.Members?.State is "None" or nameof(MemberState.Left) or nameof(MemberState.Kicked),
             ActiveMembers = active.Length,
             Unreachable = [.. unreachable.Select(_views.NameOrAddress)],
+            Uncounted = others[true].Count(static one => one.IsRevoked)
+                + active.Count(one => isLearner && one.PeerId == status.PeerId),
             OlderMembers = FindOlder(others[true]),
             ReadFailure = _readFailure,
             LagBatches = _lag.Batches,

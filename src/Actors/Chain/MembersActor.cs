@@ -313,6 +313,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             Filter = _settings.Genesis.Filter,
             IsVoter = head is not null && MemberRules.IsVoter(Own, head.State),
             Changed = head?.State.PendingChanges.Changed ?? 0,
+            Final = head?.State.Final ?? 0,
+            IsMarketOpen = IsMarketOpen,
             Level = head?.State.Level ?? 0,
             TargetLevel = head is null ? 0 : LevelVotes.Target(head.State),
             Validators = head?.State.Validators ?? ValidatorState.None,

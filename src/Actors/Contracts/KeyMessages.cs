@@ -15,7 +15,11 @@ sealed record RevokeNode(Bytes32 Key) : ChangeKeys;
 
 sealed record RotateKey(SignedRotation Rotation) : ChangeKeys;
 
-sealed record AdmitNode(Bytes32 Key) : ChangeKeys;
+sealed record AdmitNode(Bytes32 Key) : ChangeKeys
+{
+    /// <summary>The admission is refused once the history has more <see cref="KeyHistory.Exclusions"/>.</summary>
+    public int? ExclusionsMax { get; init; }
+}
 
 enum KeyResult
 {

@@ -49,6 +49,11 @@ public sealed record MemberStanding(
     /// <summary>The frame in which the active members last changed.</summary>
     internal ulong Changed { get; init; }
 
+    /// <summary>The newest frame that the head records as final.</summary>
+    internal ulong Final { get; init; }
+
+    internal bool IsMarketOpen { get; init; }
+
     /// <summary>Those of the head.</summary>
     internal ValidatorState Validators { get; init; } = ValidatorState.None;
 

@@ -21,7 +21,7 @@ namespace QuilActors.Actors.Keys;
 sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
 {
     const int EventsKept = 8, TickMilliseconds = 400;
-    const string Subject = "keys";
+    const string Subject = "keys", Overtaken = "a key was rotated or revoked meanwhile; get a new invitation";
 
     static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(15);
 
@@ -33,7 +33,7 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
 
     /// <summary>The requests since the last tick. The same one is not repeated before the next.</summary>
     readonly Dictionary<Bytes32, KeyRequest> _sent = [];
-    (KeyChange Change, IActorRef Caller)? _open;
+    (KeyChange Change, IActorRef Caller, int? ExclusionsMax)? _open;
     bool _isStarted, _isMember, _isDegraded;
 
     KeysActor(NodePorts ports, IActorRef net, IActorRef consensus)
@@ -169,8 +169,11 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
             case AdmitNode admit when !SealedKey.IsNodeKey(admit.Key):
                 Refuse($"{admit.Key} is not the public key of a node; `quil shard members -o wide` lists applicants");
                 break;
+            case AdmitNode admit when Ring.History.Exclusions > admit.ExclusionsMax:
+                Refuse(Overtaken);
+                break;
             case AdmitNode admit:
-                Propose(Ring.AdmissionOf(admit.Key, random.Invoke));
+                Propose(Ring.AdmissionOf(admit.Key, random.Invoke), admit.ExclusionsMax);
                 break;
             case RevokeNode revoke:
                 Propose(new KeyChange.Revocation(revoke.Key));
@@ -187,7 +190,7 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
 
     void Refuse(string reason) => Sender.Tell(new KeyOutcome(KeyResult.Refused, reason));
 
-    void Propose(KeyChange change)
+    void Propose(KeyChange change, int? exclusionsMax = null)
     {
         if (_open is not null || _core.Own.Voters.Count == 0)
             Sender.Tell(new KeyOutcome(KeyResult.Unavailable, "this node is starting or changing keys; try again"));
@@ -195,7 +198,7 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
             Refuse(obstacle);
         else
         {
-            _open = (change, Sender);
+            _open = (change, Sender, exclusionsMax);
             Timers.StartSingleTimer(nameof(GiveUp), new GiveUp(), ChangeKeys.WaitMax);
             _core.Propose(change);
         }
@@ -241,9 +244,11 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
     {
         Publish();
         reply?.Invoke();
-        if (_open is var (change, _))
+        if (_open is var (change, _, exclusionsMax))
         {
-            if (_core.IsSettled(change))
+            if (Ring.History.Exclusions > exclusionsMax)
+                Close(new(KeyResult.Refused, Overtaken));
+            else if (_core.IsSettled(change))
                 Close(new(KeyResult.Done));
             else if (!_core.IsUndecided && _core.ObstacleTo(change) is { } obstacle)
                 Close(new(KeyResult.Refused, obstacle));

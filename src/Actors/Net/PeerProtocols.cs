@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Text;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Comms.Contacts;
@@ -9,10 +10,12 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using static QuilActors.Actors.Net.PeerAudience;
@@ -58,6 +61,16 @@ static class PeerProtocols
     /// <summary>An empty request, answered with the load and the free space of the member's machine.</summary>
     public static readonly PeerProtocol<RequestParts, ServerUsage?> Usage = new("/quilactors/usage/1", Members,
         1, 16 << 10, static request => request, static bytes => ServerUsage.Decode(bytes.Span));
+
+    /// <summary>The text of a recovery file, which a server needs even before the chain has admitted it.</summary>
+    public static readonly PeerProtocol<Recovery, Answer?> Evict = new(
+        "/quilactors/evict/1", Peers, 64 << 10, 8 << 10,
+        static recovery => Encoding.UTF8.GetBytes(recovery.ToJson()), JoinRequest.DecodeResponse);
+
+    /// <summary>A new server has only its token.</summary>
+    public static readonly PeerProtocol<JoinRequest, Answer?> Join = new(
+        JoinRequest.ProtocolId, Anyone, JoinRequest.BytesMax, JoinRequest.ResponseBytesMax,
+        static request => Canonical.ToArray(request), JoinRequest.DecodeResponse);
 
     /// <summary>Trust is derived from this protocol, so it cannot require any.</summary>
     public static readonly PeerProtocol<KeyRequest, KeyState?> Keys = new(
@@ -116,7 +129,7 @@ static class PeerProtocols
     public static readonly FrozenDictionary<string, PeerProtocol> ById = ((PeerProtocol[])
     [
         Replication, Steward, Table, Apps, AppHttp, Audit, Keys, Witness, Sync, Clock, Discovery, DuplicateKey, Locate,
-        Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage, Payments,
+        Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage, Payments, Evict, Join,
         .. Enumerable.Range(ChainLevel.Initial + 1, ChainLevel.Highest - ChainLevel.Initial).Select(Level),
     ]).ToFrozenDictionary(static protocol => protocol.Id);
 

@@ -98,6 +98,9 @@ public sealed record NodePorts
     /// <inheritdoc cref="Shards.ShardSettings.ReplacedKeys"/>
     internal Func<IReadOnlyList<Bytes32>> ReplacedKeys { get; init; } = static () => [];
 
+    /// <summary>Null for a node that neither invites nor removes servers.</summary>
+    internal ISharedFiles? SharedFiles { get; init; }
+
     public Os.FilesQuota Quota { get; init; } = new();
 
     /// <summary>Null for a node without an audit log.</summary>

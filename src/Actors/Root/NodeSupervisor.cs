@@ -5,6 +5,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Joining;
 using QuilActors.Actors.Keys;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Market;
@@ -104,6 +105,8 @@ public static class NodeSupervisor
         };
         if (ports.Vault is { } vault)
             actors = actors with { Comms = system.ActorOf(CommsSupervisor.Props(ports, vault, actors), "comms") };
+        if (ports.SharedFiles is not null)
+            system.ActorOf(JoinActor.Props(ports, actors), "joins");
         var probes = new ProbeSettings(ports.Genesis.MemberKeys, ports.Genesis.Placement, ports.HasServices)
         {
             RunsApps = ports.HasServices && ports.Apps is not null,

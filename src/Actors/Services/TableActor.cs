@@ -100,7 +100,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Input<MemberStanding>(OnMembers);
         Command<ResourcesMirrored>(_ => _isMirroring = false);
         Command<GetTableHealth>(_ => Sender.Tell(
-            new TableHealth(_router.Leader is null, _router.SpaceProblem, BackupPlan.Of(_log.Rows))));
+            new TableHealth(_router.Leader is null, _router.SpaceProblem, BackupPlan.Of(_log.Rows))
+            { Voters = RaftReplica.VotersOf(_log.Rows) ?? [] }));
         Command<FlushDue>(_ => Flush());
     }
 

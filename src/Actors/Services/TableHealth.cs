@@ -1,6 +1,7 @@
 using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Services.Backups;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Services;
 
@@ -8,4 +9,8 @@ namespace QuilActors.Actors.Services;
 sealed record GetTableHealth : IDeadLetterSuppression;
 
 [Secret]
-sealed record TableHealth(bool LacksLeader, string? SpaceProblem = null, BackupPlan? Backups = null);
+sealed record TableHealth(bool LacksLeader, string? SpaceProblem = null, BackupPlan? Backups = null)
+{
+    /// <summary>Those in this replica's log; null if the table does not run.</summary>
+    public IReadOnlyList<Bytes32>? Voters { get; init; }
+}

@@ -61,6 +61,9 @@ sealed class QuorumReadCoordinator(
     public ReplicaState? OwnState
         => Shards.Tips is { } tips ? new ReplicaState(Ring.View, IsTrusted, MissedChanges <= 1, tips) : null;
 
+    /// <summary>The answer to <see cref="GetBaseline"/>.</summary>
+    public BaselineRead Baseline => new(_baseline ?? (MissedChanges == 0 ? Ring.Members : []));
+
     int MissedChanges => _baseline is not null ? QuorumView.Distance(_baseline, Ring.Members)
         : QuorumView.DistanceMax(settings.Members, Ring.Members, Ring.Known.Guests.Concat(Ring.Known.Former));
 

@@ -275,6 +275,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<ReplicaStateReceived>(_rounds.OnVersions);
         Receive<CaughtUp>(_rounds.OnCaughtUp);
         Receive<BaselineRead>(_rounds.OnBaseline);
+        Receive<GetBaseline>(_ => Sender.Tell(_rounds.Baseline));
         Receive<CheckReplication>(check => Sender.Tell(_barrier.Check(check.Ticket, Serving.Placement, _ring)));
         Receive<AwaitReplicated>(request
             => Background.Pipe(() => _barrier.AwaitMajorityAsync(_system, Serving.Placement, _ring), Sender));

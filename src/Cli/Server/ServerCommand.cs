@@ -4,6 +4,6 @@ namespace QuilActors.Cli.Server;
 static class ServerCommand
 {
     public static Command Build(CliContext context) => Verb.Group("server", "Set up, add and maintain servers",
-        new InitVerb(context).Build(),
+        new InitVerb(context).Build(), InviteVerb.Build(context), JoinVerb.Build(context), RemoveVerb.Build(context),
         MaintenanceVerbs.List(context), MaintenanceVerbs.Drain(context), MaintenanceVerbs.Resume(context));
 }

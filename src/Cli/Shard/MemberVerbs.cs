@@ -148,7 +148,7 @@ static class MemberVerbs
         ? members.WaitsFor is null && (state == nameof(MemberState.Active) || !members.IsVoter)
         : state == nameof(MemberState.Left) && members.State is "None" or nameof(MemberState.Evicted);
 
-    static string Step(MembersView members) => members.State switch
+    public static string Step(MembersView members) => members.State switch
     {
         "None" or nameof(MemberState.Left) or nameof(MemberState.Evicted) or nameof(MemberState.Kicked)
             => $"{members.WaitsFor ?? "waiting for admission; more than two thirds of the members must agree"} ...",

@@ -25,6 +25,8 @@ static class StatusCommand
             foreach (var issue in health.Issues)
                 yield return (issue.IsFault ? "fault" : "warning", $"{issue.Message}; {issue.Fix}");
         }
+        if (s.Redundancy is { } servers)
+            yield return ("servers", servers.Text);
         yield return ("phase", s.PhaseReason.Length == 0 ? s.Phase.ToString() : $"{s.Phase} ({s.PhaseReason})");
         yield return ("head", s.Head is { } head
             ? $"{head.Number}  {head.Selector.ToShortString()}  by {Leader(head)}"

@@ -14,9 +14,9 @@ static class KeyChanges
             change, ChangeKeys.WaitMax + context.AskTimeout);
         if (result == KeyResult.Done)
             return;
-        var parts = message.Split("; ", 2);
+        var (cause, remedy) = ErrorText.Split(message);
         throw result == KeyResult.Refused
-            ? new AdminException(409, AdminErrors.Conflict, parts[0], parts[^1])
-            : new AdminException(503, AdminErrors.Unavailable, parts[0], parts[^1]);
+            ? new AdminException(409, AdminErrors.Conflict, cause, remedy ?? "")
+            : new AdminException(503, AdminErrors.Unavailable, cause, remedy ?? "");
     }
 }

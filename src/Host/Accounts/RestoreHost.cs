@@ -2,9 +2,7 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Market;
-using QuilActors.Actors.Net;
 using QuilActors.Actors.Stripes;
-using QuilActors.Actors.Systems;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Host.Net;
 using QuilActors.Host.Setup;
@@ -14,9 +12,7 @@ using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Accounts;
@@ -96,14 +92,8 @@ static class RestoreHost
         RestoreRequest request, Func<AccountRestore, NodeIdentity, ActorSystem, Task<T>> run, CancellationToken cancel)
     {
         var member = NewMember();
-        var seed = member.Seed.ToArray();
-        await using var transport = new TcpTransport(
-            new ConnectionIdentity(member.PublicKey.ToArray(), seed, RandomNumberGenerator.GetBytes(32)),
-            TimeProvider.System, new TcpSettings());
-        var system = NodeSystem.Create("restore", new EventStoresSetup(null, null));
-        try
+        return await PeerClient.RunAsync("restore", member, async (system, net) =>
         {
-            var net = system.ActorOf(PeerManager.Props(new NetSettings { Listen = [] }, transport, member), "net");
             // The words authenticate a recovery point, so even an expired file may lead to the holders.
             var client = request.Market is not { } market ? null
                 : MarketClient.Over(
@@ -112,10 +102,6 @@ static class RestoreHost
                 new NetHolderLink(net).SendAsync, member, SignatureScheme.Ed25519, RandomNumberGenerator.GetBytes);
             var restore = await discovery.PrepareAsync(system, request, client).WaitAsync(cancel);
             return await run(restore, member, system);
-        }
-        finally
-        {
-            await system.Terminate();
-        }
+        });
     }
 }

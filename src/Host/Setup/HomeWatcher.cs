@@ -18,6 +18,7 @@ sealed class HomeWatcher
     readonly string _home;
     readonly Genesis _genesis;
     readonly NodeIdentity _self;
+    readonly Lock _gate = new();
     DateTime? _rosterWritten;
 
     public HomeWatcher(string genesisFile, Genesis genesis, NodeIdentity self)
@@ -36,10 +37,22 @@ sealed class HomeWatcher
     public void Start(ActorSystem system, AdminFeed feed)
         => Background.OfNode(system).Run(() => WatchAsync(system, feed));
 
+    /// <summary>Writes the recovery file, and follows it.</summary>
+    /// <exception cref="GenesisException">It changes a known recovery, or comes too late.</exception>
+    public void Adopt(Recovery recovery, ulong head)
+    {
+        using var held = _gate.EnterScope();
+        // Tried on a copy, because a file that the node cannot follow would break its next start.
+        (_genesis with { Recovery = _genesis.Recovery }).Adopt(recovery, head);
+        ReplacementSetup.WriteRecovery(_home, recovery);
+        _genesis.Adopt(recovery, head);
+    }
+
     /// <summary>Adopts what was added to the recovery file.</summary>
     /// <returns>Why the file cannot be used; null if it matches what the node follows.</returns>
     public string? ReadRecovery(ulong head)
     {
+        using var held = _gate.EnterScope();
         var path = Path.Combine(_home, GenesisSetup.RecoveryFile);
         try
         {
@@ -59,16 +72,19 @@ sealed class HomeWatcher
     async Task WatchAsync(ActorSystem system, AdminFeed feed)
     {
         string? reported = null;
+        var before = _genesis.Recovery;
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
         while (await timer.WaitForNextTickAsync(Background.Stopping))
         {
             ReadNames();
             if (feed.Status?.Head is not { } head)
                 continue;
-            var before = _genesis.Recovery;
             var fault = ReadRecovery(head.Number);
             if (_genesis.Recovery is { } now && now != before)
+            {
+                before = now;
                 system.Log.Warning("recovery: only {1} members remain from frame {0}", now.From, now.MemberKeys.Count);
+            }
             if (fault == reported)
                 continue;
             reported = fault;

@@ -120,7 +120,7 @@ static class StorageEncryption
         return state;
     }
 
-    static bool IsDefault(IdentitySettings node) => File.Exists(DefaultFileOf(node))
+    public static bool IsDefault(IdentitySettings node) => File.Exists(DefaultFileOf(node))
         ? File.ReadAllText(DefaultFileOf(node)).Trim() != "false" : IsNewNetwork(node);
 
     /// <summary>A node of an older network may still have to go back to a release without encryption.</summary>

@@ -16,6 +16,9 @@ sealed record HealthFacts
     /// <summary>Names of the active members that are not connected, or silent.</summary>
     public IReadOnlyList<string> Unreachable { get; init; } = [];
 
+    /// <summary>Reachable active members that count in no quorum: revoked ones, and this node as a learner.</summary>
+    public int Uncounted { get; init; }
+
     /// <summary>Names of the active members that run an older release.</summary>
     public IReadOnlyList<string> OlderMembers { get; init; } = [];
 

@@ -40,6 +40,7 @@ static class HealthModel
         return status with
         {
             Health = new NodeHealth(issues),
+            Redundancy = new(facts.ActiveMembers, facts.ActiveMembers - facts.Unreachable.Count - facts.Uncounted),
             Degraded = [.. status.Degraded, .. broken.Select(static issue => $"{issue.Check}: {issue.Message}")],
         };
     }
@@ -86,13 +87,15 @@ static class HealthModel
     {
         var (members, present) = (facts.ActiveMembers, facts.ActiveMembers - facts.Unreachable.Count);
         var absent = string.Join(", ", facts.Unreachable);
+        var removal = $"; after a permanent loss, run `quil server remove {string.Join(' ', facts.Unreachable)}`";
         var hasQuorum = members == 0 || present > members / 2;
         if (!hasQuorum)
             yield return Fault(Quorum, $"no quorum: {present} of {members} members are here, {members / 2 + 1} are "
-                + "needed", $"bring back {absent}, or check this machine's network");
+                + "needed", $"bring back {absent}, or check this machine's network"
+                + ((members, present) is (2, 1) ? removal : ""));
         else if (present < members)
             yield return Warning(Quorum, $"{present} of {members} members are reachable",
-                $"bring back or replace {absent}");
+                $"bring back {absent}{removal}");
         if (facts.OlderMembers.Count > 0)
             yield return OlderRelease(facts.OlderMembers);
         // A node that catches up may not have reached the frame in which it joined.

@@ -130,6 +130,9 @@ public sealed record NodeStatus
 
     /// <summary>Null from a node of an earlier version.</summary>
     public NodeHealth? Health { get; init; }
+
+    /// <summary>Null from a node of version 0.4.0 or earlier.</summary>
+    public Redundancy? Redundancy { get; init; }
 }
 
 /// <summary>The newest frame that no reorganisation can undo any more.</summary>

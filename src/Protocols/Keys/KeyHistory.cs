@@ -51,6 +51,9 @@ sealed class KeyHistory : ICanonical<KeyHistory>
     /// <summary>That of the newest rotation which reported a theft; 0 if none did.</summary>
     public uint CompromisedEpoch => Rotations.LastOrDefault(static one => one.IsCompromised)?.Epoch ?? 0;
 
+    /// <summary>The number of revocations and rotations.</summary>
+    public int Exclusions => Revoked.Count + Rotations.Count;
+
     public SignedRotation? LastRotation => Rotations is [.., var last] ? last : null;
 
     /// <summary>Only while it is empty does the cluster key alone admit a node.</summary>

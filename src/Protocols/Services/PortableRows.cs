@@ -5,6 +5,7 @@ using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Services.Graphs;
+using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
 
@@ -18,14 +19,15 @@ static class PortableRows
 
     public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(Includes);
 
-    /// <summary>All rows except the Raft voters, the level, the named leases, admin tokens, the graph log and the
-    /// progress of backups.</summary>
+    /// <summary>All rows except the Raft voters, the level, the named leases, admin tokens, invitations, servers,
+    /// the graph log and the progress of backups.</summary>
     public static bool Includes(Row row) => row.Key != RaftReplica.VotersKey
         && row.Key != TableTransaction.LevelKey
         && row.Key != BackupState.Key
         && !row.Key.StartsWith(LeaseService.Prefix, StringComparison.Ordinal)
         // A token may have been revoked since the rows were saved.
         && !row.Key.StartsWith(AdminTokenService.Prefix, StringComparison.Ordinal)
+        && !row.Key.StartsWith(JoinService.Prefix, StringComparison.Ordinal)
         && !row.Key.StartsWith(GraphLog.Prefix, StringComparison.Ordinal)
         && Alarms.KindOf(row.Key) != LeaseService.Alarm;
 

@@ -11,6 +11,7 @@ using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Services.Compromise;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Iam;
+using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Services.Keys;
 using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
@@ -49,6 +50,7 @@ static class ServiceDispatcher
             (CertificateCalls.Service, _) => new CertificateService(tx, input).Run(call.Action),
             (AdminTokenCalls.Service, _) => new AdminTokenService(tx, input).Run(call.Action),
             (BackupCalls.Service, _) => new BackupService(tx, input).Run(call.Action),
+            (JoinCalls.Service, _) => new JoinService(tx, input).Run(call.Action),
             (CompromiseCalls.Service, _) => new CompromiseService(tx, input).Run(call.Action),
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
             (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
@@ -132,7 +134,7 @@ sealed partial class RowJson : JsonSerializerContext
     public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)
         ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
         ?? CertificateJson.Default.GetTypeInfo(type) ?? AdminTokenJson.Default.GetTypeInfo(type)
-        ?? BackupRowJson.Default.GetTypeInfo(type)
+        ?? BackupRowJson.Default.GetTypeInfo(type) ?? JoinJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)

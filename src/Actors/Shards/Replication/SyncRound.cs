@@ -43,3 +43,7 @@ sealed record SyncRound(
 
     public bool IsDone => Read.IsReached && CatchingUp.Count == 0;
 }
+
+/// <summary>To /user/shards: who were the members at this replica's newest quorum read? Answer:
+/// <see cref="BaselineRead"/>, which is empty if that is unknown.</summary>
+sealed record GetBaseline;

@@ -237,7 +237,7 @@ public sealed class HouseNetwork
     int[] DialsOf(int index)
         => index < _dials.Length ? _dials[index]
             : [.. Enumerable.Range(1, index).Select(i => index - i)
-                .Where(other => ReferenceEquals(_genesisByNode.GetValueOrDefault(other), _genesisByNode[index]))
+                .Where(other => _genesisByNode.GetValueOrDefault(other)?.Filter == _genesisByNode[index].Filter)
                 .Take(_settings.Dials)];
 
     internal NodeIdentity IdentityOf(SimNode node)
@@ -276,6 +276,7 @@ public sealed class HouseNetwork
             Storage = _settings.Storage,
             Scrub = _settings.Scrub,
             OpenBackups = (_, _) => Backups.Until(() => !context.Node.IsUp || context.Node.Starts != life),
+            SharedFiles = _settings.SharedFiles?.Invoke(context.Node),
             HasServices = _settings.HasServices,
             Apps = _settings.Apps?.PortsOf(context, () => ((HouseView)context.Node.View!).Actors.Files),
             RandomBytes = context.RandomBytes,
@@ -320,6 +321,7 @@ public sealed class HouseNetwork
         {
             Feed = ports.Feed,
             Keys = ports.Keys,
+            Ports = ports,
         };
     }
 
@@ -373,4 +375,6 @@ public sealed record HouseView(NodeActors Actors)
     internal AdminFeed? Feed { get; init; }
 
     internal NodeKeyRing? Keys { get; init; }
+
+    internal NodePorts? Ports { get; init; }
 }

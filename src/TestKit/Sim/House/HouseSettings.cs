@@ -90,6 +90,9 @@ public sealed record HouseSettings
 
     internal StorageTuning Storage { get; init; } = StorageTuning.Devnet;
 
+    /// <summary>Gives a node the files with which it invites and removes servers.</summary>
+    internal Func<SimNode, ISharedFiles>? SharedFiles { get; init; }
+
     internal ScrubSettings Scrub { get; init; } = new();
 
     /// <summary>2^bits shards.</summary>

@@ -1,0 +1,52 @@
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Net;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services.Joining;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Joining;
+
+/// <summary>The members, their names and their connections, as this node sees them now.</summary>
+sealed record MemberSurvey(MemberStanding Standing, PeerList Peers, IReadOnlyDictionary<string, Bytes32> Names)
+{
+    /// <summary>This node, and then the peers that answer.</summary>
+    public Bytes32[] Reachable => [.. Peers.Items.Where(static peer => peer.Silence is null)
+        .Select(static peer => peer.Id).Prepend(Peers.Self).Select(static id => id.Ed25519Key()).OfType<Bytes32>()];
+
+    /// <exception cref="Refusal">The node is starting.</exception>
+    public static async Task<MemberSurvey> TakeAsync(NodePorts ports, NodeActors actors)
+    {
+        var names = ports.SharedFiles!.ReadNames();
+        var peers = await actors.Net.TryAsk(new GetPeers(), Deadlines.Replica);
+        var members = await actors.Consensus.TryAsk(GetMembers.Instance, Deadlines.Replica);
+        return (members, peers) is (MemberStanding { Members.Count: > 0 } standing, PeerList list)
+            ? new(standing, list, names)
+            : throw new Refusal(Refusal.Unavailable, "the node is starting or busy; try again in a few seconds");
+    }
+
+    public static Refusal Conflict(string cause, string remedy) => new(JoinCalls.Conflict, $"{cause}; {remedy}");
+
+    /// <summary>As arguments of a command.</summary>
+    public string NamesOf(params IEnumerable<Bytes32> keys) => string.Join(' ', keys.Select(key
+        => Names.FirstOrDefault(one => one.Value == key).Key ?? NodeIdentity.AddressOf(key).ToShortString()));
+
+    /// <exception cref="Refusal">This node cannot decide for the network who is a member.</exception>
+    public void RequireAuthority()
+    {
+        if (Standing.State != MemberState.Active)
+            throw Conflict("this node is not an active member", "run the command on one that is");
+        if (Standing.IsMarketOpen)
+        {
+            throw Conflict("on an open market, each operator decides who is a member",
+                "use `quil shard admit` and `quil shard recover`, as in docs/operations/members.md");
+        }
+        if (Standing.Level < JoinService.Level)
+        {
+            throw Conflict("the network's upgrade is not finished",
+                "run `quil upgrade finish`, or for a lost member see docs/operations/recovery.md");
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Transport;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.Host.Net;
+
+/// <summary>Gives a command the peer network of a node, without a port or a journal.</summary>
+static class PeerClient
+{
+    /// <param name="run">Gets the actor system and its /user/net.</param>
+    public static async Task<T> RunAsync<T>(string name, NodeIdentity self, Func<ActorSystem, IActorRef, Task<T>> run)
+    {
+        await using var transport = new TcpTransport(
+            new ConnectionIdentity(self.PublicKey.ToArray(), self.Seed.Span, RandomNumberGenerator.GetBytes(32)),
+            TimeProvider.System, new TcpSettings());
+        var system = NodeSystem.Create(name, new EventStoresSetup(null, null));
+        try
+        {
+            var net = system.ActorOf(PeerManager.Props(new NetSettings { Listen = [] }, transport, self), "net");
+            return await run(system, net);
+        }
+        finally
+        {
+            await system.Terminate();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services.Joining;
+
+/// <summary>The secret of an invitation, with what a new server needs to find and authenticate the network. Members
+/// store a hash of all of it, so a token with any change is unknown to them. Experimental.</summary>
+sealed class JoinToken
+{
+    public const int BytesMax = 8 << 10;
+
+    const string Prefix = "quiljoin1_", MacPurpose = "join token";
+    const int SecretBytes = 24, MacBytes = 8, ChecksumBytes = 4, ContactsMax = 2;
+
+    JoinToken(byte[] bytes, Bytes32 network, Contact[] contacts)
+        => (Bytes, Network, Contacts) = (bytes, network, contacts);
+
+    public byte[] Bytes { get; }
+
+    /// <summary>The selector of frame 0.</summary>
+    public Bytes32 Network { get; }
+
+    /// <summary>The only nodes to which the new server shows the token.</summary>
+    public IReadOnlyList<Contact> Contacts { get; }
+
+    public string Hash => HashOf(Bytes);
+
+    public static JoinToken Issue(Account account, Bytes32 network, IEnumerable<Contact> members, Entropy entropy)
+    {
+        Contact[] contacts = [.. members.Take(ContactsMax)];
+        var content = Fields.Join(writer =>
+        {
+            writer.B32(network);
+            writer.Count(contacts.Length);
+            foreach (var contact in contacts)
+            {
+                writer.B32(contact.Key);
+                AddressList.Write(writer, contact.Addresses);
+            }
+            writer.Raw(entropy(SecretBytes));
+        });
+        return new(account.WithMac(MacPurpose, content, MacBytes), network, contacts);
+    }
+
+    /// <summary>Needs no lookup, so guessed tokens put no load on the service table.</summary>
+    public static bool WasIssued(Account account, ReadOnlySpan<byte> bytes)
+        => account.HasValidMac(MacPurpose, bytes, MacBytes);
+
+    public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    /// <summary>Ignores line breaks and what precedes the token, such as its command.</summary>
+    /// <returns>Null if the token is incomplete or mistyped.</returns>
+    public static JoinToken? Parse(string text)
+    {
+        if (text.Length > 2 * BytesMax || text.Split(Prefix, 2) is not [_, var encoded]
+            || !Base64Url.IsValid(encoded, out var length) || length <= ChecksumBytes)
+            return null;
+        var whole = new byte[length];
+        Base64Url.DecodeFromChars(encoded, whole, out _, out _);
+        var reader = new CanonicalReader(whole);
+        var token = new JoinToken(whole[..^ChecksumBytes], reader.B32(),
+            reader.List(ContactsMax, Bytes32.Length, static (ref r) => new Contact(r.B32(), AddressList.Read(ref r))));
+        reader.Raw(SecretBytes + MacBytes + ChecksumBytes);
+        var typed = Prefix + string.Concat(encoded.Where(static letter => !char.IsWhiteSpace(letter)));
+        return reader.Complete && token.ToText() == typed ? token : null;
+    }
+
+    public string ToText() => Prefix + Base64Url.EncodeToString([.. Bytes, .. SHA256.HashData(Bytes)[..ChecksumBytes]]);
+
+    public sealed record Contact(Bytes32 Key, IReadOnlyList<Multiaddr> Addresses);
+}

@@ -1,0 +1,157 @@
+using System.Text;
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Joining;
+using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Durability;
+using QuilActors.TestKit.Sim.House;
+
+namespace QuilActors.Simulation.Tests.Joining;
+
+/// <summary>A first server with an owner, as <c>quil server init</c> leaves it, and the machines that join.</summary>
+sealed class JoinWorld : IDisposable
+{
+    const string Bucket = "docs";
+
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    readonly List<SimServer> _servers = [new()];
+    readonly HouseNetwork _network;
+    readonly SimOwner _owner;
+    int _written;
+
+    public JoinWorld(ulong seed = 1)
+    {
+        // The built-in invariants assume that all nodes share one genesis.
+        World = World.Create(seed, new WorldOptions { BuiltIn = false });
+        _network = HouseNetwork.Build(World, 1, DurabilityCatalog.Economical(HouseSettings.Devnet) with
+        {
+            Dials = 4,
+            ShardBits = 0,
+            HasServices = true,
+            AdminTurn = TimeSpan.FromSeconds(2),
+            SharedFiles = node => _servers[node.Index],
+        });
+        (First.Node, First.Key, First.Genesis) = (World.Nodes[0], _network.Identities[0].PublicKey, _network.Genesis);
+        First.AddNames([new("n1", $"{First.Key}", [])]);
+        _owner = new SimOwner(_network, World.Stream("owner"));
+        Run(8);
+        Ask<object>(First.View.Actors.Files, new CreateBucket(Bucket));
+        Rotate(First);
+        Write();
+    }
+
+    public World World { get; }
+
+    public SimServer First => _servers[0];
+
+    public MemberStanding Standing => StandingAt(First);
+
+    public void Dispose() => World.Dispose();
+
+    public void Run(double seconds) => World.Run(TimeSpan.FromSeconds(seconds));
+
+    public T Await<T>(Func<Task<T>> work) => World.Await(work, Patience);
+
+    public T Ask<T>(IActorRef actor, object request) => Await(() => Asking.Ask<T>(actor, request, Patience));
+
+    public MemberStanding StandingAt(SimServer server)
+        => Ask<MemberStanding>(server.View.Actors.Consensus, GetMembers.Instance);
+
+    public void Rotate(params SimServer[] members) => ChangeKeys(
+        new RotateKey(_owner.Rotate(First.View.Keys!.Current.Epoch + 1, members.Select(static one => one.Key))));
+
+    public void ChangeKeys(ChangeKeys change)
+        => Assert.Equal(new(KeyResult.Done), Ask<KeyOutcome>(First.View.Actors.Keys, change));
+
+    public JoinToken Invite(long seconds = 3_600)
+        => JoinToken.Parse(Await(() => First.Invitations.InviteAsync(seconds, "test")).Command!)!;
+
+    public SimServer NewMachine()
+    {
+        var server = new SimServer();
+        _servers.Add(server);
+        server.Node = World.AddNode(context => server.Boot(context, _network));
+        return server;
+    }
+
+    public JoinGrant Claim(SimServer server, JoinToken token)
+        => Await(() => server.PresentAsync(token.Bytes, token.Contacts));
+
+    /// <summary>Starts a new server, which then joins by itself.</summary>
+    public SimServer BeginJoin()
+    {
+        var server = NewMachine();
+        server.Install(Claim(server, Invite()), _network.Genesis);
+        Until(() => Ask<MemberStanding>(server.View.Actors.Consensus, new SetAim(MemberAim.Member)).Head > 0);
+        return server;
+    }
+
+    /// <summary>No write may fail meanwhile.</summary>
+    public SimServer Join()
+    {
+        var server = BeginJoin();
+        Until(() => HasJoined(server), Write);
+        Run(4);
+        return server;
+    }
+
+    public bool HasJoined(SimServer server) => StandingAt(server) is { State: MemberState.Active, WaitsFor: null };
+
+    /// <summary>A power cut closes no connection, so this waits until the others miss the server.</summary>
+    public void Destroy(SimServer server)
+    {
+        server.Kill();
+        Run(40);
+    }
+
+    /// <summary>Runs the command on each of these servers at once.</summary>
+    public void Remove(string name, params SimServer[] at) => Until(
+        () => Await(() => Task.WhenAll(at.Select(one => one.Removals.StepAsync([name], force: false))))
+            .All(static one => one.WaitsFor is null));
+
+    public void Until(Func<bool> isDone, Action? meanwhile = null)
+    {
+        for (var deadline = World.Now + (2 * Patience); !isDone(); Run(2))
+        {
+            if (World.Now > deadline)
+                Assert.Fail(string.Join('\n', _servers.SelectMany(Describe).Concat(World.LogLines.TakeLast(20))));
+            meanwhile?.Invoke();
+        }
+    }
+
+    /// <summary>Writes an object and a row of the service table through the first server.</summary>
+    public void Write() => WriteAt(First);
+
+    public void WriteAt(SimServer at)
+    {
+        var name = $"w{_written++}";
+        Assert.NotNull(Await(
+            () => SimUpload.StoreAsync(at.View.Actors.Files, Bucket, name, Encoding.UTF8.GetBytes(name), Patience)));
+        Serve(at, "CreateQueue", name);
+    }
+
+    public void AssertAllWritesAt(SimServer server)
+    {
+        foreach (var name in Enumerable.Range(0, _written).Select(static number => $"w{number}"))
+        {
+            var info = Ask<ObjectInfo>(server.View.Actors.Files, new HeadObject(Bucket, name));
+            var block = Ask<BlockRead>(server.View.Actors.Files, new ReadBlock(info, 0));
+            Assert.Equal(name, Encoding.UTF8.GetString(block.Plaintext.Span));
+            Serve(server, "GetQueueUrl", name);
+        }
+    }
+
+    string[] Describe(SimServer server) => server.Node.View is not HouseView ? []
+        : [$"{server.Status}", $"{StandingAt(server)}", .. server.Status.Health!.Issues.Select(one => one.Message)];
+
+    void Serve(SimServer server, string action, string queue) => Await(() => new TableClient(server.View.Actors.Files)
+        .AskAsync(Call.Of("sqs", action, new() { ["QueueName"] = queue }))).Open();
+}
