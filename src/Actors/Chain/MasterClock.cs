@@ -151,11 +151,11 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
             TimeSpan.FromMilliseconds(_profile.PulseMilliseconds * pulses - _profile.PulseLeadMilliseconds));
     }
 
-    /// <summary>After a restart of all validators, no founder may be left to prove the first pulse.</summary>
+    /// <summary>After a restart of all members or validators, no founder may be left to prove a pulse.</summary>
     void OnProvers(ChainState state)
     {
         _state = state;
-        if (state.Validators.IsOpen && !_line.IsEmpty && _proving is null && !Timers.IsTimerActive(nameof(ProvePulse)))
+        if (!_line.IsEmpty && _proving is null && !Timers.IsTimerActive(nameof(ProvePulse)))
             AwaitTurn();
     }
 
