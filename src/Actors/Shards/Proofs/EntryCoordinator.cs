@@ -23,6 +23,7 @@ sealed class EntryCoordinator(
     IReadOnlyList<Bytes32> _members = [];
     HashSet<Bytes32> _unheld = [];
     HashSet<Bytes32>? _nextUnheld;
+    long _oldestAtLastHead, _trimmedTo;
 
     /// <summary>Whether every member has agreed on an entry with this replica since it started, which shows that all
     /// apply the same rules.</summary>
@@ -44,6 +45,7 @@ sealed class EntryCoordinator(
     public void OnHead(ulong frame, bool isClosing, int level)
     {
         var (own, isTrie) = (replica.Versions, level >= ChainLevel.Resilience || IsTrieCommitted);
+        Trim();
         if (isTrie)
             Proposer.ReplaceList();
         // This replica lacked the cut when it was committed, or a late challenge has moved the trie back.
@@ -67,7 +69,6 @@ sealed class EntryCoordinator(
         Proposer.OnCommitted(message.Entry?.Entry, message.Cut, message.Frame);
         _lists.Pin(message.Cut);
         _tries.Pin(message.Cut);
-        Trim();
         if (hadList && IsTrieCommitted)
             DropLists();
         // After a restart nothing is hashed yet: be ready for the next challenge.
@@ -80,7 +81,6 @@ sealed class EntryCoordinator(
         if (message.Tree is null)
             ShardLog.ContentIncomplete(context, replica.Shard, message.Reason);
         TreesOf(message.IsTrie).OnHashed(message);
-        Trim();
         ApplyUnheld();
     }
 
@@ -150,10 +150,12 @@ sealed class EntryCoordinator(
             settings.Signer.Sign(EntryDesk.SignedHash(new EntryProposal(entry, propose.Cut, propose.BaseFrame))));
     }
 
+    // One frame late, since the prover may still be answering a challenge of the replaced entry.
     void Trim()
     {
-        if (_tries.Kept.OfType<BlobTrieVersion>().MinBy(static version => version.Number) is { } oldest)
-            builder.Tell(new TrimTrie(oldest.Number));
+        if (_oldestAtLastHead > _trimmedTo)
+            builder.Tell(new TrimTrie(_trimmedTo = _oldestAtLastHead));
+        _oldestAtLastHead = _tries.Kept.OfType<BlobTrieVersion>().Select(one => one.Number).DefaultIfEmpty().Min();
     }
 
     void DropLists()
