@@ -41,6 +41,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     readonly FinishedUploads _finished = new();
     readonly PerKeyQueue _changeQueue = new();
     readonly TimeGate _timeGate = new(Context.System, Context.Self);
+    readonly SnapshotGate _snapshotGate = new(Context.Self);
     readonly IntentGate _intents;
     readonly HashSet<string> _changingLeases = [];
     readonly DistanceStatus _distance = DistanceStatus.Of(Context.System);
@@ -144,7 +145,24 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     protected override void PostStop() => _atoms.Close();
 
     protected override bool AroundReceive(Receive receive, object message)
-        => _timeGate.Intercepts(message, Sender) || base.AroundReceive(receive, message);
+    {
+        if (_snapshotGate.IsHolding && TryOvertake(message))
+            return true;
+        return _snapshotGate.Pass(message, Sender) is not { } next
+            || _timeGate.Intercepts(next, Sender) || base.AroundReceive(receive, next);
+    }
+
+    // Neither a forwarded read nor its answer uses the catalog.
+    bool TryOvertake(object message)
+    {
+        if (message is IForwardableRead read && _level.Level >= ChainLevel.Resilience)
+            SyncOrForward(read, mayForward: true, forwardsFirst: true);
+        else if (message is SyncEnded { Answer: not null } answered)
+            OnSynced(answered);
+        else
+            return false;
+        return true;
+    }
 
     void OnAtoms(AtomsChanged message)
     {
@@ -353,10 +371,14 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         else if (mayForward && _level.Level < ChainLevel.Resilience)
             AfterSync(sender => Answer(read, sender));
         else
-        {
-            var forwarder = new ReadForwarder(Context.System, _shards, _settings.Keys);
-            After(() => forwarder.SyncOrForwardAsync(mayForward ? read : null), sender => Answer(read, sender), Sender);
-        }
+            SyncOrForward(read, mayForward, forwardsFirst: false);
+    }
+
+    void SyncOrForward(IForwardableRead read, bool mayForward, bool forwardsFirst)
+    {
+        var forwarder = new ReadForwarder(Context.System, _shards, _settings.Keys);
+        After(() => forwarder.SyncOrForwardAsync(mayForward ? read : null, forwardsFirst),
+            sender => Answer(read, sender), Sender);
     }
 
     bool MayLag(string bucket) => (Clock.Now(Context.System) - _syncedAt).Duration() < HeadBucket.LagMax

@@ -42,12 +42,13 @@ sealed class ReadForwarder(ActorSystem system, ShardClient shards, NodeKeyRing k
 
     /// <summary>Waits until this node has caught up with a majority, or another member has answered.</summary>
     /// <param name="read">Null to fail if this node lags.</param>
-    public async Task<FilesResult<ReadOutcome>> SyncOrForwardAsync(IForwardableRead? read)
+    /// <param name="forwardsFirst">Whether to ask the others even if the shards are current.</param>
+    public async Task<FilesResult<ReadOutcome>> SyncOrForwardAsync(IForwardableRead? read, bool forwardsFirst)
     {
         var deadline = Clock.Steady(system) + Deadlines.Shards;
-        while (HasTime())
+        for (; HasTime(); forwardsFirst = false)
         {
-            var synced = await shards.AskAsync(new SyncUnlessLagging());
+            var synced = await shards.AskAsync(new SyncUnlessLagging(forwardsFirst));
             if (synced.Value is not ShardsLag lag)
                 return synced.Map(static _ => ReadOutcome.Synced);
             if (read is null)

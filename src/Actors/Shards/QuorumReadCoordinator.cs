@@ -73,7 +73,7 @@ sealed class QuorumReadCoordinator(
 
     Instant Now => Clock.Steady(context.System);
 
-    ShardsLag Lag => new(_roundTrips.NearestFirst(Ring.Others));
+    public ShardsLag Lag => new(_roundTrips.NearestFirst(Ring.Others));
 
     /// <summary>Answer: <see cref="BaselineRead"/>.</summary>
     public void ReadBaseline() => Background.Pipe(() => HashNotes.ReadAsync(settings.Blobs, BaselineNote), context.Self,

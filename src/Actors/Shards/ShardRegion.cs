@@ -268,6 +268,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<LockAtom>(_claims.Forward);
         Receive<UnlockAtom>(_claims.Forward);
         Receive<SyncShards>(_ => _rounds.Ask(null, Sender));
+        Receive<SyncUnlessLagging>(static sync => sync.KnowsOfLag, _ => Sender.Tell(_rounds.Lag));
         Receive<SyncUnlessLagging>(_ => _rounds.Ask(null, Sender, canForward: true));
         Receive<CatchUpLate>(_rounds.OnLate);
         Receive<AskReplica>(ask => _rounds.AskReplica(ask, Sender));

@@ -1,7 +1,10 @@
 using System.Text.Json;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Os;
@@ -29,6 +32,30 @@ public sealed class LaggingMemberTests
         }
         Assert.Equal(1, net[2].Blobs.Count);
     });
+
+    [Fact]
+    public async Task A_member_that_is_indexing_a_snapshot_forwards_reads()
+    {
+        await using var cluster = new TestCluster(2, level: ChainLevel.Resilience);
+        var node = cluster[0];
+        await node.AskAsync<BucketCreated>(new CreateBucket("docs"));
+        await node.UploadAsync("docs", "k", [7]);
+        // Each page brings the next, so the snapshot never ends.
+        IEnumerable<AtomFact> Facts()
+        {
+            TellPage();
+            yield break;
+        }
+        void TellPage() => node.Files.Tell(new AtomsChanged(0, Facts(), null) { IsOfLargeSnapshot = true }, null);
+        for (var i = 0; i < 8; i++)
+            TellPage();
+        node.Blobs.Lose(Assert.Single(node.Blobs.Hashes));
+
+        Assert.Equal([7], await node.ReadAsync("docs", "k"));
+        // A local read would have repaired the block.
+        Assert.Empty(node.Blobs.Hashes);
+        await node.AskAsync<StorageUse>(new GetStorageUse());
+    }
 
     [Fact]
     public void Its_answers_are_those_of_a_current_member() => Run(3, async net =>

@@ -109,16 +109,17 @@ sealed class AtomFeed(
     public void TellReplaced(AtomMap before, IActorRef region)
     {
         var (atoms, filter) = (state.Atoms, state.AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements);
+        var isLarge = atoms.Top.Counts[filter] > 8 * FactsMax;
         foreach (var part in before.Parts(FactsMax, filter))
         {
             var dropped = part.Select(static atom => atom.Record).OfType<Op>()
                 .Where(record => atoms.Find(record.Key)?.Record is null);
-            Tell(new AtomsChanged(shard, dropped.Select(LastFactOf), null));
+            Tell(new AtomsChanged(shard, dropped.Select(LastFactOf), null) { IsOfLargeSnapshot = isLarge });
         }
         foreach (var part in atoms.Parts(FactsMax, filter))
         {
             var facts = part.Where(atom => !before.Contains(atom)).Select(atom => AtomFact.Of(shard, atom, rules));
-            Tell(new AtomsChanged(shard, facts.OfType<AtomFact>(), null));
+            Tell(new AtomsChanged(shard, facts.OfType<AtomFact>(), null) { IsOfLargeSnapshot = isLarge });
         }
         var gone = before.All(filter).Select(static atom => atom.Key).Where(key => atoms.FindPacked(key) is null);
         Tell(new AtomsChanged(shard, [], atoms) { Gone = gone });

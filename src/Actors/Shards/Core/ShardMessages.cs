@@ -82,7 +82,8 @@ sealed record SyncShards : IShardRequest<ShardsSynced>;
 sealed record ShardsSynced : ISyncReply;
 
 /// <summary>Like <see cref="SyncShards"/>, but a long catch-up is answered with <see cref="ShardsLag"/>.</summary>
-sealed record SyncUnlessLagging : IShardRequest<ISyncReply>;
+/// <param name="KnowsOfLag">The sender itself is behind, and gets that answer at once.</param>
+sealed record SyncUnlessLagging(bool KnowsOfLag = false) : IShardRequest<ISyncReply>;
 
 /// <param name="Others">The other members, the nearest first.</param>
 sealed record ShardsLag(IReadOnlyList<Bytes32> Others) : ISyncReply;
@@ -122,6 +123,9 @@ sealed record AtomsChanged(uint Shard, IEnumerable<AtomFact> Facts, AtomMap? Ato
 
     /// <summary>The shard has flushed, and after a restart may not know the changes since an earlier mark.</summary>
     public bool IsFlushed { get; init; }
+
+    /// <summary>One of many pages that announce an installed snapshot.</summary>
+    public bool IsOfLargeSnapshot { get; init; }
 
     /// <summary>Purged atoms, which were already not alive.</summary>
     public IEnumerable<AtomKey> Gone { get; init; } = [];
