@@ -22,6 +22,7 @@ sealed class MemberRole : Role
             new ProcessPart("volumes", Cluster, apps, new() { Web = "gallery", Volumes = ["/files"] }),
             new ProcessPart("stacks", Cluster, apps, SimServices.Stack(SimServices.Of("blog", "blog"))),
             new ChainPart(Cluster), new KeyEpochPart(Cluster, Network), new AuditPart(Cluster), new ChatPart(Cluster),
+            new BackupPart(Cluster),
         ]);
         Commands["quil fs check"] = _ => UploadLostObjectsAsync();
     }
