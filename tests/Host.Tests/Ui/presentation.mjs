@@ -120,15 +120,18 @@ async function checkMarket(page) {
   await page.route("**/storage/status", route => route.fulfill({ json: { market: {
     address: key, budgetUnits: two, balanceUnits: two, costUnits: one, paidUnits: "0", problems: ["add money"],
     asOf: "2030-01-01T00:00:00Z", moneyEnds: "2030-03-02T00:00:00Z",
+    vouchers: { termReadUnits: "0", termReadBudgetUnits: one, readUnits: one, workUnits: two, lockedUnits: one },
   } } }));
   await page.route("**/api/v1/market", route => route.fulfill({ json: {
     filter: key, isOpen: true, frame: 8, bondUnits: one, termSeconds: 600, paidBytes: 0, votes: [], dealCount: 1,
-    deals: [{ account: key, holder: key, state: "arrears", paidBytes: 1024, limitBytes: 2048, costUnits: one }],
+    deals: [{ account: key, holder: key, state: "arrears", paidBytes: 1024, limitBytes: 2048, costUnits: one,
+      readUnits: one, workUnits: two }],
     offerCount: 300,
-    offers: [{ holder: key, addresses: ["<b>host</b>"], sizeBytes: 0, priceUnits: one, bondUnits: one }],
+    offers: [{ holder: key, addresses: ["<b>host</b>"], sizeBytes: 0, priceUnits: one, bondUnits: one,
+      readPriceUnits: one, cores: 4, fuelPriceUnits: two }],
   } }));
   await open(page, "market");
-  for (const text of ["2030-03-02", "add money", "arrears", "leaving", "<b>host</b>", "first rows only"])
+  for (const text of ["2030-03-02", "add money", "arrears", "leaving", "<b>host</b>", "first rows only", "jobs paid"])
     await see(page, text);
 }
 
