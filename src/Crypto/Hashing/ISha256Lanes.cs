@@ -12,8 +12,8 @@ unsafe interface ISha256Lanes<T>
 
     void Store(uint* words);
 
-    /// <summary>The word one byte earlier in the stream: <c>before &lt;&lt; 24 | this >> 8</c>.</summary>
-    T ShiftedBehind(T before);
+    /// <summary>The word that begins so many bits earlier in the stream.</summary>
+    T ShiftedBehind(T before, int bits);
 
     static abstract T operator +(T left, T right);
 

@@ -61,7 +61,7 @@ readonly unsafe struct Lanes16(Vector512<uint> words) : ISha256Lanes<Lanes16>
     public void Store(uint* words) => _words.Store(words);
 
     [MethodImpl(Inline)]
-    public Lanes16 ShiftedBehind(Lanes16 before) => new((before._words << 24) | (_words >>> 8));
+    public Lanes16 ShiftedBehind(Lanes16 before, int bits) => new((before._words << (32 - bits)) | (_words >>> bits));
 
     [MethodImpl(Inline)]
     public static Lanes16 operator +(Lanes16 left, Lanes16 right) => new(left._words + right._words);

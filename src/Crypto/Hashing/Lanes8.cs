@@ -25,7 +25,7 @@ readonly unsafe struct Lanes8(Vector256<uint> words) : ISha256Lanes<Lanes8>
     public void Store(uint* words) => _words.Store(words);
 
     [MethodImpl(Inline)]
-    public Lanes8 ShiftedBehind(Lanes8 before) => new((before._words << 24) | (_words >>> 8));
+    public Lanes8 ShiftedBehind(Lanes8 before, int bits) => new((before._words << (32 - bits)) | (_words >>> bits));
 
     [MethodImpl(Inline)]
     public static Lanes8 operator +(Lanes8 left, Lanes8 right) => new(left._words + right._words);

@@ -1,20 +1,16 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 
 namespace QuilActors.Crypto.Hashing;
 
-/// <summary>Multi-buffer SHA-256 of Merkle tree nodes, one per SIMD lane. A message is a domain byte (the mark) and two
-/// digests. A digest is four 64-bit words, read big-endian.</summary>
+/// <summary>Multi-buffer SHA-256 of Merkle tree nodes, one per SIMD lane. A message is a domain byte (the mark), an
+/// optional 16-bit tag, and two digests. A digest is four 64-bit words, read big-endian.</summary>
 public static unsafe class Sha256Pairs
 {
     const int DigestWords = 4;
     const int PairWords = 2 * DigestWords;
     const int BlockWords = 16;
     const int LanesMax = 16;
-
-    /// <summary>1 + 64 bytes.</summary>
-    const uint MessageBits = 520;
 
     static ReadOnlySpan<uint> RoundConstants =>
     [
@@ -33,7 +29,7 @@ public static unsafe class Sha256Pairs
         0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
     ];
 
-    /// <summary>This processor's SIMD lanes: 16, 8, or 1 if .NET's SHA-256 is used.</summary>
+    /// <summary>This processor's SIMD lanes: 16, 8, or 1 without SIMD.</summary>
     public static int Lanes => Lanes16.IsSupported ? Lanes16.Count : Lanes8.IsSupported ? Lanes8.Count : 1;
 
     /// <summary>parents[i] = SHA-256(mark || pair i); the parents may overwrite the start of the pairs.</summary>
@@ -43,6 +39,12 @@ public static unsafe class Sha256Pairs
 
     /// <summary>The same with 1, 8 or 16 lanes, at most those of the processor.</summary>
     public static void Hash(byte mark, ReadOnlySpan<ulong> pairs, Span<ulong> parents, int lanes)
+        => Hash(mark, [], pairs, parents, lanes);
+
+    /// <summary>parents[i] = SHA-256(mark || u16be tags[i] || pair i).</summary>
+    /// <param name="tags">One for each pair, or none at all.</param>
+    internal static void Hash(
+        byte mark, ReadOnlySpan<ushort> tags, ReadOnlySpan<ulong> pairs, Span<ulong> parents, int lanes)
     {
         if (lanes > Lanes || lanes is not (1 or 8 or LanesMax))
             throw new ArgumentOutOfRangeException(nameof(lanes), lanes, $"must be 1, 8 or 16, and at most {Lanes}");
@@ -51,26 +53,26 @@ public static unsafe class Sha256Pairs
             throw new ArgumentException("the input must be whole pairs, with one output digest each", nameof(pairs));
         fixed (ulong* from = pairs, to = parents)
         {
-            // A single pair is not worth the lanes.
-            var i = 0;
-            for (; lanes > 1 && count - i > 1; i += lanes)
-                HashLanes(mark, from + i * PairWords, to + i * DigestWords, Math.Min(lanes, count - i), lanes);
-            for (; i < count; i++)
-                HashOne(mark, from + i * PairWords, to + i * DigestWords);
+            for (var i = 0; i < count; i += lanes)
+            {
+                var batch = Math.Min(lanes, count - i);
+                var batchTags = tags.IsEmpty ? tags : tags.Slice(i, batch);
+                // A single pair is not worth the lanes.
+                if (batch == 1)
+                    HashOne(mark, batchTags, from + i * PairWords, to + i * DigestWords);
+                else if (lanes == LanesMax)
+                    HashBatch<Lanes16>(mark, batchTags, from + i * PairWords, to + i * DigestWords, batch);
+                else
+                    HashBatch<Lanes8>(mark, batchTags, from + i * PairWords, to + i * DigestWords, batch);
+            }
         }
     }
 
-    static void HashLanes(byte mark, ulong* pairs, ulong* parents, int count, int lanes)
-    {
-        if (lanes == LanesMax)
-            HashBatch<Lanes16>(mark, pairs, parents, count);
-        else
-            HashBatch<Lanes8>(mark, pairs, parents, count);
-    }
+    static int HeadBytes(ReadOnlySpan<ushort> tags) => tags.IsEmpty ? 1 : 1 + sizeof(ushort);
 
     [SkipLocalsInit]
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    static void HashBatch<T>(byte mark, ulong* pairs, ulong* parents, int count)
+    static void HashBatch<T>(byte mark, ReadOnlySpan<ushort> tags, ulong* pairs, ulong* parents, int count)
         where T : unmanaged, ISha256Lanes<T>
     {
         var words = stackalloc uint[BlockWords * LanesMax];
@@ -86,18 +88,22 @@ public static unsafe class Sha256Pairs
         for (var i = 0; i < 8; i++)
             state[i] = T.All(InitialState[i]);
 
-        // The mark moves every word one byte down; the last byte of the pair begins the second block.
-        var before = T.All(mark);
+        var heads = stackalloc uint[LanesMax];
+        for (var lane = 0; lane < count; lane++)
+            heads[lane] = tags.IsEmpty ? mark : (uint)mark << 16 | tags[lane];
+
+        // The head moves every word down, so the end of the pair begins the second block.
+        var (before, headBits) = (T.Load(heads), 8 * HeadBytes(tags));
         for (var i = 0; i < BlockWords; i++)
         {
             var word = T.Load(words + i * T.Count);
-            block[i] = word.ShiftedBehind(before);
+            block[i] = word.ShiftedBehind(before, headBits);
             before = word;
         }
         Compress(state, block);
-        block[0] = T.All(0x80u << 24).ShiftedBehind(before);
+        block[0] = T.All(0x80u << 24).ShiftedBehind(before, headBits);
         for (var i = 1; i < BlockWords; i++)
-            block[i] = T.All(i == BlockWords - 1 ? MessageBits : 0);
+            block[i] = T.All(i == BlockWords - 1 ? (uint)(headBits + 64 * PairWords) : 0);
         Compress(state, block);
 
         for (var i = 0; i < 8; i++)
@@ -172,14 +178,16 @@ public static unsafe class Sha256Pairs
         }
     }
 
-    static void HashOne(byte mark, ulong* pair, ulong* parent)
+    static void HashOne(byte mark, ReadOnlySpan<ushort> tags, ulong* pair, ulong* parent)
     {
-        Span<byte> message = stackalloc byte[1 + PairWords * sizeof(ulong)];
-        message[0] = mark;
+        Span<byte> head = stackalloc byte[HeadBytes(tags)], body = stackalloc byte[PairWords * sizeof(ulong)];
+        head[0] = mark;
+        if (tags is [var tag])
+            BinaryPrimitives.WriteUInt16BigEndian(head[1..], tag);
         for (var i = 0; i < PairWords; i++)
-            BinaryPrimitives.WriteUInt64BigEndian(message[(1 + i * sizeof(ulong))..], pair[i]);
+            BinaryPrimitives.WriteUInt64BigEndian(body[(i * sizeof(ulong))..], pair[i]);
         Span<byte> digest = stackalloc byte[DigestWords * sizeof(ulong)];
-        SHA256.HashData(message, digest);
+        ShortSha256.Hash(head, body, digest);
         for (var i = 0; i < DigestWords; i++)
             parent[i] = BinaryPrimitives.ReadUInt64BigEndian(digest[(i * sizeof(ulong))..]);
     }

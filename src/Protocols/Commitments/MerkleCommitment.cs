@@ -53,11 +53,14 @@ public sealed class MerkleCommitment
     {
         if (sorted.Length == 0)
             return Bytes32.Zero;
-        var (keys, messages) = (new Bytes32[sorted.Length], new Bytes32[2 * sorted.Length]);
+        var (splits, hashes) = (new int[sorted.Length], new Bytes32[2 * sorted.Length]);
         for (var i = 0; i < sorted.Length; i++)
-            (keys[i], messages[2 * i], messages[2 * i + 1]) = (sorted[i].Key, sorted[i].Key, sorted[i].ValueHash);
-        MerkleHash.MapLeaves(messages, messages, Lanes);
-        return Subtree(keys, messages);
+        {
+            (hashes[2 * i], hashes[2 * i + 1]) = sorted[i];
+            splits[i] = i + 1 < sorted.Length ? FirstDifferingBit(sorted[i].Key, sorted[i + 1].Key) : -1;
+        }
+        MerkleHash.MapLeaves(hashes, hashes, Lanes);
+        return FoldTrie(hashes.AsSpan(0, sorted.Length), splits, scratch: hashes.AsSpan(sorted.Length));
     }
 
     /// <exception cref="ArgumentException">Indices empty, unsorted, repeated or out of range.</exception>
@@ -105,17 +108,34 @@ public sealed class MerkleCommitment
             parents[level.Length / 2] = last;
     }
 
-    // The depth is at most 256, the number of key bits.
-    static Bytes32 Subtree(ReadOnlySpan<Bytes32> keys, ReadOnlySpan<Bytes32> leaves)
+    /// <summary>Replaces all siblings by their parents until the root is left. Two nodes are siblings if their keys
+    /// differ in a later bit than either does from its other neighbour.</summary>
+    /// <param name="splits">The first bit in which each node differs from the next; -1 for the last.</param>
+    Bytes32 FoldTrie(Span<Bytes32> nodes, int[] splits, Span<Bytes32> scratch)
     {
-        if (keys.Length == 1)
-            return leaves[0];
-        var bit = FirstDifferingBit(keys[0], keys[^1]);
-        var split = 1;
-        while (!keys[split].Bit(bit))
-            split++;
-        return MerkleHash.MapNode(
-            (ushort)bit, Subtree(keys[..split], leaves[..split]), Subtree(keys[split..], leaves[split..]));
+        var (bits, places) = (new ushort[nodes.Length / 2], new int[nodes.Length / 2]);
+        while (nodes.Length > 1)
+        {
+            var (kept, parents, before) = (0, 0, -1);
+            for (var i = 0; i < nodes.Length; i++, kept++)
+            {
+                if (splits[i] > before && splits[i] > splits[i + 1])
+                {
+                    nodes.Slice(i, 2).CopyTo(scratch[(2 * parents)..]);
+                    (bits[parents], places[parents]) = ((ushort)splits[i], kept);
+                    parents++;
+                    i++;
+                }
+                nodes[kept] = nodes[i];
+                before = splits[kept] = splits[i];
+            }
+            Invariant.Require(parents > 0, "the keys of a trie are sorted and distinct");
+            MerkleHash.MapNodes(bits.AsSpan(0, parents), scratch[..(2 * parents)], scratch, Lanes);
+            for (var i = 0; i < parents; i++)
+                nodes[places[i]] = scratch[i];
+            nodes = nodes[..kept];
+        }
+        return nodes[0];
     }
 
     static void AddSiblings(ReadOnlySpan<Bytes32> level, List<uint> known, List<Bytes32> siblings)

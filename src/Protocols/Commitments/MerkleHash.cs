@@ -46,6 +46,12 @@ static class MerkleHash
         => Sha256Pairs.Hash(
             LeafMark, MemoryMarshal.Cast<Bytes32, ulong>(pairs), MemoryMarshal.Cast<Bytes32, ulong>(leaves), lanes);
 
+    /// <summary>Several <see cref="MapNode"/>s at once; they may overwrite their children.</summary>
+    public static void MapNodes(
+        ReadOnlySpan<ushort> bits, ReadOnlySpan<Bytes32> children, Span<Bytes32> parents, int lanes)
+        => Sha256Pairs.Hash(NodeMark, bits, MemoryMarshal.Cast<Bytes32, ulong>(children),
+            MemoryMarshal.Cast<Bytes32, ulong>(parents), lanes);
+
     /// <summary>SHA-256(0x00 || key || valueHash).</summary>
     public static Bytes32 MapLeaf(Bytes32 key, Bytes32 valueHash)
     {
