@@ -39,6 +39,7 @@ sealed class QuorumReadCoordinator(
     readonly RollbackStatus _rollback = RollbackStatus.Of(context.System);
     readonly DistanceStatus _distance = DistanceStatus.Of(context.System);
     readonly RoundTrips _roundTrips = new();
+    readonly ReadFanOut _fanOut = new();
 
     /// <summary>The members at the newest successful round, also across restarts; null if unknown.</summary>
     IReadOnlyList<Bytes32>? _baseline;
@@ -46,6 +47,7 @@ sealed class QuorumReadCoordinator(
     long _rounds;
     bool _isSynced;
     bool _holdsWrites;
+    bool _isHedgeScheduled;
 
     public int Waiting => _askers.Count + _held.Count;
 
@@ -173,10 +175,28 @@ sealed class QuorumReadCoordinator(
         _round = new SyncRound(++_rounds, [.. _askers],
             new QuorumRead(settings.Signer.PublicKey, OwnState!, Ring.Members), Ring.Members, verdict.Episode);
         _askers.Clear();
-        foreach (var member in Ring.Others)
-            AskVersions(member, _round.Number);
+        AskForRound(_fanOut.Begin(Ring.Others, Now));
+        if (_fanOut.CanHedge && !_isHedgeScheduled)
+        {
+            _isHedgeScheduled = true;
+            context.System.Scheduler.ScheduleTellOnce(
+                ReadFanOut.HedgeAfter, context.Self, new HedgeRead(), context.Self);
+        }
         if (_round.IsDone)
             End(true);
+    }
+
+    public void Hedge()
+    {
+        _isHedgeScheduled = false;
+        if (_round is not null)
+            AskForRound(_fanOut.Hedge());
+    }
+
+    void AskForRound(Bytes32[] members)
+    {
+        foreach (var member in members)
+            AskVersions(member, _round!.Number);
     }
 
     // Reading the chain's journal after a start may take longer than hearing from a majority.
@@ -258,6 +278,7 @@ sealed class QuorumReadCoordinator(
                 context.System.Scheduler.ScheduleTellOnce(_distance.Distance.TimeFor(2, LagAfter), context.Self,
                     new CatchUpLate(_round.Number), context.Self);
         }
+        AskForRound(_fanOut.OnAnswer(message.Member, _round.Read.IsReached));
         if (_round.IsDone) End(true);
         else if (_round.Read.HasFailed) End(false);
     }

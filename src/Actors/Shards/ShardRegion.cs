@@ -270,6 +270,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<SyncShards>(_ => _rounds.Ask(null, Sender));
         Receive<SyncUnlessLagging>(static sync => sync.KnowsOfLag, _ => Sender.Tell(_rounds.Lag));
         Receive<SyncUnlessLagging>(_ => _rounds.Ask(null, Sender, canForward: true));
+        Receive<HedgeRead>(_ => _rounds.Hedge());
         Receive<CatchUpLate>(_rounds.OnLate);
         Receive<AskReplica>(ask => _rounds.AskReplica(ask, Sender));
         Receive<NextRound>(_ => _rounds.Begin());

@@ -15,6 +15,9 @@ sealed record RoundWaiter(IActorRef Sender, WriteOps? Write, Instant Deadline)
 /// <summary>The shards should have caught up with this round's quorum by now.</summary>
 sealed record CatchUpLate(long Round) : IDeadLetterSuppression;
 
+/// <summary>See <see cref="ReadFanOut.HedgeAfter"/>. One timer serves all rounds that begin while it runs.</summary>
+sealed record HedgeRead : IDeadLetterSuppression;
+
 /// <summary>A member reported what it holds of each shard.</summary>
 /// <param name="Round">The round that asked; 0 for none.</param>
 /// <param name="State">Null when it did not answer.</param>
