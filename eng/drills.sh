@@ -39,6 +39,7 @@ each_drill() { # a function that takes a name and a command
   "$1" volume-faults eng/databases/faults.py --volume --faults "$(size 6 125)"
   "$1" volume-gate-off eng/databases/faults.py --volume --gate-off --faults 3
   "$1" volume-large eng/databases/large.py --size "$(size 128 5120)" --files "$(size 5000 200000)"
+  "$1" scale eng/scale/drill.py --objects "$(size 20000 1000000)"
   local stacks=(--sources "${SOURCES:-artifacts/image-sources}")
   "$1" stacks eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)"
   "$1" stacks-unprivileged eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)" --user "${SUDO_USER:-quil}"
