@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Soak test of a release. Three members and four holders of the old program serve objects, a queue and a graph, and are
-killed at random. In the first half they get the new program one by one, then a database app and a key rotation.
-Nothing acknowledged may be lost, and resources may grow by at most 20 % from half time to the end. n1 and h1 are not
-killed after their upgrade, since a restart would hide a leak. It needs boto3 and bubblewrap; the variables are those of
-eng/drill.sh."""
+"""Soak test of a release. Three members and four holders of the old program serve objects, a queue, a graph and a
+database app, and are killed at random. In the first half they get the new program one by one, then a stack and a key
+rotation. Nothing acknowledged may be lost, and resources may grow by at most 20 % from half time to the end. n1 and h1
+are not killed after their upgrade, since a restart would hide a leak. It needs boto3 and what ../stacks/images.py
+names; the variables are those of eng/drill.sh."""
 import argparse
 import concurrent.futures
 import contextlib
@@ -19,10 +19,14 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "databases"))
+sys.path.extend(str(Path(__file__).resolve().parents[1] / folder) for folder in ("databases", "stacks"))
 from account import HOLDERS, Account
+from images import HERE as STACKS, publish
+from layers import registry
 from network import HERE as DATABASES, NODES, Unavailable, require, say
-from workloads import Database, Graph, Objects, Queue, Workload
+from platforms import REGISTRY_PORT
+from projects import Notes
+from workloads import Database, Graph, Objects, Queue, Stack, Workload
 
 SURVIVORS = ("n1", "h1")
 GROWTH_MAX = 1.2
@@ -40,7 +44,9 @@ class Soak:
 
     def run(self) -> None:
         key = self.account.create()
+        self.account.insist("app", "deploy", DATABASES / "app", "--name", "drill", "--public", "--database")
         self.started = time.monotonic()
+        self.add_client(Database())
         self.add_client(Objects(key))
         self.add_client(Queue(key))
         self.add_client(Graph(key))
@@ -94,15 +100,13 @@ class Soak:
             account.wait_until_ready()
             self.serve(self.options.minutes / 6)
         account.insist("upgrade", "finish")
-        # As upgrades.md says. Otherwise no piece would be deleted for the rest of the run.
-        say(f"pruning {account.storage()['unknownPieces']} unknown pieces")
-        account.insist("storage", "prune", "--yes")
-        account.insist("app", "deploy", DATABASES / "app", "--name", "drill", "--public", "--database")
-        self.add_client(Database())
+        with registry(self.options.store, REGISTRY_PORT):
+            account.insist("app", "deploy", STACKS / "notes/compose.yaml", "--public")
+        self.add_client(Stack())
         words.touch(0o600)
         words.write_text(account.quil("account", "phrase", "--new"))
         account.insist("account", "rotate", "--yes", "--phrase-file", words)
-        say("upgraded, deployed the database app, and rotated the key")
+        say("upgraded, deployed the stack, and rotated the key")
         require(self.seconds_until(0.5) > 0, "that took more than the first half; raise --minutes")
 
     def measure_until(self, share: float) -> Usage:
@@ -147,7 +151,11 @@ def main() -> None:
     parser.add_argument("--minutes", type=float, default=60)
     parser.add_argument("--pause", type=float, default=1, help="seconds between the writes of each client")
     parser.add_argument("--seed", type=int, default=1, help="selects the kills")
+    parser.add_argument("--sources", type=Path, required=True, help="the images' entry scripts")
+    parser.add_argument("--store", type=lambda path: Path(path).resolve(), default="artifacts/images")
     options = parser.parse_args()
+    publish(Notes.images.split(), options.sources, options.store, REGISTRY_PORT)
+    os.environ["QUIL_REGISTRY_MIRROR"] = f"http://127.0.0.1:{REGISTRY_PORT}"
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     account = Account(Path(tempfile.mkdtemp(prefix="quil-soak-")), options.old)
     say(f"the home and the logs are in {account.work}")

@@ -12,7 +12,7 @@ import boto3
 import botocore.config
 import botocore.exceptions
 
-from network import ADMIN, GATEWAY, NODES, Unavailable, port_of, request, require, sql, wait_for
+from network import ADMIN, APPS, GATEWAY, NODES, Unavailable, port_of, request, require, sql, wait_for
 
 KEYS = 100
 TIMEOUT = 30
@@ -159,4 +159,28 @@ class Queue:
         wait_for("the acknowledged messages", self.receive)
 
 
-Workload = Registers | Queue
+class Stack:
+    """Each number becomes a row in PostgreSQL, an entry in Redis and a file. Unlike the others, this data grows."""
+
+    def __init__(self) -> None:
+        self.number, self.acknowledged = 0, 0
+        self.written: set[int] = set()
+
+    @staticmethod
+    def call(path: str, body: str | None = None) -> bytes:
+        return request(port_of(random.choice(NODES), APPS), path, body, {"Host": "notes.localhost"}, TIMEOUT)
+
+    def step(self) -> None:
+        self.number += 1
+        self.call("/", str(self.number))
+        self.written.add(self.number)
+        self.acknowledged += 1
+
+    def check_all(self) -> None:
+        stores = json.loads(wait_for("the stack", lambda: self.call("/all")))
+        for name, numbers in zip(("rows", "entries", "files"), stores, strict=True):
+            lost = self.written - set(numbers)
+            require(not lost, f"the stack lost the {name} {sorted(lost)}")
+
+
+Workload = Registers | Queue | Stack
