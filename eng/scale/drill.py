@@ -27,7 +27,7 @@ BUCKET, OBJECT_BYTES, MEMORY_MIB = "scale", 1000, 400
 CLIENTS, CHECKPOINT_OBJECTS, KEYS_PER_DELETE = 96, 10_000, 500
 LOAD_PER_SECOND, DOWNTIME_SECONDS = 20, 20
 # What may remain on a disk. The chain's frames stay, and grow with the duration of the drill.
-REMAINING_SHARE, REMAINING_MIB = 0.05, 32
+REMAINING_SHARE, REMAINING_MIB = 0.05, 12
 
 
 @dataclasses.dataclass
