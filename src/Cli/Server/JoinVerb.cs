@@ -16,6 +16,9 @@ sealed class JoinVerb(CliContext context, ParseResult parsed, ServerSetup setup)
 {
     const string Active = nameof(MemberState.Active);
 
+    /// <summary>For so long after a step, the health may still describe the one before.</summary>
+    const ulong StaleHealthFrames = 10;
+
     public static Command Build(CliContext context)
     {
         var setup = new ServerSetup(context);
@@ -40,7 +43,7 @@ sealed class JoinVerb(CliContext context, ParseResult parsed, ServerSetup setup)
     }
 
     /// <summary>What a joining node waits for; null once it counts for the majority.</summary>
-    public static string? ProgressOf(NodeStatus status, MembersView members)
+    static string? ProgressOf(NodeStatus status, MembersView members)
     {
         var issues = (status.Health?.Issues ?? []).ToLookup(static issue => issue.Check);
         var isCounted = status.Redundancy?.Members == members.Items.Count(static one => one.State == Active);
@@ -50,6 +53,8 @@ sealed class JoinVerb(CliContext context, ParseResult parsed, ServerSetup setup)
             return "connecting to the members ...";
         if (status.FramesBehind > 0 && status.Phase == NodePhase.Syncing)
             return $"fetching the chain: {status.FramesBehind} frames left ...";
+        if (members.Items.Any(one => one.PeerId == status.PeerId && members.Frame < one.Since + StaleHealthFrames))
+            return MemberVerbs.Step(members);
         var detail = issues[members.Copies ? HealthModel.Shards : HealthModel.Finality]
             .Concat(issues[HealthModel.Disk]).Concat(issues[HealthModel.Clock]).Concat(issues[HealthModel.Component]);
         return string.Join("\n  ", detail.Select(static issue => issue.Message).Prepend(MemberVerbs.Step(members)));
