@@ -23,6 +23,7 @@ each_drill() { # a function that takes a name and a command
   "$1" theft eng/theft-drill.sh
   "$1" node-keys eng/node-keys-drill.sh
   "$1" open-consensus eng/open-consensus.sh "$QUIL"
+  "$1" open-compute eng/open-compute.py
   "$1" ledger-upgrade eng/ledger-upgrade.py "$old"
   "$1" three-servers eng/three-servers.sh
   "$1" load-balancer env SIZE="$(size 128 256)" eng/load-balancer.sh

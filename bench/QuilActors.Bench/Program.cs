@@ -2,6 +2,7 @@ using QuilActors.Bench;
 using QuilActors.Bench.Apps;
 using QuilActors.Bench.Cluster;
 using QuilActors.Bench.Comms;
+using QuilActors.Bench.Compute;
 using QuilActors.Bench.Consensus;
 using QuilActors.Bench.Gossip;
 using QuilActors.Bench.Hypergraph;
@@ -39,7 +40,7 @@ IBenchSuite[] suites =
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
     new HypergraphSuite(), new OsSuite(), new MqttSuite(), new AppsSuite(), new StorageSuite(),
     new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000), new MemorySuite(), new BacklogSuite(),
-    new ProcessesSuite(), new TrustSuite(), new ValidatorsSuite(), new VolumesSuite(),
+    new ProcessesSuite(), new TrustSuite(), new ValidatorsSuite(), new VolumesSuite(), new ComputeSuite(),
     .. MarketSuite.All,
 ];
 var json = args is [.., "-o", "json"];

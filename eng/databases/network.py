@@ -140,13 +140,13 @@ class Network:
 
 @contextlib.contextmanager
 def running(*settings: str, app: Sequence[str] = DATABASE_APP, nodes: Sequence[str] = NODES,
-            home: str = "") -> Iterator[Network]:
+            home: str = "", flags: Sequence[str] = ()) -> Iterator[Network]:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     work = tempfile.mkdtemp(prefix="quil-drill-")
     say(f"the home and the logs are in {work}")
     home = home or f"{work}/home"
     options = ["--home", home, "--base-port", str(BASE_PORT), *(f"--set={one}" for one in settings)]
-    options += ["--nodes", str(len(nodes))]
+    options += ["--nodes", str(len(nodes)), *flags]
     with open(f"{work}/up.log", "w") as log:
         up = subprocess.Popen([*QUIL, "up", *options], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
     try:

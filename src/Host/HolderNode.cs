@@ -87,6 +87,11 @@ static class HolderNode
             system.LogTo(new NodeLog(log));
             if (store.Recorded is null)
                 system.Log.Warning("cannot write {0}, so a start on the wrong disk may go unnoticed", store.MarkerFile);
+            var (worker, noCores) = await WorkerHost.TryCreateAsync(settings, Warn, stop);
+            await using var stopsWorker = worker;
+            if (noCores is not null)
+                Warn(noCores);
+            ports = ports with { Sale = worker?.AddTo(ports.Sale!) ?? ports.Sale };
             var holder = HolderSupervisor.Start(system, identity, transport, net, ports);
             var relay = NodeRelay.Start(settings, transport, system);
             var validator = ledger is null ? null : new ValidatorAccess(ports.Sale!.Market,
@@ -95,7 +100,7 @@ static class HolderNode
             {
                 var view = await Asking.Ask<HolderProcessView>(holder, question, ViewTimeout);
                 string[] addresses = [.. Addresses().Select(one => one.WithPeer(identity.PeerId).ToString())];
-                return view with { Problem = view.Problem ?? relay.Problem, Addresses = addresses };
+                return view with { Problem = view.Problem ?? relay.Problem ?? noCores, Addresses = addresses };
             }, () => WalletAsync(holder, identity), stop);
         }
         finally
@@ -103,6 +108,8 @@ static class HolderNode
             await system.Terminate();
             await NodeTasks.StopAsync(system, new NodeLog(log).Info);
         }
+
+        void Warn(string line) => system.Log.Warning("{0}", line);
 
         IEnumerable<Multiaddr> Addresses() => OwnAddresses.For(Reach.Machine, net.Announce, net.Listen,
                 net.Listen.Any(OwnAddresses.IsAny) ? transport.LocalAddresses() : [], [])

@@ -19,6 +19,7 @@ static class SandboxProgram
             return arguments switch
             {
                 [ChildProcess.RunVerb, var cacheFolder] => RunnerServer.Run(cacheFolder),
+                [ChildProcess.WorkVerb] => RunnerServer.RunIsolated(),
                 [ChildProcess.SqlVerb, var file] => SqlServer.Run(file),
                 [ChildProcess.WalVerb, var file, var lockWait]
                     => WalSwitch.Run(file, TimeSpan.Parse(lockWait, CultureInfo.InvariantCulture)),

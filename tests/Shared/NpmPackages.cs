@@ -55,7 +55,7 @@ static class NpmPackages
         }
     }
 
-    static string InRepository(string path)
+    public static string InRepository(string path)
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(folder.FullName, "QuilActors.sln")))

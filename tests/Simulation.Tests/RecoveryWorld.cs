@@ -12,6 +12,7 @@ using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests;
@@ -25,7 +26,7 @@ sealed class RecoveryWorld : IDisposable
 
     public RecoveryWorld(
         ulong seed = 1, int members = 1, int intervalSeconds = 5, int level = ChainLevel.Highest, int holders = 5,
-        int dials = 2, int pieceBytes = 1_024)
+        int dials = 2, int pieceBytes = 1_024, SimApps? apps = null)
     {
         // The built-in invariants assume one chain.
         World = World.Create(seed, new WorldOptions { BuiltIn = false });
@@ -36,6 +37,7 @@ sealed class RecoveryWorld : IDisposable
             Dials = dials,
             ShardBits = 1,
             HasServices = true,
+            Apps = apps,
             AdminTurn = TimeSpan.FromSeconds(2),
             Storage = StorageTuning.Devnet with
             {
@@ -170,7 +172,7 @@ sealed class RecoveryWorld : IDisposable
         return (T)answer;
     }
 
-    NodeActors Actors => ((HouseView)Member.View!).Actors;
+    public NodeActors Actors => ((HouseView)Member.View!).Actors;
 
     object Ask(Func<NodeActors, IActorRef> target, object request)
         => World.Await(() => Asking.Ask<object>(target(Actors), request, Patience), Patience);

@@ -62,7 +62,11 @@ sealed class AppsSupervisor : Keeper, IInspectable
         Keep(DatabaseCollector.Name, () => DatabaseCollector.Props(_runtime.Scope));
         Keep(SignalWatcher.Name, () => SignalWatcher.Props(_runtime.Scope));
         if (_runtime.Scope.Ports is { Tasks: { } runner, JobSlots: var slots })
-            Keep(TaskSupervisor.Name, () => TaskSupervisor.Props(_runtime.Scope, new LocalPlacement(runner, slots)));
+        {
+            var (scope, local) = (_runtime.Scope, new LocalPlacement(runner, slots));
+            Keep(TaskSupervisor.Name, () => TaskSupervisor.Props(scope, local));
+            Keep(MarketPlacement.Name, () => TaskSupervisor.Props(scope, new MarketPlacement(scope, local)));
+        }
         foreach (var app in _directory.All())
             Start(app.Name);
         Poll();

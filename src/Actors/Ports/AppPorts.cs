@@ -14,6 +14,9 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     /// <summary>See <see cref="AppFootprint"/>. The service table keeps it current.</summary>
     public long FootprintBytes { get; set; }
 
+    /// <summary>Set when /user/storage has started.</summary>
+    public IWorkerMarket? Workers { get; set; }
+
     /// <summary>The slots of handlers. Actors have half as many in addition.</summary>
     public SlotLimits Slots { get; init; } = new();
 

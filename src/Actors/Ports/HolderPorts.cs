@@ -2,6 +2,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Ownership;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -49,6 +50,9 @@ sealed record HolderSale(
 
     /// <summary>It is read at each poll.</summary>
     public Func<ComputeOffer> Compute { get; init; } = static () => default;
+
+    /// <summary>Runs the tasks of the cores that it offers; null if it offers none.</summary>
+    public ITaskRunner? Runner { get; init; }
 
     /// <summary>Null keeps the checkpoint in memory only.</summary>
     public ICheckpointStore? Checkpoints { get; init; }

@@ -33,6 +33,7 @@ sealed class StorageSupervisor : ReceiveActor
         _market = new MarketAccess(system, _scope, _ports);
         _payer = new VoucherPayer(_ports, keys);
         _newDeals = () => new DealMaker(system, _scope, _ports, _market, _payer, log).RunAsync;
+        ports.Apps?.Workers = new WorkerMarket(system, Self, _scope);
         Receive<StorageInUse>(_ => Activate());
         Receive<StorageCommand>(command =>
         {

@@ -1,3 +1,4 @@
+using System.CommandLine.Parsing;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -32,16 +33,19 @@ sealed class CommandJobOptions
     readonly Option<TimeSpan?> _time = DurationOption.Create("--time-limit",
         "how long a task may run (default and at most: 15m)", DurationOption.Second, AppLimits.Highest.Time);
 
-    public Symbol[] Symbols => [_arguments, _with, _fuel, _memory, _time];
+    readonly MarketJobOptions _market = new();
+
+    public Symbol[] Symbols => [_arguments, _with, _fuel, _memory, _time, .. _market.Options];
 
     /// <summary>The name of one of these that the command line has; null if it has none.</summary>
     public string? FindGiven(ParseResult parsed)
-        => Array.Find(Symbols, symbol => parsed.GetResult(symbol) is { Tokens.Count: > 0 })?.Name;
+        => Array.Find(Symbols, symbol
+            => parsed.GetResult(symbol) is { Tokens.Count: > 0 } or OptionResult { Implicit: false })?.Name;
 
     public async Task<CommandJobRequest> RequestAsync(
         ParseResult parsed, string path, string over, string output, CancellationToken cancel)
     {
-        var name = Path.GetFileName(path);
+        var (name, market) = (Path.GetFileName(path), _market.RequestOf(parsed));
         if (name.EndsWith(Extension, StringComparison.OrdinalIgnoreCase))
             name = name[..^Extension.Length];
         return new(name, await ReadModuleAsync(path, cancel), over, output)
@@ -51,6 +55,7 @@ sealed class CommandJobOptions
             Fuel = (long?)parsed.GetValue(_fuel),
             MemoryBytes = parsed.GetValue(_memory),
             Seconds = (int?)parsed.GetValue(_time)?.TotalSeconds,
+            Market = market,
         };
     }
 

@@ -120,6 +120,7 @@ static class JobCommand
             ("input", job.Over), ("output", job.Out),
             ("started", print.Time(job.Started)), ("ended", job.Ended is { } ended ? print.Time(ended) : null),
             ("result", job.Result), ("error", JobProgress.ErrorOf(job)), ("all errors", command?.Errors),
+            .. MarketJobReport.Lines(job.Market),
         ];
         print.One(job, Json.AppJobView,
             [.. lines.Where(line => line.Value is not null).Select(line => (line.Name, line.Value!))]);

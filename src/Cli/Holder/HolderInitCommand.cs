@@ -22,6 +22,9 @@ sealed class HolderInitCommand(CliContext context)
         "sell storage on the market of this market.json or URL (experimental); needs --size and --price");
     readonly Option<string?> _price = Text("--price", "quil", "the rent for one TiB and one term (30 days on mainnet)");
     readonly Option<string?> _readPrice = Text("--read-price", "quil", "the price of reading one TiB; default: 0");
+    readonly Option<int> _cores = NumberOption.Of(
+        "--cores", "run this many of the market's tasks at a time (experimental)", 0, HolderSettings.CoresMax, 0);
+    readonly Option<string?> _fuelPrice = Text("--fuel-price", "quil", "the price of 10^12 fuel; default: 0.01");
     readonly Option<string?> _name = Text("--name", "name", "its folder in the home; default: h1");
     readonly Option<string?> _data = Text("--data", "folder", "where pieces are stored; default: in its folder");
     readonly Option<string?> _listen = Text("--listen", "ip:port",
@@ -39,7 +42,8 @@ sealed class HolderInitCommand(CliContext context)
     {
         Run(parsed, await ReadMarketAsync(parsed, cancel));
         return ExitCode.Ok;
-    }, _genesis, _account, _market, _price, _readPrice, _size, _peers, _listen, _announce, _relays, _name, _data);
+    }, _genesis, _account, _market, _price, _readPrice, _cores, _fuelPrice, _size, _peers, _listen, _announce, _relays,
+        _name, _data);
 
     /// <exception cref="CliException">The size is too small.</exception>
     public static long? SizeOf(ParseResult parsed, Option<long?> option) => parsed.GetValue(option) switch
@@ -122,6 +126,8 @@ sealed class HolderInitCommand(CliContext context)
             SizeBytes = SizeOf(parsed, _size),
             Price = HolderSettings.ParsePrice(parsed.GetValue(_price)),
             ReadPrice = ReadPriceOf(parsed, market),
+            Cores = CoresOf(parsed, market),
+            FuelPrice = FuelPriceOf(parsed),
             Peers = peers,
             Relays = relays,
             IsListening = relays.Length == 0 || announce.Length > 0 || parsed.GetValue(_listen) is not null,
@@ -134,6 +140,15 @@ sealed class HolderInitCommand(CliContext context)
         : market is null ? throw Usage("--read-price needs --market", "a holder's own account reads for free")
         : HolderSettings.ParsePrice(text)
             ?? throw Usage($"--read-price '{text}' is not a price", $"write {HolderSettings.ReadPriceRule}");
+
+    int CoresOf(ParseResult parsed, MarketFile? market) => parsed.GetValue(_cores) > 0 && market is null
+        ? throw Usage("--cores needs --market", "an account's own jobs run on its members")
+        : parsed.GetValue(_cores);
+
+    ulong? FuelPriceOf(ParseResult parsed) => parsed.GetValue(_fuelPrice) is not { } text ? null
+        : parsed.GetValue(_cores) == 0 ? throw Usage("--fuel-price needs --cores", "such as: --cores 4")
+        : HolderSettings.ParsePrice(text)
+            ?? throw Usage($"--fuel-price '{text}' is not a price", $"write {HolderSettings.FuelPriceRule}");
 
     Multiaddr[] RelaysOf(ParseResult parsed) => [.. (parsed.GetValue(_relays) ?? [])
         .SelectMany(static list => list.Split(','))

@@ -47,6 +47,11 @@ static class HolderReport
         }
         foreach (var line in view.Market is { } market ? Lines(market) : [])
             yield return line;
+        if (view.Worker is { } worker)
+        {
+            yield return ("tasks", $"{worker.Running} running, {worker.Finished} finished since the start; "
+                + $"{Units.Bytes(worker.StagedBytes)} of their data in memory");
+        }
         if (view.Problem is { } problem)
             yield return ("problem", problem);
     }

@@ -7,6 +7,7 @@ using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Up;
 
@@ -43,6 +44,8 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
 
     public IReadOnlyList<MarketGrant> Grants { get; init; } = [];
 
+    public bool SellsCores { get; init; }
+
     public IReadOnlyList<MarketGrant> Validators => [.. Grants.Where(static grant => grant.Stake > 0)];
 
     public static bool IsIn(string home) => Path.Exists(MarkerIn(home));
@@ -65,7 +68,9 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
 
     /// <summary>Call it after <see cref="DevnetSetup.Prepare"/>.</summary>
     /// <param name="count">Of holders; null for those that the home has.</param>
-    public static LocalMarket Prepare(DevnetLayout layout, int? count, long? holderBytes, int validators = 0)
+    /// <param name="cores">Of each holder; null keeps them. Holders with cores also charge for reads.</param>
+    public static LocalMarket Prepare(
+        DevnetLayout layout, int? count, long? holderBytes, int validators = 0, int? cores = null)
     {
         var file = new MarketFile(GenesisSetup.Read(layout.GenesisFile),
             [.. layout.Nodes.Where(static node => Path.Exists(node.KeyFile)).Select(static node
@@ -80,17 +85,26 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
         var all = HolderFiles.Local(layout.Home, layout.BasePort).Where(static one => IsNew(one) || IsOurs(one));
         var holders = (count is null && all.Count(IsOurs) >= Math.Max(1, validators)
                 ? all.Where(IsOurs) : all.Take(count ?? Math.Max(DefaultHolders, validators)))
+            .Select(holder => WithCores(holder, cores))
             .Select((holder, i) => PrepareHolder(holder, holderBytes, file, validates: i < validators)).ToList();
         foreach (var folder in holders.Select(static holder => holder.Node.Folder).Append(layout.Home))
             SettingsFile.Write(Path.Combine(folder, MarketFile.Name), Encoding.UTF8.GetBytes(file.ToJson()));
         return new LocalMarket(file, accounts, [.. holders.Select(static holder => holder.Node)])
         {
+            SellsCores = all.Where(IsOurs).Any(static holder => LocalHolders.CoresOf(holder) > 0),
             Grants = [.. holders, .. accounts.Select(static account => new MarketGrant(
                 NodeOf(account), new AccountKey(SecretFile.ReadKey(account.ClusterKeyFile)).PublicKey, Funds))],
         };
     }
 
     static NodeLayout NodeOf(DevnetLayout account) => account.Nodes[0] with { Name = Path.GetFileName(account.Home) };
+
+    static HolderFiles WithCores(HolderFiles holder, int? chosen)
+    {
+        var hasSandbox = OperatingSystem.IsLinux() && Programs.Find("bwrap", Programs.SearchPath).Any();
+        var cores = chosen ?? (!IsNew(holder) ? LocalHolders.CoresOf(holder) : hasSandbox ? 1 : 0);
+        return holder with { Cores = cores, ReadPrice = cores > 0 ? Price : 0 };
+    }
 
     static MarketGrant PrepareHolder(HolderFiles holder, long? bytes, MarketFile file, bool validates)
     {

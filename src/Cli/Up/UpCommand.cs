@@ -1,6 +1,7 @@
 using QuilActors.Cli.Holder;
 using QuilActors.Cli.Node;
 using QuilActors.Cli.Run;
+using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Sandbox;
 
@@ -19,6 +20,8 @@ static class UpCommand
         { Description = "a funded storage market with 1 node, 2 accounts and 4 holders (experimental)" };
         var validators = NumberOption.Of("--validators",
             "holders of the market that take over its consensus (experimental)", 0, LocalConsensus.ValidatorsMax, 0);
+        var cores = NumberOption.Of("--cores",
+            "cores that each holder of the market sells; a home keeps its number", 0, HolderSettings.CoresMax, 1);
         var ephemeral = new Option<bool>("--ephemeral") { Description = "a new folder, deleted at the end" };
         var duration = DurationOption.Create(
             "--for", "stop by itself, e.g. 60s or 10m", TimeSpan.FromMilliseconds(1), DurationOption.Longest);
@@ -33,9 +36,11 @@ static class UpCommand
             if (isEphemeral && parsed.GetValue(context.Options.Home) is not null)
                 throw new CliException(ExitCode.Usage, "Usage", "--ephemeral and --home exclude each other",
                     "leave --home out for a folder that is deleted at the end");
-            if (parsed.GetValue(validators) > 0 && !parsed.GetValue(market)
+            int? soldCores = parsed.GetResult(cores) is { Implicit: false } ? parsed.GetValue(cores) : null;
+            var forMarket = parsed.GetValue(validators) > 0 ? validators : soldCores > 0 ? cores : null;
+            if (forMarket is not null && !parsed.GetValue(market)
                 && (isEphemeral || !LocalMarket.IsIn(context.HomeOf(parsed))))
-                throw new CliException(ExitCode.Usage, "Usage", "--validators needs a market", "add --market");
+                throw new CliException(ExitCode.Usage, "Usage", $"{forMarket.Name} needs a market", "add --market");
             var home = isEphemeral
                 ? Directory.CreateTempSubdirectory("quil-").FullName
                 : context.HomeOf(parsed);
@@ -54,6 +59,7 @@ static class UpCommand
                     HolderBytes = HolderInitCommand.SizeOf(parsed, holderSize),
                     IsMarket = isMarket,
                     Validators = parsed.GetValue(validators),
+                    Cores = soldCores,
                 };
                 return await new UpSession(context, parsed, layout, options).RunAsync(cancel);
             }
@@ -62,7 +68,7 @@ static class UpCommand
                 if (isEphemeral)
                     FileTree.Delete(home);
             }
-        }, nodes, holders, holderSize, market, validators, ephemeral, duration, basePort, tls, allowWrite, sets);
+        }, nodes, holders, holderSize, market, validators, cores, ephemeral, duration, basePort, tls, allowWrite, sets);
     }
 
     public static Option<int> NodesOption() => NumberOption.Of(

@@ -36,7 +36,8 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             LocalMarket.Claim(layout, options.Holders, options.Validators);
         DevnetSetup.Prepare(layout);
         var market = options.IsMarket
-            ? LocalMarket.Prepare(layout, options.Holders, options.HolderBytes, options.Validators) : null;
+            ? LocalMarket.Prepare(layout, options.Holders, options.HolderBytes, options.Validators, options.Cores)
+            : null;
         var holders = market is not null ? [.. market.AccountNodes, .. market.Holders] : LocalHolders.Prepare(
             layout, options.Holders, options.HolderBytes,
             skipped => context.Complain($"quil: {skipped.Message}\nhint: {skipped.Hint}"));
@@ -229,6 +230,9 @@ sealed record UpOptions(TimeSpan? Duration, bool AllowWrite, IReadOnlyList<strin
     public long? HolderBytes { get; init; }
 
     public bool IsMarket { get; init; }
+
+    /// <summary>Of each holder of a market; null keeps its number.</summary>
+    public int? Cores { get; init; }
 
     /// <summary>The first holders of a market that validate. A home keeps those that it has.</summary>
     public int Validators { get; init; }

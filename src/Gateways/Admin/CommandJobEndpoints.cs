@@ -27,17 +27,20 @@ sealed class CommandJobEndpoints(AdminContext context) : ICommandPalette
             is not { Name.Length: > 0, Module: not null, Over: not null, Out: not null } request)
             throw AdminException.BadRequest("the body must be JSON with the fields name, module, over and out");
         var (cancel, module) = (http.RequestAborted, AppContent.Of(request.Name, request.Module));
-        var command = CommandOf(request, module.File);
+        var command = CommandOf(request, module.File) with { Market = MarketJobs.SpecOf(request.Market) };
         var spec = new JobSpec(CommandSpec.App, AppJobEndpoints.NewId(),
             JobLocation.Parse(request.Over), JobLocation.Parse(request.Out), Rounds: 1)
         { Command = command };
         AuditedRequest.Of(http).Note($"job={spec.Id} module={module.File.Sha256} "
-            + $"over={Uri.EscapeDataString($"{spec.Over}")} out={Uri.EscapeDataString($"{spec.Out}")}");
+            + $"over={Uri.EscapeDataString($"{spec.Over}")} out={Uri.EscapeDataString($"{spec.Out}")}"
+            + (command.Market is { } market ? $" on=market budget={market.Budget}" : ""));
         spec.Check();
         CommandModule.Check(request.Name, request.Module);
         await context.Services!.RequireLevelAsync(ChainLevel.Resilience, JobService.CommandFeature, cancel);
         if (await platform.Objects.ListAsync(IAppObjects.Root, spec.Over.Bucket, spec.Over.Prefix, null, cancel) is [])
             throw spec.Over.NoObjects();
+        if (command.Market is not null)
+            await MarketJobs.RequireWorkersAsync(context, command, platform.Tasks.Engine);
         var shared = await ReadSharedAsync(request, spec, platform.Objects, cancel);
         await platform.Tasks.CompileAsync(command.ModuleHash, () => Task.FromResult(request.Module), cancel);
         await AppJobEndpoints.CreateOutputAsync(context, spec, cancel);
@@ -94,6 +97,6 @@ sealed class CommandJobEndpoints(AdminContext context) : ICommandPalette
             Failures = job.Failures?.Select(static one => new TaskFailureView(one.Key, one.Error, one.Log)).ToList(),
             Errors = job.Failed == 0 ? null : $"{job.Spec.Out.Bucket}/{TaskKeys.ErrorsOf(job.Spec)}",
         };
-        return summary with { Command = command };
+        return summary with { Command = command, Market = MarketJobs.ViewOf(job) };
     }
 }

@@ -22,7 +22,7 @@ static class NodeSandbox
             IsIsolated = processes.IsIsolated,
             Cgroup = processes.Cgroup,
             DiskBytes = processes.DiskBytes,
-            PrivateFolders = [node.Node.Data, .. PrivateFiles(node).Select(Path.GetDirectoryName).OfType<string>()],
+            PrivateFolders = PrivateFolders(node),
         };
         var rules = new OutboundRules(node.Apps.Outbound)
         {
@@ -42,6 +42,9 @@ static class NodeSandbox
         async Task<FuseMount> RefuseAsync()
             => throw new Refusal(IVolumeFiles.Unsupported, (await sandbox.SupportAsync(default)).Problem!);
     }
+
+    public static string[] PrivateFolders(NodeSettings node)
+        => [node.Node.Data, .. PrivateFiles(node).Select(Path.GetDirectoryName).OfType<string>()];
 
     /// <summary>The genesis file is no secret, but its folder also holds the other nodes of <c>quil up</c>.</summary>
     static string?[] PrivateFiles(NodeSettings node) =>

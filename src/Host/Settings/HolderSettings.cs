@@ -17,6 +17,10 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
 
     public const string ReadPriceRule = "QUIL for reading one TiB, from 0 to 1000000000, such as 0.5";
 
+    public const string FuelPriceRule = "QUIL for 10^12 fuel, from 0 to 1000000000, such as 0.01";
+
+    public const int CoresMax = 256;
+
     public static HolderSettings Default { get; } = new(false, null, null, TimeSpan.FromDays(30));
 
     public TimeSpan TrashTime { get; init; } = HolderOptions.DefaultTrashTime;
@@ -29,6 +33,11 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
 
     /// <summary>In units.</summary>
     public ulong ReadPrice { get; init; }
+
+    public int Cores { get; init; }
+
+    /// <summary>In units; zero without cores.</summary>
+    public ulong FuelPrice { get; init; }
 
     /// <summary>Converts QUIL to units, rounding up; null if the text breaks <see cref="PriceRule"/>.</summary>
     public static ulong? ParsePrice(string? text)
@@ -49,7 +58,7 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
             c.Reject("must be the account's public key, 64 hex digits", "account");
         else if (text is not null && !settings.IsStandalone)
             c.Reject("needs standalone = on, because a member holds pieces only for its own account", "account");
-        settings = settings.WithMarket(c).WithReadPrice(c);
+        settings = settings.WithMarket(c).WithReadPrice(c).WithCores(c);
         c.Done();
         return settings;
     }
@@ -62,6 +71,16 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
         else if (price > 0 && MarketFile is null)
             c.Reject("needs a market-file, because a holder's own account reads for free", "read-price");
         return this with { ReadPrice = price ?? 0 };
+    }
+
+    HolderSettings WithCores(HoconReader c)
+    {
+        var (cores, price) = (c.Int("cores", 0, CoresMax), ParsePrice(c.TextOrNull("fuel-price")));
+        if (price is null)
+            c.Reject($"must be {FuelPriceRule}", "fuel-price");
+        if (cores > 0 && MarketFile is null)
+            c.Reject("needs a market-file, because only a market's accounts send tasks to holders", "cores");
+        return cores == 0 ? this : this with { Cores = cores, FuelPrice = price ?? 0 };
     }
 
     HolderSettings WithMarket(HoconReader c)

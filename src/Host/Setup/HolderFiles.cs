@@ -38,6 +38,11 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     /// <summary>In units.</summary>
     public ulong ReadPrice { get; init; }
 
+    public int Cores { get; init; }
+
+    /// <summary>In units; null for the setting's default.</summary>
+    public ulong? FuelPrice { get; init; }
+
     /// <summary>Whether it follows the chain before it is drawn, if it validates.</summary>
     public bool FollowsAlways { get; init; }
 
@@ -55,7 +60,7 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     public string Text => $$"""
         {{Heading}}
         quil {
-          holder { standalone = on, size = {{Size}}{{MarketFields}}{{ReadPriceField}}
+          holder { standalone = on, size = {{Size}}{{MarketFields}}{{ReadPriceField}}{{CoresField}}{{FuelPriceField}}
                    account = {{(Account is { } account ? Quote(account) : "null")}} }
           node { name = {{Quote(Name)}}, data = {{Quote(Data)}}
                  key-file = "./node.key", genesis-file = "./genesis.json" }
@@ -80,6 +85,11 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
 
     string ReadPriceField => ReadPrice == 0 ? ""
         : string.Create(CultureInfo.InvariantCulture, $", read-price = {(decimal)ReadPrice / Emission.UnitsPerQuil}");
+
+    string CoresField => Cores == 0 ? "" : $", cores = {Cores}";
+
+    string FuelPriceField => FuelPrice is not { } units ? ""
+        : string.Create(CultureInfo.InvariantCulture, $", fuel-price = {(decimal)units / Emission.UnitsPerQuil}");
 
     /// <summary>On a market, the members of many accounts connect.</summary>
     string PeersField => Price is null ? "" : ", peers-max = 1024";

@@ -42,9 +42,12 @@ static class LocalHolders
     static bool IsOurs(HolderFiles holder) => File.Exists(holder.Layout.ConfigFile)
         && File.ReadLines(holder.Layout.ConfigFile).FirstOrDefault() == HolderFiles.UpHeading;
 
-    public static long? SizeOf(HolderFiles holder) => new HoconReader(
-        SettingsLoader.LoadTree([holder.Layout.ConfigFile], []), "quil", new SettingsProblems())
-        .Child("holder").BytesOrNull("size");
+    public static long? SizeOf(HolderFiles holder) => SettingsOf(holder).BytesOrNull("size");
+
+    public static int CoresOf(HolderFiles holder) => SettingsOf(holder).Int("cores");
+
+    static HoconReader SettingsOf(HolderFiles holder) => new HoconReader(
+        SettingsLoader.LoadTree([holder.Layout.ConfigFile], []), "quil", new SettingsProblems()).Child("holder");
 
     static SetupException Foreign(HolderFiles holder) => new(
         $"{holder.Name} was not created by `quil up`, so it is left alone",

@@ -30,6 +30,9 @@ sealed record CommandJobRequest(string Name, byte[] Module, string Over, string 
 
     /// <summary>The time limit of each task.</summary>
     public int? Seconds { get; init; }
+
+    /// <summary>Without it, the members run the job.</summary>
+    public JobMarketRequest? Market { get; init; }
 }
 
 /// <summary>A task that has failed.</summary>
@@ -87,11 +90,15 @@ sealed record AppJobView(
 
     /// <summary>Absent for the job of an app.</summary>
     public JobCommandView? Command { get; init; }
+
+    /// <summary>Only for a job on a market; absent in a list.</summary>
+    public JobMarketView? Market { get; init; }
 }
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(InstantConverter)])]
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    Converters = [typeof(InstantConverter), typeof(UnitsConverter)])]
 [JsonSerializable(typeof(AppJobRequest))]
 [JsonSerializable(typeof(CommandJobRequest))]
 [JsonSerializable(typeof(AppJobView))]

@@ -30,7 +30,17 @@ sealed record HolderProcessView(
 
     /// <summary>Null while a holder of one account does not know that account's chain.</summary>
     public HolderMarketView? Market { get; init; }
+
+    /// <summary>Absent unless it sells cores.</summary>
+    public WorkerView? Worker { get; init; }
 }
+
+/// <summary>The tasks that a holder runs for its accounts (experimental).</summary>
+/// <param name="Cores">The most tasks at a time.</param>
+/// <param name="Running">The tasks that have a core.</param>
+/// <param name="Finished">The tasks since the holder started.</param>
+/// <param name="StagedBytes">The modules, inputs and results in its memory.</param>
+sealed record WorkerView(int Cores, int Running, long Finished, long StagedBytes);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

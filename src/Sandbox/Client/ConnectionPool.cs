@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace QuilActors.Sandbox;
 
 /// <summary>The connections to one runner, each of which costs it a thread. Thread-safe.</summary>
-sealed class ConnectionPool(string socketPath)
+sealed class ConnectionPool(IRunnerHandle runner)
 {
     readonly Lock _gate = new();
     readonly HashSet<RunnerConnection> _open = [];
@@ -14,7 +14,7 @@ sealed class ConnectionPool(string socketPath)
 
     public async Task<RunnerConnection> ConnectAsync()
     {
-        var connection = new RunnerConnection(await RunnerSocket.ConnectAsync(socketPath));
+        var connection = new RunnerConnection(await runner.ConnectAsync());
         lock (_gate)
             _open.Add(connection);
         return connection;

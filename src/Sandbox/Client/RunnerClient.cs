@@ -4,17 +4,16 @@ using System.Text;
 namespace QuilActors.Sandbox;
 
 /// <summary>Runs guests in a child process, which starts on first use. It never loads Wasmtime into the node.</summary>
-/// <param name="cacheFolder">For compiled code; see <see cref="CacheFolder"/>.</param>
 /// <param name="warn">Receives what the operator should know.</param>
 sealed class RunnerClient(
-    string cacheFolder, Func<AppFile, CancellationToken, Task<byte[]>> readFile, Action<string> warn)
+    StartRunner start, Func<AppFile, CancellationToken, Task<byte[]>> readFile, Action<string> warn)
     : IGuestRunner, IAsyncDisposable
 {
     const int AttemptsMax = 2;
 
     static readonly AppLimits StripLimits = AppLimits.Highest with { Time = TimeSpan.FromMinutes(2) };
 
-    readonly RunnerSupervisor _runners = new(cacheFolder, warn);
+    readonly RunnerSupervisor _runners = new(start, warn);
     readonly ProgramReader _reader = new(readFile);
 
     // Separate, so that long compilations do not delay JavaScript apps.
@@ -22,6 +21,13 @@ sealed class RunnerClient(
 
     // Loading is deterministic, so a description stays valid when the runner evicts the program or restarts.
     readonly ConditionalWeakTable<AppProgram, LoadedProgram> _descriptions = [];
+
+    /// <param name="cacheFolder">For compiled code; see <see cref="CacheFolder"/>.</param>
+    public RunnerClient(
+        string cacheFolder, Func<AppFile, CancellationToken, Task<byte[]>> readFile, Action<string> warn)
+        : this(cancel => ChildRunner.StartAsync(cacheFolder, warn, cancel), readFile, warn)
+    {
+    }
 
     /// <summary>Null while no runner is alive.</summary>
     public int? ProcessId => _runners.Current?.Id;
@@ -45,13 +51,24 @@ sealed class RunnerClient(
         return Path.IsPathRooted(shared) && CodeCache.TryCreatePrivate(shared) ? shared : fallback;
     }
 
+    /// <summary>A client that runs only <see cref="Tasks"/>, in an <see cref="IsolatedRunner"/>.</summary>
+    public static RunnerClient Isolated(IProcessSandbox sandbox, string cacheFolder, int cores, Action<string> warn)
+        => new(cancel => IsolatedRunner.StartAsync(sandbox, IsolatedRunner.SpecOf(cacheFolder, cores), warn, cancel),
+            NoFileAsync, warn);
+
     /// <summary>Starts and stops a runner. Returns why this machine cannot run guests, or null if it can.</summary>
     public static async Task<string?> FindProblemAsync()
     {
-        await using var runners = new RunnerSupervisor(cacheFolder: "", warn: _ => { });
+        await using var client = new RunnerClient(cacheFolder: "", NoFileAsync, warn: _ => { });
+        return await client.TryStartAsync();
+    }
+
+    /// <returns>Why the runner did not start; null if it runs.</returns>
+    public async Task<string?> TryStartAsync()
+    {
         try
         {
-            await runners.GetAsync();
+            await _runners.GetAsync();
             return null;
         }
         catch (Refusal refusal)
@@ -106,6 +123,9 @@ sealed class RunnerClient(
     }
 
     public ValueTask DisposeAsync() => _runners.DisposeAsync();
+
+    static Task<byte[]> NoFileAsync(AppFile file, CancellationToken cancel)
+        => throw new FileNotFoundException("this runner has no apps", file.Path);
 
     async Task<GuestResult> LoadAndRunAsync(CallRequest request, IGuestHost? host, Func<Task> load)
     {

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace QuilActors.Sandbox;
 
 /// <summary>One runner process, from its start to its end. Thread-safe.</summary>
@@ -14,14 +12,14 @@ sealed class RunnerProcess
     readonly TaskCompletionSource<string> _endReason = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly ConnectionPool _connections;
 
-    RunnerProcess(Process process, string socketPath, Action<string> warn, CancellationToken stop)
+    RunnerProcess(IRunnerHandle process, Action<string> warn, CancellationToken stop)
     {
         Id = process.Id;
-        _connections = new(socketPath);
-        Ended = SuperviseAsync(process, socketPath, warn, stop);
+        _connections = new(process);
+        Ended = SuperviseAsync(process, warn, stop);
     }
 
-    public int Id { get; }
+    public int? Id { get; }
 
     public bool IsAlive => !_endReason.Task.IsCompleted;
 
@@ -29,23 +27,11 @@ sealed class RunnerProcess
 
     /// <param name="stop">Ends the process.</param>
     /// <exception cref="Refusal">It did not start.</exception>
-    public static async Task<RunnerProcess> StartAsync(string cacheFolder, Action<string> warn, CancellationToken stop)
+    public static async Task<RunnerProcess> StartAsync(StartRunner start, Action<string> warn, CancellationToken stop)
     {
-        var process = ChildProcess.Start(ChildProcess.RunVerb, cacheFolder);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         timeout.CancelAfter(StartTimeMax);
-        using (timeout.Token.Register(process.Kill))
-        {
-            using var output = process.StandardOutput;
-            if (await output.ReadLineAsync(CancellationToken.None) is { } socketPath)
-                return new(process, socketPath, warn, stop);
-        }
-        using (process)
-        {
-            using var errors = process.StandardError;
-            var reason = await errors.ReadLineAsync(CancellationToken.None) ?? "it was killed or took too long";
-            throw new Refusal(Refusal.Unavailable, $"the app runner did not start: {reason}");
-        }
+        return new(await start(timeout.Token), warn, stop);
     }
 
     /// <summary>Returns null if the runner was lost.</summary>
@@ -94,13 +80,6 @@ sealed class RunnerProcess
         }
     }
 
-    static async Task ForwardErrorsAsync(Process process, Action<string> warn)
-    {
-        using var errors = process.StandardError;
-        while (await errors.ReadLineAsync() is { } line)
-            warn($"app runner: {line}");
-    }
-
     void End(string reason) => _endReason.TrySetResult($"the app runner {reason}");
 
     void End(IOException fault) => End(fault is EndOfStreamException ? "ended" : $"was lost: {fault.Message}");
@@ -112,19 +91,15 @@ sealed class RunnerProcess
             End($"was killed, because a call was {(OverdueChecksMax * CheckInterval).TotalSeconds} s overdue");
     }
 
-    async Task SuperviseAsync(Process process, string socketPath, Action<string> warn, CancellationToken stop)
+    async Task SuperviseAsync(IRunnerHandle process, Action<string> warn, CancellationToken stop)
     {
-        using var owned = process;
         using var stopping = stop.Register(() => End("was stopped with its node"));
         await using var checks = new Timer(_ => Check(), null, CheckInterval, CheckInterval);
-        var (errors, exited) = (ForwardErrorsAsync(process, warn), process.WaitForExitAsync(CancellationToken.None));
-        await Task.WhenAny(exited, _endReason.Task);
+        await Task.WhenAny(process.Exited, _endReason.Task);
         End("ended");
-        process.Kill();
-        await Task.WhenAll(exited, errors);
+        var exit = await process.StopAsync();
         _connections.Close();
-        RunnerSocket.Delete(socketPath);
         if (!stop.IsCancellationRequested)
-            warn($"{await _endReason.Task} (exit code {process.ExitCode}); the next call restarts it");
+            warn($"{await _endReason.Task} ({exit}); the next call restarts it");
     }
 }

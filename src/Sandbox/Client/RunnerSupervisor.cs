@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace QuilActors.Sandbox;
 
 /// <summary>Starts a runner when one is needed and none is alive. Thread-safe.</summary>
-sealed class RunnerSupervisor(string cacheFolder, Action<string> warn) : IAsyncDisposable
+sealed class RunnerSupervisor(StartRunner start, Action<string> warn) : IAsyncDisposable
 {
     readonly CancellationTokenSource _stop = new();
     readonly Stopwatch _age = Stopwatch.StartNew();
@@ -46,7 +46,7 @@ sealed class RunnerSupervisor(string cacheFolder, Action<string> warn) : IAsyncD
         try
         {
             await Task.Delay(_backoff.NextDelay(_age.Elapsed), _stop.Token);
-            return _latest = await RunnerProcess.StartAsync(cacheFolder, warn, _stop.Token);
+            return _latest = await RunnerProcess.StartAsync(start, warn, _stop.Token);
         }
         catch (Exception) when (_stop.IsCancellationRequested)
         {

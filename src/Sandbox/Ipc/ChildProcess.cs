@@ -11,10 +11,14 @@ static class ChildProcess
     public const string RunVerb = "run/2", CompileVerb = "compile/1", BrokerVerb = "broker/3", SqlVerb = "sql/1",
         VolumeVerb = "volume/2";
 
-    public const string WalVerb = "wal/1";
+    public const string WalVerb = "wal/1", WorkVerb = "isolated-" + RunVerb;
+
+    /// <summary>The variable that limits the threads of Wasmtime's compiler.</summary>
+    public const string CompilerThreads = "RAYON_NUM_THREADS";
 
     // Other variables may hold the node's keys.
-    static readonly string[] InheritedVariables = ["TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH"];
+    static readonly string[] InheritedVariables
+        = ["TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH", "DOTNET_EnableWriteXorExecute", CompilerThreads];
 
     /// <exception cref="Refusal">The process could not be created.</exception>
     public static Process Start(params string[] arguments) => StartUnder([], arguments);
@@ -60,7 +64,17 @@ static class ChildProcess
         input.CopyTo(Stream.Null);
     }
 
-    static string[] Command()
+    /// <summary>What <see cref="Command"/> needs on Linux. Not its whole folder, which may also hold keys.</summary>
+    public static IEnumerable<string> ProgramFiles()
+    {
+        var (folder, runtime) = (AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory());
+        string[] patterns = ["*.dll", "*.so", "*.deps.json", "*.runtimeconfig.json", "runtimes"];
+        string[] framework = runtime == folder ? []
+            : [Path.TrimEndingDirectorySeparator(runtime), Path.GetFullPath("../../../host", runtime)];
+        return [Command()[0], .. framework, .. patterns.SelectMany(one => Directory.GetFileSystemEntries(folder, one))];
+    }
+
+    public static string[] Command()
     {
         var (program, runtime) = (typeof(ChildProcess).Assembly.Location, RuntimeEnvironment.GetRuntimeDirectory());
         // A self-contained release has no `dotnet`, but an executable beside the assembly.

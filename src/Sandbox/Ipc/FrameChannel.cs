@@ -8,17 +8,21 @@ namespace QuilActors.Sandbox;
 
 /// <summary>Length-prefixed frames on a socket, with one system call for each small frame. The runner uses the blocking
 /// methods and the node the asynchronous ones. All throw <see cref="IOException"/> when the peer is gone.</summary>
-sealed class FrameChannel(Socket socket) : IDisposable
+sealed class FrameChannel(NetworkStream stream) : IDisposable
 {
     const int HeaderBytes = 5, BufferBytes = 32 << 10, PayloadBytesMax = TaskLimits.EncodedBytesMax;
 
-    readonly NetworkStream _stream = new(socket, ownsSocket: true);
     readonly byte[] _input = new byte[BufferBytes];
     ArrayBufferWriter<byte> _output = new();
     int _buffered;
 
+    public FrameChannel(Socket socket)
+        : this(new NetworkStream(socket, ownsSocket: true))
+    {
+    }
+
     /// <summary>Whether the peer has sent something, or has closed the connection.</summary>
-    public bool IsReadable => _stream.Socket.Poll(0, SelectMode.SelectRead);
+    public bool IsReadable => stream.Socket.Poll(0, SelectMode.SelectRead);
 
     /// <summary>Starts the frame that the next send transmits.</summary>
     public CanonicalWriter Begin(FrameKind kind)
@@ -30,16 +34,16 @@ sealed class FrameChannel(Socket socket) : IDisposable
         return writer;
     }
 
-    public void Send() => _stream.Write(Finish().Span);
+    public void Send() => stream.Write(Finish().Span);
 
-    public ValueTask SendAsync() => _stream.WriteAsync(Finish());
+    public ValueTask SendAsync() => stream.WriteAsync(Finish());
 
     public Frame Receive()
     {
         while (_buffered < HeaderBytes)
-            Advance(_stream.Read(_input.AsSpan(_buffered)));
+            Advance(stream.Read(_input.AsSpan(_buffered)));
         var frame = TakeBuffered(out var missing);
-        _stream.ReadExactly(missing.Span);
+        stream.ReadExactly(missing.Span);
         return frame;
     }
 
@@ -47,14 +51,14 @@ sealed class FrameChannel(Socket socket) : IDisposable
     public async ValueTask<Frame> ReceiveAsync(CancellationToken cancel = default)
     {
         while (_buffered < HeaderBytes)
-            Advance(await _stream.ReadAsync(_input.AsMemory(_buffered), cancel));
+            Advance(await stream.ReadAsync(_input.AsMemory(_buffered), cancel));
         var frame = TakeBuffered(out var missing);
         if (!missing.IsEmpty)
-            await _stream.ReadExactlyAsync(missing, cancel);
+            await stream.ReadExactlyAsync(missing, cancel);
         return frame;
     }
 
-    public void Dispose() => _stream.Dispose();
+    public void Dispose() => stream.Dispose();
 
     void Advance(int count) => _buffered += count > 0 ? count : throw new EndOfStreamException();
 

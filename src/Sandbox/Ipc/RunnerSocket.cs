@@ -5,6 +5,12 @@ namespace QuilActors.Sandbox;
 /// <summary>The runner's Unix socket, in a temporary folder that only its user can enter.</summary>
 static class RunnerSocket
 {
+    /// <summary>In a sandbox, it listens on the private loopback interface instead.</summary>
+    public const int SandboxPort = 8080;
+
+    /// <summary>What it then prints instead of a path.</summary>
+    public const string ReadyLine = "ready";
+
     public static string NewPath() => Path.Combine(Directory.CreateTempSubdirectory("quil-runner-").FullName, "sock");
 
     public static Socket Listen(string path)

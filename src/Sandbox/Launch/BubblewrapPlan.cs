@@ -111,7 +111,7 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
             _options.AddRange("--bind", Staged(SandboxFolder.Temporary), SharedPaths.PhpSessions);
         foreach (var path in SharedPaths.OfSystem())
             Share(path, path);
-        foreach (var path in SharedPaths.Of(runtimes))
+        foreach (var path in SharedPaths.Of(runtimes).Union(Spec.ProgramFiles))
             Share(Stage(path), path);
         var generated = Path.Join(folder.Root, SandboxFolder.Generated);
         foreach (var file in new DirectoryInfo(generated).EnumerateFiles("*", SearchOption.AllDirectories))

@@ -11,7 +11,7 @@ sealed class Cgroup(string parent, string sandboxId)
 
     /// <summary>Creates the cgroup, and returns a plan whose command joins it first.</summary>
     /// <exception cref="Refusal">The parent is not usable.</exception>
-    public LaunchPlan Apply(LaunchPlan plan)
+    public LaunchPlan Apply(LaunchPlan plan, bool isBackground = false)
     {
         try
         {
@@ -23,6 +23,8 @@ sealed class Cgroup(string parent, string sandboxId)
             Directory.CreateDirectory(_folder);
             File.WriteAllText($"{_folder}/memory.max", $"{plan.MemoryBytes}");
             File.WriteAllText($"{_folder}/memory.oom.group", "1");
+            if (isBackground && available.Contains("cpu"))
+                File.WriteAllText($"{_folder}/cpu.weight", "1");
             if (File.Exists($"{_folder}/memory.swap.max"))
                 File.WriteAllText($"{_folder}/memory.swap.max", "0");
         }

@@ -41,7 +41,7 @@ sealed class PreparedSandbox : IDisposable
                 Network = spec.Host is { } host ? new(host, settings.RequireIp()) : null,
                 StopSignal = spec.StopSignal,
             };
-            Plan = CgroupOf(settings, _id)?.Apply(plan) ?? plan;
+            Plan = CgroupOf(settings, _id)?.Apply(plan, spec.IsBackground) ?? plan;
         }
         catch
         {

@@ -48,13 +48,17 @@ public sealed class HolderSetupTests : IDisposable
         string[] options = ["--market", file, "--size", "2TiB", "--announce", "127.0.0.1:8670", "--price"];
         Assert.Equal(ExitCode.Usage, (await InitAsync([.. options, "2,5"])).Exit);
         Assert.Equal(ExitCode.Usage, (await InitAsync([.. options, "2.5", "--read-price", "free"])).Exit);
-        var (exit, said) = await InitAsync([.. options, "2.5", "--read-price", "0.5"]);
+        var (exit, said) = await InitAsync(
+            [.. options, "2.5", "--read-price", "0.5", "--cores", "4", "--fuel-price", "1"]);
         Assert.Equal(ExitCode.Ok, exit);
         Assert.Contains("the bond to send to", said, StringComparison.Ordinal);
         Assert.Contains("do not dial /ip4/127.0.0.1", said, StringComparison.Ordinal);
         var holder = SettingsOf("h1").Holder;
         Assert.Equal(20_000_000_000UL, holder.Price);
         Assert.Equal(4_000_000_000UL, holder.ReadPrice);
+        Assert.Equal((4, 8_000_000_000UL), (holder.Cores, holder.FuelPrice));
+        Assert.All((string[])["quil.holder.cores=257", "quil.holder.fuel-price=-1"],
+            set => Assert.Throws<SettingsException>(() => SettingsOf("h1", set)));
         Assert.Equal(node, Assert.Single(MarketSetup.Read(holder.MarketFile!).Nodes));
         Assert.All((string[])["size=null", "price=-1", "read-price=-1", "standalone=off", "market-file=null"],
             set => Assert.Throws<SettingsException>(() => SettingsOf("h1", $"quil.holder.{set}")));
@@ -63,6 +67,8 @@ public sealed class HolderSetupTests : IDisposable
     [Theory]
     [InlineData("--price", "3", "needs --market")]
     [InlineData("--read-price", "3", "needs --market")]
+    [InlineData("--cores", "4", "needs --market")]
+    [InlineData("--fuel-price", "1", "needs --cores")]
     [InlineData("--market", "market.json", "needs a --size")]
     [InlineData("--size", "1kB", "at least 2 MiB")]
     [InlineData("--name", "../h1", "cannot name a holder")]

@@ -43,6 +43,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     // Also remembers a failure, so that a damaged log is not read again for each request.
     Lazy<HolderAccounts> _accounts;
     Lazy<HolderPoller> _poller;
+    HolderWorker? _worker;
     Bytes32? _store, _lastStore;
     (string Text, Instant At)? _problem;
     Instant? _lastRequest;
@@ -106,11 +107,13 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         var self = Self;
         var accounts = _accounts = new(() => _ports.Sale is { } sale
             ? new HolderAccounts(_options, sale.Disks, sale.Market.Terms) : new HolderAccounts(_options, _ports.Disk));
-        _poller = new(() => new HolderPoller(accounts.Value, _ports, Context.System, _net, Context.GetLogger(),
-            step => self.Tell(new Resume(new Job(accounts), step), ActorRefs.NoSender)));
+        _poller = new(() => new HolderPoller(accounts.Value, _ports, Context.System, _net, Context.GetLogger(), Later));
+        _worker = _ports.Sale is { Runner: not null } ? new(Context.System, _options, _ports.Sale, Later) : null;
         (_store, _problem, _isScrubbing, _longJobs) = (null, null, false, 0);
         while (_waiting.TryDequeue(out var waiting))
             waiting.Job.Fail();
+
+        void Later(HolderStep step) => self.Tell(new Resume(new Job(accounts), step), ActorRefs.NoSender);
     }
 
     /// <exception cref="HolderDiskException">The store is missing or unreadable.</exception>
@@ -168,7 +171,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         _poller.Value.OnCalled(request.From);
         if (accounts.TryTrust(from, caller))
             _net.Tell(new TrustPeer(request.From));
-        return step;
+        return step is HolderStep.Work work && _worker is not null ? _worker.Serve(caller, work.Request) : step;
     }
 
     void OnResume(Resume resume)
@@ -198,6 +201,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         if (accounts is null)
             return;
         _poller.Value.OnTick(Now);
+        if (_worker is not null)
+            Advance(new Job(_accounts), new HolderStep.Update(_worker.Expire));
         foreach (var node in accounts.RevokeTrust())
             _net.Tell(new TrustPeer(PeerId.FromEd25519(node.ToArray()), IsTrusted: false));
         if (accounts.Problem is { } unreadable)
@@ -299,7 +304,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             if (_ports.Sale is not null)
                 _poller.Value.OnTick(Now);
             var view = HolderViews.Of(_name, accounts, _lastRequest, Problem);
-            Sender.Tell(view with { Market = _poller.Value.View });
+            Sender.Tell(view with { Market = _poller.Value.View, Worker = _worker?.Core.View });
         }
         catch (HolderDiskException e)
         {

@@ -147,6 +147,14 @@ sealed class HolderClient(HolderLink link, Bytes32 member, Func<AccountKeys> key
     public async Task<bool> HasAsync(HolderAddress holder, PieceEntry piece)
         => (await GetAsync(holder, piece.Root, piece.Length - 1, 1, Timeout)).IsOk;
 
+    /// <summary>Orders a task, or sends a chunk of it.</summary>
+    public async Task<HolderResult<WorkStatus>> WorkAsync(HolderAddress holder, WorkRequest request)
+        => Decode(await SendAsync(holder, request, (request.Body.IsEmpty ? 2 : 4) * Timeout), WorkStatus.Read);
+
+    /// <summary>The next chunk of a task's result.</summary>
+    public Task<HolderResult<HolderBytes>> FetchAsync(HolderAddress holder, Bytes32 ticket)
+        => SendAsync(holder, new WorkRequest.Fetch(ticket), 4 * Timeout);
+
     async Task<HolderResult<Deal>> DealOfAsync(HolderAddress holder, HolderStatus status, Deal known)
     {
         if (status.Signed is not { Manifest: var manifest } signed)

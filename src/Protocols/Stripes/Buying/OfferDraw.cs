@@ -12,10 +12,13 @@ static class OfferDraw
 {
     /// <summary>Twice the median <see cref="StorageOffer.ComparedPrice"/> by bond; zero without offers.</summary>
     public static ulong PriceMax(IEnumerable<StorageOffer> offers)
+        => PriceMax(offers, static offer => offer.ComparedPrice);
+
+    public static ulong PriceMax(IEnumerable<StorageOffer> offers, Func<StorageOffer, ulong> priceOf)
     {
-        var byPrice = offers.Where(static offer => !offer.IsLeaving).OrderBy(static one => one.ComparedPrice).ToList();
+        var byPrice = offers.Where(static offer => !offer.IsLeaving).OrderBy(priceOf).ToList();
         var left = byPrice.Sum(static offer => (double)offer.Bond) / 2;
-        var median = byPrice.Find(offer => (left -= (double)offer.Bond) < 0)?.ComparedPrice ?? 0;
+        var median = byPrice.Find(offer => (left -= (double)offer.Bond) < 0) is { } middle ? priceOf(middle) : 0;
         return ulong.CreateSaturating((UInt128)median * 2);
     }
 

@@ -193,6 +193,7 @@ sealed class HolderCore
             HolderRequest.SetKeys keys => Access.Set(keys),
             HolderRequest.Get get => Billing.Pace(Get(get), get.Length, now),
             HolderRequest.Pay pay => Billing.Accept(pay.Voucher),
+            WorkRequest work => new HolderStep.Work(work),
             HolderRequest.Audit audit => Audit(audit),
             HolderRequest.PutHeader header => PutHeader(header, credential.Epoch),
             HolderRequest.GetEarlierHeader get => HolderStep.Success(writer => writer.Raw(Log.HeaderAt(get.Age).Span)),

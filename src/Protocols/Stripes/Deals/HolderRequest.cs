@@ -30,13 +30,17 @@ abstract record HolderRequest
         SetKeys,
         GetKeys,
         Pay,
+        Run,
+        Stage,
+        Fetch,
     }
 
     /// <summary>Bytes that follow the encoded fields without being copied.</summary>
     public virtual ReadOnlyMemory<byte> Body => default;
 
     /// <summary>Whether members of an earlier account epoch are refused.</summary>
-    public bool IsWrite => this is Put or Amend or PutHeader or Reclaim or Pay or SetKeys { Revoked.Count: > 0 };
+    public bool IsWrite
+        => this is Put or Amend or PutHeader or Reclaim or Pay or WorkRequest or SetKeys { Revoked.Count: > 0 };
 
     /// <summary>Everything except the <see cref="Body"/>.</summary>
     public byte[] Encode(HolderCredential credential)
@@ -69,6 +73,10 @@ abstract record HolderRequest
                 Canonical.ReadHashes(ref reader, RevokedMax), reader.Bytes(SealedKeysBytesMax).ToArray()),
             Kind.GetKeys => new GetKeys(),
             Kind.Pay => new Pay(reader.Flag() ? Voucher.Read(ref reader) : null),
+            Kind.Run => WorkRequest.Run.Read(ref reader),
+            Kind.Stage => new WorkRequest.Stage(
+                reader.B32(), reader.U8(), (int)reader.U32(), bytes[^reader.Raw(reader.Remaining).Length..]),
+            Kind.Fetch => new WorkRequest.Fetch(reader.B32()),
             _ => null,
         };
         return reader.Complete ? request : null;

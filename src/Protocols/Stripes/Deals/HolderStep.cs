@@ -30,6 +30,7 @@ abstract record HolderStep
         DiskWork work => Guard(work.Run).RunToEnd(),
         Update update => Guard(update.Run).RunToEnd(),
         Delayed delayed => delayed.Next.RunToEnd(),
+        Work => new Reply(HolderResponse.Success(new WorkStatus(WorkState.Declined).Write)),
         _ => (Reply)this,
     };
 
@@ -45,6 +46,9 @@ abstract record HolderStep
     internal sealed record DiskWork(Func<HolderStep> Run, bool IsLong = true) : HolderStep;
 
     internal sealed record Delayed(TimeSpan Delay, HolderStep Next) : HolderStep;
+
+    /// <summary>An authenticated request for the holder's worker. A holder without one declines it.</summary>
+    internal sealed record Work(WorkRequest Request) : HolderStep;
 
     /// <summary>Changes the core, so it runs in the owner's turn.</summary>
     internal sealed record Update(Func<HolderStep> Run) : HolderStep;

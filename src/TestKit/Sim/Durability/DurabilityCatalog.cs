@@ -67,6 +67,7 @@ static class DurabilityCatalog
         (AccountIncidents.RecentBackups, AccountIncident(run => Account(run).RestoreRecentAsync())),
         (AccountIncidents.SecondCopies, AccountIncident(run => Account(run).RunSecondCopyAsync())),
         (MarketFaults.EmptyEscrows, AccountIncident(run => StorageOperator.Of(run).Market!.RunOutAsync())),
+        (MarketJobs.Kind, AddMarketJobs),
         ("shard-splits", (run, settings) => Cluster.Of(run).AddClients(settings, StorageOperator.Of(run).SplitAsync)),
         ("holder-crashes", HolderFault(faults => faults.CrashAsync())),
         ("holder-wipes", HolderFault(faults => faults.WipeAsync())),
@@ -87,7 +88,7 @@ static class DurabilityCatalog
         ObjectWorkloads.OneWinner, ServiceWorkloads.InOrder, ServiceWorkloads.KeysSurvive, ServiceWorkloads.TokensRise,
         ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder, RecordWorkloads.Survive,
         GraphWorkloads.SumKept, GraphWorkloads.BookedOnce, GraphWorkloads.Survive,
-        AccountIncidents.Restorable, StaleCopy.Stops,
+        AccountIncidents.Restorable, StaleCopy.Stops, MarketJobs.Holds,
         ProcessWorkload.ReleaseOnce, ProcessWorkload.NoFailedBuild, ProcessWorkload.NoFailedRequest,
         DatabaseWorkload.NoLostWrite, DatabaseWorkload.NoStaleRead, DatabaseWorkload.AtomicMigration,
     ];
@@ -101,7 +102,7 @@ static class DurabilityCatalog
         ActorWorkload.Called, ActorWorkload.Sent, ActorWorkload.AlarmFired, ActorWorkload.RolledBack,
         ActorWorkload.RanAgain, TriggerWorkload.MessageHandled, TriggerWorkload.UploadHandled, TriggerWorkload.Retried,
         JobWorkload.Succeeded, AppDeployments.Redeployed, MqttSessionWorkload.Delivered,
-        AppDeployments.Redriven, AppDeployments.AlarmFailed,
+        AppDeployments.Redriven, AppDeployments.AlarmFailed, MarketJobs.Succeeded, MarketJobs.Caught,
         ProcessWorkload.Served, ProcessWorkload.Woken, ProcessWorkload.Killed, ProcessWorkload.RolledOut,
         ProcessWorkload.Rejected, ProcessWorkload.Interrupted,
         DatabaseWorkload.Written, DatabaseWorkload.Moved, DatabaseWorkload.Migrated, DatabaseWorkload.Discarded,
@@ -161,7 +162,7 @@ static class DurabilityCatalog
                 Audit = run.Scenario.Workload.Any(one => one.Kind == AuditWorkload.Kind) ? AuditWorkload.Small : null,
                 Holders = MarketFaults.AreIn(run.Scenario) ? 0 : settings.Holders,
                 Talks = run.Scenario.Workload.Any(workload => workload.Kind == Chat),
-                Apps = run.Scenario.Workload.Any(one => one.Kind is AppActors or Triggers or Jobs
+                Apps = run.Scenario.Workload.Any(one => one.Kind is AppActors or Triggers or Jobs or MarketJobs.Kind
                     or ProcessRequests or ProcessChanges or ProcessKills or DatabaseRequests or DatabaseDeploys)
                     ? Code(run) : null,
             };
@@ -202,6 +203,12 @@ static class DurabilityCatalog
 
     static Action<ScenarioRun, WorkloadSettings> AccountIncident(Func<ScenarioRun, Task> incident)
         => (run, settings) => IncidentsOf(run).Add(settings, _ => incident(run));
+
+    static void AddMarketJobs(ScenarioRun run, WorkloadSettings settings)
+    {
+        var jobs = new MarketJobs(Cluster.Of(run), StorageOperator.Of(run), Code(run));
+        IncidentsOf(run).Add(settings, _ => jobs.RunAsync());
+    }
 
     static AccountIncidents Account(ScenarioRun run) => run.Part(_ => new AccountIncidents(
         Cluster.Of(run), run.Part<HouseNetwork>(), run.Scenario.Holders > 0 ? StorageOperator.Of(run) : null));

@@ -22,6 +22,8 @@ sealed class MarketFaults(Cluster cluster, StorageOperator storage)
     readonly SimRandom _random = cluster.World.Stream("market-faults");
     readonly AccountKey _account = new(storage.Network.ClusterKey.Span);
 
+    public SimMarket Ledger => _market;
+
     public MarketFile File => _market.File;
 
     IEnumerable<ChainDeal> Deals => _market.State.Deals.Where(deal => deal.Account == _account.PublicKey);
@@ -29,7 +31,7 @@ sealed class MarketFaults(Cluster cluster, StorageOperator storage)
     ulong LeastRent => (ulong)storage.Holders.Length * SimMarket.RentPerMiB;
 
     public static bool AreIn(Scenario scenario)
-        => scenario.Workload.Any(one => one.Kind is Halts or Departures or EmptyEscrows);
+        => scenario.Workload.Any(one => one.Kind is Halts or Departures or EmptyEscrows or MarketJobs.Kind);
 
     /// <summary>Opens the market, and funds the holders and the account.</summary>
     public async Task<JoinMarket> OpenAsync(int holders)

@@ -8,7 +8,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.TestKit.Sim.House;
 
 /// <summary>Makes a holder sell on a market.</summary>
-delegate HolderSale SaleTerms(IAccountDisks disks, string address);
+delegate HolderSale SaleTerms(IAccountDisks disks, SimNodeContext context);
 
 /// <summary>A simulated holder, which runs the production actors on the world's network and clock.</summary>
 sealed class SimHolder
@@ -33,7 +33,7 @@ sealed class SimHolder
                 Account = _sells ? null : _account,
                 SizeBytes = SizeBytes,
                 Marks = _marks,
-                Sale = sale is null ? null : sale(Accounts, $"{address}") with { Checkpoints = Checkpoints },
+                Sale = sale is null ? null : sale(Accounts, context) with { Checkpoints = Checkpoints },
             };
             var holder = HolderSupervisor.Start(context.System, identity, context.Transport(identity.PeerId),
                 new NetSettings { Listen = [address], Signatures = account.Signatures }, ports);

@@ -50,6 +50,9 @@ sealed class SimMarket
     /// <summary>Units for reading one TiB, which a seller offers from its next start.</summary>
     public ulong ReadPrice { get; set; }
 
+    /// <summary>If set, a seller offers a core from its next start.</summary>
+    public SimWorkers? Workers { get; set; }
+
     /// <summary>That of each seller.</summary>
     public UInt128 Bond => File.Terms.OfferBond(SimHolder.SizeBytes, BondPerTiB);
 
@@ -85,8 +88,12 @@ sealed class SimMarket
         validator?.Node.ForeignObserver += Observe;
         return _network.StartHolder(SaleOf, validator);
 
-        HolderSale SaleOf(IAccountDisks disks, string address)
-            => new(file, Checker, disks, RentPerMiB << 20, () => [address]) { ReadPrice = ReadPrice };
+        HolderSale SaleOf(IAccountDisks disks, SimNodeContext context)
+        {
+            string[] addresses = [$"{SimNetwork.AddressOf(context.Node)}"];
+            HolderSale sale = new(file, Checker, disks, RentPerMiB << 20, () => addresses) { ReadPrice = ReadPrice };
+            return Workers?.AddTo(sale, context) ?? sale;
+        }
     }
 
     public Task PayAsync(Bytes32 key, UInt128 units)

@@ -15,7 +15,7 @@ sealed class CommandProgress(TableTransaction tx, JobStore store)
     {
         var needsPage = job.ListAfter is not null && job.Objects - job.Claimed < ListedAhead;
         return needsPage && tx.Rows[store.LeaseKey(job, ListingPart)] is null ? ListingPart
-            : job.Claimed < job.Objects ? job.Claimed
+            : job.Claimed < job.Objects && HasFreeCore(job) ? job.Claimed
             : null;
     }
 
@@ -40,6 +40,9 @@ sealed class CommandProgress(TableTransaction tx, JobStore store)
         var failures = (job.Failures ?? []).Append(new(key, report.Error ?? "", task.Log ?? ""));
         Advance(job with { Failed = job.Failed + 1, Failures = [.. failures.Take(FailuresKept)] });
     }
+
+    static bool HasFreeCore(JobRow job)
+        => job.Work is not { } work || job.Claimed - job.Mapped - job.Failed < work.Width(job.Spec.Command!.Market!);
 
     static JobRow NextRound(JobRow job) => job with
     {

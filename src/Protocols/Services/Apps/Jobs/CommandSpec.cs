@@ -18,7 +18,10 @@ sealed record CommandSpec(AppFile Module, IReadOnlyList<string> Arguments, AppLi
     /// <summary>The <see cref="SharedFiles"/> as they were at the start; null for none.</summary>
     public AppFile? Shared { get; init; }
 
-    public JobPlace Place { get; init; }
+    /// <summary>Null if the members run it.</summary>
+    public MarketSpec? Market { get; init; }
+
+    internal JobPlace Place => Market is null ? JobPlace.Members : JobPlace.Market;
 
     internal Bytes32 ModuleHash => new(Convert.FromHexString(Module.Sha256));
 
@@ -31,6 +34,7 @@ sealed record CommandSpec(AppFile Module, IReadOnlyList<string> Arguments, AppLi
             throw new Refusal(Refusal.Invalid, problem);
         if (Limits.Time < TimeSpan.FromSeconds(1) || Limits.Time > AppLimits.Highest.Time)
             throw Input.Wrong("the time limit", $"from 1 to {AppLimits.Highest.Time.TotalSeconds} seconds");
+        Market?.Check();
     }
 
     public WasiTask TaskOf(Bytes32 engine, ReadOnlyMemory<byte> input, IReadOnlyList<TaskFile> shared)

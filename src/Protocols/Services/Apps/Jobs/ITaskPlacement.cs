@@ -2,7 +2,7 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Where the tasks of a job run. Each place has its own signal and slots. Stored by number.</summary>
+/// <summary>Where the tasks of a job run. Each place has its own signal and slots. Sent by number.</summary>
 enum JobPlace { Members, Market }
 
 /// <param name="Worker">Who computed it, unless a member has computed or checked it.</param>

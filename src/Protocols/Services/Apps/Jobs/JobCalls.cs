@@ -91,5 +91,6 @@ static class JobCalls
     public static Call Report(JobPart part, PartStatus status, string? error = null)
         => Report(part.ReportOf(status, error));
 
-    static Call Of<T>(string action, T input) => new(Service, action, Call.Root, "", JobJson.Default.Encode(input));
+    public static Call Of<T>(string action, T input)
+        => new(Service, action, Call.Root, "", JobJson.Default.Encode(input));
 }

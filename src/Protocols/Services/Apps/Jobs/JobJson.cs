@@ -15,4 +15,10 @@ namespace QuilActors.Protocols.Services.Apps;
 [JsonSerializable(typeof(ReportResponse))]
 [JsonSerializable(typeof(CommandStart))]
 [JsonSerializable(typeof(TaskRecord))]
+[JsonSerializable(typeof(WorkerRow))]
+[JsonSerializable(typeof(LiarsRow))]
+[JsonSerializable(typeof(WorkerHire))]
+[JsonSerializable(typeof(WorkerCharge))]
+[JsonSerializable(typeof(WorkerLie))]
+[JsonSerializable(typeof(WorkUpdate))]
 sealed partial class JobJson : JsonSerializerContext;

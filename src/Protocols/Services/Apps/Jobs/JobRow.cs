@@ -128,6 +128,9 @@ sealed record JobRow(JobSpec Spec, long Serial, int Version, long Number, long C
     /// </summary>
     public bool NeedsAnotherRound { get; init; }
 
+    /// <summary>Null unless it runs on a market.</summary>
+    public JobWork? Work { get; init; }
+
     internal bool IsActive => State is JobState.Listing or JobState.Running;
 }
 

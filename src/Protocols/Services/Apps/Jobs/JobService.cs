@@ -16,6 +16,8 @@ sealed class JobService(TableTransaction tx, Input input)
 
     static JobJson Json => JobJson.Default;
 
+    WorkerLedger Workers => new(tx);
+
     /// <summary>The rows of its jobs are discarded with the app's other data.</summary>
     public static void OnAppRemoved(TableTransaction tx, long serial) => tx.SetSignal(JobCalls.SignalOf(serial), false);
 
@@ -44,6 +46,10 @@ sealed class JobService(TableTransaction tx, Input input)
         nameof(JobCalls.Cancel) => Json.ToOutput(Cancel(Job())),
         nameof(JobCalls.Claim) => Json.ToOutput(Claim(input.RequiredNumber("Serial", 0, long.MaxValue))),
         nameof(JobCalls.Report) => Json.ToOutput(Report(Json.Decode<PartReport>(input))),
+        nameof(WorkerCalls.Hire) => Json.ToOutput(Workers.Hire(Json.Decode<WorkerHire>(input))),
+        nameof(WorkerCalls.Advance) => Json.ToOutput(Workers.Advance(Json.Decode<WorkerCharge>(input))),
+        nameof(WorkerCalls.Settle) => Json.ToOutput(Workers.Settle(Json.Decode<WorkerCharge>(input))),
+        nameof(WorkerCalls.Expel) => Json.ToOutput(Workers.Expel(Json.Decode<WorkerLie>(input))),
         _ => throw Refusal.UnknownAction(action),
     };
 
@@ -58,7 +64,7 @@ sealed class JobService(TableTransaction tx, Input input)
         return new(tx, app == CommandSpec.App ? CommandSpec.Serial : AppRows.Require(tx, app).Serial);
     }
 
-    JobList List() => new(Store().All.ConvertAll(job => job with { Failures = null }));
+    JobList List() => new(Store().All.ConvertAll(job => job with { Failures = null, Work = null }));
 
     JobRow Job() => Store().Find(input.Required("Id")) ?? throw NoSuchJob(input.Required("App"), input.Required("Id"));
 
@@ -82,6 +88,8 @@ sealed class JobService(TableTransaction tx, Input input)
         if (!UploadLeases.TryEnd(tx, start.Lease))
             throw new Refusal(AppCalls.Conflict, "storing the command's files took too long; run it again");
         var created = store.Create(spec, spec.Command!);
+        if (spec.Place == JobPlace.Market)
+            created = store.Save(created with { Work = new([], Workers.Liars) });
         ScheduleChecks(CommandSpec.Serial, spec);
         new JobScheduler(tx, CommandSpec.Serial).UpdateSignal(spec.Place);
         return created;

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="Folder">Relative to the root: empty, or with a final slash.</param>
 sealed record SharedFiles(JobLocation Source, string Folder)
 {
-    const byte FormatVersion = 1;
+    public const byte FormatVersion = 1;
 
     /// <summary>Reads <c>BUCKET[/PREFIX][=/FOLDER]</c>.</summary>
     public static SharedFiles Parse(string text) => text.LastIndexOf("=/", StringComparison.Ordinal) is >= 0 and var at

@@ -29,6 +29,12 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>Further read-only files, such as a bootstrap script, by absolute path.</summary>
     public IReadOnlyDictionary<string, byte[]> Files { get; init; } = ReadOnlyDictionary<string, byte[]>.Empty;
 
+    /// <summary>Files and folders of the machine that it sees read-only, at the same paths.</summary>
+    public IReadOnlyList<string> ProgramFiles { get; init; } = [];
+
+    /// <summary>Whether its cgroup, if it has one, gets the least share of the processors.</summary>
+    public bool IsBackground { get; init; }
+
     /// <summary>The node's folder that appears as <c>/data</c>; null for an empty, temporary one. Under root, only
     /// the files that it holds at the start become writable for the process.</summary>
     public string? DataFolder { get; init; }

@@ -1,0 +1,98 @@
+using Akka.Actor;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>Connects a <see cref="WorkerCore"/> to its runner. Call it in the turns of /user/holder; tasks are decoded,
+/// run and hashed outside them, so that no proof waits.</summary>
+sealed class HolderWorker
+{
+    /// <summary>A request for a running task is answered after this many pauses at the latest.</summary>
+    const int PausesMax = 40;
+
+    static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    static readonly WasiResult NoResult = WasiResult.Failure(WasiOutcome.RunnerLost, "");
+
+    readonly ActorSystem _system;
+    readonly HolderOptions _options;
+    readonly ITaskRunner _runner;
+    readonly Action<HolderStep> _resume;
+
+    /// <param name="resume">Runs a step in a later turn.</param>
+    public HolderWorker(ActorSystem system, HolderOptions options, HolderSale sale, Action<HolderStep> resume)
+    {
+        (_system, _options, _runner, _resume) = (system, options, sale.Runner!, resume);
+        Core = new WorkerCore(sale.Compute(), task => Background.Run(() => RunAsync(task)));
+    }
+
+    public WorkerCore Core { get; }
+
+    Instant Now => Clock.Steady(_system);
+
+    public HolderStep Serve(HeldDeal deal, WorkRequest request) => request switch
+    {
+        WorkRequest.Stage stage => HolderStep.Success(Core.Stage(deal, stage, Now).Write),
+        WorkRequest.Fetch fetch => HolderStep.Success(writer => writer.Raw(Core.Fetch(deal, fetch, Now).Span)),
+        _ => Poll(deal, (WorkRequest.Run)request, PausesMax),
+    };
+
+    public HolderStep Expire()
+    {
+        Core.Expire(Now);
+        return HolderStep.Done;
+    }
+
+    HolderStep Poll(HeldDeal deal, WorkRequest.Run order, int pausesLeft)
+    {
+        var status = Core.Run(deal, order, Now);
+        return status.State == WorkState.Running && pausesLeft > 0
+            ? new HolderStep.Delayed(Pause, new HolderStep.Update(() => Poll(deal, order, pausesLeft - 1)))
+            : HolderStep.Success(status.Write);
+    }
+
+    async Task RunAsync(AdmittedTask admitted)
+    {
+        var work = new FinishedWork(default, admitted.Order.CostMax);
+        try
+        {
+            // Leaves the actor's thread.
+            await _system.Delay(TimeSpan.Zero);
+            if (admitted.Decode() is { } task)
+                work = await ComputeAsync(admitted, task);
+        }
+        finally
+        {
+            _resume(new HolderStep.Update(() =>
+            {
+                Core.Finish(admitted, work, Now);
+                return HolderStep.Done;
+            }));
+        }
+    }
+
+    async Task<FinishedWork> ComputeAsync(AdmittedTask admitted, WasiTask task)
+    {
+        var (order, module, started) = (admitted.Order, admitted.Module, Now);
+        try
+        {
+            if (!module.IsCompiled)
+                await _runner.CompileAsync(task.Module, ReadAsync, Background.Stopping);
+            (module.IsCompiled, var compiling) = (true, Now - started);
+            var result = await _runner.RunAsync(task, ReadAsync, order.Time, Background.Stopping);
+            var isLate = result.Outcome == WasiOutcome.TimedOut;
+            return Signed(result, isLate ? order.CostMax : WorkCost.Of(task, result, order.FuelPrice), compiling);
+        }
+        catch (Refusal refusal)
+        {
+            return Signed(NoResult, refusal.Code == Refusal.Unavailable ? 0 : order.CostMax, Now - started);
+        }
+
+        Task<byte[]> ReadAsync() => Task.FromResult(module.Content);
+
+        FinishedWork Signed(WasiResult result, ulong cost, TimeSpan compiling)
+            => new(SignedResult.Issue(task.ComputeId(), result, _options).Encode(), cost, compiling);
+    }
+}
