@@ -25,7 +25,8 @@ each_drill() { # a function that takes a name and a command
   "$1" open-consensus eng/open-consensus.sh "$QUIL"
   "$1" open-compute eng/open-compute.py
   "$1" ledger-upgrade eng/ledger-upgrade.py "$old"
-  "$1" three-servers eng/three-servers.sh
+  "$1" three-servers eng/servers/drill.py
+  "$1" manual-setup eng/manual-setup.sh
   "$1" load-balancer env SIZE="$(size 128 256)" eng/load-balancer.sh
   "$1" terraform eng/terraform.sh
   "$1" frameworks eng/frameworks.sh

@@ -56,23 +56,6 @@ publish() { # platform, folder
   chmod -R u=rwX,go=rX "$2"
 }
 
-pack_debian() { # architecture, folder
-  local root=$work/debian-$1
-  mkdir -p "$root"/{DEBIAN,usr/bin,usr/lib,usr/share/doc/quil}
-  cp -a "$2/lib" "$root/usr/lib/quil"
-  ln -s ../lib/quil/quil "$root/usr/bin/quil"
-  cp -r "$2"/{*.md,licences,bench,docs,hocon,samples} "$root/usr/share/doc/quil"
-  install -m 644 LICENSE "$root/usr/share/doc/quil/copyright"
-  install -D -m 644 -t "$root/lib/systemd/system" eng/release/quil@.service
-  install -D eng/release/enable-stacks.sh "$root/usr/sbin/quil-enable-stacks"
-  install -D -m 644 -t "$root/etc/quil" eng/release/site.conf
-  install -t "$root/DEBIAN" eng/release/{postinst,prerm,postrm}
-  echo /etc/quil/site.conf >"$root/DEBIAN/conffiles"
-  sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$1/; s/@SIZE@/$(du -sk "$root" | cut -f1)/" eng/release/control \
-    >"$root/DEBIAN/control"
-  dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$out" >/dev/null
-}
-
 say "building the NuGet packages of $version"
 pack_nuget
 for platform in "${platforms[@]}"; do
@@ -80,7 +63,7 @@ for platform in "${platforms[@]}"; do
   say "building $name"
   publish "$platform" "$work/$name"
   tar -C "$work" --sort=name --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" -czf "$out/$name.tar.gz" "$name"
-  pack_debian "${debian_names[$platform]}" "$work/$name"
+  eng/release/debian.sh "$work/$name" "$version" "${debian_names[$platform]}" "$out"
 done
 cp CHANGELOG.md "$work/$name/DEPENDENCIES.md" "$out"
 cd "$out"

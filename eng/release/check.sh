@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests the x64 artifacts on a minimal Debian without .NET or npm: an ordinary user unpacks the archive and runs the README's first
-# minute. Then the package is installed, run and purged, and the user deploys a process app.
-# It needs root and debootstrap, and uses its own network namespace.
+# minute. Then the package is installed, run and purged, and the user deploys a process app, and one with a volume.
+# It needs root, debootstrap and /dev/fuse, and uses its own network namespace.
 #   eng/release/check.sh DIR
 set -euo pipefail
 
@@ -38,6 +38,29 @@ ordinary_server() {
   wait
 }
 
+app_with_volume() {
+  cd quil-*/
+  ./quil app new counter --from node
+  cat >counter/server.js <<'END'
+import { appendFileSync, readFileSync } from "node:fs";
+import { createServer } from "node:http";
+createServer((request, response) => {
+  appendFileSync("/kept/marks", request.method === "POST" ? "x" : "");
+  response.end(readFileSync("/kept/marks"));
+}).listen(process.env.PORT, "127.0.0.1");
+END
+  local marks url=http://counter.localhost:8606
+  for marks in x xx; do
+    ./quil up >"volume-$marks.log" 2>&1 &
+    until_ok grep 'all up' "volume-$marks.log"
+    [ $marks = xx ] || ./quil app deploy counter --public --volume /kept
+    until_ok curl -s --fail $url
+    [ "$(curl -sS --fail -d '' $url)" = $marks ]
+    ./quil stop
+    wait
+  done
+}
+
 without_openssl() {
   rm /usr/lib/*/libssl.so.3
   grep 'apt install libssl3' <(env /home/user/quil-*/quil --version 2>&1)
@@ -69,6 +92,7 @@ enter() { # root; chroot would forbid the user namespaces of sandboxes
   package
   DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-download --no-install-recommends "${runtimes[@]}" >/dev/null
   runuser -l user -c '/check.sh --step ordinary_server'
+  runuser -l user -c '/check.sh --step app_with_volume'
   without_openssl
 }
 

@@ -20,7 +20,7 @@ add_range() { # file, option of usermod
 }
 
 for program in bwrap ip newuidmap; do
-  command -v $program >/dev/null || apt-get install -y bubblewrap iproute2 uidmap
+  command -v $program >/dev/null || { apt-get update && apt-get install -y bubblewrap iproute2 uidmap; } || exit
 done
 add_range /etc/subuid --add-subuids
 add_range /etc/subgid --add-subgids

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Follows docs/operations/three-servers.md, with its settings and its commands for the laptop. Each server is a network
+# Follows docs/operations/manual-setup.md, with its settings and its commands for the laptop. Each server is a network
 # namespace. They share a bridge with the laptop and with Pebble, the CA, and have no route to anything else.
-#   eng/three-servers.sh     (as root)
+#   eng/manual-setup.sh     (as root)
 #   QUIL=./quil  and the variables of eng/drill.sh
 set -euo pipefail
 cd "$(dirname "$0")/.."
-program=$(realpath "${QUIL:-./quil}") guide=$PWD/docs/operations/three-servers.md pids=()
+program=$(realpath "${QUIL:-./quil}") guide=$PWD/docs/operations/manual-setup.md pids=()
 if [ "${1:-}" != --isolated ]; then
   "$program" version >/dev/null # A build may need the network.
-  exec unshare --net --mount eng/three-servers.sh --isolated
+  exec unshare --net --mount eng/manual-setup.sh --isolated
 fi
 source eng/drill.sh
 require ip pebble openssl curl

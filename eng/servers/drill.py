@@ -1,0 +1,213 @@
+#!/usr/bin/env python3
+"""Runs the commands of docs/operations/three-servers.md on servers that are namespaces of this machine. Every run sets
+up the first server and deploys a stack; the parts follow. It needs root on Debian, a system-wide .NET, Pebble, MinIO,
+docker-registry, skopeo, BusyBox, and what stacks need. ../databases/network.py lists the environment variables."""
+import argparse
+import itertools
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("databases", "stacks")]
+
+from customers import Customers
+from images import publish
+from layers import registry
+from machines import Computer, Server
+from network import QUIL, require, say, wait_for
+from providers import ADDRESS, DIRECTORY, DIRECTORY_AN_HOUR_AHEAD, Providers
+
+CHECKOUT = Path(__file__).resolve().parents[2]
+PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "grow", "drain", "restore")
+REGISTRY_PORT = 5000
+COMMANDS_MAX = 12
+USAGE, CONFLICT = 2, 5
+
+GUIDE = (CHECKOUT / "docs/operations/three-servers.md").read_text()
+FIRST, DEPLOY, INVITE, JOIN, BACKUP, RESTORE = (one.splitlines() for one in re.findall(r"(?s)```sh\n(.*?)```", GUIDE))
+
+
+def find(pattern: str, text: str) -> str:
+    found: list[str] = re.findall(pattern, text)
+    require(found, f"the output lacks {pattern}")
+    return found[0]
+
+
+class Drill:
+    def __init__(self, work: Path) -> None:
+        self.work, self.numbers, self.words = work, itertools.count(1), ""
+        self.providers = Providers(work)
+        self.customers = Customers(self.providers.roots)
+        self.laptop = Computer(work / "laptop")
+        self.laptop.prefix = ["env", f"QUIL_HOME={work}/laptop/.quil"]
+        self.laptop.run(f"mkdir -p empty/lib; cd '{CHECKOUT}'; eng/release/debian.sh ~/empty 0 all ~/..")
+        self.first = self.new_server(FIRST[0])
+        self.servers = [self.first]
+
+    def new_server(self, install: str) -> Server:
+        server = Server(self.work, next(self.numbers))
+        server.install(install)
+        server.run(f"cat {self.providers.certificate} >>/etc/ssl/certs/ca-certificates.crt")
+        return server
+
+    def with_ca(self, init: str, directory: str = DIRECTORY) -> str:
+        return f"{init} --acme-directory {directory} --acme-ca-file {self.providers.certificate}"
+
+    def preflight(self) -> None:
+        self.providers.start_directory_an_hour_ahead()
+        self.providers.point_domain_at(ADDRESS)
+        wrong = self.first.run("busybox httpd -f -p 443 & trap 'kill $!' EXIT; "
+                               f"{self.with_ca(FIRST[1], DIRECTORY_AN_HOUR_AHEAD)} --yes", code=CONFLICT)
+        for fault in (rf"dns: \*.example.org leads to {ADDRESS}", "ports: .* 443", "clock: .* behind"):
+            find(f"fault +{fault}", wrong)
+        self.providers.point_domain_at(self.first.address)
+        find("accept the terms", self.first.run(self.with_ca(FIRST[1]), code=USAGE))
+        self.first.run("test ! -e /etc/sysctl.d/60-quil.conf -a ! -e /var/lib/quil/keys")
+        require(self.providers.orders() == 0, "a certificate was ordered")
+        interrupted = self.first.start(f"{self.with_ca(FIRST[1])} --yes")
+        wait_for("the node's start", (self.first.folder / "disk/n1/data").exists)
+        os.killpg(interrupted.pid, signal.SIGKILL)
+
+    def set_up(self) -> None:
+        self.providers.point_domain_at(self.first.address)
+        printed = self.first.run(f"{self.with_ca(FIRST[1])} --yes")
+        self.words = " ".join(re.findall(r"\b\d\d?\. ([a-z]+)", printed))
+        self.first.run("quil account phrase", code=CONFLICT)
+        self.laptop.run(find(DEPLOY[0], printed), typed=find(r"days:\s+(\S+)", printed))
+        shutil.copytree(Path(__file__).with_name("shop"), self.laptop.folder / "shop")
+        publish(["busybox"], self.work, self.work / "images", REGISTRY_PORT)
+        with registry(self.work / "images", REGISTRY_PORT):
+            self.laptop.run(f"QUIL_REGISTRY_MIRROR=http://127.0.0.1:{REGISTRY_PORT} {DEPLOY[1]}")
+        self.customers.verify(self.first)
+        find("cost the majority", self.first.run("quil server drain", code=CONFLICT))
+
+    def invite(self, options: str = "") -> str:
+        return find(JOIN[1].replace("TOKEN", r"\S{40,}"), self.laptop.run(f"{INVITE[0]} {options}"))
+
+    def join(self) -> tuple[Server, str]:
+        server, line = self.new_server(JOIN[0]), self.invite()
+        with self.customers.ordering(self.servers):
+            server.run(f"{line} --yes")
+        self.customers.verify(server)
+        return server, line
+
+    def require_refused(self, *lines: str) -> None:
+        stranger = self.new_server(JOIN[0])
+        for line in lines:
+            stranger.run(f"! {line} --yes")
+            stranger.run("test ! -e /var/lib/quil/keys/cluster.key")
+        stranger.destroy()
+
+    def tokens(self) -> None:
+        expired, valid = self.invite("--expires 1s"), self.invite()
+        time.sleep(2)
+        self.require_refused(expired, valid[:-20] + ("b" if valid[-20] == "a" else "a") + valid[-19:])
+
+    def listed(self) -> list[dict[str, object]]:
+        code, output = self.first.attempt("quil server ls --quiet -o jsonl")
+        require(code == 0, output)
+        return [json.loads(line) for line in output.splitlines()]
+
+    def lose_joining(self) -> None:
+        second = self.new_server(JOIN[0])
+        joining = second.start(f"{self.invite()} --yes")
+        wait_for("the second node", lambda: joining.poll() is not None or any(second.folder.glob("disk/n?/quil.sock")))
+        wait_for("its request to join", lambda: joining.poll() is not None or len(self.listed()) == 2)
+        require(joining.poll() is None, "the join ended before its server was destroyed")
+        self.lose(second)
+
+    def lose_joined(self) -> None:
+        self.lose(self.join()[0])
+
+    def lose(self, second: Server) -> None:
+        """Runs the command that the status prints, if it prints one."""
+        second.destroy()
+        wait_for("the loss to be noticed", lambda: sum(one["isReachable"] is True for one in self.listed()) == 1)
+        _, status = self.first.attempt("quil status")
+        say(status)
+        if printed := re.search(r"quil server remove \w+", status):
+            self.first.run(f"{printed[0]} --yes")
+        self.customers.verify(self.first)
+
+    def grow(self) -> None:
+        while len(self.servers) < 3:
+            server, used = self.join()
+            self.servers.append(server)
+            if len(self.servers) == 2:
+                self.require_refused(used)
+        self.laptop.run("quil server ls")
+
+    def drain(self) -> None:
+        self.grow()
+        for server in self.servers:
+            others = [one for one in self.servers if one is not server]
+            with self.customers.ordering(others):
+                server.run("quil server drain")
+                server.run("grep -qx httpd /proc/[0-9]*/comm", code=1)
+                others[0].run("quil server drain", code=CONFLICT)
+                server.restart()
+                find(f"{server.name} .*drained", others[0].run("quil server ls"))
+                server.run("quil server resume")
+            self.customers.verify(server)
+
+    def restore(self) -> None:
+        self.providers.start_bucket()
+        self.laptop.run(BACKUP[0])
+        self.laptop.run("quil backup now")
+        for server in self.servers:
+            server.destroy()
+        new = self.new_server(RESTORE[0])
+        self.providers.point_domain_at(new.address)
+        new.run(RESTORE[1], typed=self.words)
+        find("has its owner", new.run(f"{self.with_ca(RESTORE[2])} --yes"))
+        self.customers.verify(new)
+
+
+def isolate() -> None:
+    """Runs this script again in namespaces, whose processes all end with it."""
+    subprocess.run([*QUIL, "version"], check=True, stdout=subprocess.DEVNULL)
+    program = Path(QUIL[0]).resolve()
+    build = next(CHECKOUT.glob("src/Cli/bin/Release/*/quil")).parent if program == CHECKOUT / "quil" else program.parent
+    work = tempfile.mkdtemp(prefix="quil-drill-")
+    say(f"the servers' files and logs are in {work}")
+    variables = {name: value for name, value in os.environ.items() if not re.match(r"(?i)QUIL_|AWS_|.*_proxy", name)}
+    variables |= {"QUIL_BUILD": str(build), "PATH": f"{build}:{os.environ['PATH']}"}
+    unshare = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
+    done = subprocess.run([*unshare, sys.executable, *sys.argv, "--work", work], env=variables, check=False)
+    require(done.returncode == 0, f"see {work}")
+    if not os.environ.get("KEEP"):
+        shutil.rmtree(work)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--parts", nargs="*", choices=PARTS, default=PARTS)
+    parser.add_argument("--work", type=Path, help=argparse.SUPPRESS)
+    options = parser.parse_args()
+    if options.work is None:
+        for tool in ["pebble", "pebble-challtestsrv", *(["minio"] if "restore" in options.parts else [])]:
+            require(shutil.which(tool), f"{tool} is not installed")
+        isolate()
+        return
+    require(os.getpid() == 1, "--work is only for the drill's own namespaces")
+    commands = len(FIRST + DEPLOY + 2 * (INVITE + JOIN) + BACKUP)
+    require(commands <= COMMANDS_MAX, f"the guide has {commands} commands")
+    drill = Drill(options.work)
+    if "preflight" in options.parts:
+        drill.preflight()
+    drill.set_up()
+    for part in (one for one in PARTS[1:] if one in options.parts):
+        getattr(drill, part.replace("-", "_"))()
+        say(f"{part} passed")
+    say("PASSED")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,92 @@
+"""The drill's computers. A server has its own network, processes and mounts, and overlays on /etc, /usr and /var."""
+import os
+import shlex
+import subprocess
+from pathlib import Path
+
+from network import PATIENCE, require, say, wait_for
+
+# The last loop makes the shell reap orphans, as an init process does.
+BOOT = """
+for folder in etc usr var; do
+  mkdir -p $folder work/$folder
+  mount -t overlay none -o "lowerdir=/$folder,upperdir=$PWD/$folder,workdir=$PWD/work/$folder" /$folder
+done
+mount -t tmpfs -o mode=755 none /run
+mkdir -p disk /var/lib/quil
+mount --bind disk /var/lib/quil
+cp --remove-destination ../resolv.conf /etc/resolv.conf
+cp ../quil_*.deb .
+touch booted
+while true; do sleep 3600; done
+"""
+
+
+def address_of(number: int) -> str:
+    return f"192.0.2.{number}"
+
+
+class Computer:
+    """Runs shell commands in a folder, which is also its user's home."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.prefix: list[str] = []
+        folder.mkdir()
+
+    def start(self, line: str) -> subprocess.Popen[str]:
+        script = f"cd {shlex.quote(str(self.folder))}; export HOME=$PWD; {line}"
+        return subprocess.Popen([*self.prefix, "bash", "-ec", script], text=True, start_new_session=True,
+                                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+    def attempt(self, line: str, typed: str = "") -> tuple[int, str]:
+        process = self.start(line)
+        output, _ = process.communicate(typed, timeout=PATIENCE)
+        return process.returncode, output
+
+    def run(self, line: str, typed: str = "", code: int = 0) -> str:
+        say(f"{self.folder.name}$ {line[:100]}")
+        actual, output = self.attempt(line, typed)
+        print(output, end="", flush=True)
+        require(actual == code, f"the exit code is {actual} instead of {code}")
+        return output
+
+
+class Server(Computer):
+    def __init__(self, work: Path, number: int) -> None:
+        super().__init__(work / f"server{number}")
+        self.address = address_of(number)
+        self.boot = subprocess.Popen(
+            ["unshare", "--net", "--pid", "--mount-proc", "--kill-child", "bash", "-ec", BOOT], cwd=self.folder)
+        wait_for("the server's start", lambda: self.boot.poll() is not None or (self.folder / "booted").exists())
+        require(self.boot.poll() is None, "a server needs namespaces and overlayfs")
+        spaces = f"/proc/{self.boot.pid}/ns"
+        self.prefix = ["nsenter", f"--net={spaces}/net", f"--mount={spaces}/mnt", f"--pid={spaces}/pid_for_children"]
+        self.cable = f"server{number}"
+        ip(f"link add name {self.cable} up master lan type veth peer name eth0 netns {self.boot.pid}")
+        self.run(f"ip link set lo up; ip link set eth0 up; ip address add {self.address}/24 dev eth0")
+
+    @property
+    def name(self) -> str:
+        """Of its node."""
+        return next(self.folder.glob("disk/n?/node.key")).parent.name
+
+    def install(self, line: str) -> None:
+        """The drill's package has no program, so that it tests a checkout's build."""
+        self.run(line.replace("apt install", "dpkg --no-triggers --install"))
+        self.run(f"mount --bind -o ro {shlex.quote(os.environ['QUIL_BUILD'])} /usr/lib/quil")
+
+    def restart(self) -> None:
+        self.run(f"start-stop-daemon --stop --retry 90 --pidfile /run/quil-{self.name}.pid")
+        self.run("quil server init --yes --quiet")
+
+    def destroy(self) -> None:
+        """The others are not told, not even by a closed connection."""
+        say(f"destroying {self.folder.name}")
+        ip(f"link delete {self.cable}")
+        self.boot.kill()
+        self.boot.wait()
+
+
+def ip(*commands: str) -> None:
+    subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
