@@ -1,5 +1,6 @@
 using System.Net;
 using QuilActors.Cli.Doctor;
+using QuilActors.Hocon;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
@@ -78,7 +79,7 @@ sealed class ServerSetup(CliContext context)
     }
 
     /// <summary>Prints findings, and throws if one is a fault.</summary>
-    public void Report(ParseResult parsed, Finding[] findings)
+    void Report(ParseResult parsed, Finding[] findings)
     {
         foreach (var finding in findings)
         {
@@ -116,8 +117,8 @@ sealed class ServerSetup(CliContext context)
     }
 
     /// <summary>What the node will run with, apart from the paths of its files.</summary>
-    public static NodeSettings Load(ServerSettings settings)
-        => SettingsLoader.Read(SettingsLoader.LoadBelow(ServerHome.SiteFile, ServerHome.SetsOf(settings)));
+    public static NodeSettings Load(ServerSettings settings) => SettingsLoader.Read(
+        SettingsLoader.LoadLayers([.. ServerHome.LayersOf(settings), HoconLayer.OfFile(ServerHome.SiteFile)]));
 
     static int[] PortsOf(NodeLayout node)
     {

@@ -46,7 +46,7 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
         var keys = Path.GetDirectoryName(Settings.Node.ClusterKeyFile)!;
         return NamedFiles().Select(static file => (From: file.From ?? "", file.To))
             .Concat(Beside(Home, "", "devnet.json", GenesisSetup.RecoveryFile, Roster.FileName,
-                RequiredKeys.FingerprintFile, StorageEncryption.DefaultFile))
+                RequiredKeys.FingerprintFile, StorageEncryption.DefaultFile, ServerSettings.FileName))
             .Concat(Beside(keys, "keys/", "tls-ca.key", "tls-ca.pem", NodeCredentials.EpochFile))
             .Concat(Beside(Path.GetDirectoryName(Settings.Node.KeyFile)!, $"{Node}/", "authority.key", "journal.conf"))
             .Where(static file => File.Exists(file.From));

@@ -35,9 +35,9 @@ public static class SettingsLoader
         return HoconDocument.LoadLayers(layers, options);
     }
 
-    /// <summary>The tree of a node whose generated settings a file overrides.</summary>
-    internal static HoconObject LoadBelow(string file, IEnumerable<string> sets) => HoconDocument.LoadLayers(
-        [HoconLayer.OfText(Reference(), ReferenceSource), .. sets.Select(HoconLayer.OfSet), HoconLayer.OfFile(file)],
+    /// <summary>The tree of these layers over reference.conf, without the environment.</summary>
+    internal static HoconObject LoadLayers(IEnumerable<HoconLayer> layers) => HoconDocument.LoadLayers(
+        [HoconLayer.OfText(Reference(), ReferenceSource), .. layers],
         new HoconOptions { Environment = static _ => null });
 
     /// <exception cref="SettingsException">Everything that is wrong, in file and line order.</exception>

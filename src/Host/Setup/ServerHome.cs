@@ -75,8 +75,15 @@ static class ServerHome
             && (addresses.Length == 0 || (File.Exists(file) && File.ReadAllText(file) == AnnouncementOf(addresses)));
     }
 
-    /// <summary>The node's settings as <c>path=value</c>. Plain ports other than the apps' stay on loopback.</summary>
-    public static string[] SetsOf(ServerSettings settings) =>
+    /// <summary>The settings of every server, then the operator's.</summary>
+    public static HoconLayer[] LayersOf(ServerSettings settings) =>
+    [
+        HoconLayer.OfText(string.Join('\n', LinesOf(settings)), ConfigName),
+        .. settings.Sets.Select(HoconLayer.OfSet),
+    ];
+
+    /// <summary>Plain ports other than the apps' stay on loopback.</summary>
+    static string[] LinesOf(ServerSettings settings) =>
     [
         $"quil.p2p.listen={Public(First.P2pPort)}",
         $"quil.apps.listen={Public(HttpPort)}",
@@ -94,13 +101,11 @@ static class ServerHome
         "quil.acme.accept-terms=on",
         $"quil.acme.email={Quote(settings.Email)}",
         $"quil.acme.names=[{Quote(settings.Domain)}]",
-        .. settings.Sets,
     ];
 
     static string ConfigOf(ServerSettings settings)
     {
-        var tree = HoconDocument.LoadLayers(
-            [.. SetsOf(settings).Select(HoconLayer.OfSet)], new HoconOptions { Environment = static _ => null });
+        var tree = HoconDocument.LoadLayers(LayersOf(settings), new HoconOptions { Environment = static _ => null });
         return $"# Written by `quil server`. Put your own settings into {SiteFile}.\n{HoconDocument.Print(tree)}\n";
     }
 
