@@ -3,6 +3,8 @@
 up the first server and deploys a stack; the parts follow. It needs root on Debian, a system-wide .NET, Pebble, MinIO,
 docker-registry, skopeo, BusyBox, and what stacks need. ../databases/network.py lists the environment variables."""
 import argparse
+import base64
+import hashlib
 import itertools
 import json
 import os
@@ -28,7 +30,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "grow", "drain", "restore")
 REGISTRY_PORT = 5000
 COMMANDS_MAX = 12
-USAGE, CONFLICT = 2, 5
+USAGE, DENIED, CONFLICT = 2, 4, 5
 
 GUIDE = (CHECKOUT / "docs/operations/three-servers.md").read_text()
 FIRST, DEPLOY, INVITE, JOIN, BACKUP, RESTORE = (one.splitlines() for one in re.findall(r"(?s)```sh\n(.*?)```", GUIDE))
@@ -38,6 +40,14 @@ def find(pattern: str, text: str) -> str:
     found: list[str] = re.findall(pattern, text)
     require(found, f"the output lacks {pattern}")
     return found[0]
+
+
+def altered(line: str) -> str:
+    """Changes the token's secret and corrects its checksum, so that only the network can refuse it."""
+    command, _, encoded = line.partition("_")
+    token = bytearray(base64.urlsafe_b64decode(encoded + "==")[:-4])
+    token[-16] ^= 1
+    return f"{command}_{base64.urlsafe_b64encode(token + hashlib.sha256(token).digest()[:4]).decode().rstrip('=')}"
 
 
 class Drill:
@@ -101,14 +111,14 @@ class Drill:
     def require_refused(self, *lines: str) -> None:
         stranger = self.new_server(JOIN[0])
         for line in lines:
-            stranger.run(f"! {line} --yes")
+            stranger.run(f"{line} --yes", code=DENIED)
             stranger.run("test ! -e /var/lib/quil/keys/cluster.key")
         stranger.destroy()
 
     def tokens(self) -> None:
         expired, valid = self.invite("--expires 1s"), self.invite()
         time.sleep(2)
-        self.require_refused(expired, valid[:-20] + ("b" if valid[-20] == "a" else "a") + valid[-19:])
+        self.require_refused(expired, altered(valid))
 
     def listed(self) -> list[dict[str, object]]:
         code, output = self.first.attempt("quil server ls --quiet -o jsonl")

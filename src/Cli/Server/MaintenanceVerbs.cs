@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Frames;
+
 namespace QuilActors.Cli.Server;
 
 /// <summary><c>quil server ls</c>, <c>drain</c> and <c>resume</c>.</summary>
@@ -87,11 +89,12 @@ static class MaintenanceVerbs
         var state = server switch
         {
             { IsReachable: false } => "down",
-            { Membership: not "Active" } => server.Membership.ToLowerInvariant(),
             { Usage: null } => "up",
             { Usage.Fault: null } => "ready",
             _ => "not ready",
         };
+        if (server.Membership != nameof(MemberState.Active))
+            state += $", {server.Membership.ToLowerInvariant()}";
         return server.IsDrained != true ? state : $"{state}, {(server.Apps > 0 ? "draining" : "drained")}";
     }
 }

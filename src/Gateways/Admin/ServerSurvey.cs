@@ -37,18 +37,22 @@ sealed class ServerSurvey(AdminContext context)
             return view with
             {
                 Version = context.Feed.Status?.Version,
-                Host = peers.Advertised is [var first, ..] ? first.Host : null,
+                Host = peers.Advertised.MaxBy(static one => one.Reach)?.Host,
                 Usage = context.MeasureUsage?.Invoke(),
             };
         }
         if (peers.Items.FirstOrDefault(one => one.Id == id) is not { Silence: null } peer)
             return view with { IsReachable = false };
+        var asked = context.Time.GetTimestamp();
+        var usage = await PeerProtocols.Usage.AskAsync(context.Actors.Net, id, default, PeerTimeout);
+        // The last ping may have met a node that was still starting.
+        TimeSpan?[] roundTrips = [peer.RoundTrip, usage is null ? null : context.Time.GetElapsedTime(asked)];
         return view with
         {
             Version = peer.Agent.Split('/', 2)[^1],
             Host = peer.Addresses is [var connected, ..] ? connected.Host : null,
-            RoundTripMilliseconds = peer.RoundTrip?.TotalMilliseconds,
-            Usage = await PeerProtocols.Usage.AskAsync(context.Actors.Net, id, default, PeerTimeout),
+            RoundTripMilliseconds = roundTrips.Min()?.TotalMilliseconds,
+            Usage = usage,
         };
     }
 }

@@ -14,7 +14,7 @@ sealed record ServerView(string Name, Bytes32 PublicKey, string Membership, bool
     /// <summary>Its IP address or host name.</summary>
     public string? Host { get; init; }
 
-    /// <summary>From the answering node, by the last ping.</summary>
+    /// <summary>From the answering node.</summary>
     public double? RoundTripMilliseconds { get; init; }
 
     /// <summary>Absent without a majority.</summary>
