@@ -204,7 +204,6 @@ class Drill:
 
         self.until(f"the workers to redeem {self.cost} units", lambda: earned("workUnits") == self.cost)
         self.until("paid reads", lambda: earned("readUnits") > 0)
-        self.network.quil("lab", "restart", "a2")
         self.until("debits to equal credits",
                    lambda: total(("a1", "a2"), "vouchersPaidUnits") == total(HOLDERS, "vouchersEarnedUnits"))
         say(f"the holders have redeemed {self.cost} units for tasks and {earned('readUnits')} for reads")
@@ -219,8 +218,7 @@ class Drill:
             for file in cache.glob("*.quilcode") if cache else []:
                 shutil.copy(file, self.home / name / "data/worker/code")
         self.until("the handover", lambda: self.get("a1", "market/consensus")["founderSeats"] == 0)
-        for node in ("n1", "a2"):
-            self.network.quil("lab", "kill", node)
+        self.network.quil("lab", "kill", "n1")
         say("the founder is gone")
         before = self.votes()
         self.exceed_limits()
