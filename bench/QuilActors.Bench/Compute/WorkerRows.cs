@@ -8,21 +8,22 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Bench.Compute;
 
-/// <summary>One job on an account's member and on a market's holders, in the processor time of real processes, less
-/// what they use when idle. Needs Linux, bubblewrap and clang.</summary>
+/// <summary>One job on an account's member and on a market's holders, in the processor time of real processes. That
+/// includes the nodes' background work while the job runs, so a busy machine raises the ratios. Needs Linux, bubblewrap
+/// and clang.</summary>
 /// <remarks>The goals are for 200 tasks, which take over an hour of processor time. Unless QUIL_BENCH_TASKS asks for
 /// that many, fewer run, and the measured time of a check is weighted by the share of checks in 200 tasks.</remarks>
 sealed class WorkerRows(LocalNetwork network, int tasks, Action<string> note)
 {
     const int Workers = 2, GoalTasks = 200, DefaultTasks = 4, TaskSeconds = 10, ObjectBytes = 1 << 20;
-    const int WarmUpJobs = 3, WarmUpPasses = 100;
+    const int WarmUpJobs = 2, CalibrationPasses = 500;
 
-    static readonly TimeSpan IdleWindow = TimeSpan.FromSeconds(15), PollInterval = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
     static readonly string[] OnMarket = ["--on", "market", "--reveal", "--budget", "2"];
 
     readonly string _account = Path.Combine(network.Folder, "a1"), _module = Path.Combine(network.Folder, "hash.wasm");
     readonly Stopwatch _clock = Stopwatch.StartNew();
-    int _jobs, _passes = WarmUpPasses;
+    int _jobs, _passes = 1;
 
     public static BenchResult[] Run(Action<string> note)
     {
@@ -40,25 +41,21 @@ sealed class WorkerRows(LocalNetwork network, int tasks, Action<string> note)
         NpmPackages.Run("clang", $"--target=wasm32-wasi -O2 -o hash.wasm \"{source}\"", network.Folder);
         for (var i = 0; i < WarmUpJobs; i++)
             RunJob(OnMarket);
-        _passes = (int)(WarmUpPasses * TaskSeconds * tasks / RunJob([]).Used.Runner);
+        _passes = CalibrationPasses;
+        _passes = (int)(CalibrationPasses * TaskSeconds * tasks / RunJob([]).Used.Runner);
         note($"{tasks} tasks of about {TaskSeconds} s on the member, then on the market");
         var (local, _) = RunJob([]);
-        var before = Sample();
-        Thread.Sleep(IdleWindow);
-        var idle = Sample().Less(before);
         var (market, job) = RunJob(OnMarket);
         var checks = (int)job["market"]!["checks"]!;
         var share = tasks >= GoalTasks ? (double)checks / tasks
             : (Workers + ((GoalTasks - Workers) * MarketSpec.DefaultCheckRate)) / GoalTasks;
         note($"a check has the weight {share:0.0000}; this job had {checks} in {tasks} tasks");
-        (local, market) = (local.Above(idle), market.Above(idle));
         var customer = (market.Member / tasks) + (share * market.Runner / checks);
         var baseline = PerTask("local-task", (local.Member + local.Runner) / tasks);
         return
         [
             baseline, PerTask("market-member", market.Member / tasks), PerTask("market-check", market.Runner / checks),
-            PerTask("market-others", market.Others / tasks),
-            new("idle-member", 100 * idle.Member / idle.Elapsed, "% of a core"),
+            PerTask("market-others", market.Others / tasks), PerTask("market-elapsed", market.Elapsed / tasks),
             PerTask("market-vs-local", customer + (market.Others / tasks)).To(baseline).AtMost(1.2),
             PerTask("customer-share", customer).To(baseline).AtMost(0.12),
         ];
@@ -114,10 +111,7 @@ sealed class WorkerRows(LocalNetwork network, int tasks, Action<string> note)
     /// <param name="Others">The market's node, the holders and their sandboxes.</param>
     readonly record struct Usage(double Elapsed, double Member, double Runner, double Others)
     {
-        public Usage Less(Usage other, double times = 1) => new(Elapsed - (times * other.Elapsed),
-            Math.Max(0, Member - (times * other.Member)), Runner - (times * other.Runner),
-            Others - (times * other.Others));
-
-        public Usage Above(Usage idle) => Less(idle, Elapsed / idle.Elapsed);
+        public Usage Less(Usage other)
+            => new(Elapsed - other.Elapsed, Member - other.Member, Runner - other.Runner, Others - other.Others);
     }
 }
