@@ -39,7 +39,10 @@ sealed class TaskFiles
     public WasiResult Collect()
     {
         List<TaskFile> files = [];
-        if (_files.Root.Entries.GetValueOrDefault(WasiTask.OutputFolder) is { } folder)
+        var folder = _files.Root.Entries.GetValueOrDefault(WasiTask.OutputFolder);
+        if (folder is { IsFolder: false })
+            return WasiResult.Failure(WasiOutcome.BadOutput, "/out must stay a folder; write to /out/NAME");
+        if (folder is not null)
             Collect(folder, "", files);
         if (!_output.Content.IsEmpty || files.Count == 0)
             files.Add(new(WasiResult.StandardOutput, _output.Content));

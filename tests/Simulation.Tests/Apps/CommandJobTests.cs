@@ -78,6 +78,20 @@ public sealed class CommandJobTests : IDisposable
     }
 
     [Fact]
+    public void An_earlier_output_that_a_user_changes_during_the_task_is_kept()
+    {
+        Run();
+        Put("in/a", "new");
+        _net.Apps.TaskTime = TimeSpan.FromSeconds(20);
+        Start();
+        _net.Run(8);
+        Assert.Equal("new", Computed);
+        Put("out/a/a", "edited");
+        Finish();
+        Assert.Equal("a/a a/new b/b c/c d/d", Outputs);
+    }
+
+    [Fact]
     public void A_failed_task_names_its_object_and_leaves_an_error_until_it_succeeds()
     {
         Put("in/a", "bad");

@@ -5,7 +5,10 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>The stored outputs of one object, with their <see cref="TaskRecord"/>.</summary>
-sealed class TaskOutputs(IAppObjects objects, string bucket, TaskKeys keys, CancellationToken cancel)
+/// <param name="requireLease">Throws once the part is no longer this member's. It precedes all writes, so that a member
+/// that was cut off, or whose job was cancelled, does not overwrite the outputs of a later job.</param>
+sealed class TaskOutputs(
+    IAppObjects objects, string bucket, TaskKeys keys, Func<Task> requireLease, CancellationToken cancel)
 {
     const int ParallelWrites = 8;
 
@@ -19,6 +22,7 @@ sealed class TaskOutputs(IAppObjects objects, string bucket, TaskKeys keys, Canc
     /// <returns>The record of the last run, if all its outputs are intact.</returns>
     public async Task<TaskRecord?> LoadAsync()
     {
+        _intact.Clear();
         if ((_record = await ReadRecordAsync()) is not { Outputs: var outputs })
             return null;
         for (string? after = null; _intact.Count < outputs.Count;)
@@ -39,10 +43,17 @@ sealed class TaskOutputs(IAppObjects objects, string bucket, TaskKeys keys, Canc
     /// <summary>Replaces the outputs. It deletes only what the last run has recorded and nobody has changed.</summary>
     public async Task StoreAsync(TaskRecord record, IReadOnlyList<TaskFile> files)
     {
-        foreach (var chunk in files.Chunk(ParallelWrites))
+        await requireLease();
+        await DeleteSurplusAsync(record);
+        // If this run is interrupted, the next one must know which files it has left.
+        if (files.Count > 1)
+            await PutAsync(keys.Record, (record with { Fingerprint = null }).Encode());
+        foreach (var (number, chunk) in files.Chunk(ParallelWrites).Index())
+        {
+            if (number > 0)
+                await requireLease();
             await Task.WhenAll(chunk.Select(file => PutAsync(keys.Folder + file.Path, file.Content)));
-        foreach (var surplus in _intact.Except(record.Outputs.Keys))
-            await objects.DeleteAsync(IAppObjects.Root, bucket, keys.Folder + surplus, cancel);
+        }
         if (_record is { Fingerprint: null })
             await objects.DeleteAsync(IAppObjects.Root, bucket, keys.Error, cancel);
         await PutAsync(keys.Record, record.Encode());
@@ -51,9 +62,20 @@ sealed class TaskOutputs(IAppObjects objects, string bucket, TaskKeys keys, Canc
     /// <summary>Earlier outputs stay.</summary>
     public async Task StoreErrorAsync(string text)
     {
+        await requireLease();
         var failed = new TaskRecord(Fingerprint: null, _record?.Outputs ?? new Dictionary<string, string>());
         await PutAsync(keys.Record, failed.Encode());
         await PutAsync(keys.Error, Encoding.UTF8.GetBytes(text));
+    }
+
+    async Task DeleteSurplusAsync(TaskRecord next)
+    {
+        if (_intact.TrueForAll(next.Outputs.ContainsKey))
+            return;
+        // A user may have changed them while the task ran.
+        await LoadAsync();
+        foreach (var surplus in _intact.Except(next.Outputs.Keys))
+            await objects.DeleteAsync(IAppObjects.Root, bucket, keys.Folder + surplus, cancel);
     }
 
     async Task<TaskRecord?> ReadRecordAsync()

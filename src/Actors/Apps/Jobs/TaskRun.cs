@@ -39,7 +39,7 @@ sealed class TaskRun(AppScope scope, JobPart part, ITaskPlacement placement, Com
 
     async Task<PartReport> UpdateAsync(AppObjectInfo item, CancellationToken cancel)
     {
-        var outputs = new TaskOutputs(_objects, _spec.Out.Bucket, new(_spec, item.Key), cancel);
+        var outputs = new TaskOutputs(_objects, _spec.Out.Bucket, new(_spec, item.Key), RequireLeaseAsync, cancel);
         if (outputs.Keys.Problem is { } problem)
             return part.ReportOf(PartStatus.Rejected, $"{BadInput}: {problem}") with { Task = new() };
         if (await outputs.LoadAsync() is { } stored && IsCurrent(stored, item))
@@ -80,9 +80,13 @@ sealed class TaskRun(AppScope scope, JobPart part, ITaskPlacement placement, Com
         {
             return part.ReportOf(PartStatus.Fatal, FailureText.Of(refusal.Message));
         }
-        // A member that was cut off, or whose job was cancelled, must not overwrite the outputs of a later job.
-        return await new HeldPart(scope, part).RenewAsync() == true ? await StoreAsync(input.Info, placed, outputs)
-            : part.ReportOf(PartStatus.Postponed, "its lease could not be renewed");
+        return await StoreAsync(input.Info, placed, outputs);
+    }
+
+    async Task RequireLeaseAsync()
+    {
+        if (await new HeldPart(scope, part).RenewAsync() != true)
+            throw new Refusal(Refusal.Unavailable, "its lease could not be renewed");
     }
 
     async Task<PartReport> StoreAsync(AppObjectInfo input, PlacedResult placed, TaskOutputs outputs)

@@ -76,6 +76,7 @@ public sealed class CommandJobServiceTests
         Start(Spec).Open();
         Start(Spec).Open();
         Assert.Equal(AppCalls.Conflict, Start(Spec with { Id = "2b", Out = new("data", "out/") }).Code);
+        Assert.Equal(AppCalls.Conflict, Start(Spec with { Id = "2b", Over = new("data", "more/") }).Code);
         Start(Spec with { Id = "2b", Out = new("data", "other") }).Open();
         _world.Sqs.Skip(1);
         List(Claim()!, 9, null);

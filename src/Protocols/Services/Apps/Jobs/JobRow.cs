@@ -50,6 +50,8 @@ sealed record JobSpec(string App, string Id, JobLocation Over, JobLocation Out, 
 
     JobLocation Results => Out with { Prefix = Folder };
 
+    JobLocation Written => Out with { Prefix = Folder + Over.NameOf(Over.Prefix) };
+
     public string MapKey(int round, int part) => $"{Folder}round-{round:D5}/part-{part:D5}.json";
 
     public string ReduceKey(int round)
@@ -75,9 +77,8 @@ sealed record JobSpec(string App, string Id, JobLocation Over, JobLocation Out, 
                 + "so results could overwrite it; choose another prefix or bucket");
     }
 
-    /// <summary>Whether both jobs would write the outputs of the same objects to the same place.</summary>
-    public bool CollidesWith(JobSpec other)
-        => Results == other.Results && (Over.Contains(other.Over) || other.Over.Contains(Over));
+    /// <summary>Whether both jobs could write to the same keys.</summary>
+    public bool CollidesWith(JobSpec other) => Written.Contains(other.Written) || other.Written.Contains(Written);
 }
 
 /// <summary>A job and its progress. A round has one part for each object, and for an app one more for the reduce step.

@@ -5,8 +5,8 @@ namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>An object beside a job's output that says how one input was computed. It is written after the outputs, and
 /// lets later jobs reuse them.</summary>
-/// <param name="Fingerprint">See <see cref="CommandSpec.FingerprintOf"/>. Null if the last run failed.</param>
-/// <param name="Outputs">The ETags of the last successful run, by path.</param>
+/// <param name="Fingerprint">See <see cref="CommandSpec.FingerprintOf"/>. Null unless the last run has succeeded.</param>
+/// <param name="Outputs">The ETags of the last run that had outputs, by path.</param>
 sealed record TaskRecord(string? Fingerprint, IReadOnlyDictionary<string, string> Outputs)
 {
     public const int BytesMax = 4 << 20;
