@@ -13,7 +13,7 @@ sealed class WorkerHost : IAsyncDisposable
     /// <summary>Within the data folder. It holds only compiled code and temporary files.</summary>
     const string Folder = "worker";
 
-    readonly IAsyncDisposable _sandbox;
+    readonly ProcessSandbox _sandbox;
     readonly RunnerClient _runner;
     readonly ComputeOffer _offer;
 
@@ -21,13 +21,12 @@ sealed class WorkerHost : IAsyncDisposable
     WorkerHost(NodeSettings node, Action<string> warn)
     {
         var folder = Path.Combine(node.Node.Data, Folder);
-        var sandbox = new ProcessSandbox(new SandboxSettings(Path.Combine(folder, "sandbox"))
+        _sandbox = new ProcessSandbox(new SandboxSettings(Path.Combine(folder, "sandbox"))
         {
             Cgroup = node.Apps.Processes?.Cgroup,
             PrivateFolders = NodeSandbox.PrivateFolders(node),
         });
-        _sandbox = sandbox;
-        _runner = RunnerClient.Isolated(sandbox, Path.Combine(folder, "code"), node.Holder.Cores, warn);
+        _runner = RunnerClient.Isolated(_sandbox, Path.Combine(folder, "code"), node.Holder.Cores, warn);
         _offer = new((ushort)node.Holder.Cores, _runner.Tasks.Engine, node.Holder.FuelPrice);
     }
 
@@ -51,6 +50,7 @@ sealed class WorkerHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _runner.DisposeAsync();
-        await _sandbox.DisposeAsync();
+        if (OperatingSystem.IsLinux())
+            await _sandbox.DisposeAsync();
     }
 }

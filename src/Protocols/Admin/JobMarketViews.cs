@@ -21,7 +21,7 @@ sealed record JobMarketView(
     int Mismatches, IReadOnlyList<JobWorkerView> Workers)
 {
     /// <summary>How far the results can be trusted.</summary>
-    public string Assurance => "spot-checked, not proved";
+    public string Assurance { get; } = "spot-checked, not proved";
 }
 
 /// <summary>A worker of a job.</summary>

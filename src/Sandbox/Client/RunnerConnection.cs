@@ -37,7 +37,7 @@ sealed class RunnerConnection(FrameChannel channel) : IDisposable
         HasSentCall = true;
         var frame = await channel.ReceiveAsync(cancel);
         if (host is not null && NeedsHost(frame))
-            frame = await ServeGuestAsync(frame, host);
+            frame = await ServeUntilDeadlineAsync(frame, host);
         _deadline = NoDeadline;
         return frame.Kind == FrameKind.NotLoaded ? null : frame.ReadResult();
     }
@@ -49,7 +49,7 @@ sealed class RunnerConnection(FrameChannel channel) : IDisposable
     static bool NeedsHost(Frame frame) => frame.Kind is FrameKind.HostCall or FrameKind.EarlyOutput;
 
     /// <summary>Returns the frame that ends the call.</summary>
-    async Task<Frame> ServeGuestAsync(Frame frame, IGuestHost host)
+    async Task<Frame> ServeUntilDeadlineAsync(Frame frame, IGuestHost host)
     {
         var left = Stopwatch.GetElapsedTime(Stopwatch.GetTimestamp(), _deadline);
         using var timeout = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero);

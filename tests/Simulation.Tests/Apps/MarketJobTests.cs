@@ -7,7 +7,6 @@ using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
-using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.House;
 

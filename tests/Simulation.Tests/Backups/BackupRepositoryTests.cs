@@ -11,7 +11,7 @@ using QuilActors.Tests.Shared;
 namespace QuilActors.Simulation.Tests.Backups;
 
 /// <summary>The rules of a target, without nodes.</summary>
-public sealed class BackupRepositoryTests
+public sealed class BackupRepositoryTests : IDisposable
 {
     static readonly KeyRing Keys = KeyRing.Of(new byte[32]);
     static readonly BackupSchedule KeepOne = new(new("/backups"), 3_600, 1, 0, 0);
@@ -19,6 +19,8 @@ public sealed class BackupRepositoryTests
     readonly MemoryBackupStore _store = new();
     readonly List<string> _owned = [];
     BackupRunId? _committed;
+
+    public void Dispose() => _store.Dispose();
 
     /// <summary>Three writers without a lease stall and fail at any request.</summary>
     [Fact]

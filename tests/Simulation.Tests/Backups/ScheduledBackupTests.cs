@@ -3,7 +3,6 @@ using QuilActors.Actors;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
 using QuilActors.TestKit;
 using QuilActors.TestKit.Sim;

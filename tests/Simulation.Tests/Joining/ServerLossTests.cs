@@ -1,5 +1,4 @@
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Consensus;

@@ -5,7 +5,6 @@ using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Services;

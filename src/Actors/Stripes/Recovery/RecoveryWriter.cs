@@ -4,7 +4,6 @@ using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Stripes;

@@ -25,7 +25,7 @@ sealed class BlobTrie
     readonly IndexDatabase _database;
     readonly BlobNodes _nodes;
     readonly OrderedIndex _staged;
-    IReadOnlySet<Bytes32> _unheld = new HashSet<Bytes32>();
+    HashSet<Bytes32> _unheld = [];
     BlobNode _root;
     long _oldest;
     int _atoms;
@@ -57,7 +57,7 @@ sealed class BlobTrie
         else StageAll(changes);
         if (!unheld.IsSubsetOf(_unheld))
             Locked(() => StageAgain(unheld));
-        (Ends, _unheld, _atoms) = (changes.To.Ends, unheld, changes.To.Atoms.Count);
+        (Ends, _unheld, _atoms) = (changes.To.Ends, [.. unheld], changes.To.Atoms.Count);
     }
 
     /// <summary>Some of the staged changes, by ascending key.</summary>
@@ -148,7 +148,7 @@ sealed class BlobTrie
             foreach (var leaf in _nodes.LeavesOf(_root))
                 Put(leaf.Key, leaf.Blob, isAdded: false);
         });
-        _unheld = new HashSet<Bytes32>();
+        _unheld = [];
         foreach (var (key, blob) in changes.All())
         {
             Locked(() =>

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>An object beside a job's output that says how one input was computed. It is written after the outputs, and
 /// lets later jobs reuse them.</summary>
-/// <param name="Fingerprint">See <see cref="CommandSpec.FingerprintOf"/>. Null unless the last run has succeeded.</param>
+/// <param name="Fingerprint">See <see cref="CommandSpec.FingerprintOf"/>. Null unless the last run succeeded.</param>
 /// <param name="Outputs">The ETags of the last run that had outputs, by path.</param>
 sealed record TaskRecord(string? Fingerprint, IReadOnlyDictionary<string, string> Outputs)
 {
