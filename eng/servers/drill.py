@@ -84,6 +84,7 @@ class Drill:
         interrupted = self.first.start(f"{self.with_ca(FIRST[1])} --yes")
         wait_for("the node's start", (self.first.folder / "disk/n1/data").exists)
         os.killpg(interrupted.pid, signal.SIGKILL)
+        find("no owner was named", self.first.run(f"{self.with_ca(FIRST[1])} --yes | true"))
 
     def set_up(self) -> None:
         self.providers.point_domain_at(self.first.address)

@@ -17,7 +17,7 @@ static class ContextCommand
             var remote = (parsed.GetValue(named) is { } name ? file.Require(name) : context.RemoteOf(parsed))
                 ?? throw new CliException(
                     ExitCode.NotFound, "NoContext", "the local context has no login", "see `quil context ls`");
-            file.Without(remote.Name).Write(context.HomeOf(parsed));
+            file.Without(remote.Name).Write(context.ContextsHomeOf(parsed));
             context.Say(parsed, $"removed {remote.Name}; its token stays valid until it expires or is revoked");
         }, named);
     }
@@ -46,8 +46,8 @@ static class ContextCommand
         var named = new Argument<string>("name") { Description = "a context, or local for the network in the home" };
         return WithFile(context, "use", "Choose the current context", (parsed, file) =>
         {
-            var (name, home) = (parsed.GetValue(named)!, context.HomeOf(parsed));
-            var target = file.Require(name)?.Url ?? $"the network in {home}";
+            var (name, home) = (parsed.GetValue(named)!, context.ContextsHomeOf(parsed));
+            var target = file.Require(name)?.Url ?? $"the network in {context.HomeOf(parsed)}";
             (file with { Current = name }).Write(home);
             SaySwitched(context, parsed, target);
         }, named);
@@ -58,7 +58,7 @@ static class ContextCommand
         params Symbol[] parameters)
         => Verb.Plain(name, description, (parsed, _) =>
         {
-            run(parsed, ContextFile.Read(context.HomeOf(parsed)));
+            run(parsed, ContextFile.Read(context.ContextsHomeOf(parsed)));
             return Task.FromResult(ExitCode.Ok);
         }, parameters);
 }

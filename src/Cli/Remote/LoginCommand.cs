@@ -25,7 +25,7 @@ static class LoginCommand
                 ? await NamedFile.ReadTextAsync(file, RootsBytesMax, cancel) : null;
             var token = await ReadTokenAsync(context, cancel);
 
-            var (origin, home) = (url.GetLeftPart(UriPartial.Authority), context.HomeOf(parsed));
+            var (origin, home) = (url.GetLeftPart(UriPartial.Authority), context.ContextsHomeOf(parsed));
             using var admin = AdminClient.ForUrl(origin, token, roots, context.TimeoutOf(parsed));
             var caller = await admin.CallAsync(AdminTokenRoutes.GetCaller, cancel);
             DateTime? expires = caller.Expires is { } end ? new(end.Ticks, DateTimeKind.Utc) : null;

@@ -1,3 +1,4 @@
+using System.Text;
 using QuilActors.Cli.Accounts;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Services.AdminTokens;
@@ -22,8 +23,7 @@ sealed class FirstStart(CliContext context, ParseResult parsed, AdminClient admi
     /// <summary>New words are shown before they take effect, so that an interruption cannot lose them.</summary>
     /// <param name="given">The words of <c>--phrase-file</c>.</param>
     /// <param name="asks">Whether the user must type new words again.</param>
-    /// <returns>New words that the user has not confirmed.</returns>
-    public async Task<string?> NameOwnerAsync(byte[]? given, bool asks, CancellationToken cancel)
+    public async Task NameOwnerAsync(byte[]? given, bool asks, CancellationToken cancel)
     {
         var keys = await admin.CallAsync(AccountRoutes.GetKeys, cancel);
         if (keys.Owner is { } known)
@@ -33,20 +33,21 @@ sealed class FirstStart(CliContext context, ParseResult parsed, AdminClient admi
                 throw new CliException(ExitCode.Denied, "WrongPhrase", "the account has an owner with other words",
                     "leave out --phrase-file; `quil account rotate --new-phrase-file` replaces the words");
             }
-            context.Say(parsed, "the account has its owner, whose 24 words stay valid");
-            return null;
+            context.Say(parsed, "the account has its owner, whose words stay valid; `quil backup verify` tests them");
+            return;
         }
         if (keys.Members is not [var member])
         {
             context.Complain("quil: the account has no owner; confirm its members with `quil account rotate`");
-            return null;
+            return;
         }
+        if (given is null)
+            context.Complain("The account has no owner yet, so words from an earlier attempt are not valid.");
         var phrase = given ?? (asks ? await NewPhrase.CreateConfirmedAsync(context, cancel) : ShowNewPhrase());
         var owner = NewPhrase.OwnerOf(phrase, keys.Account);
         var order = Rotation.Sign(keys, owner, await Rotation.AppointAsync(admin, owner, cancel), [member.Key]);
         foreach (var problem in (await admin.CallAsync(AccountRoutes.Rotate, order, cancel)).Problems)
             context.Complain($"quil: {problem}");
-        return given is null && !asks ? string.Join(' ', RecoveryPhrase.Encode(phrase)) : null;
     }
 
     /// <summary>An order that failed before this run is repeated at once.</summary>
@@ -83,12 +84,21 @@ sealed class FirstStart(CliContext context, ParseResult parsed, AdminClient admi
         return (await admin.CallAsync(AdminTokenRoutes.Create, request, cancel)).Token;
     }
 
-    byte[] ShowNewPhrase()
+    /// <summary>The console would hide that the reader has gone, as after a broken SSH connection.</summary>
+    static byte[] ShowNewPhrase()
     {
         var phrase = NewPhrase.Create();
-        Action<string> show = context.Printer(parsed).IsTable ? context.Print : context.Complain;
-        show($"{NewPhrase.Describe(phrase)} Words from an earlier attempt are not valid.\n");
-        return phrase;
+        try
+        {
+            using var output = StandardOutput.Open();
+            output.Write(Encoding.UTF8.GetBytes($"{NewPhrase.Describe(phrase)}\n\n"));
+            return phrase;
+        }
+        catch (IOException e)
+        {
+            throw new CliException(ExitCode.Failed, "Broken",
+                $"cannot show the words, so no owner was named: {e.Message}", "repeat this command");
+        }
     }
 
     /// <param name="pending">Says why the wait goes on; null ends it.</param>

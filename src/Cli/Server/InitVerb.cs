@@ -11,6 +11,9 @@ sealed class InitVerb(CliContext context)
 {
     const string Home = ServerHome.Folder;
 
+    /// <summary>Exists until the first token is printed. A later run must not replace one that was revoked.</summary>
+    const string LoginPendingFile = $"{Home}/login.pending";
+
     readonly ServerSetup _setup = new(context);
     readonly SettingsOptions _settings = new();
 
@@ -26,7 +29,7 @@ sealed class InitVerb(CliContext context)
     static NodeLayout FindNode(bool isServer) => ServerHome.NodesIn(Home) switch
     {
         [] when !isServer => ServerHome.First,
-        [var node] when isServer || node == ServerHome.First => node,
+        [var node] when isServer || node == ServerHome.First || ServerHome.IncludeIn(node.Folder) != "" => node,
         [] => throw new CliException(ExitCode.Conflict, "NoKey", $"{Home} has lost its node's key",
             "move its contents away, and then join this server again or restore a backup"),
         var nodes => throw new CliException(ExitCode.Conflict, "HomeInUse",
@@ -39,24 +42,35 @@ sealed class InitVerb(CliContext context)
         _setup.RequireMachine(parsed);
         var stored = ServerSettings.Read(Home);
         var settings = await _settings.ReadAsync(parsed, stored, cancel);
-        var phrase = parsed.GetValue(_phrase) is { } file
-            ? await PhraseInput.ReadKeyAsync(context, file, cancel) : null;
+        var phrase = await ReadPhraseAsync(parsed, cancel);
         var node = FindNode(isServer: stored is not null);
         await PrepareAsync(parsed, node, settings, stored, cancel);
         if (!File.Exists(node.ConfigFile))
             DevnetSetup.Prepare(ServerHome.LayoutOf(Home, node.Name));
+        if (stored is null)
+            SettingsFile.Write(LoginPendingFile, []);
 
         using var admin = await _setup.StartAsync(parsed, node.Name, settings, cancel);
         var start = new FirstStart(context, parsed, admin);
         await start.AwaitReadyAsync(cancel);
-        var words = await start.NameOwnerAsync(phrase, asks: !parsed.GetValue(_setup.Yes), cancel);
+        await start.NameOwnerAsync(phrase, asks: !parsed.GetValue(_setup.Yes), cancel);
         await start.AwaitCertificateAsync(settings.Domain, cancel);
-        Print(parsed, node, settings, words, await start.CreateTokenAsync(cancel));
+        Print(parsed, node, settings, File.Exists(LoginPendingFile) ? await start.CreateTokenAsync(cancel) : null);
+        File.Delete(LoginPendingFile);
         return ExitCode.Ok;
     }
 
-    /// <summary>What was checked and agreed before is not asked again: by now the domain may lead to other servers too.
-    /// </summary>
+    /// <summary>A document is printed only at the end, so a failure would lose new words.</summary>
+    async Task<byte[]?> ReadPhraseAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        if (parsed.GetValue(_phrase) is { } file)
+            return await PhraseInput.ReadKeyAsync(context, file, cancel);
+        var hasOwner = File.Exists(Path.Combine(HomeKeys.Widest(Home).KeysFolder, NodeCredentials.EpochFile));
+        return hasOwner || context.Printer(parsed).IsTable ? null : throw new CliException(ExitCode.Usage, "Usage",
+            "with this output format, the owner's words must come from --phrase-file", NewPhrase.Recipe);
+    }
+
+    /// <summary>A check that has passed before only warns, so that it cannot keep a server from starting.</summary>
     async Task PrepareAsync(
         ParseResult parsed, NodeLayout node, ServerSettings settings, ServerSettings? stored, CancellationToken cancel)
     {
@@ -67,12 +81,16 @@ sealed class InitVerb(CliContext context)
             : ServerHome.IsConfigured(Home, node.Name, settings, addresses) ? $"keep the network in {Home}"
             : $"keep the network in {Home}, and restart {node.Name} with the new settings",
         ];
-        if (settings.Domain != stored?.Domain && !parsed.GetValue(_skipsDns))
-            findings.AddRange(await MachineProbe.DnsAsync(settings.Domain, addresses, cancel));
-        if ((settings.AcmeDirectory, settings.AcmeRoots) != (stored?.AcmeDirectory, stored?.AcmeRoots))
+        findings.AddRange(Preflight.Overrides(settings, ServerSetup.Load(settings)));
+        var isKnownDomain = settings.Domain == stored?.Domain;
+        var dns = parsed.GetValue(_skipsDns) ? []
+            : await MachineProbe.DnsAsync(settings.Domain, addresses, isShared: isKnownDomain, cancel);
+        findings.AddRange(isKnownDomain ? dns.Select(Preflight.AtMostWarning) : dns);
+        var isKnownCa = (settings.AcmeDirectory, settings.AcmeRoots) == (stored?.AcmeDirectory, stored?.AcmeRoots);
+        var ca = await CaProbe.RunAsync(settings, context.TimeoutOf(parsed), cancel);
+        findings.AddRange(isKnownCa ? ca.Findings.Select(Preflight.AtMostWarning) : ca.Findings);
+        if (!isKnownCa)
         {
-            var ca = await CaProbe.RunAsync(settings, context.TimeoutOf(parsed), cancel);
-            findings.AddRange(ca.Findings);
             steps.Add($"accept the terms of {settings.AcmeDirectory.Host} for {settings.Email}: "
                 + (ca.Terms ?? "it publishes none"));
         }
@@ -80,7 +98,7 @@ sealed class InitVerb(CliContext context)
         await _setup.PrepareAsync(parsed, settings, [.. findings], [.. steps], cancel);
     }
 
-    void Print(ParseResult parsed, NodeLayout node, ServerSettings settings, string? words, string? token)
+    void Print(ParseResult parsed, NodeLayout node, ServerSettings settings, string? token)
     {
         var port = ServerSetup.Load(settings).Admin.TlsListen?.Port;
         var login = port is null ? null : $"quil login https://{settings.Domain}:{port}";
@@ -90,7 +108,6 @@ sealed class InitVerb(CliContext context)
             {
                 ["server"] = node.Name,
                 ["domain"] = settings.Domain,
-                ["phrase"] = words,
                 ["login"] = login,
                 ["token"] = token,
             });

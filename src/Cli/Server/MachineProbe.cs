@@ -18,14 +18,15 @@ static class MachineProbe
 
     /// <summary>A random name tests the wildcard, and is in no resolver's cache.</summary>
     /// <param name="forwarded">Further addresses that lead here.</param>
-    public static async Task<Finding[]> DnsAsync(string domain, IPAddress[] forwarded, CancellationToken cancel)
+    public static async Task<Finding[]> DnsAsync(
+        string domain, IPAddress[] forwarded, bool isShared, CancellationToken cancel)
     {
         IPAddress[] own = [.. forwarded, .. Addresses()];
         var anyName = $"quil-{RandomNumberGenerator.GetHexString(8, lowercase: true)}.{domain}";
         return
         [
-            Preflight.Dns(domain, await ResolveAsync(domain, cancel), own),
-            Preflight.Dns($"*.{domain}", await ResolveAsync(anyName, cancel), own),
+            Preflight.Dns(domain, await ResolveAsync(domain, cancel), own, isShared),
+            Preflight.Dns($"*.{domain}", await ResolveAsync(anyName, cancel), own, isShared),
         ];
     }
 

@@ -1,5 +1,7 @@
 using System.Net;
 using QuilActors.Cli.Doctor;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Server;
 
@@ -18,13 +20,15 @@ static class Preflight
 
     /// <summary>The CA may try any address of a name, so each must lead here.</summary>
     /// <param name="own">The addresses that lead to this machine.</param>
-    public static Finding Dns(string name, IReadOnlyList<IPAddress> found, IReadOnlyList<IPAddress> own)
+    /// <param name="isShared">Other servers may have joined, so one address is enough.</param>
+    public static Finding Dns(
+        string name, IReadOnlyList<IPAddress> found, IReadOnlyList<IPAddress> own, bool isShared = false)
     {
         var machine = own.Count == 0 ? "this machine" : $"this machine ({string.Join(", ", own)})";
         if (found.Count == 0)
             return Finding.Fault(DnsCheck, $"{name} has no address", $"create an A or AAAA record for {machine}");
         var others = found.Except(own).ToList();
-        if (others.Count == 0)
+        if (others.Count == 0 || (isShared && found.Any(own.Contains)))
             return Finding.Good(DnsCheck, $"{name} leads to this machine");
         var cause = $"{name} leads to {string.Join(", ", others)}, which is not {machine}";
         if (others.TrueForAll(IPAddress.IsLoopback) && !name.StartsWith('*'))
@@ -32,6 +36,14 @@ static class Preflight
         return Finding.Fault(DnsCheck, cause, "correct the record, and add other servers only once they have joined; "
             + $"if that address is forwarded here, add --address {others[0]}");
     }
+
+    public static Finding AtMostWarning(Finding finding)
+        => finding.Health == Health.Fault ? finding with { Health = Health.Warning } : finding;
+
+    /// <summary>Finds further settings that would defeat the command's options.</summary>
+    public static IEnumerable<Finding> Overrides(ServerSettings wanted, NodeSettings node)
+        => ServerOverrides.In(node, wanted).Select(static cause
+            => Finding.Fault("settings", cause, $"correct it in --set or {ServerHome.SiteFile}"));
 
     public static Finding Ports(IReadOnlyList<int> taken) => taken.Count == 0
         ? Finding.Good(PortsCheck, "all are free")

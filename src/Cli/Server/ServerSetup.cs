@@ -118,7 +118,7 @@ sealed class ServerSetup(CliContext context)
 
     /// <summary>What the node will run with, apart from the paths of its files.</summary>
     public static NodeSettings Load(ServerSettings settings) => SettingsLoader.Read(
-        SettingsLoader.LoadLayers([.. ServerHome.LayersOf(settings), HoconLayer.OfFile(ServerHome.SiteFile)]));
+        SettingsLoader.LoadLayers([ServerHome.LayerOf(settings), HoconLayer.OfFile(ServerHome.SiteFile)]));
 
     static int[] PortsOf(NodeLayout node)
     {

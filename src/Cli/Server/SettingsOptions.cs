@@ -36,11 +36,15 @@ sealed class SettingsOptions
         var directory = DirectoryOf(parsed.GetValue(_directory) ?? stored?.AcmeDirectory.AbsoluteUri ?? LetsEncrypt);
         var roots = parsed.GetValue(_roots) is { } file ? await ReadRootsAsync(file, cancel)
             : directory == stored?.AcmeDirectory ? stored.AcmeRoots : null;
-        var sets = (stored?.Sets ?? []).Concat(parsed.GetValue(_sets)!).GroupBy(static pair => pair.Split('=')[0]);
         return new(DomainOf(parsed.GetValue(_domain) ?? stored?.Domain ?? throw Missing(_domain)),
             EmailOf(parsed.GetValue(_email) ?? stored?.Email ?? throw Missing(_email)),
-            directory, roots, [.. sets.Select(static values => values.Last())]);
+            directory, roots, Merge((stored?.Sets ?? []).Concat(parsed.GetValue(_sets)!)));
     }
+
+    /// <summary>The last value of a path counts, and an empty one removes it. Objects merge, so each is kept.</summary>
+    static string[] Merge(IEnumerable<string> pairs) => [.. pairs.Reverse()
+        .DistinctBy(static pair => pair.Split('=', 2) is [var path, not ['{', ..]] ? path : pair)
+        .Where(static pair => pair.Split('=', 2) is not [_, ""]).Reverse()];
 
     static string DomainOf(string text)
     {

@@ -53,9 +53,16 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
         : "quil";
 
     /// <summary>$QUIL_HOME; else the server's home, for a user who may read it; else ~/.quil.</summary>
-    public string Home => Folder(Environment("QUIL_HOME") is { Length: > 0 } home ? home
-        : ServerHome.Is(ServerHome.Folder) ? ServerHome.Folder
+    public string Home
+        => Environment("QUIL_HOME") is null or "" && ServerHome.Is(ServerHome.Folder) ? ServerHome.Folder : UserHome;
+
+    string UserHome => Folder(Environment("QUIL_HOME") is { Length: > 0 } home
+        ? home
         : Path.Combine(System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile), ".quil"));
+
+    /// <summary>Logins belong to the user, also on a server.</summary>
+    public string ContextsHomeOf(ParseResult parsed)
+        => parsed.GetValue(Options.Home) is { Length: > 0 } home ? Folder(home) : UserHome;
 
     /// <summary>The home folder that this command line selects.</summary>
     public string HomeOf(ParseResult parsed)
@@ -102,7 +109,7 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
         var hasEndpoint = parsed.GetValue(Options.Endpoint) is { Length: > 0 };
         if (name == ContextFile.Local || (hasEndpoint && parsed.GetValue(Options.Context) is null))
             return null;
-        var file = ContextFile.Read(HomeOf(parsed));
+        var file = ContextFile.Read(ContextsHomeOf(parsed));
         var remote = file.Require(name ?? file.Current);
         return remote is null || (!hasEndpoint && parsed.GetValue(Options.Node) is null) ? remote
             : throw new CliException(ExitCode.Usage, "Usage",

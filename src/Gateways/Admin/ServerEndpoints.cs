@@ -1,6 +1,7 @@
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -29,6 +30,9 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
         bool Is(string text) => text.Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 
+    static Bytes32[] UnreadyAmong(ServerView[] servers)
+        => [.. servers.Where(static one => one.Usage is not { Fault: null }).Select(static one => one.PublicKey)];
+
     static DrainView ViewOf(ServerView server, DrainState state)
         => new(server.Name, state.IsDrained, [.. state.Moves.Select(ViewOf)]);
 
@@ -56,8 +60,7 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
     {
         var servers = await _survey.RunAsync();
         var server = Find(http, servers);
-        var unready = servers.Where(static one => one.Usage is not { Fault: null }).Select(static one => one.PublicKey);
-        var request = new DrainRequest(server.PublicKey, [.. unready], []);
+        var request = new DrainRequest(server.PublicKey, UnreadyAmong(servers), []);
         var states = FollowAsync(http, request, await ChangeAsync(http, server, DrainCalls.Begin(request)));
         await JsonLines.AllAsync(http, states.Select(state => ViewOf(server, state)), ServerRoutes.Drain.Line);
     }
@@ -71,7 +74,8 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
             if (state.Moves.All(static one => one.Step == DrainStep.Blocked))
                 yield break;
             await Task.Delay(Poll, context.Time, http.RequestAborted);
-            state = await TryAskAsync(http, DrainCalls.Advance(request with { Earlier = state.Moves }));
+            request = request with { Unready = UnreadyAmong(await _survey.RunAsync()), Earlier = state.Moves };
+            state = await TryAskAsync(http, DrainCalls.Advance(request));
         }
     }
 

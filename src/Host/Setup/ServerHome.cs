@@ -75,8 +75,12 @@ static class ServerHome
             && (addresses.Length == 0 || (File.Exists(file) && File.ReadAllText(file) == AnnouncementOf(addresses)));
     }
 
+    /// <summary>The settings as the node will read them, with relative paths from its folder.</summary>
+    public static HoconLayer LayerOf(ServerSettings settings) => HoconLayer.OfText(
+        ConfigOf(settings), Path.Combine(NodesIn(Folder).FirstOrDefault(First).Folder, ConfigName));
+
     /// <summary>The settings of every server, then the operator's.</summary>
-    public static HoconLayer[] LayersOf(ServerSettings settings) =>
+    static HoconLayer[] LayersOf(ServerSettings settings) =>
     [
         HoconLayer.OfText(string.Join('\n', LinesOf(settings)), ConfigName),
         .. settings.Sets.Select(HoconLayer.OfSet),

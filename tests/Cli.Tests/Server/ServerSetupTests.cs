@@ -84,6 +84,16 @@ public sealed class ServerSetupTests : IDisposable
     {
         Assert.Equal(Settings.ToJson(), (await ReadAsync()).ToJson());
         Assert.Equal(["quil.apps.calls=8"], (await ReadAsync("--set", "quil.apps.calls=8")).Sets);
+        Assert.Equal(["a={b=1}", "a={c=2}"],
+            (await ReadAsync("--set", "quil.apps.calls=", "--set", "a={b=1}", "--set", "a={c=2}")).Sets);
+    }
+
+    [Fact]
+    public void A_setting_that_drops_the_domains_certificate_is_a_fault()
+    {
+        var settings = Settings with { Sets = ["quil.acme.names=[s3.example]"] };
+        var node = SettingsLoader.Read(SettingsLoader.LoadLayers([ServerHome.LayerOf(settings)]));
+        Assert.StartsWith("quil.acme.names", Assert.Single(Preflight.Overrides(settings, node)).Found);
     }
 
     [Fact]
