@@ -13,7 +13,7 @@ public sealed partial class DocumentedApiTests(RunningNetwork network)
 {
     const string Json = "application/json";
 
-    /// <summary>Requests that need parameters, and the status that each must get.</summary>
+    /// <summary>Requests that need parameters or a set-up, and the status that each must get.</summary>
     static readonly (string Method, string Target, int Status)[] Samples =
     [
         ("put", "bucket?name=documented", 201),
@@ -29,6 +29,7 @@ public sealed partial class DocumentedApiTests(RunningNetwork network)
         ("post", "session/token", 200),
         ("post", "storage/gc?dryRun=true", 200),
         ("get", "frames?count=0", 400),
+        ("get", "backups", 404),
     ];
 
     readonly JsonNode _document = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("docs/openapi.json")))!;
@@ -43,6 +44,7 @@ public sealed partial class DocumentedApiTests(RunningNetwork network)
         foreach (var (method, target, status) in Samples)
             Assert.Equal((target, status), (target, await CheckAsync(client, method, "/api/v1/" + target)));
         var reads = ServedRoutes.Declared().Where(route => route.Method == "GET" && route != HolderRoutes.GetStatus
+            && route != BackupRoutes.List
             && route.Responses.FirstOrDefault()?.MediaType == Json && !route.Path.Contains('{')
             && !route.Parameters.Any(parameter => parameter.IsRequired)).ToArray();
         Assert.NotEmpty(reads);
