@@ -48,7 +48,8 @@ async function checkLoadingAndFailure(page) {
 }
 
 async function checkEmpty(page) {
-  await page.route(/\/api\/v1\/(mesh|chat|shards|apps|earnings\/.*)$/, route => route.fulfill({ json: { items: [] } }));
+  const lists = /\/api\/v1\/(mesh|chat|shards|apps|jobs|earnings\/.*)$/;
+  await page.route(lists, route => route.fulfill({ json: { items: [] } }));
   await patch(page, "earnings", { nowUnits: "0" });
   await page.evaluate(() => {
     const { fillText } = CanvasRenderingContext2D.prototype;
@@ -90,6 +91,8 @@ async function checkOverview(page) {
     for (const text of texts)
       await see(page, text);
   };
+  const showBackups = json => page.route("**/backups/status", route => route.fulfill({ json }));
+  await showBackups({ failures: 0, problems: [] });
   await patch(page, "status", { health: { ready: true, issues: [] } });
   await expect("quil app deploy hello", "6 stripes with a missing piece", "quil account status", "Nothing.");
 
@@ -101,7 +104,7 @@ async function checkOverview(page) {
   assert.equal(await page.isVisible(".first-app"), false);
 
   const backups = { schedule: { target: "/mnt" }, last: { time: "2026-03-04T05:00:00Z" } };
-  await patch(page, "backups/status", { ...backups, failures: 1, problems: ["the bucket is away"] });
+  await showBackups({ ...backups, failures: 1, problems: ["the bucket is away"] });
   await expect("Failed", "the bucket is away", "2026-03-04");
 
   for (const [check, isFault, headline] of [["disk", true, "Disk nearly full"], ["blocks", false, "Damaged"]]) {
