@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.SigV4;
 
@@ -41,9 +42,9 @@ public sealed class SigningKey
     public static bool Same(string expected, string given)
         => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(expected), Encoding.ASCII.GetBytes(given));
 
-    static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+    static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(JoinedHash.Of(bytes).ToArray());
 
-    static byte[] Hmac(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
+    static byte[] Hmac(byte[] key, string text) => ShortHmac.Of(key, Encoding.UTF8.GetBytes(text)).ToArray();
 
     string Sign(string text) => Convert.ToHexStringLower(Hmac(_key, text));
 }

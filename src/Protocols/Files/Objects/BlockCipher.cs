@@ -24,7 +24,7 @@ public sealed class BlockCipher : IDisposable
     {
         Span<byte> salt = stackalloc byte[16], key = stackalloc byte[KeyBytes];
         BinaryPrimitives.WriteUInt128BigEndian(salt, attemptId);
-        HKDF.DeriveKey(HashAlgorithmName.SHA256, objectKey, key, salt, "qa/os/block/v1"u8);
+        ShortHmac.DeriveKey(objectKey, salt, "qa/os/block/v1"u8).CopyTo(key);
         _aes = new AesGcm(key, TagBytes);
         CryptographicOperations.ZeroMemory(key);
     }
