@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 
 namespace QuilActors.Protocols.Wire;
@@ -26,7 +27,7 @@ public static class Packing
     {
         Invariant.Require(known.Length < Window / 2, "the dictionary is smaller than half of the window");
         byte[] all = [.. known, .. data];
-        var places = new HashChains(all);
+        using var places = new HashChains(all);
         for (var i = 0; i < known.Length; i++)
             places.Add(i);
         var output = new List<byte>(data.Length / 2 + 16);
@@ -119,19 +120,32 @@ public static class Packing
     }
 
     /// <summary>Hash chains of the earlier positions of each four-byte sequence, newest first.</summary>
-    readonly ref struct HashChains(ReadOnlySpan<byte> all)
+    readonly ref struct HashChains
     {
-        readonly ReadOnlySpan<byte> _all = all;
-        readonly int[] _newest = NoPlaces(all.Length < Window ? HashBits : LargeHashBits);
-        readonly int _triesMax = all.Length < Window ? TriesMax : LargeTriesMax;
-        readonly int[] _before = new int[Math.Min(all.Length, Window)];
+        readonly ReadOnlySpan<byte> _all;
+        readonly int[] _rented;
+        readonly Span<int> _newest, _before;
+        readonly int _bits, _triesMax;
+
+        // The tables are larger than most events, so they are pooled.
+        public HashChains(ReadOnlySpan<byte> all)
+        {
+            _all = all;
+            (_bits, _triesMax) = all.Length < Window ? (HashBits, TriesMax) : (LargeHashBits, LargeTriesMax);
+            _rented = ArrayPool<int>.Shared.Rent((1 << _bits) + Math.Min(all.Length, Window));
+            _newest = _rented.AsSpan(0, 1 << _bits);
+            _before = _rented.AsSpan(1 << _bits);
+            _newest.Fill(-1);
+        }
+
+        public void Dispose() => ArrayPool<int>.Shared.Return(_rented);
 
         public void Add(int place)
         {
             if (place + MatchMin > _all.Length)
                 return;
             ref var newest = ref _newest[HashOf(place)];
-            _before[place % Window] = newest;
+            _before[place & (Window - 1)] = newest;
             newest = place;
         }
 
@@ -159,19 +173,12 @@ public static class Packing
                 if (place + best.Length < _all.Length && _all[from + best.Length] == _all[place + best.Length]
                     && _all[from..].CommonPrefixLength(_all[place..]) is var length && length > best.Length)
                     best = (from, length);
-                from = _before[from % Window];
+                from = _before[from & (Window - 1)];
             }
             return best;
         }
 
         int HashOf(int place)
-            => (int)(BinaryPrimitives.ReadUInt32LittleEndian(_all[place..]) * 2654435761u * (long)_newest.Length >> 32);
-
-        static int[] NoPlaces(int bits)
-        {
-            var places = new int[1 << bits];
-            Array.Fill(places, -1);
-            return places;
-        }
+            => (int)(BinaryPrimitives.ReadUInt32LittleEndian(_all[place..]) * 2654435761u >> (32 - _bits));
     }
 }

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The keys from <paramref name="From"/> up to, but excluding, <paramref name="To"/>.</summary>
@@ -35,14 +37,29 @@ readonly record struct ScanRange(byte[] From, byte[] To, bool IsDescending = fal
 /// <summary>A row in memory.</summary>
 sealed class BufferedRow(byte[] key)
 {
-    public static Comparer<BufferedRow> ByKey { get; }
-        = Comparer<BufferedRow>.Create(static (one, other) => one.Key.AsSpan().SequenceCompareTo(other.Key));
+    /// <summary>Decides most comparisons, which then need not load the key.</summary>
+    readonly ulong _prefix = key.Length < sizeof(ulong) ? PaddedPrefix(key) : BinaryPrimitives.ReadUInt64BigEndian(key);
 
-    public byte[] Key => key;
+    public static IComparer<BufferedRow> ByKey { get; } = new KeyOrder();
+
+    public byte[] Key { get; } = key;
 
     /// <summary>Null if the row is deleted.</summary>
     public byte[]? Value { get; set; }
 
     /// <summary>The file has an older value.</summary>
     public bool IsStored { get; set; }
+
+    static ulong PaddedPrefix(byte[] key)
+    {
+        Span<byte> padded = stackalloc byte[sizeof(ulong)];
+        key.CopyTo(padded);
+        return BinaryPrimitives.ReadUInt64BigEndian(padded);
+    }
+
+    sealed class KeyOrder : IComparer<BufferedRow>
+    {
+        public int Compare(BufferedRow? x, BufferedRow? y) => x!._prefix != y!._prefix
+            ? x._prefix.CompareTo(y._prefix) : x.Key.AsSpan().SequenceCompareTo(y.Key);
+    }
 }

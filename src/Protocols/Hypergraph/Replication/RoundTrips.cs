@@ -31,6 +31,7 @@ sealed class RoundTrips
 {
     public const int Samples = 8;
 
+    readonly List<TimeSpan> _own = [.. new TimeSpan[Samples]];
     readonly Dictionary<Bytes32, List<TimeSpan>> _samples = [];
 
     /// <param name="took">Null if the member did not answer.</param>
@@ -51,20 +52,25 @@ sealed class RoundTrips
     public IReadOnlyList<Bytes32> NearestFirst(IEnumerable<Bytes32> members)
         => [.. members.OrderBy(member => _samples.GetValueOrDefault(member)?[^1] ?? TimeSpan.MaxValue)];
 
+    /// <summary>Called for every answer to a quorum read.</summary>
     public MajorityDistance ToMajority(Bytes32 self, IReadOnlyList<Bytes32> members)
     {
-        var steady = members.Select(one => one == self ? TimeSpan.Zero : SteadyOf(_samples.GetValueOrDefault(one)))
-            .ToList();
-        return new(By(static samples => samples[^1]).GetValueOrDefault(), By(SteadyOf))
+        var (latest, steady) = (new List<TimeSpan>(members.Count), new List<TimeSpan>(members.Count));
+        foreach (var member in members)
         {
-            HasFarMember = steady.Max() >= MajorityDistance.Far,
-            Farthest = steady.Contains(null) ? null : steady.Max(),
+            if ((member == self ? _own : _samples.GetValueOrDefault(member)) is not { } samples)
+                continue;
+            latest.Add(samples[^1]);
+            if (samples.Count == Samples)
+                steady.Add(samples.Min());
+        }
+        latest.Sort();
+        steady.Sort();
+        var middle = members.Count / 2;
+        return new(latest.ElementAtOrDefault(middle), middle < steady.Count ? steady[middle] : null)
+        {
+            HasFarMember = steady.LastOrDefault() >= MajorityDistance.Far,
+            Farthest = steady.Count == members.Count && steady is [.., var farthest] ? farthest : null,
         };
-
-        TimeSpan? By(Func<List<TimeSpan>, TimeSpan?> estimate) => members
-            .Select(one => one == self ? TimeSpan.Zero : _samples.TryGetValue(one, out var all) ? estimate(all) : null)
-            .Where(static time => time is not null).Order().ElementAtOrDefault(members.Count / 2);
     }
-
-    static TimeSpan? SteadyOf(List<TimeSpan>? samples) => samples?.Count == Samples ? samples.Min() : null;
 }
