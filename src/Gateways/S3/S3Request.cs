@@ -46,6 +46,9 @@ sealed record S3Request(
     /// <summary>The bucket's configuration, set during authorisation.</summary>
     public BucketRules Rules { get; init; } = BucketRules.None;
 
+    /// <summary>The completed lookup of its object, if authorisation made one. It may have failed.</summary>
+    public Task<ObjectInfo>? Found { get; init; }
+
     /// <summary>The form that it stands for, and how large its file may be.</summary>
     public (PostedForm Posted, (ulong Least, ulong Most) Size)? Form { get; init; }
 
@@ -83,6 +86,7 @@ sealed record S3Request(
     {
         Bucket = bucket,
         Key = key,
+        Found = null,
         Query = version is null ? [] : new Dictionary<string, string> { ["versionId"] = version },
     };
 

@@ -29,7 +29,12 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
         {
             var mayLag = !request.IsAnonymous && request.Bucket != AppNames.Bucket
                 && OwnRuling(request, request.Action) == Ruling.Allow;
-            request = request with { Rules = await RulesAsync(request, mayLag) };
+            var rules = RulesAsync(request, mayLag);
+            // A member that lags forwards both reads, which then share one round trip.
+            var head = mayLag && operation is "GetObject" or "HeadObject" ? HeadAsync(request) : null;
+            await ((Task?)head ?? rules).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            request = request with { Rules = await rules, Found = head };
         }
         if (request.Bucket == AppNames.Bucket && !request.IsAnonymous)
             await RequireNotReservedAsync(request);
@@ -49,7 +54,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
         {
             try
             {
-                info = await files.AskAsync(request.Head(), request.Aborted);
+                info = await HeadAsync(request);
             }
             catch (FilesException absent) when (IsAbsent(absent))
             {
@@ -64,7 +69,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
     {
         try
         {
-            var info = await files.AskAsync(request.Head(), request.Aborted);
+            var info = await HeadAsync(request);
             // The object may have been replaced since it was authorised.
             if (AsksTags(request))
                 Require(request, request.Action, info);
@@ -184,6 +189,9 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
             && await ReservedBucket.IsProtectedAsync(files, request.Bucket, request.Aborted))
             throw new S3Exception(S3Error.Denied(ReservedBucket.Explanation));
     }
+
+    async Task<ObjectInfo> HeadAsync(S3Request request)
+        => await (request.Found ?? files.AskAsync(request.Head(), request.Aborted));
 
     /// <summary>Empty for a missing bucket; the operation reports that to authorised callers.</summary>
     async Task<BucketRules> RulesAsync(S3Request request, bool mayLag)

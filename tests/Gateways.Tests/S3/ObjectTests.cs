@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Actors.Os;
 using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.S3;
 
@@ -30,6 +31,21 @@ public class ObjectTests : DocsBucketTests
         using var head = await Client.SendAsync("HEAD", "/docs/a");
         Assert.Equal("dark blue", head.Headers.GetValues("x-amz-meta-colour").Single());
         Assert.Equal(400, await Client.SendPresignedAsync("PUT", "/docs/b", [("x-amz-acl", "public-read")], []));
+    }
+
+    [Fact]
+    public async Task A_read_asks_for_its_object_without_waiting_for_the_bucket()
+    {
+        Assert.Equal("200", await Client.TryAsync("PUT", "/docs/a", "x"u8.ToArray()));
+        var (objectAsked, lookups) = (new TaskCompletionSource(), 0);
+        Server.Files.Pause = message =>
+        {
+            if (message is HeadObject && Interlocked.Increment(ref lookups) == 1)
+                objectAsked.SetResult();
+            return message is HeadBucket ? objectAsked.Task.WaitAsync(Hang.Limit) : Task.CompletedTask;
+        };
+        Assert.Equal("x"u8.ToArray(), await GetAsync("/docs/a"));
+        Assert.Equal(1, lookups);
     }
 
     [Fact]
