@@ -14,7 +14,7 @@ public sealed class SpareMemory : IDisposable
 
     /// <summary>Early collections of generation 2 take at most a fiftieth of the time, unless it grows by this much.
     /// </summary>
-    const long OldGrowthBytesMax = 40 << 20, PausesApart = 50;
+    const long OldGrowthBytesMax = 24 << 20, PausesApart = 50;
 
     static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
 

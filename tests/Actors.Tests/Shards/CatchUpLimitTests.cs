@@ -41,6 +41,50 @@ public sealed class CatchUpLimitTests
     }
 
     [Fact]
+    public void A_busy_shard_spreads_a_pass_over_frames_and_spares_an_atom_that_changes_meanwhile()
+    {
+        var addresses = Enumerable.Range(0, 2 * ShardReplica.IdlePurgeMax + 5).Select(Address).ToList();
+        Write(addresses.Select(static address => new RemoveAtom(AtomKey.Vertex(Vocabulary.App, address), 0)));
+        _replica.Fold(_replica.Versions);
+        Write([Vertex(Address(-1))]);
+        _replica.Forget(_replica.Past);
+        Assert.Equal(ShardReplica.IdlePurgeMax + 6, _replica.State.Atoms.Count);
+
+        var restored = Vertex(
+            addresses.Find(address => _replica.State.Find(AtomKey.Vertex(Vocabulary.App, address)) is not null));
+        Write([restored]);
+        foreach (var left in (int[])[6, 2])
+        {
+            _replica.Forget(_replica.Past);
+            Assert.Equal(left, _replica.State.Atoms.Count);
+        }
+        Assert.True(_replica.State.IsAlive(restored.Key));
+
+        static AddAtom Vertex(Bytes32 address)
+            => new(AtomContent.ChosenVertex(Vocabulary.App, address, 1, "t:v", default));
+    }
+
+    [Fact]
+    public void A_restart_during_a_mass_deletion_releases_each_block_without_a_sweep()
+    {
+        var blocks = Enumerable.Range(0, BlobSweeper.StepBlobs + 1).Select(static number
+            => FileAtoms.Block(default, (ulong)number, 1, new SealedBlock(Address(number), default, 0))).ToList();
+        Write(blocks.Select(static block => new AddAtom(block)));
+        Write(blocks.Select(static block => new RemoveAtom(block.Key, 0)));
+        var holds = new BlobHolds(_replica.State, new OsSchema(), isCommitted: true);
+        holds.OnResumed(_replica.Since([.. _replica.Ends])!, _replica.Versions);
+        holds.OnCommitted(_replica.Versions);
+        holds.OnHead(1);
+        Assert.False(holds.TryTakeReleased(out _));
+
+        holds.OnHead(1 + BlobHolds.SettledFrames);
+        var released = new HashSet<Bytes32>();
+        while (holds.TryTakeReleased(out var hash))
+            released.Add(hash);
+        Assert.Equal((blocks.Count, false), (released.Count, holds.TakeLeftovers()));
+    }
+
+    [Fact]
     public void A_feed_is_full_while_many_facts_have_waited_long()
     {
         var (backlog, late) = (new FeedBacklog(), default(Instant) + FeedBacklog.DelayMax);

@@ -38,8 +38,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
     /// <summary>The most purged blobs that are remembered. The sweeper has long asked about older ones.</summary>
     const int ForgottenMax = 1 << 16;
 
-    /// <summary>More removed blobs than this are left to a sweep after a restart.</summary>
-    const int ReleasedAgainMax = 1 << 15;
+    /// <summary>The unused capacity that a collection may keep after a mass deletion.</summary>
+    const int SpareMax = 4096;
 
     readonly BlobReferenceIndex _names = new(state, rules);
     readonly HashSet<Bytes32> _leaving = [], _leavingStriped = [];
@@ -107,8 +107,6 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
         foreach (var atom in delta.Changed)
             _names.Add(atom);
         LeaveRemoved(versions);
-        if (_leaving.Count + _released.Count > ReleasedAgainMax)
-            LeaveToSweep(versions);
     }
 
     /// <summary>Sets the cut of the chain's newest entry; empty if the branch has none. Each entry of a branch covers
@@ -151,7 +149,14 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
     }
 
     /// <summary>The next blob that this shard no longer needs.</summary>
-    public bool TryTakeReleased(out Bytes32 hash) => _released.TryDequeue(out hash);
+    public bool TryTakeReleased(out Bytes32 hash)
+    {
+        if (_released.TryDequeue(out hash))
+            return true;
+        if (_released.Capacity > SpareMax)
+            _released.TrimExcess();
+        return false;
+    }
 
     void LeaveRemoved(VersionVector versions)
     {
@@ -216,6 +221,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
             if (!group.IsOld)
                 group.Hashes.ForEach(_released.Enqueue);
         }
+        if (_leaving.Capacity > SpareMax + 4 * _leaving.Count)
+            _leaving.TrimExcess();
     }
 
     sealed record Group(VersionVector Since, List<Bytes32> Hashes, bool IsOld);

@@ -34,8 +34,8 @@ public sealed class ShardReplica
     /// <summary>Roots are cached because compaction needs one again several proposals later.</summary>
     const int RootsMax = 16;
 
-    /// <summary>The most atoms purged in one pass. A busy shard has one for each entry, an idle one for each frame.
-    /// </summary>
+    /// <summary>The most atoms purged in one pass. A busy shard has one for each entry, an idle one for each frame. No
+    /// frame purges more than the second number, because the records of its atoms are in memory together.</summary>
     internal const int PurgeMax = 16_384, IdlePurgeMax = 4096;
 
     /// <summary>The batches of a <see cref="ShardDelta"/>, whose keys must fit in memory.</summary>
@@ -354,10 +354,13 @@ public sealed class ShardReplica
         if (_purgeCandidates is null || !Past.Covers(_purgeCandidates.Value.Until))
             return [];
         var quiet = _purgeCandidates.Value.Atoms;
-        _purgeCandidates = null;
         foreach (var op in OpsBetween(Past, Versions))
             quiet.Remove(op.Key);
-        var gone = quiet.Select(one => _snapshot.FindUnchanged(one.Key, one.Value)).OfType<AtomHistory>()
+        var due = quiet.Take(IdlePurgeMax).ToList();
+        due.ForEach(one => quiet.Remove(one.Key));
+        if (quiet.Count == 0)
+            _purgeCandidates = null;
+        var gone = due.Select(one => _snapshot.FindUnchanged(one.Key, one.Value)).OfType<AtomHistory>()
             .Select(static atom => (atom.Key, atom.Content)).ToList();
         if (gone.Count == 0)
             return [];
