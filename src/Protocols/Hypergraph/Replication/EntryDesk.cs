@@ -105,8 +105,10 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
             (Open, _seen, _seenFrame) = (null, VersionVector.Empty, 0);
         (_isClosing, _atFirstHead) = (isClosing, _atFirstHead ?? own);
         var quiet = own.Equals(_atLastHead);
+        // Hashing a large shard stalls its writes for many frames. If that counted as a lull, the next entry would
+        // follow early, and stall them again.
         if (blobs >= HeavyBlobsMin && BatchesOf(own) - BatchesOf(_atLastHead) >= HeavyBatchesMin)
-            _heavyUntil = frame + HeavyForFrames;
+            _heavyUntil = frame + Math.Clamp((ulong)(blobs / BlobsPerFrame), HeavyForFrames, LargeFramesMax);
         (Head, _atLastHead) = (frame, own);
         if (Open is { } open && frame > open.BaseFrame + RepeatFrames)
             Open = null;

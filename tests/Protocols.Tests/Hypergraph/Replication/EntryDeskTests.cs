@@ -80,6 +80,17 @@ public sealed class EntryDeskTests
     }
 
     [Theory]
+    [InlineData(20, 186)]
+    [InlineData(60, 69)]
+    public void A_large_shard_counts_as_heavily_written_through_a_stall(ulong stallFrames, ulong frame)
+    {
+        var desk = Desk(Members[0]);
+        desk.OnSeen(Of(1), 35);
+        Assert.Equal(frame, Enumerable.Range(35, 200).Select(head => (ulong)head).First(
+            head => desk.OnHead(head, Of(5 + (head - 35) / stallFrames * 4), 32 * EntryDesk.BlobsPerFrame)));
+    }
+
+    [Theory]
     [InlineData(false, 39)]
     [InlineData(true, 54)]
     public void A_bulk_load_postpones_the_proposal(bool isLoading, ulong frame)
