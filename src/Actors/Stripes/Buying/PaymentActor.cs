@@ -22,7 +22,7 @@ sealed class PaymentActor : ReceiveActor, IWithTimers
         (_scope, _ports, _directory, _payer) = (scope, ports, directory, payer);
         Receive<ReadReport>(read =>
         {
-            if (_meter.Add(read))
+            if (_meter.Add(read, directory.Members))
                 Report();
             else if (!Timers.IsTimerActive(nameof(ReportDue)))
                 Timers.StartSingleTimer(nameof(ReportDue), new ReportDue(), ports.Tuning.RoundInterval);
@@ -50,7 +50,7 @@ sealed class PaymentActor : ReceiveActor, IWithTimers
     async Task ReportAsync(List<ReadReport> reads)
     {
         if (await AskStewardAsync(new PaymentRequest(reads)) is { State: PaymentState.Unavailable })
-            reads.ForEach(read => _meter.Add(read));
+            reads.ForEach(read => _meter.Add(read, _directory.Members));
     }
 
     /// <returns>Null if the outcome is unknown.</returns>

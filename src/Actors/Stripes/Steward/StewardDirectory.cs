@@ -15,9 +15,13 @@ sealed class StewardDirectory(StorageScope scope, IActorRef local)
     static readonly StewardRequest Probe = new(StewardOrders.None, []);
 
     volatile Election? _last;
+    volatile int _members;
 
     /// <summary>The winner of the last election.</summary>
     public Bytes32? Elected => _last?.Member;
+
+    /// <summary>The number of active members at the last election.</summary>
+    public int Members => _members;
 
     Bytes32 Own => scope.Ports.Identity.PublicKey;
 
@@ -33,7 +37,9 @@ sealed class StewardDirectory(StorageScope scope, IActorRef local)
     public async Task<StewardReport?> ElectAsync(IReadOnlyList<SuspectPiece> suspects)
     {
         Election? winner = null;
-        foreach (var member in (await MembersAsync()).ActiveKeys.Order())
+        var members = (await MembersAsync()).ActiveKeys.Order().ToList();
+        _members = members.Count;
+        foreach (var member in members)
         {
             if (await AskAsync(member, Probe with { Suspects = suspects }) is { } report
                 && (winner is null || report.IsEligible))

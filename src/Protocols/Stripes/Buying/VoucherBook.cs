@@ -21,7 +21,7 @@ sealed record VoucherPlan(
 /// <param name="position">It must be observed first, like each later one.</param>
 sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition position)
 {
-    /// <summary>This many bytes from one holder are reported and paid at once, well before its credit ends.</summary>
+    /// <summary>This many bytes from one holder are paid at once, well before its credit ends.</summary>
     public const ulong PromptBytes = ReadCredit.Bytes / 4;
 
     /// <summary>An allowance covers reading all that a deal stores, and at least this much.</summary>
