@@ -15,7 +15,7 @@ namespace QuilActors.Bench.Compute;
 /// so one thread's time covers all parties. Disks, sockets and signatures are simulated.</summary>
 sealed class VoucherRows : IDisposable
 {
-    const int Holders = 3, Blocks = 8, BlocksPerSlice = 64, Pairs = 20;
+    const int Holders = 3, Blocks = 8, BlocksPerSlice = 64, Pairs = 60;
     const ulong Money = 100_000_000, UnitsPerMiB = 1_000, TaskUnits = 10_000;
 
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(10), JobTime = TimeSpan.FromSeconds(30);

@@ -15,7 +15,7 @@ namespace QuilActors.Bench.Compute;
 /// that many, fewer run, and the measured time of a check is weighted by the share of checks in 200 tasks.</remarks>
 sealed class WorkerRows(LocalNetwork network, int tasks, Action<string> note)
 {
-    const int Workers = 2, GoalTasks = 200, DefaultTasks = 4, TaskSeconds = 10, ObjectBytes = 1 << 20;
+    const int Workers = 2, GoalTasks = 200, DefaultTasks = 12, TaskSeconds = 10, ObjectBytes = 1 << 20;
     const int WarmUpJobs = 2, CalibrationPasses = 500;
 
     static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
@@ -28,7 +28,11 @@ sealed class WorkerRows(LocalNetwork network, int tasks, Action<string> note)
     public static BenchResult[] Run(Action<string> note)
     {
         note($"starting a market with {Workers} workers");
+        // A member runs one task for every two processors. It must run as many at once as the workers do, because
+        // processors that share a core take longer for the same work while both are busy.
+        Environment.SetEnvironmentVariable("DOTNET_PROCESSOR_COUNT", $"{2 * Workers}");
         using var network = new LocalNetwork(1, "--market", "--holders", $"{Workers}", "--cores", "1");
+        Environment.SetEnvironmentVariable("DOTNET_PROCESSOR_COUNT", null);
         LocalNetwork.RunIn(network.Folder, "lab", "kill", "a2");
         var isSet = int.TryParse(Environment.GetEnvironmentVariable("QUIL_BENCH_TASKS"), out var tasks) && tasks > 0;
         return new WorkerRows(network, isSet ? tasks : DefaultTasks, note).Measure();
