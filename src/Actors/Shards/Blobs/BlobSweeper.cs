@@ -36,6 +36,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     readonly OrphanWatch _orphans = new(UnnamedMax * 0.8);
     readonly Instant _started = NetworkTime.Of(Context.System).Wall;
     readonly Func<BlobWalk>? _newWalk;
+    readonly BlobWrites? _writes;
 
     /// <summary>Released blobs that the shards could not be asked about yet.</summary>
     readonly List<Bytes32> _released = [];
@@ -49,9 +50,9 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     long _deleted, _kept, _keptBefore;
     int _prefix;
 
-    BlobSweeper(IBlobStore store, Func<BlobWalk>? newWalk)
+    BlobSweeper(IBlobStore store, Func<BlobWalk>? newWalk, BlobWrites? writes)
     {
-        (_store, _newWalk, _region) = (store, newWalk, Context.Parent);
+        (_store, _newWalk, _writes, _region) = (store, newWalk, writes, Context.Parent);
         ReceiveAsync(Background.Handler<BlobsReleased>(message => ReleaseAsync(message.Hashes)));
         ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => UpdateFloorAsync(_ => new OrphanFloor(Episode, default))));
         Receive<CheckHold>(_ => ReleaseHeld());
@@ -64,8 +65,8 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     static ulong Episode => RollbackStatus.Of(Context.System).Verdict.Episode;
 
     /// <param name="newWalk">Reads the atoms before an orphan is deleted; null if no index is stored.</param>
-    public static Props Props(IBlobStore store, Func<BlobWalk>? newWalk = null)
-        => NodeProps.Of(() => new BlobSweeper(store, newWalk));
+    public static Props Props(IBlobStore store, Func<BlobWalk>? newWalk = null, BlobWrites? writes = null)
+        => NodeProps.Of(() => new BlobSweeper(store, newWalk, writes));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -223,6 +224,9 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         }
     }
 
+    // On any thread. The shards are asked again before the blob is deleted.
+    void ReleaseAgain(Bytes32 hash) => _region.Tell(new BlobsReleased([hash]), ActorRefs.NoSender);
+
     Task<object?> AskAsync(object question) => _region.TryAsk(question, Patience);
 
     /// <param name="hashes">The candidates for deletion.</param>
@@ -252,6 +256,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             }
             try
             {
+                _writes?.OnDeleting(hashes[i], ReleaseAgain);
                 await _store.DeleteAsync(hashes[i]);
                 _deleted++;
             }

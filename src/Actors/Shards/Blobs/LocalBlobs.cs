@@ -22,6 +22,7 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
 
     public async Task KeepAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
     {
+        using var write = settings.Writes.Begin(hash);
         await settings.Blobs.PutAsync(hash, data);
         settings.Fresh.Add(hash, data);
     }
@@ -37,6 +38,7 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
         var tree = BlobTrees.Hash(put.Data);
         if (tree.Root != root)
             throw new BlobStoreException(BlobFault.Integrity, $"blob {put.Hash} does not match its chunk root");
+        using var write = settings.Writes.Begin(put.Hash);
         await settings.Blobs.PutVerifiedAsync(put.Hash, put.Data);
         settings.Fresh.Add(put.Hash, put.Data, tree);
     }

@@ -122,6 +122,8 @@ public sealed record ShardSettings
 
     internal BlobOutbox Outbox { get; } = new();
 
+    internal BlobWrites Writes { get; } = new();
+
     /// <summary>The flush threshold of one shard.</summary>
     internal long MemtableBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
 

@@ -85,6 +85,7 @@ sealed class ReplicationClient(
     /// staging, and its next attempt succeeds.</returns>
     async Task<bool> TryStageAsync(SmallBlob[] named)
     {
+        using var write = settings.Writes.Begin(Array.ConvertAll(named, static blob => blob.Hash));
         try
         {
             await settings.Blobs.StageAsync(named);
