@@ -39,6 +39,19 @@ public sealed class BlobSweeperTests : VirtualTest
         Assert.Equal(left, _blobs.Count);
     }
 
+    [Fact]
+    public void A_mass_deletion_puts_one_short_question_to_the_shards_at_a_time()
+    {
+        _sweeper.Tell(new BlobsReleased([.. Enumerable.Repeat(default(Bytes32), BlobSweeper.PageMax), Hash]));
+        var first = Awaiting(_region, TimeSpan.FromSeconds(10)).ExpectMsg<FindStandings>(TimeSpan.Zero);
+        Assert.Equal(BlobSweeper.PageMax, first.Hashes.Count);
+        Run(TimeSpan.FromSeconds(1));
+        Assert.False(_region.HasMessages);
+        _region.Reply(new BlobStandings([.. first.Hashes.Select(static _ => BlobStanding.Held)], null));
+        Answer(BlobStanding.Gone);
+        Assert.Equal(0, _blobs.Count);
+    }
+
     /// <summary>A node that catches up after a start may have one shard ready long before another.</summary>
     [Theory]
     [InlineData(true)]

@@ -22,8 +22,9 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     static readonly TimeSpan SweepAfter = TimeSpan.FromSeconds(5);
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    /// <summary>Blobs in one question to the shards.</summary>
-    const int PageMax = 1024;
+    /// <summary>Blobs in one question to the shards. A shard reads an atom for each, and its writes wait meanwhile.
+    /// </summary>
+    public const int PageMax = 128;
 
     /// <summary>A periodic step ends with the first hash prefix that reaches this many blobs.</summary>
     public const int StepBlobs = 1 << 15;
