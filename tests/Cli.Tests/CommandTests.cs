@@ -178,6 +178,7 @@ public sealed class CommandTests
     [InlineData("there is no command 'delpoy'; did you mean `quil app deploy`?", "help", "delpoy")]
     [InlineData("there is no command 'stauts'; did you mean `quil status`?", "stauts")]
     [InlineData("there is no command 'MQTT'; did you mean `quil ipc`?", "MQTT")]
+    [InlineData("there is no command 'bnch'; did you mean `quil bench`?", "bnch")]
     [InlineData("there is no command 'xyzzy'", "xyzzy")]
     [InlineData("--timeout 'x' is not a duration like 30s, 15m, 2h or 4d", "audit", "--timeout", "x")]
     [InlineData("'bench' needs the source code: run `./quil bench` in a checkout", "bench", "s3")]

@@ -5,6 +5,9 @@ namespace QuilActors.Cli.Shell;
 /// <summary>Finds the command or option that a user probably meant.</summary>
 static class NearestNames
 {
+    /// <summary>The commands that a checkout's launcher adds.</summary>
+    public static readonly string[] LauncherCommands = ["test", "bench"];
+
     /// <summary>Words of other tools, with ours.</summary>
     static readonly Dictionary<string, string> Synonyms = new(StringComparer.OrdinalIgnoreCase)
     {
@@ -26,6 +29,8 @@ static class NearestNames
     {
         var paths = group.Subcommands.ToDictionary(
             static verb => verb.Name, static verb => verb.Name, StringComparer.OrdinalIgnoreCase);
+        foreach (var script in group is RootCommand ? LauncherCommands : [])
+            paths[script] = script;
         string[] own = [.. paths.Keys];
         foreach (var inner in group.Subcommands)
         {

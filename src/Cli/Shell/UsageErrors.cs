@@ -16,7 +16,8 @@ static class UsageErrors
         if (parsed.Errors.Count == 0 || group.Subcommands.Count == 0
             || (group.Action is not null && parsed.UnmatchedTokens.Count == 0))
             return [.. parsed.Errors.Select(Sentence)];
-        if (group is RootCommand && parsed.UnmatchedTokens is [("test" or "bench") and var script, ..])
+        if (group is RootCommand && parsed.UnmatchedTokens is [var script, ..]
+            && NearestNames.LauncherCommands.Contains(script))
             return [$"'{script}' needs the source code: run `./quil {script}` in a checkout"];
         return [VerbFault(parsed, group)];
     }
