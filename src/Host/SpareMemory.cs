@@ -13,7 +13,7 @@ public sealed class SpareMemory : IDisposable
     const long Gen1BytesMax = 12 << 20;
 
     /// <summary>Early collections of generation 2 take at most a fiftieth of the time, unless it grows by this much.
-    /// </summary>
+    /// Generation 1 counts as growth, since promoting it first would only raise the peak.</summary>
     const long OldGrowthBytesMax = 24 << 20, PausesApart = 50;
 
     static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
@@ -37,6 +37,9 @@ public sealed class SpareMemory : IDisposable
         _timer.Dispose();
     }
 
+    /// <summary>To be called before the process starts its threads.</summary>
+    internal static void LimitArenas() => NativeHeap.LimitArenas();
+
     /// <summary>Whether a full collection is due: the node is mostly idle, and over an eighth of its committed memory
     /// is new since the last one. It pauses the process for up to a second per GiB in use.</summary>
     /// <param name="allocated">Bytes allocated since the last check, including pooled buffers.</param>
@@ -45,12 +48,12 @@ public sealed class SpareMemory : IDisposable
     public static bool IsDue(long allocated, long committed, long kept)
         => allocated < 1L << 30 && committed - kept > Math.Max(16 << 20, committed / 8) && committed < 2L << 30;
 
-    /// <summary>Whether to collect generation 2 early: it has grown by a quarter and is small enough for a short
+    /// <summary>Whether to collect generation 2 early: it has grown by a sixth and is small enough for a short
     /// pause.</summary>
     /// <param name="bytes">Its size, with the large objects.</param>
     /// <param name="least">Its minimum size since the last forced collection.</param>
     public static bool IsOldDue(long bytes, long least)
-        => bytes - least > Math.Max(12 << 20, least / 4) && bytes < 256 << 20;
+        => bytes - least > Math.Max(12 << 20, least / 6) && bytes < 256 << 20;
 
     static long OldBytes(GCMemoryInfo info)
         => info.GenerationInfo[2].SizeAfterBytes + info.GenerationInfo[3].SizeAfterBytes;
@@ -77,15 +80,18 @@ public sealed class SpareMemory : IDisposable
         // Skip while large buffers are being rented: the memory would be needed again at once.
         var isLending = LentBytes.Total > _lent;
         _lent = LentBytes.Total;
-        var isAffordable = Stopwatch.GetTimestamp() >= _oldNotBefore || OldBytes(last) - _oldLeast > OldGrowthBytesMax;
-        if (!isLending && isAffordable && IsOldDue(OldBytes(last), _oldLeast))
+        var (old, gen1) = (OldBytes(last), last.GenerationInfo[1].SizeAfterBytes);
+        var isDue = old + gen1 - _oldLeast > OldGrowthBytesMax
+            ? IsOldDue(old + gen1, _oldLeast)
+            : Stopwatch.GetTimestamp() >= _oldNotBefore && IsOldDue(old, _oldLeast);
+        if (!isLending && isDue)
         {
             var start = Stopwatch.GetTimestamp();
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             _oldNotBefore = start + (PausesApart * (Stopwatch.GetTimestamp() - start));
             _oldLeast = OldBytes(GC.GetGCMemoryInfo());
         }
-        else if (last.GenerationInfo[1].SizeAfterBytes > Gen1BytesMax)
+        else if (gen1 > Gen1BytesMax)
         {
             GC.Collect(1);
         }

@@ -17,8 +17,8 @@ public sealed class SpareMemoryTests
     [Theory]
     [InlineData(23, 10, true)]
     [InlineData(22, 10, false)]
-    [InlineData(126, 100, true)]
-    [InlineData(125, 100, false)]
+    [InlineData(117, 100, true)]
+    [InlineData(116, 100, false)]
     [InlineData(256, 100, false)]
     public void The_oldest_generation_is_collected_early_when_it_has_grown_and_is_still_small(
         long bytes, long least, bool isDue)

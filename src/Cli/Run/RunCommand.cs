@@ -24,6 +24,7 @@ static class RunCommand
         };
         return Verb.Plain("run", "Run one node in the foreground", async (parsed, cancel) =>
         {
+            SpareMemory.LimitArenas();
             var settings = SettingsLoader.Read(sources.LoadTree(
                 context, parsed, [.. FlagsOf(parsed.GetValue(allowWrite), parsed.GetValue(join)!)]));
             UnlockKeys(settings);

@@ -30,5 +30,5 @@ public sealed record TcpSettings
     public LinkFaults Faults { get; init; } = new();
 
     /// <summary>The pool of send and receive buffers. An idle connection holds none.</summary>
-    internal MemoryPool<byte> Buffers { get; init; } = MemoryPool<byte>.Shared;
+    internal MemoryPool<byte> Buffers { get; init; } = ConnectionBuffers.Instance;
 }
