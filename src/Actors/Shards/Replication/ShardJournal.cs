@@ -31,6 +31,9 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// <summary>The approximate memtable size of a purged atom.</summary>
     const int ForgottenBytes = 128;
 
+    /// <summary>A removal is short, but brings the earlier ops of its atom into the memtable.</summary>
+    const int RemovedBytes = 400;
+
     /// <summary>Events deleted at once, so that others are journalled in between.</summary>
     const int StepEvents = 256;
 
@@ -236,7 +239,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     {
         _events.Enqueue((LastSequenceNr, batch.Author, batch.Sequence, batch.Ops.Count));
         _newest = (LastSequenceNr, batch.Hash);
-        AddUnflushed(batch.Length);
+        AddUnflushed(batch.Length + (long)batch.Ops.Count(static op => op.Body is RemoveAtom) * RemovedBytes);
     }
 
     /// <summary>Runs after log compaction: saves a snapshot if one is due, and deletes obsolete events.</summary>

@@ -348,7 +348,9 @@ public sealed class ShardReplica
         if (_purgeCandidates is null && !(_searched?.TryGetTarget(out var searched) == true && searched == _snapshot))
         {
             _searched = new WeakReference<ShardCut>(_snapshot);
-            if (_snapshot.Forgettable(Past.Equals(Versions) ? IdlePurgeMax : PurgeMax) is { Count: > 0 } found)
+            var found = _snapshot.Forgettable(Past.Equals(Versions) ? IdlePurgeMax : PurgeMax);
+            found.TrimExcess();
+            if (found.Count > 0)
                 _purgeCandidates = (written, found);
         }
         if (_purgeCandidates is null || !Past.Covers(_purgeCandidates.Value.Until))
@@ -409,19 +411,16 @@ public sealed class ShardReplica
         return made;
     }
 
-    /// <summary>The earlier versions of the few atoms that changed after a cut. All other atoms share their memory and
-    /// hashes with the current state.</summary>
-    Dictionary<AtomKey, AtomHistory?> AsTheyWere(VersionVector cut)
+    /// <summary>The earlier versions of the atoms that changed after a cut. All other atoms share their memory and
+    /// hashes with the current state. They are read lazily, since after a restart there can be very many.</summary>
+    IEnumerable<KeyValuePair<AtomKey, AtomHistory?>> AsTheyWere(VersionVector cut)
     {
         var start = _cuts.LastOrDefault(kept => cut.Covers(kept.Versions)) ?? _snapshot;
-        var atoms = OpsBetween(cut, Versions).Select(static op => op.Key).Distinct()
-            .ToDictionary(static key => key, start.Atoms.Find);
-        foreach (var op in atoms.Count == 0 ? [] : OpsBetween(start.Versions, cut))
-        {
-            if (atoms.TryGetValue(op.Key, out var known))
-                atoms[op.Key] = known?.With(op) ?? AtomHistory.Of(op);
-        }
-        return atoms;
+        var keys = OpsBetween(cut, Versions).Select(static op => op.Key).ToHashSet();
+        var ops = (keys.Count == 0 ? [] : OpsBetween(start.Versions, cut)).Where(op => keys.Contains(op.Key))
+            .ToLookup(static op => op.Key);
+        return keys.Select(key => KeyValuePair.Create(key,
+            ops[key].Aggregate(start.Atoms.Find(key), static (known, op) => known?.With(op) ?? AtomHistory.Of(op))));
     }
 
     ShardPast EndsAt(VersionVector cut)
