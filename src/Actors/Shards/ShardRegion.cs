@@ -56,7 +56,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         _blobs = Context.ActorOf(BlobManager.Props(settings), "blobs");
         var self = Self;
         Func<BlobWalk>? newWalk = settings.Indexes.IsPersistent ? () => new BlobWalk(settings, self) : null;
-        _sweeper = Context.ActorOf(BlobSweeper.Props(settings.Blobs, newWalk, settings.Writes), "sweeper");
+        _sweeper = Context.ActorOf(
+            BlobSweeper.Props(settings.Blobs, newWalk, settings.Writes, settings.Unswept), "sweeper");
         _claims = Context.ActorOf(AtomLockActor.Props(settings), "claims");
         _rounds = new QuorumReadCoordinator(settings, Context, () => (Serving, _ring),
             time => Timers.StartSingleTimer(nameof(NextRound), new NextRound(), time));

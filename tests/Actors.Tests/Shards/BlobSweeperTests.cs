@@ -19,13 +19,14 @@ public sealed class BlobSweeperTests : VirtualTest
     static readonly Bytes32 Hash = new(SHA256.HashData(Data));
 
     readonly MemoryBlobs _blobs = new();
+    readonly SweeperBacklog _backlog = new();
     readonly TestProbe _region;
     readonly IActorRef _sweeper;
 
     public BlobSweeperTests()
     {
         _region = CreateTestProbe();
-        _sweeper = _region.ChildActorOf(BlobSweeper.Props(_blobs));
+        _sweeper = _region.ChildActorOf(BlobSweeper.Props(_blobs, backlog: _backlog));
         Await(() => _blobs.PutAsync(Hash, Data).AsTask());
     }
 
@@ -49,6 +50,37 @@ public sealed class BlobSweeperTests : VirtualTest
         Assert.False(_region.HasMessages);
         _region.Reply(new BlobStandings([.. first.Hashes.Select(static _ => BlobStanding.Held)], null));
         Answer(BlobStanding.Gone);
+        Assert.Equal(0, _blobs.Count);
+    }
+
+    [Theory]
+    [InlineData(SweeperBacklog.BlobsMin - 1, false)]
+    [InlineData(SweeperBacklog.BlobsMin, true)]
+    public void Purges_wait_until_the_last_of_many_released_blobs_is_deleted(int count, bool isLarge)
+    {
+        _sweeper.Tell(new BlobsReleased([.. Enumerable.Repeat(Hash, count)]));
+        for (var left = count; left > 0; left -= BlobSweeper.PageMax)
+        {
+            var question = Awaiting(_region, TimeSpan.FromSeconds(10)).ExpectMsg<FindStandings>(TimeSpan.Zero);
+            Assert.Equal(isLarge, _backlog.IsLarge);
+            _region.Reply(new BlobStandings([.. question.Hashes.Select(static _ => BlobStanding.Gone)], null));
+        }
+        Run(TimeSpan.FromSeconds(1));
+        Assert.False(_backlog.IsLarge);
+    }
+
+    [Fact]
+    public async Task Many_orphans_are_found_in_one_step_and_deleted_in_the_next()
+    {
+        foreach (var data in Enumerable.Range(0, BlobSweeper.StepBlobs + 2000).Select(BitConverter.GetBytes))
+            await _blobs.PutAsync(new Bytes32(SHA256.HashData(data)), data);
+        StartWithShards(BlobStanding.Unknown, AtomMap.Empty());
+        foreach (var minutes in (int[])[100, 110])
+        {
+            Assert.InRange(_blobs.Count, BlobSweeper.StepBlobs + 2000, int.MaxValue);
+            _blobs.Age = TimeSpan.FromMinutes(minutes);
+            Run(TimeSpan.FromMinutes(10.1));
+        }
         Assert.Equal(0, _blobs.Count);
     }
 

@@ -76,8 +76,10 @@ public sealed class CatchUpLimitTests
         holds.OnCommitted(_replica.Versions);
         holds.OnHead(1);
         Assert.False(holds.TryTakeReleased(out _));
+        Assert.Equal(blocks.Count, holds.LeavingSinceRecovery);
 
         holds.OnHead(1 + BlobHolds.SettledFrames);
+        Assert.Equal(0, holds.LeavingSinceRecovery);
         var released = new HashSet<Bytes32>();
         while (holds.TryTakeReleased(out var hash))
             released.Add(hash);
@@ -94,6 +96,19 @@ public sealed class CatchUpLimitTests
         Assert.Equal((false, true), (backlog.IsFull(default), backlog.IsFull(late)));
         backlog.OnDrained(ActorRefs.Nobody);
         Assert.False(backlog.IsFull(late));
+    }
+
+    [Fact]
+    public void A_catch_up_pauses_as_soon_as_many_facts_wait_while_writes_go_on()
+    {
+        var backlog = new FeedBacklog();
+        backlog.OnTold(FeedBacklog.FactsPerProbe, [ActorRefs.Nobody], default);
+        Assert.False(backlog.Refuses(FeedBacklog.CatchUpBatches, default));
+        backlog.OnTold(2 * FeedBacklog.FactsPerProbe, [ActorRefs.Nobody], default);
+        Assert.True(backlog.Refuses(FeedBacklog.CatchUpBatches, default));
+        Assert.False(backlog.Refuses(FeedBacklog.CatchUpBatches - 1, default));
+        backlog.OnDrained(ActorRefs.Nobody);
+        Assert.False(backlog.IsBehind);
     }
 
     static Bytes32 Address(int number) => JoinedHash.Of(BitConverter.GetBytes(number));

@@ -29,6 +29,8 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     /// <summary>A periodic step ends with the first hash prefix that reaches this many blobs.</summary>
     public const int StepBlobs = 1 << 15;
 
+    const int ManyOrphans = 4096;
+
     const int Prefixes = byte.MaxValue + 1;
 
     readonly IBlobStore _store;
@@ -38,6 +40,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     readonly Instant _started = NetworkTime.Of(Context.System).Wall;
     readonly Func<BlobWalk>? _newWalk;
     readonly BlobWrites? _writes;
+    readonly SweeperBacklog _backlog;
 
     /// <summary>Released blobs that the shards could not be asked about yet.</summary>
     readonly List<Bytes32> _released = [];
@@ -51,9 +54,13 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     long _deleted, _kept, _keptBefore;
     int _prefix;
 
-    BlobSweeper(IBlobStore store, Func<BlobWalk>? newWalk, BlobWrites? writes)
+    /// <summary>Released blobs were dropped from the list, and no full sweep has looked for them yet.</summary>
+    bool _hasDropped;
+
+    BlobSweeper(IBlobStore store, Func<BlobWalk>? newWalk, BlobWrites? writes, SweeperBacklog backlog)
     {
-        (_store, _newWalk, _writes, _region) = (store, newWalk, writes, Context.Parent);
+        (_store, _newWalk, _writes, _backlog, _region) = (store, newWalk, writes, backlog, Context.Parent);
+        backlog.IsLarge = false;
         ReceiveAsync(Background.Handler<BlobsReleased>(message => ReleaseAsync(message.Hashes)));
         ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => UpdateFloorAsync(_ => new OrphanFloor(Episode, default))));
         Receive<CheckHold>(_ => ReleaseHeld());
@@ -63,11 +70,15 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>Whether so much space can be freed that a step goes on to the end of the sweep.</summary>
+    bool HasManyOrphans => _orphans.Count - _keptBefore >= ManyOrphans;
+
     static ulong Episode => RollbackStatus.Of(Context.System).Verdict.Episode;
 
     /// <param name="newWalk">Reads the atoms before an orphan is deleted; null if no index is stored.</param>
-    public static Props Props(IBlobStore store, Func<BlobWalk>? newWalk = null, BlobWrites? writes = null)
-        => NodeProps.Of(() => new BlobSweeper(store, newWalk, writes));
+    public static Props Props(
+        IBlobStore store, Func<BlobWalk>? newWalk = null, BlobWrites? writes = null, SweeperBacklog? backlog = null)
+        => NodeProps.Of(() => new BlobSweeper(store, newWalk, writes, backlog ?? new SweeperBacklog()));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -99,16 +110,23 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     async Task ReleaseAsync(IReadOnlyList<Bytes32> hashes)
     {
         _released.AddRange(hashes);
+        _backlog.IsLarge |= _released.Count >= SweeperBacklog.BlobsMin;
         while (_released.Count > 0 && await DeleteAsync([.. _released.Take(PageMax)], static (_, _) => false))
             _released.RemoveRange(0, Math.Min(PageMax, _released.Count));
         if (_released.Count > 4 * StepBlobs)
         {
             _released.Clear();
+            _hasDropped = true;
             PlanSweep();
         }
         else if (_released.Count > 0)
             Timers.StartSingleTimer(nameof(BlobsReleased), new BlobsReleased([]), SweepAfter);
+        if (_released.Count == 0)
+            _released.TrimExcess();
+        UpdateBacklog();
     }
+
+    void UpdateBacklog() => _backlog.IsLarge = _hasDropped || _released.Count >= SweeperBacklog.BlobsMin;
 
     async Task SweepAsync(Sweep sweep)
     {
@@ -118,8 +136,10 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             await UpdateFloorAsync(floor => floor.Episode == Episode ? floor : new OrphanFloor(Episode, _started));
         if (sweep.IsFull)
             (_prefix, _kept) = (0, 0);
-        for (var visited = 0L; _prefix < Prefixes && (sweep.IsFull || visited < StepBlobs); _prefix++)
+        for (var visited = 0L; _prefix < Prefixes && (sweep.IsFull || visited < StepBlobs || HasManyOrphans); _prefix++)
         {
+            // Releases wait in the mailbox meanwhile.
+            _backlog.IsLarge |= visited >= StepBlobs;
             var count = await SweepAsync((byte)_prefix,
                 (hash, written) => isCurrent && IsAboveFloor(written) && !NeedsConfirmation(hash));
             if (count is null)
@@ -133,6 +153,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             return;
         if (isCurrent && _unconfirmed.Count > 0)
             await DeleteConfirmedAsync(_newWalk!());
+        _hasDropped &= !sweep.IsFull;
         EndSweep();
     }
 
@@ -209,6 +230,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                 + "if there is none, run `quil fs gc --orphans`", _keptBefore = _kept);
         }
         (_prefix, _kept) = (0, 0);
+        UpdateBacklog();
     }
 
     async Task UpdateFloorAsync(Func<OrphanFloor, OrphanFloor> change)

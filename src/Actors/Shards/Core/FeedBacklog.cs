@@ -10,6 +10,9 @@ sealed class FeedBacklog
 {
     public const int FactsPerProbe = 1024;
 
+    /// <summary>An append of this many batches is part of a catch-up.</summary>
+    public const int CatchUpBatches = 64;
+
     public static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(5);
 
     readonly HashSet<IActorRef> _awaited = [];
@@ -18,7 +21,13 @@ sealed class FeedBacklog
 
     bool IsProbeDue => _told - _toldAtProbe >= FactsPerProbe;
 
-    public bool IsFull(Instant now) => _awaited.Count > 0 && IsProbeDue && now - _probedAt >= DelayMax;
+    /// <summary>Whether to pause a catch-up, which queues changes much faster than writers do.</summary>
+    public bool IsBehind => _awaited.Count > 0 && IsProbeDue;
+
+    public bool IsFull(Instant now) => IsBehind && now - _probedAt >= DelayMax;
+
+    /// <summary>Whether to refuse an append of so many batches.</summary>
+    public bool Refuses(int batches, Instant now) => batches >= CatchUpBatches ? IsBehind : IsFull(now);
 
     /// <param name="facts">All that the feed has sent so far.</param>
     public void OnTold(long facts, IEnumerable<IActorRef> projections, Instant now)

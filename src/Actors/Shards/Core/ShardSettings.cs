@@ -124,6 +124,8 @@ public sealed record ShardSettings
 
     internal BlobWrites Writes { get; } = new();
 
+    internal SweeperBacklog Unswept { get; } = new();
+
     /// <summary>The flush threshold of one shard.</summary>
     internal long MemtableBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
 

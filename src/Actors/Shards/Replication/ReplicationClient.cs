@@ -38,13 +38,17 @@ sealed class ReplicationClient(
     /// <summary>Attempts at each step of a snapshot after its first page, since a failure discards all pages.</summary>
     const int AttemptsMax = 4;
 
+    /// <summary>The batches of one append or pull, unless the first is larger. Their changes wait in the replica's
+    /// memory until its indexes have them, and so does each repetition of an append while it is busy.</summary>
+    const int PageBytesMax = ReplicationLimits.PageBytesMax / 4;
+
     static readonly TimeSpan TransferDeadline = TimeSpan.FromMinutes(1);
     static readonly HgReply BlobsUnavailable = new HgRefused(HgRefusal.Unavailable, "blobs");
 
     /// <summary>Sends own batches; answer: <see cref="AppendAnswered"/>.</summary>
     public void Append(SendAppend send, ulong view)
     {
-        var page = replica.Batches(settings.Signer.PublicKey, send.From, ReplicationLimits.PageBytesMax);
+        var page = replica.Batches(settings.Signer.PublicKey, send.From, PageBytesMax);
         var append = new AppendBatches(replica.Shard.Number, [.. page.Take(ReplicationLimits.BatchesPerPageMax)
             .Select(batch => batch.Bytes)]);
         var sent = Math.Max(send.From + (ulong)append.Batches.Count - 1, replica.Past[settings.Signer.PublicKey]);
@@ -103,7 +107,7 @@ sealed class ReplicationClient(
     /// <summary>Pulls missing batches from a replica; answer: <see cref="Pulled"/>.</summary>
     public void Ask(Pull pull)
         => Background.Pipe(() => client.AskAsync(pull.Peer,
-                new GetBatches(replica.Shard.Number, pull.Author, pull.From, ReplicationLimits.PageBytesMax)), shard,
+                new GetBatches(replica.Shard.Number, pull.Author, pull.From, PageBytesMax)), shard,
             success: reply => new Pulled(pull, reply));
 
     /// <summary>Fetches the snapshot at the chain's newest entry, with its blobs; answer:

@@ -264,7 +264,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         {
             switch (message.Request)
             {
-                case AppendBatches or FencedAppend when _backlog.IsFull(Now):
+                case AppendBatches append when _backlog.Refuses(append.Batches.Count, Now):
+                case FencedAppend fenced when _backlog.Refuses(fenced.Append.Batches.Count, Now):
                     Answer(Sender, new HgRefused(HgRefusal.Unavailable, "this replica's indexes are catching up"));
                     break;
                 case AppendBatches append:
@@ -551,7 +552,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _replication.Append(send, _view);
         while (_links.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
-        if (!_backlog.IsFull(now) && _plan.TryTakePull(now, _replica.Versions, out var pull))
+        if (!_backlog.IsBehind && _plan.TryTakePull(now, _replica.Versions, out var pull))
             _replication.Ask(pull);
         while (_plan.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
@@ -616,7 +617,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     {
         var began = Now;
         var isEarly = began < _compactsFrom || _entries.IsTrieBehind;
-        var mayPurge = _entries.IsAgreed && began >= _purgesFrom;
+        var awaitsSweeper = _settings.Unswept.IsLarge || _holds.LeavingSinceRecovery >= SweeperBacklog.BlobsMin;
+        var mayPurge = _entries.IsAgreed && began >= _purgesFrom && !awaitsSweeper;
         var forgotten = isEarly ? [] : _compactor.OnHead(head, [.. _members.Select(member
             => (member, member == Own ? _replica.Versions : _plan.VersionsOf(member)))], mayPurge);
         foreach (var content in forgotten)

@@ -56,6 +56,10 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
     VersionVector? _recoveredAt;
     bool _hasKeptStriped;
 
+    /// <summary>The blobs that wait for the first entry after a restart. Their tombstones may be due for a purge.
+    /// </summary>
+    internal int LeavingSinceRecovery => _recoveredAt is null ? 0 : _leaving.Count;
+
     /// <summary>Reads and clears the flag that requests a sweep: blobs removed before the shard restarted are no longer
     /// needed, and some may still be stored.</summary>
     public bool TakeLeftovers()

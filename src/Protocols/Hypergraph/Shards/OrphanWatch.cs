@@ -15,7 +15,9 @@ sealed class OrphanWatch(TimeSpan period)
 
     Dictionary<Bytes32, (Instant At, TimeSpan Age)> _earlier = [], _current = [];
 
-    public bool IsEmpty => _earlier.Count + _current.Count == 0;
+    public int Count => _earlier.Count + _current.Count;
+
+    public bool IsEmpty => Count == 0;
 
     /// <summary>Records that a sweep found the blob unnamed.</summary>
     /// <param name="age">As the store reports it.</param>
