@@ -176,10 +176,14 @@ public sealed class SimNode
         => new(_world.Now,
             Journal.Backup() + Snapshots.Backup() + Blobs.Backup() + Shelves.Backup() + Indexes.Backup());
 
+    /// <summary>How often the disk was wiped or restored.</summary>
+    internal int DisksReplaced { get; private set; }
+
     /// <summary>Kills the process, if there is one, and replaces the disk.</summary>
     /// <param name="backup">Null for an empty disk.</param>
     internal void ReplaceDisk(DiskBackup? backup)
     {
+        DisksReplaced++;
         PowerOff(CrashMode.WipeDisk);
         if (backup is null)
             return;

@@ -93,7 +93,12 @@ sealed class FinalityChecks
     {
         while (_lines.Count <= node.Index)
             _lines.Add(new ObservedFinality());
-        return _lines[node.Index];
+        var line = _lines[node.Index];
+        // A node cannot keep to frames that it has lost with its disk.
+        if (line.DisksReplaced != node.DisksReplaced)
+            line.Frames.Clear();
+        line.DisksReplaced = node.DisksReplaced;
+        return line;
     }
 
     sealed class ObservedFinality
@@ -104,5 +109,7 @@ sealed class FinalityChecks
         public ulong Final { get; set; }
 
         public TimeSpan Since { get; set; }
+
+        public int DisksReplaced { get; set; }
     }
 }
