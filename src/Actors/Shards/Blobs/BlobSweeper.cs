@@ -62,7 +62,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         (_store, _newWalk, _writes, _backlog, _region) = (store, newWalk, writes, backlog, Context.Parent);
         backlog.IsLarge = false;
         ReceiveAsync(Background.Handler<BlobsReleased>(message => ReleaseAsync(message.Hashes)));
-        ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => UpdateFloorAsync(_ => new OrphanFloor(Episode, default))));
+        ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => ReleaseOrphansAsync()));
         Receive<CheckHold>(_ => ReleaseHeld());
         Receive<SweepSoon>(_ => PlanSweep());
         ReceiveAsync(Background.Handler<Sweep>(SweepAsync));
@@ -231,6 +231,12 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         }
         (_prefix, _kept) = (0, 0);
         UpdateBacklog();
+    }
+
+    Task ReleaseOrphansAsync()
+    {
+        _keptBefore = 0;
+        return UpdateFloorAsync(_ => new OrphanFloor(Episode, default));
     }
 
     async Task UpdateFloorAsync(Func<OrphanFloor, OrphanFloor> change)
