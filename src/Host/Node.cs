@@ -120,8 +120,8 @@ public sealed class Node : IAsyncDisposable
         var output = new NodeLog(log);
         StoreSetup store;
         await using (cluster is null ? null : await StandByServer.StartAsync(settings, cluster, cancel))
-            store = await StoreSetup.OpenAsync(
-                settings, identity, _cleanups.Push, output.Info, isAgain, cancel, cluster?.View);
+            store = await StoreSetup.OpenAsync(settings, identity, _cleanups.Push, output.Info, isAgain, cancel,
+                cluster?.View, CrashCheck.QuickBytesMax);
         store.Node.Lost.Register(_skipDrain.Cancel);
         await PendingRestore.CompleteAsync(settings, store.KeySlots);
         await RequiredData.CheckJournalAsync(settings.Node, store.Actors.Database!.Journal, store.KeySlots);
@@ -270,7 +270,9 @@ public sealed class Node : IAsyncDisposable
             disks.Run(() => cluster.Disks.KeepAsync(disks.Stopping));
             _cleanups.Push(disks.DisposeAsync);
         }
-        Ended = EndAsync(feed, moved.Task, store, cluster?.View, output);
+        var check = new DeferredJournalCheck(store.Actors.Database!, TimeProvider.System, output.Info);
+        _cleanups.Push(check.DisposeAsync);
+        Ended = EndAsync(feed, moved.Task, check.Failed, store, cluster?.View, output);
     }
 
     static async Task<KeyRing> OpenKeysAsync(NodeSettings settings, NodeIdentity identity, StoreSetup store)
@@ -314,26 +316,29 @@ public sealed class Node : IAsyncDisposable
     /// <summary>Waits for the node to end. A stopped chain ends the whole node, which the log and peers notice;
     /// following a wrong chain would be worse.</summary>
     async Task<NodeEnd> EndAsync(
-        AdminFeed feed, Task<string> moved, StoreSetup store, ClusterView? cluster, NodeLog log)
+        AdminFeed feed, Task<string> moved, Task<string> damage, StoreSetup store, ClusterView? cluster, NodeLog log)
     {
-        var end = await EndAsync(feed, moved, store, cluster);
+        var end = await EndAsync(feed, moved, damage, store, cluster);
         if (end.StandsBy)
             log.Info($"the node ends and starts again: {end.Reason}");
         return end;
     }
 
-    async Task<NodeEnd> EndAsync(AdminFeed feed, Task<string> moved, StoreSetup store, ClusterView? cluster)
+    async Task<NodeEnd> EndAsync(
+        AdminFeed feed, Task<string> moved, Task<string> damage, StoreSetup store, ClusterView? cluster)
     {
         var lost = new TaskCompletionSource();
         await using var _ = store.Node.Lost.Register(lost.SetResult);
         using var ended = new CancellationTokenSource();
         var dropped = cluster?.WaitFor(static state => !state.IsMember, ended.Token) ?? lost.Task;
-        var first = await Task.WhenAny(moved, lost.Task, feed.ChainStopped, _system!.WhenTerminated, dropped);
+        var first = await Task.WhenAny(moved, damage, lost.Task, feed.ChainStopped, _system!.WhenTerminated, dropped);
         await ended.CancelAsync();
         if (first != moved)
             await _skipDrain.CancelAsync();
         if (first == moved)
             return new NodeEnd($"{await moved} takes over", StandsBy: true);
+        if (first == damage)
+            return new NodeEnd(await damage, StandsBy: true);
         if (first == dropped && first != lost.Task)
             return new NodeEnd("this machine was removed from the cluster", StandsBy: true);
         if (first == lost.Task)

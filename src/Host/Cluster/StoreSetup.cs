@@ -34,14 +34,15 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
     /// <param name="waits">Whether to wait for an unreachable database.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <param name="cluster">What is known of the node's other machines; null without a cluster.</param>
+    /// <param name="checkedBytesMax">After a crash, the caller checks a larger SQLite journal itself.</param>
     /// <exception cref="JournalFaultException">The store is unusable.</exception>
     public static async Task<StoreSetup> OpenAsync(
         NodeSettings settings, NodeIdentity identity, Action<Func<ValueTask>> own, Action<string> say, bool waits,
-        CancellationToken cancel, ClusterView? cluster = null)
+        CancellationToken cancel, ClusterView? cluster = null, long checkedBytesMax = long.MaxValue)
     {
         var (database, leases) = settings.Journal.Store == JournalStoreSetting.Postgres
             ? await OpenPostgresAsync(settings, identity, own, waits ? say : null, cancel)
-            : OpenSqlite(settings.Node, own);
+            : OpenSqlite(settings.Node, own, checkedBytesMax);
         if (leases is PostgresPlacement)
             new EncryptionRecord(settings.Node).WriteIfMissing(await EncryptionState.ReadAsync(database));
         if (cluster is not null)
@@ -111,9 +112,10 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
     public static Task<PostgresStore> OpenToReadAsync(PostgresSettings settings, NodeIdentity identity)
         => PostgresStore.Open(AddressOf(settings, identity));
 
-    static (JournalDatabase, IShardPlacement) OpenSqlite(IdentitySettings node, Action<Func<ValueTask>> own)
+    static (JournalDatabase, IShardPlacement) OpenSqlite(
+        IdentitySettings node, Action<Func<ValueTask>> own, long checkedBytesMax)
     {
-        var store = SqliteStore.Open(Path.Combine(node.Data, DataFolder.JournalFile));
+        var store = SqliteStore.Open(Path.Combine(node.Data, DataFolder.JournalFile), pagesMax: 0, checkedBytesMax);
         own(store.DisposeAsync);
         return (store.Database, new SingleProcessPlacement(store, node.Name));
     }

@@ -54,7 +54,7 @@ sealed class PostgresImage(PostgresSessions sessions) : JournalImage
 
     protected override async Task CopyAsync(SqliteConnection copy, JournalReuse? reuse, CancellationToken cancel)
     {
-        SqliteSchema.Migrate(copy, copy.DataSource, isClosedProperly: true);
+        SqliteSchema.Migrate(copy, copy.DataSource);
         var queries = Tables.Select(static table => (table.Name,
             $"SELECT {table.Columns} FROM {table.Name}" + (table.Name == "snapshot" ? $" WHERE NOT {IsSlot}" : "")));
         try

@@ -41,6 +41,9 @@ public abstract class JournalDatabase
     /// <summary>Why a commit may not survive a power failure; null if it does.</summary>
     internal string? DurabilityWarning { get; set; }
 
+    /// <summary>Whether the integrity check after a crash was left to <see cref="RunDeferredCheck"/>.</summary>
+    internal virtual bool IsCheckDeferred => false;
+
     /// <summary>Set before any actor uses the database.</summary>
     internal RowCipher Cipher { get; set; } = RowCipher.None;
 
@@ -75,6 +78,10 @@ public abstract class JournalDatabase
     /// <summary>Runs an integrity check and returns one line per problem.</summary>
     internal virtual Task<IReadOnlyList<string>> Check(DbConnection connection)
         => Task.FromResult<IReadOnlyList<string>>([]);
+
+    /// <summary>Runs the integrity check after a crash while the database is in use.</summary>
+    /// <exception cref="JournalFaultException">It failed, and runs again before the next use.</exception>
+    internal virtual Task RunDeferredCheck(CancellationToken cancel) => Task.CompletedTask;
 
     /// <summary>Deletes an actor's events up to a sequence number and reclaims their disk space.</summary>
     internal virtual Task Delete(string id, long to, Func<Task> byPlugin) => byPlugin();

@@ -34,6 +34,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     readonly Timer _shrinkLater;
     readonly BackgroundWork _work = new();
     readonly SqliteConnection _keeper;
+    readonly CrashCheck _check;
     readonly int _pagesMax;
     readonly string _address;
     bool _isClosed;
@@ -41,12 +42,11 @@ sealed class SqliteFile : JournalDatabase, IDisposable
 
     /// <param name="path">The file; created if missing.</param>
     /// <param name="pagesMax">A page limit that simulates a full disk; 0 for none.</param>
+    /// <param name="checkedBytesMax">A larger file is left to <see cref="RunDeferredCheck"/> after a crash.</param>
     /// <exception cref="JournalFaultException">In use, damaged, of a newer version, not writable.</exception>
-    public SqliteFile(string path, int pagesMax)
+    public SqliteFile(string path, int pagesMax, long checkedBytesMax = long.MaxValue)
     {
-        (Name, _pagesMax) = (path, pagesMax);
-        // SQLite removes the write-ahead log when the last connection is closed.
-        var isClosedProperly = !File.Exists(path + "-wal");
+        (Name, _pagesMax, _check) = (path, pagesMax, new CrashCheck(path));
         var address = new SqliteConnectionStringBuilder { DataSource = path, Mode = SqliteOpenMode.ReadWrite };
         _address = address.ToString();
         Options = new DataOptions().UseProvider(ProviderName.SQLiteMS).UseConnectionFactory(
@@ -57,7 +57,8 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         try
         {
             _keeper.Open();
-            SqliteSchema.Migrate(_keeper, path, isClosedProperly);
+            _check.RunOrDefer(_keeper, checkedBytesMax);
+            SqliteSchema.Migrate(_keeper, path);
             Rewrite();
             Appender = new SqliteAppender(_keeper, _writeLock);
         }
@@ -83,6 +84,8 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     // Reads do not take the write lock.
     internal override string PluginSettings => "parallelism = 1, read-isolation-level = read-uncommitted";
 
+    internal override bool IsCheckDeferred => _check.IsDue;
+
     internal override JournalFaultException Typed(DbException e) => SqliteFaults.Typed(Name, (SqliteException)e);
 
     internal override Task RequireLevel(int level) => Use(async connection =>
@@ -107,6 +110,17 @@ sealed class SqliteFile : JournalDatabase, IDisposable
 
     internal override Task<IReadOnlyList<string>> Check(DbConnection connection)
         => Task.FromResult<IReadOnlyList<string>>(SqliteSchema.Faults(connection));
+
+    internal override async Task RunDeferredCheck(CancellationToken cancel)
+    {
+        await Use(connection =>
+        {
+            _check.Run((SqliteConnection)connection, cancel);
+            return Task.FromResult(true);
+        });
+        // The check has kept the log from being reused. A later vacuum truncates it if this fails.
+        await ((Task)Use(TruncateLog)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     // Pending deletions share a transaction, so a page with events of many actors is written at most once.
     internal override async Task Delete(string id, long to, Func<Task> byPlugin)
@@ -172,19 +186,21 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         var isShorter = false;
         while (!_work.IsStopped && await Use(ShrinkOnce))
             isShorter = true;
-        // A checkpoint shrinks the file, and truncates the grown log if there are no readers.
         if (isShorter)
         {
             _shrunk = Stopwatch.GetTimestamp();
-            await Use(static async connection =>
-            {
-                var own = (WriteLockConnection)connection;
-                await own.AcquireWriteLockAsync();
-                own.WaitAtMost(TruncateMillisecondsMax);
-                await own.Read(static _ => true, "PRAGMA wal_checkpoint(TRUNCATE)");
-                return true;
-            });
+            await Use(TruncateLog);
         }
+    }
+
+    // A checkpoint shrinks the file, and truncates the grown log if there are no readers.
+    static async Task<bool> TruncateLog(DbConnection connection)
+    {
+        var own = (WriteLockConnection)connection;
+        await own.AcquireWriteLockAsync();
+        own.WaitAtMost(TruncateMillisecondsMax);
+        await own.Read(static _ => true, "PRAGMA wal_checkpoint(TRUNCATE)");
+        return true;
     }
 
     // Leaves up to an eighth of the file (at most one vacuum step) free, for new events to reuse.

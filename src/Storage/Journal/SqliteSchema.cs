@@ -86,19 +86,14 @@ static class SqliteSchema
     const string DropIndexes
         = "DROP INDEX IF EXISTS journal_sequence_number_idx; DROP INDEX IF EXISTS journal_created_idx";
 
-    /// <summary>Creates or migrates the schema, after an integrity check if the file was not closed cleanly.</summary>
-    /// <exception cref="JournalFaultException">Damaged, or of a newer version.</exception>
-    public static void Migrate(SqliteConnection connection, string path, bool isClosedProperly)
+    /// <summary>Creates or migrates the schema.</summary>
+    /// <exception cref="JournalFaultException">It has a newer version.</exception>
+    public static void Migrate(SqliteConnection connection, string path)
     {
         // The first two take effect only before the first table exists.
         Execute(connection, $"{PageSize}; PRAGMA auto_vacuum=INCREMENTAL; PRAGMA journal_mode=WAL");
         Execute(connection, string.Create(CultureInfo.InvariantCulture,
             $"PRAGMA wal_autocheckpoint={LogBytesMax / (long)Scalar(connection, "PRAGMA page_size")!}"));
-        if (!isClosedProperly && Scalar(connection, "PRAGMA quick_check(1)") is var found and not "ok")
-        {
-            throw new JournalCorruptException(
-                path, (found as string)?.ReplaceLineEndings(" ") ?? "the check gave no answer");
-        }
         var version = Convert.ToInt64(Scalar(connection, "PRAGMA user_version"), CultureInfo.InvariantCulture);
         if (version > VersionAt(ChainLevel.Highest))
         {

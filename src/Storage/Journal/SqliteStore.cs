@@ -29,13 +29,13 @@ public sealed class SqliteStore : IAsyncDisposable
     /// <exception cref="JournalFaultException">It cannot be opened for another reason.</exception>
     public static SqliteStore Open(string path) => Open(path, pagesMax: 0);
 
-    internal static SqliteStore Open(string path, int pagesMax)
+    internal static SqliteStore Open(string path, int pagesMax, long checkedBytesMax = long.MaxValue)
     {
         path = Path.GetFullPath(path);
         var fileLock = JournalLock.Take(path);
         try
         {
-            return new SqliteStore(new SqliteFile(path, pagesMax), fileLock);
+            return new SqliteStore(new SqliteFile(path, pagesMax, checkedBytesMax), fileLock);
         }
         catch
         {

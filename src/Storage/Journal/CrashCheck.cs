@@ -1,0 +1,71 @@
+using Microsoft.Data.Sqlite;
+using SQLitePCL;
+
+namespace QuilActors.Storage.Journal;
+
+/// <summary>The integrity check of a SQLite journal that was not closed cleanly. It reads every page, so a node defers
+/// it for a large file. A marker file keeps it due until it has passed, and is not empty once it has failed.</summary>
+/// <param name="journal">The journal's path. It must not be open yet.</param>
+sealed class CrashCheck(string journal)
+{
+    public const string MarkerSuffix = ".unchecked";
+
+    /// <summary>A file of this size is checked within a fraction of a second.</summary>
+    public const long QuickBytesMax = 16 << 20;
+
+    readonly FileInfo _marker = new(journal + MarkerSuffix);
+
+    /// <summary>SQLite removes the write-ahead log when the last connection is closed.</summary>
+    public bool IsDue { get; private set; } = File.Exists(journal + "-wal") || File.Exists(journal + MarkerSuffix);
+
+    /// <summary>Runs the check if it is due, unless the file is larger than the limit and has not failed one.</summary>
+    /// <exception cref="JournalCorruptException">The file is damaged.</exception>
+    public void RunOrDefer(SqliteConnection connection, long bytesMax)
+    {
+        var hasFailed = _marker is { Exists: true, Length: > 0 };
+        if (IsDue && (hasFailed || new FileInfo(journal).Length <= bytesMax || !TryMark("")))
+            Run(connection, CancellationToken.None);
+    }
+
+    /// <summary>Checks a snapshot of the file, while other connections may write.</summary>
+    /// <exception cref="JournalCorruptException">The file is damaged.</exception>
+    public void Run(SqliteConnection connection, CancellationToken cancel)
+    {
+        raw.sqlite3_progress_handler(connection.Handle, 1000, _ => cancel.IsCancellationRequested ? 1 : 0, null);
+        try
+        {
+            if (SqliteSchema.Scalar(connection, "PRAGMA quick_check(1)") is var found and not "ok")
+            {
+                throw new JournalCorruptException(
+                    journal, (found as string)?.ReplaceLineEndings(" ") ?? "the check gave no answer");
+            }
+        }
+        catch (Exception e) when (e is SqliteException or JournalCorruptException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            TryMark(e.Message);
+            throw;
+        }
+        finally
+        {
+            raw.sqlite3_progress_handler(connection.Handle, 0, null, null);
+        }
+        IsDue = false;
+        Try(_marker.Delete);
+    }
+
+    bool TryMark(string failure) => Try(() => File.WriteAllText(_marker.FullName, failure));
+
+    static bool Try(Action change)
+    {
+        try
+        {
+            change();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}
