@@ -57,15 +57,23 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Released blobs were dropped from the list, and no full sweep has looked for them yet.</summary>
     bool _hasDropped;
 
+    /// <summary>A sweep has gone on beyond one step. Releases wait in the mailbox meanwhile.</summary>
+    bool _isSweepLong;
+
     BlobSweeper(IBlobStore store, Func<BlobWalk>? newWalk, BlobWrites? writes, SweeperBacklog backlog)
     {
         (_store, _newWalk, _writes, _backlog, _region) = (store, newWalk, writes, backlog, Context.Parent);
-        backlog.IsLarge = false;
+        UpdateBacklog();
         ReceiveAsync(Background.Handler<BlobsReleased>(message => ReleaseAsync(message.Hashes)));
         ReceiveAsync(Background.Handler<ReleaseOrphans>(_ => ReleaseOrphansAsync()));
         Receive<CheckHold>(_ => ReleaseHeld());
         Receive<SweepSoon>(_ => PlanSweep());
-        ReceiveAsync(Background.Handler<Sweep>(SweepAsync));
+        ReceiveAsync(Background.Handler<Sweep>(async sweep =>
+        {
+            await SweepAsync(sweep);
+            _isSweepLong = false;
+            UpdateBacklog();
+        }));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -83,6 +91,8 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
         ["deleted"] = _deleted,
+        ["released"] = _released.Count,
+        ["postponesPurges"] = _backlog.IsLarge,
     };
 
     protected override void PreStart()
@@ -110,7 +120,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     async Task ReleaseAsync(IReadOnlyList<Bytes32> hashes)
     {
         _released.AddRange(hashes);
-        _backlog.IsLarge |= _released.Count >= SweeperBacklog.BlobsMin;
+        UpdateBacklog();
         while (_released.Count > 0 && await DeleteAsync([.. _released.Take(PageMax)], static (_, _) => false))
             _released.RemoveRange(0, Math.Min(PageMax, _released.Count));
         if (_released.Count > 4 * StepBlobs)
@@ -121,12 +131,13 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         }
         else if (_released.Count > 0)
             Timers.StartSingleTimer(nameof(BlobsReleased), new BlobsReleased([]), SweepAfter);
-        if (_released.Count == 0)
+        if (_released is { Count: 0, Capacity: > SweeperBacklog.BlobsMin })
             _released.TrimExcess();
         UpdateBacklog();
     }
 
-    void UpdateBacklog() => _backlog.IsLarge = _hasDropped || _released.Count >= SweeperBacklog.BlobsMin;
+    void UpdateBacklog()
+        => _backlog.IsLarge = _hasDropped || _isSweepLong || _released.Count >= SweeperBacklog.BlobsMin;
 
     async Task SweepAsync(Sweep sweep)
     {
@@ -138,8 +149,8 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             (_prefix, _kept) = (0, 0);
         for (var visited = 0L; _prefix < Prefixes && (sweep.IsFull || visited < StepBlobs || HasManyOrphans); _prefix++)
         {
-            // Releases wait in the mailbox meanwhile.
-            _backlog.IsLarge |= visited >= StepBlobs;
+            _isSweepLong = visited >= StepBlobs;
+            UpdateBacklog();
             var count = await SweepAsync((byte)_prefix,
                 (hash, written) => isCurrent && IsAboveFloor(written) && !NeedsConfirmation(hash));
             if (count is null)
@@ -230,7 +241,6 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                 + "if there is none, run `quil fs gc --orphans`", _keptBefore = _kept);
         }
         (_prefix, _kept) = (0, 0);
-        UpdateBacklog();
     }
 
     Task ReleaseOrphansAsync()
