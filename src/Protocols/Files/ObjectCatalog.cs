@@ -37,7 +37,7 @@ public sealed class ObjectCatalog
     readonly RemovedFiles _removed = new(1 << 18);
 
     // A file without block vertices is read in one step, so it is needed only briefly.
-    readonly RemovedFiles _removedSmall = new(1 << 13);
+    readonly RemovedFiles _removedSmall = new(1 << 11);
 
     /// <param name="known">Looks up an atom as it was before the newest facts. Names, files and blocks are read through
     /// it instead of being copied here.</param>

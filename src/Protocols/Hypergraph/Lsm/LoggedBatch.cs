@@ -7,6 +7,8 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <summary>A retained batch that a peer may still request. It is in memory until a flush moves it to a file.</summary>
 sealed class LoggedBatch(Batch batch)
 {
+    const int ShrunkOpsMin = 64;
+
     volatile object _where = batch;
     long _offset;
 
@@ -39,7 +41,7 @@ sealed class LoggedBatch(Batch batch)
     /// <summary>Keeps only the encoding of a large batch, which takes a third of the memory of its objects.</summary>
     public void Shrink()
     {
-        if (_where is Batch { Ops.Count: >= Batch.ManyOps } whole)
+        if (_where is Batch { Ops.Count: >= ShrunkOpsMin } whole)
             _where = whole.Bytes;
     }
 
