@@ -161,6 +161,29 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         await GoOnAsync(async () => await SnapshotAsync() is PagedSnapshot);
     }
 
+    [Fact]
+    public async Task Tombstones_stay_while_the_sweeper_has_a_backlog()
+    {
+        var backlog = new SweeperBacklog();
+        Node.Tune = settings =>
+        {
+            backlog = settings.Unswept;
+            return settings;
+        };
+        await StartAsync();
+        await WriteAsync(Few);
+        await RunFramesAsync(10);
+        backlog.IsLarge = true;
+        var shard = new RegionAtoms(Node.Shards, Placement);
+        await shard.WriteAsync([.. (await shard.ViewAsync()).Shards[0].All()
+            .Select(static atom => Statements.Delete(atom.Key))]);
+        await RunFramesAsync(60);
+        Assert.InRange((await OpsAsync()).Length, Few, int.MaxValue);
+
+        backlog.IsLarge = false;
+        await GoOnAsync(async () => await OpsAsync() is []);
+    }
+
     async Task OverwriteAndRebuildAsync(JournalDatabase database, int atoms)
     {
         Node.Stores = new EventStoresSetup(database);
