@@ -71,12 +71,14 @@ class Drill:
         for member in self.members:
             member.start()
         await self.wait_for("the members", lambda: all(member.is_ready() for member in self.members))
+        sampling = asyncio.create_task(self.sample_memory())
         stages = [self.fill, self.kill, self.wipe, self.read, self.delete, self.reclaim]
         for stage in stages[self.progress.stage:]:
             say(f"stage {stage.__name__}")
             await stage()
             self.progress.stage, self.progress.position = self.progress.stage + 1, 0
             self.checkpoint()
+        sampling.cancel()
         print(json.dumps(self.figures))
         require(self.figures["peak-memory-mib"] <= MEMORY_MIB, f"a member needed more than {MEMORY_MIB} MiB")
 
@@ -181,10 +183,18 @@ class Drill:
                 self.checkpoint()
             await asyncio.sleep(3)
 
-    def checkpoint(self) -> None:
-        running = [member for member in self.members if member.process]
-        peaks = [member.peak_mib() for member in running]
+    async def sample_memory(self) -> None:
+        while True:
+            self.record_peaks()
+            await asyncio.sleep(0.1)
+
+    def record_peaks(self) -> list[int]:
+        peaks = [member.peak_mib() for member in self.members if member.process]
         self.figures["peak-memory-mib"] = max(self.figures.get("peak-memory-mib", 0), *peaks)
+        return peaks
+
+    def checkpoint(self) -> None:
+        running, peaks = [member for member in self.members if member.process], self.record_peaks()
         self.save()
         say(f"at {self.progress.position}: memory {peaks} MiB, disk {[member.disk_mib() for member in running]} MiB, "
             f"processor {[member.processor_seconds() for member in running]} s")

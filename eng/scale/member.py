@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import re
 import subprocess
 from pathlib import Path
 
@@ -12,8 +13,10 @@ class Member:
     def __init__(self, home: Path, name: str) -> None:
         self.name, self.folder = name, home / name
         self.process: subprocess.Popen[bytes] | None = None
+        self.private_kib = self.files_kib = 0
 
     def start(self) -> None:
+        self.private_kib = self.files_kib = 0
         with open(self.folder / "run.log", "a") as log:
             command = [*QUIL, "run", "--config", str(self.folder / "node.conf")]
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
@@ -39,8 +42,12 @@ class Member:
         return int(json.loads(storage)["storedBlocks"])
 
     def peak_mib(self) -> int:
-        """Resident memory since the start, including the program's files."""
-        return int(read_proc(self.pid, "status").partition("VmHWM:")[2].split()[0]) >> 10
+        """Resident memory since the start, including the program's files. Some machines evict those from memory, which
+        would hide growth. So they count with their largest size, and this must be called often."""
+        sizes = {name: int(kib) for name, kib in re.findall(r"(\w+):\s+(\d+) kB", read_proc(self.pid, "status"))}
+        self.private_kib = max(self.private_kib, sizes["RssAnon"] + sizes["RssShmem"])
+        self.files_kib = max(self.files_kib, sizes["RssFile"])
+        return max(sizes["VmHWM"], self.private_kib + self.files_kib) >> 10
 
     def processor_seconds(self) -> int:
         user, system = read_proc(self.pid, "stat").rpartition(")")[2].split()[11:13]

@@ -68,7 +68,7 @@ public sealed class CrashCheckTests : IDisposable
         {
             await Assert.ThrowsAsync<OperationCanceledException>(
                 () => store.Database.RunDeferredCheck(new CancellationToken(canceled: true)));
-            Assert.Equal(Events, (await Rows.All(store.Journal, "a")).Count());
+            Assert.Equal(Events, (await Rows.All(store.Journal, "a")).Count);
         }
         await using var again = OpenAsLarge();
         Assert.True(again.Database.IsCheckDeferred);
