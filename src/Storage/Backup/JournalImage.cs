@@ -30,8 +30,7 @@ abstract class JournalImage : IAsyncDisposable
             await CopyAsync(copy, reuse, cancel);
             // Without a write-ahead log it is one file, and readable on read-only media.
             await copy.Execute("PRAGMA journal_mode=DELETE");
-            if (await copy.Scalar("PRAGMA quick_check(1)") is var found and not "ok")
-                throw new JournalCorruptException(journalFile, $"{found}".ReplaceLineEndings(" "));
+            CrashCheck.RequireIntact(copy, journalFile);
             await using var slots = Connect(slotsFile, SqliteOpenMode.ReadWrite);
             await slots.Execute($"BEGIN; {KeySlotFile.Schema}");
             foreach (var (id, slot) in Slots)

@@ -4,7 +4,8 @@ using SQLitePCL;
 namespace QuilActors.Storage.Journal;
 
 /// <summary>The integrity check of a SQLite journal that was not closed cleanly. It reads every page, so a node defers
-/// it for a large file. A marker file keeps it due until it has passed, and is not empty once it has failed.</summary>
+/// it for a large file. A marker file keeps it due until it has passed. A failure empties the marker, which works on a
+/// full disk too.</summary>
 /// <param name="journal">The journal's path. It must not be open yet.</param>
 sealed class CrashCheck(string journal)
 {
@@ -22,8 +23,8 @@ sealed class CrashCheck(string journal)
     /// <exception cref="JournalCorruptException">The file is damaged.</exception>
     public void RunOrDefer(SqliteConnection connection, long bytesMax)
     {
-        var hasFailed = _marker is { Exists: true, Length: > 0 };
-        if (IsDue && (hasFailed || new FileInfo(journal).Length <= bytesMax || !TryMark("")))
+        var hasFailed = _marker is { Exists: true, Length: 0 };
+        if (IsDue && (hasFailed || new FileInfo(journal).Length <= bytesMax || !TryMark("deferred\n")))
             Run(connection, CancellationToken.None);
     }
 
@@ -34,16 +35,12 @@ sealed class CrashCheck(string journal)
         raw.sqlite3_progress_handler(connection.Handle, 1000, _ => cancel.IsCancellationRequested ? 1 : 0, null);
         try
         {
-            if (SqliteSchema.Scalar(connection, "PRAGMA quick_check(1)") is var found and not "ok")
-            {
-                throw new JournalCorruptException(
-                    journal, (found as string)?.ReplaceLineEndings(" ") ?? "the check gave no answer");
-            }
+            RequireIntact(connection, journal);
         }
         catch (Exception e) when (e is SqliteException or JournalCorruptException)
         {
             cancel.ThrowIfCancellationRequested();
-            TryMark(e.Message);
+            TryMark("");
             throw;
         }
         finally
@@ -54,7 +51,17 @@ sealed class CrashCheck(string journal)
         Try(_marker.Delete);
     }
 
-    bool TryMark(string failure) => Try(() => File.WriteAllText(_marker.FullName, failure));
+    /// <exception cref="JournalCorruptException">The file is damaged.</exception>
+    public static void RequireIntact(SqliteConnection connection, string file)
+    {
+        if (SqliteSchema.Scalar(connection, "PRAGMA quick_check(1)") is var found and not "ok")
+        {
+            throw new JournalCorruptException(
+                file, (found as string)?.ReplaceLineEndings(" ") ?? "the check gave no answer");
+        }
+    }
+
+    bool TryMark(string content) => Try(() => File.WriteAllText(_marker.FullName, content));
 
     static bool Try(Action change)
     {

@@ -53,6 +53,16 @@ public sealed class CrashCheckTests : IDisposable
     }
 
     [Fact]
+    public async Task Recording_a_failure_frees_space_instead_of_needing_it()
+    {
+        await Crash(isDamaged: true);
+        await using var store = OpenAsLarge();
+        Assert.NotEmpty(await File.ReadAllBytesAsync(_folder.File + CrashCheck.MarkerSuffix));
+        await Assert.ThrowsAsync<JournalCorruptException>(() => store.Database.RunDeferredCheck(CancellationToken.None));
+        Assert.Empty(await File.ReadAllBytesAsync(_folder.File + CrashCheck.MarkerSuffix));
+    }
+
+    [Fact]
     public async Task A_program_that_does_not_defer_runs_the_check_that_a_node_left()
     {
         await Crash(isDamaged: true);
