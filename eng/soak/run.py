@@ -23,7 +23,7 @@ sys.path.extend(str(Path(__file__).resolve().parents[1] / folder) for folder in 
 from account import HOLDERS, Account
 from images import HERE as STACKS, publish
 from layers import registry
-from network import HERE as DATABASES, NODES, Unavailable, require, say
+from network import HERE as DATABASES, NODES, Unavailable, require, say, wait_for
 from platforms import REGISTRY_PORT
 from projects import Notes
 from workloads import Database, Graph, Objects, Queue, Stack, Workload
@@ -31,6 +31,7 @@ from workloads import Database, Graph, Objects, Queue, Stack, Workload
 SURVIVORS = ("n1", "h1")
 GROWTH_MAX = 1.2
 SAMPLES = 15
+CLIENTS_MAX = 16
 Usage = dict[tuple[str, str], float]  # By process and resource.
 
 
@@ -38,7 +39,7 @@ class Soak:
     def __init__(self, account: Account, options: argparse.Namespace) -> None:
         self.account, self.options = account, options
         self.random = random.Random(options.seed)
-        self.pool, self.stopping = concurrent.futures.ThreadPoolExecutor(4), threading.Event()
+        self.pool, self.stopping = concurrent.futures.ThreadPoolExecutor(CLIENTS_MAX), threading.Event()
         self.clients: dict[Workload, concurrent.futures.Future[None]] = {}
         self.kills, self.started = 0, 0.0
 
@@ -65,7 +66,8 @@ class Soak:
             while not self.stopping.wait(self.options.pause):
                 with contextlib.suppress(Unavailable):
                     workload.step()
-        self.clients[workload] = self.pool.submit(work)
+        self.clients[workload] = client = self.pool.submit(work)
+        wait_for(f"the first write of {type(workload).__name__}", lambda: workload.acknowledged or client.done())
 
     def progress(self) -> str:
         return ", ".join(f"{type(one).__name__} {one.acknowledged}" for one in self.clients)

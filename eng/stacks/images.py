@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Makes the images of the stacks' drill: Debian 12's programs with the names, users, folders and entry scripts of the
-official images. It needs root, the tools of .ci/run, gosu, php-mysql and php-xml, and downloads further packages.
-SOURCES holds clones of docker-library's postgres, redis and wordpress, of MariaDB's mariadb-docker, and the program
-gitea. An image that STORE already has is kept."""
+official images. It needs root, the tools of .ci/run, gosu, mariadb-client-core, php-mysql and php-xml, and downloads
+further packages. SOURCES holds clones of docker-library's postgres, redis and wordpress, of MariaDB's mariadb-docker,
+and the program gitea. An image that STORE already has is kept."""
 import argparse
 import os
 import shutil
