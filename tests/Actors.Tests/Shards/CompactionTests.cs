@@ -179,9 +179,14 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
             .Select(static atom => Statements.Delete(atom.Key))]);
         await RunFramesAsync(60);
         Assert.InRange((await OpsAsync()).Length, Few, int.MaxValue);
+        Assert.Equal("true", await PurgesWaitingAsync(), ignoreCase: true);
 
         backlog.IsLarge = false;
         await GoOnAsync(async () => await OpsAsync() is []);
+        Assert.Equal("false", await PurgesWaitingAsync(), ignoreCase: true);
+
+        async Task<string> PurgesWaitingAsync() => (await Inspector.Of(Node.System).Details("/user/shards/0", Hang.Limit))!
+            .State.Single(static one => one.Name == "purges waiting").Value;
     }
 
     async Task OverwriteAndRebuildAsync(JournalDatabase database, int atoms)

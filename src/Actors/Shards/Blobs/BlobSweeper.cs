@@ -92,7 +92,6 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
     {
         ["deleted"] = _deleted,
         ["released"] = _released.Count,
-        ["postponesPurges"] = _backlog.IsLarge,
     };
 
     protected override void PreStart()

@@ -28,7 +28,7 @@ static class ShardViews
     /// <summary>The state shown when the shard actor is inspected.</summary>
     public static IReadOnlyDictionary<string, object?> StateOf(
         ShardReplica replica, EntryDesk desk, PullPlan plan, IReadOnlyList<Bytes32> members, Bytes32 self,
-        int writers, int readers) => new Dictionary<string, object?>
+        int writers, int readers, bool awaitsSweeper) => new Dictionary<string, object?>
         {
             ["atoms"] = $"{replica.State.AliveCount}, visible {replica.State.VisibleCount}",
             ["batches"] = replica.Versions.Entries.Select(version
@@ -41,6 +41,7 @@ static class ShardViews
                 : "nothing yet",
             ["writes waiting"] = writers,
             ["reads waiting"] = readers,
+            ["purges waiting"] = awaitsSweeper,
         };
 
     /// <summary>Where each author's log ends; its last hash covers all before it. What is visible depends on other

@@ -101,8 +101,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     public static Props Props(ShardSettings settings, uint shard, Lease lease, IActorRef blobs)
         => NodeProps.Of(() => new ShardActor(Isolated(settings.For(shard)), shard, lease, blobs));
 
-    public IReadOnlyDictionary<string, object?> Inspect()
-        => ShardViews.StateOf(_replica, _entries.Proposer, _plan, _members, Own, _askers.Writers, _askers.Readers);
+    public IReadOnlyDictionary<string, object?> Inspect() => ShardViews.StateOf(
+        _replica, _entries.Proposer, _plan, _members, Own, _askers.Writers, _askers.Readers, AwaitsSweeper);
 
     public void WriteState(IBufferWriter<byte> to) => ShardViews.WriteLogs(_replica, new CanonicalWriter(to));
 
@@ -113,6 +113,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     LogTips Tips => new([.. _replica.Ends]);
 
     bool LacksBase => _placement.Generation > 0 && !Heritage.HasBase(_replica.Versions);
+
+    bool AwaitsSweeper => _settings.Unswept.IsLarge || _holds.LeavingSinceRecovery >= SweeperBacklog.BlobsMin;
 
     // A replay for inspection must leave the files of the running shard alone.
     static ShardSettings Isolated(ShardSettings settings)
@@ -617,8 +619,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     {
         var began = Now;
         var isEarly = began < _compactsFrom || _entries.IsTrieBehind;
-        var awaitsSweeper = _settings.Unswept.IsLarge || _holds.LeavingSinceRecovery >= SweeperBacklog.BlobsMin;
-        var mayPurge = _entries.IsAgreed && began >= _purgesFrom && !awaitsSweeper;
+        var mayPurge = _entries.IsAgreed && began >= _purgesFrom && !AwaitsSweeper;
         var forgotten = isEarly ? [] : _compactor.OnHead(head, [.. _members.Select(member
             => (member, member == Own ? _replica.Versions : _plan.VersionsOf(member)))], mayPurge);
         foreach (var content in forgotten)
