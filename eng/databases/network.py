@@ -161,4 +161,7 @@ def running(*settings: str, app: Sequence[str] = DATABASE_APP, nodes: Sequence[s
         up.wait()
         wait_until_ended(processes)
     if not os.environ.get("KEEP"):
-        shutil.rmtree(work)
+        try:
+            shutil.rmtree(work)
+        except PermissionError:  # The unpacked images of an ordinary user belong to subordinate ids.
+            subprocess.run(["unshare", "--map-auto", "--map-root-user", "rm", "-rf", work], check=True)

@@ -84,11 +84,12 @@ def main() -> None:
     store = options.store.resolve()
     names = [one for one in options.projects if not options.docker or (HERE / one / "compose.yaml").exists()]
     publish([key for one in names for key in PROJECTS[one].images.split()], options.sources, store, REGISTRY_PORT)
+    # Resolving a name imports a codec, which the other user may be unable to read.
+    sinks = [f"tcp://{host}:{SINK_PORT}" for host in (SINK_NAME, socket.gethostbyname(SINK_NAME))]
     if options.user:
         become(options.user)
     os.environ.update(
         QUIL_REGISTRY_MIRROR=f"http://127.0.0.1:{REGISTRY_PORT}", WEB_PORT=str(WEB_PORT), SSH_PORT=str(TCP_PORT))
-    sinks = [f"tcp://{host}:{SINK_PORT}" for host in (SINK_NAME, socket.gethostbyname(SINK_NAME))]
     outbound = f"quil.apps.outbound={json.dumps(sinks)}"
     with contextlib.ExitStack() as stack:
         work = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="quil-stacks-")))
