@@ -42,6 +42,7 @@ sealed class NodeApps : IAsyncDisposable
             Encrypted = _encrypted,
         };
         DeletePlainCopies("volumes", "uploads");
+        NodeSandbox.DeleteLeftovers(settings, FolderOf("processes"));
         foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(LastCopies.In(FolderOf("volumes"))))
             warn($"{kept} is kept in plain text, as its history was damaged; delete it once the app runs elsewhere");
         _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),

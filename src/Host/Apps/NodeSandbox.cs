@@ -32,6 +32,22 @@ static class NodeSandbox
         return new ProcessSandbox(settings, new(rules, new OutboundSockets()));
     }
 
+    /// <summary>Deletes the files of the sandboxes that ran when the node was killed. Their apps have moved, so the
+    /// node may not use its sandbox again for a long time.</summary>
+    public static void DeleteLeftovers(NodeSettings node, string folder)
+    {
+        if (!OperatingSystem.IsLinux() || !Directory.Exists(folder))
+            return;
+        try
+        {
+            PreparedSandbox.DeleteAll(new SandboxSettings(folder) { Cgroup = node.Apps.Processes?.Cgroup });
+        }
+        catch (Exception fault) when (FileTree.IsFileError(fault))
+        {
+            // The first use of the sandbox tries again, and reports it.
+        }
+    }
+
     /// <summary>A node without process apps still makes temporary copies, for imports and exports.</summary>
     public static IVolumeFiles Volumes(IProcessSandbox sandbox, string folder, Func<long> spareBytes)
     {

@@ -107,13 +107,14 @@ public sealed class StandByTests : IDisposable
     }
 
     [Fact]
-    public async Task A_start_names_a_kept_copy_before_the_actors_run()
+    public async Task A_start_names_a_kept_copy_and_deletes_what_sandboxes_left_before_the_actors_run()
     {
         var layout = new DevnetLayout(_folder, 1, 1_300);
         DevnetSetup.Prepare(layout);
         var settings = SettingsLoader.Read(SettingsLoader.LoadTree([layout.Nodes[0].ConfigFile], [], _ => null));
         var copy = Directory.CreateDirectory(Path.Combine(settings.Node.Data, "apps/databases/1"));
         await File.WriteAllTextAsync($"{copy.FullName}.keep", "");
+        var left = Directory.CreateDirectory(Path.Combine(settings.Node.Data, "apps/processes/running/1/changes"));
         using var cancel = new CancellationTokenSource(Hang.Limit);
         await using var log = new CancellingLog("is kept in plain text", cancel);
 
@@ -121,6 +122,7 @@ public sealed class StandByTests : IDisposable
             () => Node.StartAsync(settings, log, isAgain: false, cancel.Token));
 
         Assert.True(log.HasSaid, $"{log}");
+        Assert.False(Directory.Exists(left.FullName));
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
