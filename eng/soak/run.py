@@ -112,7 +112,9 @@ class Soak:
         require(self.seconds_until(0.5) > 0, "that took more than the first half; raise --minutes")
 
     def measure_until(self, share: float) -> Usage:
-        """The median of each resource of each process under load, once the last restart has settled."""
+        """The median of each resource of each process under load, once the last restart has settled. Apps cost their
+        member threads and files, and move with the kills, so n1 is always measured without them."""
+        self.account.insist("server", "drain", "n1")
         before = {one: one.acknowledged for one in self.clients}
         self.serve(self.seconds_until(share - 0.04))
         samples: dict[tuple[str, str], list[int]] = {}
@@ -122,6 +124,7 @@ class Soak:
                 for resource, value in self.account.usage_of(name).items():
                     samples.setdefault((name, resource), []).append(value)
         require(all(one.acknowledged > count for one, count in before.items()), f"a client is stuck: {self.progress()}")
+        self.account.insist("server", "resume", "n1")
         say(f"the holders list {sum(one['usedBytes'] for one in self.account.storage()['holders']) >> 20} MiB")
         return {key: statistics.median(values) for key, values in samples.items()}
 
