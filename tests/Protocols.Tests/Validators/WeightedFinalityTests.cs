@@ -106,6 +106,34 @@ public sealed class WeightedFinalityTests
         Assert.Single(_finality.Votes());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_voter_that_is_slower_than_the_quorum_still_votes_unless_it_chose_another_branch(bool choseAnother)
+    {
+        var target = At(_open.Head.Number / 8 * 8);
+        var source = At(target.Number - 8);
+        var voters = FrameAt(source.Number).State.Voters;
+        var slow = voters.MinBy(voter => voter.Weight)!.Address;
+        var finality = new Finality(Chain.Genesis, SignatureScheme.Ed25519, slow, Chain.SeedOf(slow));
+        finality.Follow(0, Chain.Made, _open.Head, isNews: true);
+        finality.Apply(VoteOf(slow, At(source.Number - 8), source));
+        if (choseAnother)
+            finality.Apply(VoteOf(slow, source, Invented(target.Number)));
+
+        finality.Apply(new VoterSet(Chain.Genesis, SignatureScheme.Ed25519, voters).Certify(
+            [.. voters.Where(one => one.Address != slow).Select(one => VoteOf(one.Address, source, target))])!);
+
+        if (!choseAnother)
+        {
+            finality.Apply(Assert.IsType<Vote>(finality.Next()));
+            var told = finality.ToTell!;
+            Assert.Equal((source, target), (told.Vote.Source, told.Vote.Target));
+            Assert.Equal(Verdict.Accept, _finality.On(told));
+        }
+        Assert.Null(finality.Next());
+    }
+
     [Fact]
     public void Only_the_newest_evidence_is_kept()
     {

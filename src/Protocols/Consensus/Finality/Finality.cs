@@ -278,11 +278,16 @@ public sealed class Finality
         .Select(recovery => _checkpoints.FirstAtOrAfter(recovery.From))
         .FirstOrDefault(static first => first is not null) ?? Justified;
 
+    /// <summary>On an open chain, the source from which a faster quorum has justified the newest checkpoint. Seats are
+    /// paid for their votes, so a slower one still casts the same vote.</summary>
+    Checkpoint? LateSource
+        => _history is not null && Justified == _checkpoints.Newest && FinalProof?.Target == Justified ? Final : null;
+
     /// <summary>The vote to cast now, if any. Targets rise and sources never fall, which rules out double votes and
     /// surround votes.</summary>
     Vote? NextVote()
     {
-        var source = Source;
+        var source = LateSource ?? Source;
         if (!IsTrusted || _checkpoints.Newest is not { } target || !_checkpoints.IsHeadRecent
             || !_checkpoints.Has(source)
             || target.Number <= source.Number || !_checkpoints.VotersAt(source, out _).Has(_self))
