@@ -191,6 +191,7 @@ elif ! timeout 10 docker info >/dev/null 2>&1; then
 fi
 trap finish EXIT
 trap 'exit 1' INT TERM
+[[ $(compose version --short) != 1.* ]] || fail 'the overlays need Compose 2.24.4 or later; install it'
 if [ -n "${engine_pid:-}" ]; then
   say 'building the base images'
   use_local_images "$work/images.yml" >"$work/build.log" 2>&1
