@@ -74,8 +74,9 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
         if (!_isLeaving)
             return;
         BeginOrAbandon();
+        // The pause outlasts the resignation, since followers would send their calls here until the election.
         foreach (var peer in Peers)
-            replica.Send(peer, new TableMessage.Leaving(log.Term, IsTransferring));
+            replica.Send(peer, new TableMessage.Leaving(log.Term, _transfer?.Term == log.Term));
     }
 
     public void OnDisconnected(Bytes32 peer) => _disconnected.Add(peer);

@@ -32,6 +32,21 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    public void Calls_wait_between_the_resignation_and_the_election()
+    {
+        var world = Elect(3);
+        var (old, answers) = (world.Leader, new List<Answer>());
+        var submit = new Caller(world, "task").CallOf("Submit", new { Data = "x" });
+        old.Loses = static message => message is TableMessage.TimeoutNow;
+        world.After(400, () => world.Nodes.Except([old]).First().Submit(submit, answers.Add));
+
+        Stop(world, old);
+        world.Run(5);
+
+        Assert.False(Assert.Single(answers).IsRefusal);
+    }
+
+    [Fact]
     public void Followers_that_ignore_the_transfer_elect_a_leader_before_their_timeout()
     {
         var world = Elect(3);
