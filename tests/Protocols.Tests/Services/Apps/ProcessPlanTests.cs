@@ -186,7 +186,8 @@ public sealed class ProcessPlanTests
     [Fact]
     public void Any_order_of_changes_and_faults_keeps_one_primary_and_converges()
     {
-        for (var seed = 0; seed < Tier.Count(fast: 10, all: 60, soak: 2_000); seed++)
+        // With seed 888, a command waits for a database while a version without one takes over.
+        foreach (var seed in Enumerable.Range(0, Tier.Count(fast: 10, all: 60, soak: 2_000)).Union([888]))
         {
             var (world, random) = (new ProcessWorld(), new Random(seed));
             world.Apply(Deploy(Web));

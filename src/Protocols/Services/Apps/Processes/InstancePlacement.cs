@@ -15,7 +15,10 @@ static class InstancePlacement
         var declines = plan.Declines.FindAll(one => one.Generation == instance.Generation.Id);
         var declined = declines.Where(one => !one.IsLastResort).Select(one => one.Member);
         if (instance.SharesDatabase)
-            return plan.MainInstances().FirstOrDefault()?.Member is { } home && !declined.Contains(home) ? home : null;
+        {
+            var primary = plan.MainInstances().FirstOrDefault(main => main.Generation == instance.Generation);
+            return primary?.Member is { } home && !declined.Contains(home) ? home : null;
+        }
 
         // No member gets more than an even share, so the instances are spread again when a lost member returns.
         var siblings = plan.Instances.FindAll(one
