@@ -185,7 +185,8 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         await GoOnAsync(async () => await OpsAsync() is []);
         Assert.Equal("false", await PurgesWaitingAsync(), ignoreCase: true);
 
-        async Task<string> PurgesWaitingAsync() => (await Inspector.Of(Node.System).Details("/user/shards/0", Hang.Limit))!
+        async Task<string> PurgesWaitingAsync()
+            => (await Inspector.Of(Node.System).Details("/user/shards/0", Hang.Limit))!
             .State.Single(static one => one.Name == "purges waiting").Value;
     }
 

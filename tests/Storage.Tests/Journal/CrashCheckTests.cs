@@ -58,7 +58,8 @@ public sealed class CrashCheckTests : IDisposable
         await Crash(isDamaged: true);
         await using var store = OpenAsLarge();
         Assert.NotEmpty(await File.ReadAllBytesAsync(_folder.File + CrashCheck.MarkerSuffix));
-        await Assert.ThrowsAsync<JournalCorruptException>(() => store.Database.RunDeferredCheck(CancellationToken.None));
+        await Assert.ThrowsAsync<JournalCorruptException>(
+            () => store.Database.RunDeferredCheck(CancellationToken.None));
         Assert.Empty(await File.ReadAllBytesAsync(_folder.File + CrashCheck.MarkerSuffix));
     }
 
