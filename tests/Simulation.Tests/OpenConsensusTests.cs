@@ -324,7 +324,8 @@ public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
     IMarketClient ClientOf(SimHolder holder) => Ask<HolderChain>(holder, "holder", new GetHolderChain()).Client!;
 
     T Ask<T>(SimHolder holder, string actor, object question) => _sim.World.Await(
-        () => holder.Node.System!.ActorSelection($"/user/{actor}").Ask<T>(question, Patience), Patience);
+        () => Asking.Ask<T>(((ExtendedActorSystem)holder.Node.System!).Guardian.GetChild([actor]), question, Patience),
+        Patience);
 
     void Await(Func<Task> work) => _sim.World.Await(async () =>
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Akka.Actor;
+using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Files;
@@ -195,7 +196,7 @@ public sealed class WrongClockTests : IDisposable
 
     T Ask<T>(int node, object request)
     {
-        var answer = _world.Await(() => ActorsOf(node).Files.Ask<object>(request, Minute), Minute);
+        var answer = _world.Await(() => Asking.Ask<object>(ActorsOf(node).Files, request, Minute), Minute);
         Assert.True(answer is T, $"{answer}");
         return (T)answer;
     }
