@@ -48,6 +48,36 @@ public sealed class HolderTrashTests
         Assert.Equal((0, 0), (_h.Disk.Pieces.Count, _h.Disk.Trash.Count));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_drained_holder_releases_its_retained_pieces_once_no_member_calls(bool restarts)
+    {
+        var piece = await DropRetainedAsync();
+        for (var poll = 0; poll < 10; poll++)
+        {
+            _h.Run(60);
+            await _h.StatusAsync();
+        }
+        Assert.Equal((piece.Length, 0), (_h.Core.RetainedBytes, _h.Disk.Trash.Count));
+
+        if (restarts)
+            _h.Restart();
+        _h.Run(125);
+
+        Assert.Empty(_h.Disk.Pieces);
+        Assert.Equal(piece.Root, Assert.Single(_h.Disk.Trash.Keys).Root);
+    }
+
+    [Fact]
+    public async Task A_holder_in_use_keeps_its_retained_pieces_while_the_members_are_down()
+    {
+        await _h.StoreAsync();
+        var piece = await DropRetainedAsync();
+        _h.Run(Hours);
+        Assert.Contains(piece.Root, _h.Disk.Pieces.Keys);
+    }
+
     [Fact]
     public async Task An_old_log_does_not_repeat_the_drop_of_a_piece_that_was_reclaimed()
     {
@@ -92,6 +122,14 @@ public sealed class HolderTrashTests
         await _h.PutAsync(8_000, HolderFault.Full);
         await _h.StoreAsync();
         Assert.Equal(newer.Root, Assert.Single(_h.Disk.Trash.Keys).Root);
+    }
+
+    async Task<PieceEntry> DropRetainedAsync()
+    {
+        var piece = await _h.StoreAsync();
+        _h.Core.Retain([_h.Core.Log.Deal.Pieces.Root]);
+        Assert.Null(await _h.AmendAsync([], piece.Root));
+        return piece;
     }
 
     async Task<PieceEntry> DropAsync(PieceEntry? stored = null)

@@ -20,12 +20,16 @@ sealed class HolderCore
     /// <summary>Enough for the writes that arrive while retained pieces are being deleted.</summary>
     const long DiskMarginBytes = 2 * DiskPolicy.ReserveBytes;
 
+    /// <summary>Twice the longest <see cref="StorageTuning.PollInterval"/>.</summary>
+    static readonly TimeSpan RemovedAfter = TimeSpan.FromMinutes(2);
+
     readonly HolderOptions _options;
     readonly IHolderDisk _disk;
     readonly UnlistedPieces _unlisted;
 
     // The last revisions, each with the changes that ended it.
     readonly List<(Bytes32 Digest, PieceList Pieces, PieceChanges Next)> _recent = [];
+    Instant? _lastCall;
 
     /// <exception cref="HolderDiskException">The disk is unreadable, or belongs to someone else.</exception>
     public HolderCore(HolderOptions options, IHolderDisk disk)
@@ -113,6 +117,7 @@ sealed class HolderCore
     public bool Maintain(Instant now)
     {
         Trash.Advance(now);
+        ReleaseIfRemoved(now);
         for (var i = 0; i < DeletionsPerStepMax; i++)
         {
             if (_unlisted.TakeGarbage(now) is { } root)
@@ -159,6 +164,15 @@ sealed class HolderCore
         }
     }
 
+    /// <summary>A holder of one account reads the chain only after a member's call. Once it is drained and removed, it
+    /// would never learn that its dropped pieces have had their last proof.</summary>
+    void ReleaseIfRemoved(Instant now)
+    {
+        _lastCall ??= now;
+        if (_options.Quota is null && Log.Deal.Pieces.Count == 0 && now - _lastCall >= RemovedAfter)
+            Retain([]);
+    }
+
     /// <summary>The certificate comes first, since its key has signed the credential.</summary>
     HolderStep SetKeys(Bytes32 from, HolderCredential credential, HolderRequest.SetKeys request, Instant now)
     {
@@ -169,6 +183,7 @@ sealed class HolderCore
 
     HolderStep Execute(HolderCredential credential, HolderRequest request, Instant now)
     {
+        _lastCall = now;
         try
         {
             if (Log.Newest is null || credential.Epoch > Log.Newest.Epoch)
