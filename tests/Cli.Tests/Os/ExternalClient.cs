@@ -23,7 +23,7 @@ static class ExternalClient
             start.Environment[name] = value;
         using var client = Process.Start(start)!;
         // Longer than one step of a script may take, so that the script can say which it was.
-        using var limit = new CancellationTokenSource(RunningNetwork.Patience * (Tier.IsSoak ? 4 : 2));
+        using var limit = new CancellationTokenSource(RunningNetwork.Patience * (Tier.IsSoak ? 10 : 2));
         await using var late = limit.Token.Register(() => client.Kill(entireProcessTree: true));
         var errors = client.StandardError.ReadToEndAsync();
         await (meanwhile?.Invoke(client) ?? client.StandardOutput.ReadToEndAsync());

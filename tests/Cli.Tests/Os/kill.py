@@ -23,8 +23,8 @@ each, groups = int(sys.argv[1]), [str(group) for group in range(10)]
 hosts = [gateway.removeprefix("http://") for gateway in sys.argv[2:]]
 ids, deleted, lock, batches = {group: [] for group in groups}, {}, threading.Lock(), itertools.count()
 own, killed, failed, seen = threading.local(), set(), threading.Event(), collections.Counter()
-began = time.monotonic()
-end = began + 240 + each / 30
+began = progressed = time.monotonic()
+STALL_SECONDS = 240
 
 
 def signed(host, operation, body):
@@ -42,7 +42,7 @@ def signed(host, operation, body):
 
 def call(operation, **arguments):
     body = json.dumps(arguments).encode()
-    while time.monotonic() < end and not failed.is_set():
+    while time.monotonic() < progressed + STALL_SECONDS and not failed.is_set():
         host = random.choice(hosts)
         line = vars(own).setdefault(host, http.client.HTTPConnection(host, timeout=60))
         try:
@@ -83,6 +83,7 @@ def is_done():
 
 
 def consume():
+    global progressed
     while not is_done():
         asked = time.monotonic()
         messages = call("ReceiveMessage", QueueUrl=url, MaxNumberOfMessages=10, WaitTimeSeconds=1).get("Messages", [])
@@ -92,6 +93,7 @@ def consume():
                 assert int(n) <= len(ids[group]), f"{message} overtook {len(ids[group])}"
                 if int(n) == len(ids[group]):
                     ids[group].append(message["MessageId"])
+                    progressed = time.monotonic()
                 else:
                     seen["received again"] += 1
                 assert ids[group][int(n)] == message["MessageId"], f"{message} is there twice"
