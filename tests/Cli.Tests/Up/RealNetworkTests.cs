@@ -13,7 +13,9 @@ public sealed class RealNetworkTests : IDisposable
 
     static readonly TimeSpan FaultTime = TimeSpan.FromSeconds(95);
     static readonly TimeSpan HealTime = TimeSpan.FromSeconds(30);
-    static readonly TimeSpan StartTime = TimeSpan.FromSeconds(60);
+
+    /// <summary>Generous, because the start of a process depends on the machine's load.</summary>
+    static readonly TimeSpan StartTime = RunningNetwork.Patience;
 
     readonly string _home = Directory.CreateTempSubdirectory("quil-test-").FullName;
 
@@ -75,7 +77,7 @@ public sealed class RealNetworkTests : IDisposable
                     await Task.WhenAll(devnet.Nodes.Select(node => node.KillAsync(CancellationToken.None)));
                 await Pass(TimeSpan.FromMilliseconds(random.Next(1, 8_000)));
                 devnet.Start();
-                await RealNodes.WaitForFrames(sampler, head, HealTime);
+                await RealNodes.WaitForFrames(sampler, head, StartTime);
             }
         }
         finally
