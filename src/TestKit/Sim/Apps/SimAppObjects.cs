@@ -61,9 +61,18 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
     public async Task UploadAsync(BeginUpload begin, ReadOnlyMemory<byte> content)
     {
         var upload = (await AskAsync<UploadBegun>(begin)).UploadId;
-        foreach (var (number, block) in content.ToArray().Chunk(FilesLimits.BlockBytes).Index())
-            await AskAsync<BlockStored>(new StoreBlock(upload, (uint)number, block));
-        await AskAsync<ObjectStored>(new CompleteUpload(upload, MD5.HashData(content.Span), (ulong)content.Length));
+        try
+        {
+            foreach (var (number, block) in content.ToArray().Chunk(FilesLimits.BlockBytes).Index())
+                await AskAsync<BlockStored>(new StoreBlock(upload, (uint)number, block));
+            await AskAsync<ObjectStored>(new CompleteUpload(upload, MD5.HashData(content.Span), (ulong)content.Length));
+        }
+        catch (Refusal)
+        {
+            // As the gateways do. It would otherwise count against the limit of open uploads until its idle timeout.
+            os().Tell(new AbortUpload(upload), ActorRefs.Nobody);
+            throw;
+        }
     }
 
     static AppObjectInfo InfoOf(ObjectInfo info) => new(info.Key, info.ETag, (long)info.Size);
@@ -79,6 +88,9 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
                     => throw new Refusal($"{no.Error}", no.Message),
                 FilesFailed { Error: FilesError.Integrity } lost
                     => throw new Refusal(IAppObjects.Unreadable, lost.Message),
+                FilesFailed { Error: FilesError.DiskFull } full
+                    => throw new Refusal("InsufficientStorage", full.Message),
+                FilesFailed { Error: FilesError.OverQuota } over => throw new Refusal("QuotaExceeded", over.Message),
                 var other => throw new Refusal(Refusal.Unavailable, (other as FilesFailed)?.Message ?? $"{other}"),
             };
         }
