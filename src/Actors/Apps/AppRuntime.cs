@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os.Services;
 
@@ -29,6 +30,7 @@ sealed class AppRuntime
             Self = node.Ports.Identity.PublicKey,
             RandomBytes = node.Ports.RandomBytes,
             Ports = ports,
+            Room = UploadRoom.Of(node.Ports),
             Calls = new AppInvoker(system, runner, Activity, router, receipts, node.Ports.RandomBytes)
             {
                 Processes = ports.ProcessEvents,

@@ -8,6 +8,16 @@ namespace QuilActors.Actors.Files;
 /// <param name="footprint">See <see cref="AppFootprint"/>.</param>
 sealed class UploadRoom(Func<long> footprint, Func<(long Free, long Total)> disk)
 {
+    /// <summary>More than a stored block. A disk that uploads have filled has less than this to spare.</summary>
+    const int MarginBytes = 2 * FilesLimits.BlockBytes;
+
+    /// <summary>Whether an ordinary upload is likely to be refused.</summary>
+    public bool IsFull => disk() is { Total: > 0 } now
+        && DiskPolicy.SpareBytes(DiskUse.NewData, now) < DiskPolicy.RoomForApps(footprint(), now.Total) + MarginBytes;
+
+    public static UploadRoom Of(NodePorts ports)
+        => new(() => ports.Feed.Storage.Code is null ? ports.Apps?.FootprintBytes ?? 0 : 0, ports.Admin.Disk);
+
     /// <returns>Null if the upload may store another block.</returns>
     public FilesFailed? Refuse(UploadGoal goal)
     {

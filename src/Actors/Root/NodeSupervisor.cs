@@ -5,6 +5,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Joining;
 using QuilActors.Actors.Keys;
 using QuilActors.Actors.Ledger;
@@ -70,7 +71,7 @@ public static class NodeSupervisor
                 TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
             Quota = ports.Quota,
             // With holders, uploads wait for striping instead.
-            Room = new(() => ports.Feed.Storage.Code is null ? ports.Apps?.FootprintBytes ?? 0 : 0, ports.Admin.Disk),
+            Room = UploadRoom.Of(ports),
             HasUnreadableStripes = () => ports.Feed.Storage.UnreadableStripes > 0,
             Indexes = ports.Indexes,
             ClusterKey = ports.ClusterKey,

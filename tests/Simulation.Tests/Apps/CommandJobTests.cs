@@ -59,6 +59,38 @@ public sealed class CommandJobTests : IDisposable
     }
 
     [Fact]
+    public void A_member_with_a_full_disk_leaves_the_tasks_to_the_others()
+    {
+        for (var number = 0; number < 100; number++)
+            Put($"in/{number}", $"{number}");
+        _net.World.Nodes[1].Blobs.IsAtReserve = true;
+
+        var job = Run();
+
+        Assert.Equal((JobState.Succeeded, 104, null), (job.State, job.Mapped, job.Error));
+        Assert.DoesNotContain(_runs, run => run.Node.Index == 1);
+    }
+
+    [Fact]
+    public void A_job_waits_without_computing_while_all_disks_are_full_and_says_why()
+    {
+        var disks = _net.World.Nodes.Select(node => node.Blobs).ToList();
+        _net.Apps.TaskTime = TimeSpan.FromSeconds(4);
+        Start();
+        _net.Run(3);
+
+        disks.ForEach(disk => disk.IsAtReserve = true);
+        _net.Run(60);
+        var waiting = JobJson.Default.Decode<JobRow>(_net.Call(JobCalls.Get(CommandSpec.App, $"{_jobs}")));
+        Assert.Equal((JobState.Running, "a b c"), (waiting.State, Computed));
+        Assert.Contains("`quil fs df`", waiting.Error, StringComparison.Ordinal);
+
+        disks.ForEach(disk => disk.IsAtReserve = false);
+        Assert.True(Finish() is { State: JobState.Succeeded, Error: null });
+        Assert.Equal("a/a b/b c/c d/d", Outputs);
+    }
+
+    [Fact]
     public void Another_job_computes_only_what_is_missing_or_changed_and_deletes_only_recorded_outputs()
     {
         Run();

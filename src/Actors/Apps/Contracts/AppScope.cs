@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Services;
@@ -25,6 +26,8 @@ sealed class AppScope
     public required Func<int, byte[]> RandomBytes { get; init; }
 
     public required AppPorts Ports { get; init; }
+
+    public required UploadRoom Room { get; init; }
 
     public required IAppInvoker Calls { get; init; }
 

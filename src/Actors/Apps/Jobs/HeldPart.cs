@@ -6,6 +6,8 @@ namespace QuilActors.Actors.Apps;
 /// <summary>Keeps the lease of a claimed part while it runs, and reports its end.</summary>
 sealed class HeldPart(AppScope scope, JobPart part)
 {
+    const string NoRoom = "a member's disk is full, so this waits for another member or for space; see `quil fs df`";
+
     static readonly TimeSpan RenewInterval = TimeSpan.FromMilliseconds(JobScheduler.LeaseMs / 3);
 
     /// <param name="run">Its token is cancelled when the job no longer needs the part.</param>
@@ -25,6 +27,9 @@ sealed class HeldPart(AppScope scope, JobPart part)
 
     async Task<PartReport> RunRenewingAsync(Func<CancellationToken, Task<PartReport>> run)
     {
+        // Its result could not be stored, and repeated failures would end a job that other members can finish.
+        if (scope.Room.IsFull)
+            return part.ReportOf(PartStatus.Postponed, NoRoom);
         using var obsolete = new CancellationTokenSource();
         var running = run(obsolete.Token);
         while (await Task.WhenAny(running, scope.System.Delay(RenewInterval)) != running)
