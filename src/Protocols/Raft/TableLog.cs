@@ -28,6 +28,10 @@ public sealed class TableLog
     readonly RotatingKey _key;
     readonly Entropy _entropy;
     readonly RowPager? _pager;
+    Rows _rows;
+
+    /// <summary>The replayed changes that <see cref="_rows"/> does not have yet.</summary>
+    ReplayBuffer? _replayed;
     List<TableEvent> _unwritten = [];
     List<Action> _waiting = [];
     List<Action>? _writing;
@@ -41,7 +45,7 @@ public sealed class TableLog
     }
 
     internal TableLog(RotatingKey key, Entropy entropy, RowPager? pager)
-        => (_key, _entropy, _pager, Rows, Tail) = (key, entropy, pager, Rows.EmptyWith(pager), new RaftTail(pager));
+        => (_key, _entropy, _pager, _rows, Tail) = (key, entropy, pager, Rows.EmptyWith(pager), new RaftTail(pager));
 
     enum Kind : byte
     {
@@ -55,7 +59,14 @@ public sealed class TableLog
 
     public Position Position { get; private set; }
 
-    public Rows Rows { get; private set; }
+    public Rows Rows
+    {
+        get
+        {
+            ApplyReplayed();
+            return _rows;
+        }
+    }
 
     /// <summary>The compaction point: events up to this sequence number can be deleted.</summary>
     public long Needless { get; private set; }
@@ -80,7 +91,11 @@ public sealed class TableLog
         // Without the tail, a follower that lacks a single entry would need a snapshot after a restart.
         if (kind == Kind.Changes && Position != default && position.Index == Position.Index + 1)
             Tail.Add(new RaftEntry(Position, position.Term, rows));
-        Apply(kind, position, rows, null);
+        if (kind == Kind.Changes)
+            (_replayed ??= new()).Add(rows);
+        if (_pager is null || _replayed?.Bytes > _pager.BufferBytes)
+            ApplyReplayed();
+        Apply(kind, position, rows, _rows);
     }
 
     /// <summary>The events to write next, atomically; call <see cref="OnWritten"/> afterwards. Empty while a write is
@@ -174,7 +189,7 @@ public sealed class TableLog
         _journalBytes += EventOverheadBytes + rows.Sum(row => row.Bytes);
         if (kind == Kind.Changes)
         {
-            (Rows, Position, _snapshot) = (result ?? Rows.With(rows), position, null);
+            (_rows, Position, _snapshot) = (result ?? Rows.With(rows), position, null);
             return;
         }
         // Compaction may have deleted the start of a snapshot; a full rewrite of the rows then follows in the journal.
@@ -182,7 +197,13 @@ public sealed class TableLog
         _snapshot = (position, copied);
         if (kind != Kind.SnapshotEnded)
             return;
-        (Rows, Position, _snapshot, Tail) = (copied, position, null, new RaftTail(_pager));
+        (_rows, _replayed, Position, _snapshot, Tail) = (copied, null, position, null, new RaftTail(_pager));
+    }
+
+    void ApplyReplayed()
+    {
+        if (_replayed is not null)
+            (_rows, _replayed) = (_replayed.ApplyTo(_rows), null);
     }
 
     static byte[] AssociatedData(long number) => Fields.Join(writer => writer.I64(number));

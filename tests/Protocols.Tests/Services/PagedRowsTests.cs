@@ -11,9 +11,11 @@ public sealed class PagedRowsTests
 {
     readonly MemoryPageFile _file = new();
 
-    Rows Empty => Rows.EmptyWith(
-        new RowPager("q/", _file.Store, RotatingKey.Fixed(new byte[32]), new SeededBytes(1).Next)
-        { BufferBytes = 256 << 10 });
+    static RotatingKey Key => RotatingKey.Fixed(new byte[32]);
+
+    RowPager Pager => new("q/", _file.Store, Key, new SeededBytes(1).Next) { BufferBytes = 256 << 10 };
+
+    Rows Empty => Rows.EmptyWith(Pager);
 
     [Fact]
     public void Every_version_agrees_with_a_sorted_map_while_the_tree_grows_and_shrinks()
@@ -56,6 +58,35 @@ public sealed class PagedRowsTests
     }
 
     [Fact]
+    public void A_replay_of_random_keys_gives_the_same_rows_with_a_tenth_of_the_page_writes()
+    {
+        var (random, log) = (new Random(1), NewLog());
+        for (var entry = 0; entry < 2_000; entry++)
+        {
+            log.Append(new RaftEntry(log.Position, 1, [.. Enumerable.Range(0, 10).Select(index
+                => new Row($"q/{random.Next(10_000)}", index < 2 ? null : BitConverter.GetBytes(entry)))]));
+        }
+        var writes = _file.Writes;
+
+        var replayed = Replay(log);
+
+        Assert.InRange(_file.Writes - writes, 1, writes / 10);
+        Compare(replayed.Rows, [.. log.Rows.Under("")]);
+    }
+
+    [Theory]
+    [InlineData(false, "q/old")]
+    [InlineData(true, "q/new")]
+    public void Only_a_complete_snapshot_replaces_the_changes_replayed_before_it(bool isComplete, string expected)
+    {
+        var log = NewLog();
+        log.Append(new RaftEntry(log.Position, 1, [new Row("q/old", [1])]));
+        log.InstallSnapshotChunk(new(2, 1, new Position(2, 2), 0, isComplete, [new Row("q/new", [2])]));
+
+        Assert.Equal(expected, Assert.Single(Replay(log).Rows.Under("")).Key);
+    }
+
+    [Fact]
     public void A_follower_needs_no_snapshot_after_all_nodes_restart()
     {
         var (world, behind) = WithBacklog(mebibytes: 3);
@@ -95,6 +126,16 @@ public sealed class PagedRowsTests
         behind.Start();
         AwaitCatchUp(world, behind);
         Assert.Equal(offsets[4], offsets[5]);
+    }
+
+    TableLog NewLog() => new(Key, new SeededBytes(2).Next, Pager);
+
+    TableLog Replay(TableLog log)
+    {
+        var replayed = NewLog();
+        foreach (var (index, stored) in log.TakeWrite().Index())
+            replayed.Replay(index + 1, stored);
+        return replayed;
     }
 
     static (TableWorld World, TableWorld.Node Behind) WithBacklog(int mebibytes)
