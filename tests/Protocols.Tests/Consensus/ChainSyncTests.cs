@@ -57,6 +57,50 @@ public sealed class ChainSyncTests
           state: fetching frames, 3 of 4
         """);
 
+    const string InStep =
+        """
+        head 3
+        p1 has 3
+          ask p1: status
+          state: asking peers for their heads
+          state: in step
+
+        """;
+
+    [Fact]
+    public void The_parent_of_an_orphan_is_fetched_although_it_is_newer_than_the_last_status() => Check(InStep +
+        """
+        p1 gossips an orphan
+          ask p1: status
+        p1 has 5
+          read selectors 0 1 2 3
+          ask p1: selectors 0 1 2 3
+          state: fetching frames, 3 of 5
+        """);
+
+    [Fact]
+    public void An_orphan_that_is_not_on_the_branch_of_its_sender_leaves_later_frames_to_gossip() => Check(InStep +
+        """
+        p1 gossips an orphan
+          ask p1: status
+        p1 has 3
+        p1 has 4
+        """);
+
+    [Fact]
+    public void A_head_that_gossip_does_not_bring_is_fetched() => Check(InStep +
+        """
+        wait 60
+        p1 has 4
+        wait 4
+        p1 has 4
+        wait 4
+        p1 has 4
+          read selectors 0 1 2 3
+          ask p1: selectors 0 1 2 3
+          state: fetching frames, 3 of 4
+        """);
+
     const string Slow =
         """
         head 3
@@ -634,6 +678,9 @@ public sealed class ChainSyncTests
                     _sync.OnStatus(peer, new SyncStatus(_chain.Genesis.Filter, 0, _chain.Genesis.FirstSelector(),
                         head.Number, head.Selector, head.Header.MmrRoot, head.Header.MasterNumber));
                     _heads[peer] = words[2];
+                    break;
+                case "gossips":
+                    _sync.OnParentMissing(peer);
                     break;
                 case "answers":
                     _sync.OnReply(peer, Answer(_heads[peer], _asked[peer]));

@@ -122,9 +122,10 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// <summary>A frame with an unknown parent arrived.</summary>
     public void OnParentMissing(PeerId? source)
     {
-        if (CanStartRun && source is { } peer
-            && _peers.TryGetValue(peer, out var known) && known.IsUsable(Now)
-            && HasNeededHistory(known) && IsCredible(peer))
+        if (source is not { } peer || Find(peer) is not { } known || !IsCredible(peer))
+            return;
+        known.SentOrphan = true;
+        if (CanStartRun && known.IsUsable(Now) && HasNeededHistory(known))
             Start(peer, known.Status!);
     }
 
@@ -162,8 +163,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     {
         if (!_peers.TryGetValue(from, out var peer))
             return;
-        peer.On(status, genesis.Filter, _genesis);
-        peer.IsNew &= !IsHeadKnown(peer.Status);
+        peer.On(status, genesis.Filter, _genesis, Now);
+        if (IsHeadKnown(peer.Status))
+            (peer.IsNew, peer.SentOrphan) = (false, false);
         StartRunIfBehind();
         Report();
     }
@@ -182,8 +184,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         {
             if (Trusted?.At.Number > _head!.Number && !IsCredible(id))
                 break;
-            if (!peer.IsUsable(Now) || !HasNeededHistory(peer) || !HasMore(peer.Status!, peer.IsNew))
+            if (!peer.IsUsable(Now) || !HasNeededHistory(peer) || !HasMore(peer.Status!, IsMissedByGossip(peer)))
                 continue;
+            peer.SentOrphan = false;
             Start(id, peer.Status!);
             return;
         }
@@ -209,9 +212,14 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     /// <summary>Whether the peer has what gossip will not bring: more frames or pulses, or a branch of its own, which
     /// may be heavier without being longer.</summary>
-    bool HasMore(SyncStatus status, bool isNew) => status.MasterNumber > line.Newest.Number + AheadMin
-        || (!IsHeadKnown(status) && (status.HeadNumber > _head!.Number + (isNew ? 0 : AheadMin)
+    bool HasMore(SyncStatus status, bool isMissed) => status.MasterNumber > line.Newest.Number + AheadMin
+        || (!IsHeadKnown(status) && (status.HeadNumber > _head!.Number + (isMissed ? 0 : AheadMin)
             || (status.HeadNumber <= _head.Number && status.HeadNumber + KnownMax / 2 > _head.Number)));
+
+    /// <summary>Whether even a short lead of the peer must be fetched. Gossip neither repeats old frames nor forwards
+    /// orphans, so a head that has not arrived within a slot will not come.</summary>
+    bool IsMissedByGossip(SyncPeer peer) => peer.IsNew || peer.SentOrphan
+        || Now - peer.HeadSince >= TimeSpan.FromMilliseconds(genesis.Profile.SlotMilliseconds) + RequestDeadline;
 
     /// <summary>Whether the peer's head is already known. If it is not on this node's branch, it lost the
     /// vote.</summary>

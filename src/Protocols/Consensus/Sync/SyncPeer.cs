@@ -33,8 +33,13 @@ sealed class SyncPeer
     /// not keep this node from leading.</summary>
     public ulong HeadToReach => _failures > DoublingsMax || _isOnLosingFork ? 0 : Status?.HeadNumber ?? 0;
 
-    public void On(SyncStatus status, Bytes32 filter, Bytes32 genesis)
+    /// <summary>When it first reported its current head.</summary>
+    public Instant HeadSince { get; private set; }
+
+    public void On(SyncStatus status, Bytes32 filter, Bytes32 genesis, Instant now)
     {
+        if (status.HeadSelector != Status?.HeadSelector)
+            HeadSince = now;
         IsForeign = status.Filter != filter || (status.FinalNumber == 0 && status.FinalSelector != genesis);
         Status = IsForeign ? null : status;
     }
@@ -47,6 +52,10 @@ sealed class SyncPeer
 
     /// <summary>This node has not reached its head since it connected. Gossip does not repeat earlier frames.</summary>
     public bool IsNew { get; set; } = true;
+
+    /// <summary>It sent a frame with an unknown parent. Its status may be older than that parent, so this outlasts the
+    /// run that the frame starts.</summary>
+    public bool SentOrphan { get; set; }
 
     public bool IsUsable(Instant now) => Status is not null && _backoffUntil <= now;
 
