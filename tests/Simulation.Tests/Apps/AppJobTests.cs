@@ -42,12 +42,7 @@ public sealed class AppJobTests : IDisposable
     [Fact]
     public void A_stopping_member_gives_back_the_step_that_it_cannot_finish()
     {
-        _net.Deploy(App, HandleAsync);
-        _net.Ask<BucketCreated>(new CreateBucket("data"));
-        var scope = _net.Ask<AppScope>(new GetAppScope());
-        var objects = scope.Ports.Objects;
-        _net.Await(() => objects.PutAsync(IAppObjects.Root, "data", "in/a", default, false, default));
-        _net.Await(() => new JobStarter(objects, call => scope.AskTableAsync(call)).StartAsync(Spec, default));
+        Start("in/a");
         _net.Run(1);
         var first = Assert.Single(_mappers);
 
@@ -55,6 +50,31 @@ public sealed class AppJobTests : IDisposable
         _net.Run(5);
 
         Assert.Equal(2, _mappers.Distinct().Count());
+    }
+
+    [Fact]
+    public void A_member_with_a_full_disk_runs_no_steps()
+    {
+        var full = _net.World.Nodes[1];
+        full.Blobs.IsAtReserve = true;
+
+        Start("in/a", "in/b", "in/c");
+        _net.Run(90);
+
+        var job = JobJson.Default.Decode<JobRow>(_net.Call(JobCalls.Get(App.Name, Spec.Id)));
+        Assert.Equal((JobState.Succeeded, 3), (job.State, _mappers.Count));
+        Assert.DoesNotContain(full, _mappers);
+    }
+
+    void Start(params string[] keys)
+    {
+        _net.Deploy(App with { Vars = new Dictionary<string, string> { ["TAG"] = "any" } }, HandleAsync);
+        _net.Ask<BucketCreated>(new CreateBucket("data"));
+        var scope = _net.Ask<AppScope>(new GetAppScope());
+        var objects = scope.Ports.Objects;
+        foreach (var key in keys)
+            _net.Await(() => objects.PutAsync(IAppObjects.Root, "data", key, default, false, default));
+        _net.Await(() => new JobStarter(objects, call => scope.AskTableAsync(call)).StartAsync(Spec, default));
     }
 
     /// <summary>A map step takes longer than a lease.</summary>

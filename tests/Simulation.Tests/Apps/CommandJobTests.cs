@@ -72,6 +72,23 @@ public sealed class CommandJobTests : IDisposable
     }
 
     [Fact]
+    public void A_job_waits_while_no_majority_has_space_and_says_why()
+    {
+        var disks = _net.World.Nodes.Skip(1).Select(node => node.Blobs).ToList();
+        _net.Apps.TaskTime = TimeSpan.FromSeconds(4);
+        Start();
+
+        disks.ForEach(disk => disk.IsAtReserve = true);
+        _net.Run(120);
+        var waiting = JobJson.Default.Decode<JobRow>(_net.Call(JobCalls.Get(CommandSpec.App, $"{_jobs}")));
+        Assert.Equal(JobState.Running, waiting.State);
+        Assert.Contains("disk", waiting.Error, StringComparison.Ordinal);
+
+        disks.ForEach(disk => disk.IsAtReserve = false);
+        Assert.Equal((JobState.Succeeded, "a/a b/b c/c d/d"), (Finish().State, Outputs));
+    }
+
+    [Fact]
     public void A_job_waits_without_computing_while_all_disks_are_full_and_says_why()
     {
         var disks = _net.World.Nodes.Select(node => node.Blobs).ToList();
