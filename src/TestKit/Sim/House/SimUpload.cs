@@ -24,9 +24,16 @@ static class SimUpload
         foreach (var (number, block) in data.Chunk(FilesLimits.BlockBytes).Index())
         {
             if (await files.Ask<object>(new StoreBlock(begun.UploadId, (uint)number, block), within) is not BlockStored)
-                return null;
+                return Abort();
         }
         return isGivenUp ? null : await files.Ask<object>(
-            new CompleteUpload(begun.UploadId, MD5.HashData(data), (ulong)data.Length), within) as ObjectStored;
+            new CompleteUpload(begun.UploadId, MD5.HashData(data), (ulong)data.Length), within) as ObjectStored
+            ?? Abort();
+
+        ObjectStored? Abort()
+        {
+            files.Tell(new AbortUpload(begun.UploadId), ActorRefs.Nobody);
+            return null;
+        }
     }
 }
