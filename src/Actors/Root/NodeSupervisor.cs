@@ -70,7 +70,6 @@ public static class NodeSupervisor
             Frames = (Instant.FromUnixMilliseconds(ports.Genesis.TimeMs),
                 TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
             Quota = ports.Quota,
-            // With holders, uploads wait for striping instead.
             Room = UploadRoom.Of(ports),
             HasUnreadableStripes = () => ports.Feed.Storage.UnreadableStripes > 0,
             Indexes = ports.Indexes,

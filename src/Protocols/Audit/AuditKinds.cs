@@ -40,7 +40,7 @@ static class AuditKinds
 
     /// <param name="result">The code of a <see cref="Refusal"/>, or <see cref="AuditRecord.Ok"/>.</param>
     public static string After(string kind, string result)
-        => result is Refusal.Denied or "QuotaExceeded" ? Denied : After(kind, result == AuditRecord.Ok);
+        => result is Refusal.Denied or Refusal.OverQuota ? Denied : After(kind, result == AuditRecord.Ok);
 
     static string OfAction(string action) => KeyActions.Any(pattern => Statement.Matches(pattern, action)) ? Key
         : DataActions.Any(pattern => Statement.Matches(pattern, action)) ? Data : Change;

@@ -75,7 +75,7 @@ sealed class GraphBinding(GraphDatabase graphs)
         GraphFault.TooLarge => IAppObjects.TooLarge,
         GraphFault.Time => nameof(CallOutcome.TimedOut),
         GraphFault.Budget => Refusal.OverLimit,
-        GraphFault.DiskFull => "InsufficientStorage",
+        GraphFault.DiskFull => Refusal.DiskFull,
         _ => Refusal.Invalid,
     };
 

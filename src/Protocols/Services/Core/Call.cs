@@ -101,6 +101,7 @@ public sealed class Refusal(string code, string message)
     public const string Unavailable = "ServiceUnavailable", Denied = "AccessDenied", Failed = "InternalFailure";
     public const string Invalid = "InvalidParameterValue", Missing = "MissingParameter", NoAction = "InvalidAction";
     public const string OverLimit = "OverLimit";
+    internal const string DiskFull = "InsufficientStorage", OverQuota = "QuotaExceeded";
 
     const int CharsMax = 600;
 

@@ -88,9 +88,8 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
                     => throw new Refusal($"{no.Error}", no.Message),
                 FilesFailed { Error: FilesError.Integrity } lost
                     => throw new Refusal(IAppObjects.Unreadable, lost.Message),
-                FilesFailed { Error: FilesError.DiskFull } full
-                    => throw new Refusal("InsufficientStorage", full.Message),
-                FilesFailed { Error: FilesError.OverQuota } over => throw new Refusal("QuotaExceeded", over.Message),
+                FilesFailed { Error: FilesError.DiskFull } full => throw new Refusal(Refusal.DiskFull, full.Message),
+                FilesFailed { Error: FilesError.OverQuota } over => throw new Refusal(Refusal.OverQuota, over.Message),
                 var other => throw new Refusal(Refusal.Unavailable, (other as FilesFailed)?.Message ?? $"{other}"),
             };
         }

@@ -56,7 +56,7 @@ sealed class DatabaseException(DatabaseFault fault, string message) : IOExceptio
     {
         DatabaseException named => named,
         Refusal { Code: AppLeases.Fenced or DatabaseRows.NoSuchDatabase } => new(DatabaseFault.Fenced, cause.Message),
-        Refusal { Code: Refusal.OverLimit or "InsufficientStorage" or "QuotaExceeded" } => NoSpace(cause.Message),
+        Refusal { Code: Refusal.OverLimit or Refusal.DiskFull or Refusal.OverQuota } => NoSpace(cause.Message),
         IOException { HResult: NoSpaceLeft or OverDiskQuota } => DiskFull(),
         _ => Unavailable(cause.Message),
     };
@@ -84,7 +84,7 @@ sealed class DatabaseException(DatabaseFault fault, string message) : IOExceptio
 
     /// <summary>Null unless the object store is full. The usual remedy would delete the wanted state.</summary>
     public static Refusal? NoSpaceToRestore(Refusal cause)
-        => cause.Code is not ("InsufficientStorage" or "QuotaExceeded") ? null : new(cause.Code,
+        => cause.Code is not (Refusal.DiskFull or Refusal.OverQuota) ? null : new(cause.Code,
             $"nothing was changed, since the restored state needs a new snapshot: {cause.Message}; delete objects and "
             + "run `quil fs gc`, or `prune --before` that state, and try again; a plain `prune` would delete the "
             + "state, and `export --at` saves it");
