@@ -101,7 +101,10 @@ public sealed class VolumeMountTests(TestVolumes volumes) : IClassFixture<TestVo
         await Assert.ThrowsAsync<Refusal>(() => Host.StartAsync(Shell(volume, ":", "/app/kept"), tooLarge));
         Assert.Empty(await RoundAsync(volume));
 
-        var said = await volumes.RunAsync(volume, "cd /data; cat /dev/zero > a || rm a; head -c 999999 /dev/zero > b");
+        // The space is free once the kernel forgets the inode, and later requests can overtake that message.
+        var said = await volumes.RunAsync(volume, "cd /data; cat /dev/zero > a || rm a; "
+            + "for i in $(seq 1000); do [ $(($(stat -f -c '%a * %S' .))) -lt 999999 ] || break; done; "
+            + "head -c 999999 /dev/zero > b");
 
         Assert.Contains("No space left", Assert.Single(said));
     }
