@@ -27,7 +27,10 @@ static class ChainLevel
     /// <summary>Volumes, and the other records and rules that version 0.4.0 does not know.</summary>
     public const int Resilience = 6;
 
-    public const int Highest = Resilience;
+    /// <summary>Shared settings, and the other records and rules that version 0.5.0 does not know.</summary>
+    public const int Longevity = 7;
+
+    public const int Highest = Longevity;
 
     /// <summary>A level is encoded in one byte.</summary>
     public const int Max = byte.MaxValue;
