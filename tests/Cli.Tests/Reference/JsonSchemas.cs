@@ -13,6 +13,7 @@ sealed class JsonSchemas
 {
     readonly XmlComments _comments = new(typeof(AdminJson).Assembly);
     readonly Dictionary<string, Type> _types = [];
+    readonly HashSet<Type> _requests = [];
     readonly SortedDictionary<string, JsonNode?> _components = new(StringComparer.Ordinal);
 
     /// <summary>The named schemas that the results of <see cref="Of"/> refer to.</summary>
@@ -37,6 +38,25 @@ sealed class JsonSchemas
         JsonObject Element() => Of(info.Options.GetTypeInfo(info.ElementType!));
     }
 
+    /// <summary>Notes that clients send this type and those within it. Call it before <see cref="Of"/>.</summary>
+    public void AddRequest(JsonTypeInfo info)
+    {
+        if (!_requests.Add(info.Type))
+            return;
+        var fields = info.Properties.Where(property => property is { Get: not null, CustomConverter: null });
+        foreach (var type in fields.Select(property => property.PropertyType).Append(info.ElementType).OfType<Type>())
+            AddRequest(info.Options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type));
+    }
+
+    /// <summary>A computed field is not read. A flag or number has a default, unless the constructor needs it.
+    /// </summary>
+    static bool ClientMayOmit(JsonPropertyInfo property) => property switch
+    {
+        { IsRequired: true } => false,
+        { AssociatedParameter: { IsMemberInitializer: false } parameter } => parameter.HasDefaultValue,
+        _ => property.Set is null || property.PropertyType.IsValueType,
+    };
+
     JsonObject Reference(JsonTypeInfo info)
     {
         var name = info.Type.IsGenericType ? $"{info.Type.GenericTypeArguments[0].Name}List" : info.Type.Name;
@@ -56,7 +76,7 @@ sealed class JsonSchemas
             var value = property.CustomConverter is { } custom ? Scalar(custom) : Of(info.Options.GetTypeInfo(type));
             properties[property.Name] = Described(property.IsGetNullable && !omitsNull ? OrNull(value) : value,
                 _comments.Of((PropertyInfo)property.AttributeProvider!));
-            if (!property.IsGetNullable)
+            if (!property.IsGetNullable && !(_requests.Contains(info.Type) && ClientMayOmit(property)))
                 required.Add(property.Name);
         }
         var schema = Described(Typed("object"), _comments.Of(info.Type));

@@ -42,6 +42,11 @@ static class OpenApiDocument
     {
         var (schemas, paths) = (new JsonSchemas(), new JsonObject());
         var handlers = atMember.UnionBy(atHolder.Select(one => one with { Palette = "holder" }), one => one.Route);
+        foreach (var route in atMember.Concat(atHolder).Select(one => one.Route))
+        {
+            foreach (var type in route.Requests.Select(body => body.Type).OfType<Type>())
+                schemas.AddRequest(route.ContractOf(type));
+        }
         foreach (var handler in handlers.OrderBy(one => one.Route.Path, StringComparer.Ordinal))
         {
             var place = !atMember.Contains(handler) ? " Only a holder serves it."
