@@ -8,7 +8,13 @@ public sealed class PackageManagerTests : ProjectFolderTest
 {
     readonly List<string> _log = [];
 
-    BuildShell Shell => new(Folder, _log.Add) { Variables = { ["PATH"] = $"{Folder}/tools:{Folder}/bin" } };
+    bool _hasOwnCommand;
+
+    BuildShell Shell => new(Folder, _log.Add)
+    {
+        Variables = { ["PATH"] = $"{Folder}/tools:{Folder}/bin" },
+        MayUseNodesPackages = _hasOwnCommand,
+    };
 
     [Theory]
     [InlineData("pnpm install", "package.json|{}", "pnpm-lock.yaml")]
@@ -50,12 +56,29 @@ public sealed class PackageManagerTests : ProjectFolderTest
     }
 
     [Fact]
-    public async Task Composer_may_fail_only_if_the_project_has_its_packages()
+    public async Task Composer_may_fail_if_the_project_has_its_packages()
     {
         await InstallAsync("false", "composer");
         await Assert.ThrowsAsync<CliException>(() => BuildAsync("composer.json"));
         await BuildAsync("vendor/autoload.php");
         Assert.StartsWith("warning:", _log[^1]);
+    }
+
+    [Theory]
+    [InlineData("composer.json")]
+    [InlineData("pyproject.toml|[project]", "uv.lock", ".venv/incomplete")]
+    [InlineData("pyproject.toml|[tool.poetry]", ".venv/incomplete")]
+    public async Task An_app_with_its_own_command_may_leave_its_packages_to_the_nodes(params string[] files)
+    {
+        await InstallAsync("true", "python3");
+        await InstallAsync("false", "composer", "uv", "poetry");
+        await Assert.ThrowsAsync<CliException>(() => BuildAsync(files));
+
+        _hasOwnCommand = true;
+        await BuildAsync();
+
+        Assert.Matches("^warning: .* the nodes", _log[^1]);
+        Assert.False(Directory.Exists($"{Folder}/.venv"));
     }
 
     [Theory]

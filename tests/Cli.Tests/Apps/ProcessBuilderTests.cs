@@ -175,9 +175,28 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
         Assert.Equal((true, false), (Omits(omitted), Omits(kept)));
     }
 
-    async Task<AppProcess> BuildAsync(string command, string settings = "")
+    /// <summary>Python fails at once with such a home, so no package index is asked.</summary>
+    [Fact]
+    public async Task A_pyproject_that_cannot_be_installed_is_deployed_only_with_a_Procfile()
+    {
+        Write("pyproject.toml|[project]", "app.py", "app.conf|vars.PYTHONHOME = /nowhere");
+        Assert.Equal(BuildShell.Failed, (await Assert.ThrowsAsync<CliException>(BuildProjectAsync)).Code);
+
+        Write("Procfile|web: python3 app.py");
+        var runtime = Assert.Single((await BuildProjectAsync()).Runtimes);
+
+        Assert.Equal((InstalledRuntime.Python, ""), (runtime.Name, runtime.Version));
+        Assert.Contains(_log, line => line.StartsWith("warning: the packages", StringComparison.Ordinal));
+    }
+
+    Task<AppProcess> BuildAsync(string command, string settings = "")
     {
         Write($"app.conf|process.web = ./server\nbuild = \"{command}\"\n{settings}");
+        return BuildProjectAsync();
+    }
+
+    async Task<AppProcess> BuildProjectAsync()
+    {
         var project = Load();
         using var folder = new BuildFolder(project.Draft.Name);
         var build = await new ProcessBuilder(project, folder, _log.Add)

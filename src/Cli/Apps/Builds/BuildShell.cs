@@ -20,6 +20,10 @@ sealed class BuildShell(string folder, Action<string> say)
     /// <summary>Changes to the developer's environment. Null removes a variable.</summary>
     public Dictionary<string, string?> Variables { get; } = new() { ["NO_COLOR"] = "1" };
 
+    /// <summary>Whether the app is deployed even if the packages of its pyproject.toml or composer.json cannot be
+    /// installed. Version 0.4.0 ignored those files, so its apps may rely on the nodes' packages.</summary>
+    public bool MayUseNodesPackages { get; init; }
+
     public void Say(string line) => say(line);
 
     /// <summary>Whether the developer has the project's own tool. If not, it warns.</summary>

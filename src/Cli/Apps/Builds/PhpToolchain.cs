@@ -28,6 +28,8 @@ sealed class PhpToolchain(SourceFolder source) : Toolchain
         // PHP starts without its packages, and then fails each request.
         if (source.Has($"{Packages}/autoload.php"))
             await shell.TryRunAsync(Install, Otherwise, cancel);
+        else if (shell.MayUseNodesPackages)
+            await shell.TryRunAsync(Install, $"requests fail unless the nodes have the packages of {Manifest}", cancel);
         else
             await shell.RunAsync(Install, cancel);
     }

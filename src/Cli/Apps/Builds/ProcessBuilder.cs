@@ -128,7 +128,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
 
     async Task RunStepsAsync(Toolchain[] toolchains, bool hasDatabase, CancellationToken cancel)
     {
-        var shell = new BuildShell(folder.Copy.Root, say);
+        var starter = project.IsDetected ? Array.Find(toolchains, static one => one.FindCommand() is not null) : null;
+        var shell = new BuildShell(folder.Copy.Root, say) { MayUseNodesPackages = starter?.MayBeTooling != true };
         foreach (var (name, value) in project.Manifest.Vars.Where(static one => one.Key is not ("PATH" or "HOME")))
             shell.Variables[name] = value;
         // Some builds load the app's settings, which then need a database, but must not reach the real one.

@@ -101,8 +101,7 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         // With this, compiled modules record the hash of their source instead of its time.
         shell.Variables["SOURCE_DATE_EPOCH"] = "946684800";
         shell.Variables["PYTHONDONTWRITEBYTECODE"] = shell.Variables["PIP_DISABLE_PIP_VERSION_CHECK"] = "1";
-        if (!UsesProject || !await Project.TryInstallLockedAsync(shell, Venv, cancel))
-            await InstallWithPipAsync(shell, cancel);
+        await (UsesProject ? InstallProjectAsync(shell, cancel) : InstallWithPipAsync(shell, project: null, cancel));
         if (IsDjango && !shell.Variables.ContainsKey(SkipStatic) && StaticRoot().IsMatch(DjangoSettings()))
             await CollectStaticAsync(shell, cancel);
     }
@@ -139,11 +138,33 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         return local with { Packages = [.. local.Packages.IntersectBy(used, static one => one.Split("==")[0])] };
     }
 
-    async Task InstallWithPipAsync(BuildShell shell, CancellationToken cancel)
+    async Task InstallProjectAsync(BuildShell shell, CancellationToken cancel)
+    {
+        try
+        {
+            if (!await Project.TryInstallLockedAsync(shell, Venv, cancel))
+                await InstallWithPipAsync(shell, Project, cancel);
+        }
+        catch (CliException e) when (e.Code == BuildShell.Failed && shell.MayUseNodesPackages)
+        {
+            shell.Say("warning: the packages of pyproject.toml could not be installed, so they are not deployed, "
+                + "and the nodes must have them");
+            // An incomplete environment could hide the nodes' packages, and would need this version of Python.
+            if (Directory.Exists(source.PathOf(Venv)))
+                Directory.Delete(source.PathOf(Venv), recursive: true);
+            _systemPackages.Clear();
+            shell.Variables["PYTHONNOUSERSITE"] = "1";
+            if (IsDjango)
+                await InstallWithPipAsync(shell, project: null, cancel);
+        }
+    }
+
+    async Task InstallWithPipAsync(BuildShell shell, PyProject? project, CancellationToken cancel)
     {
         await shell.RunAsync($"python3 -m venv --system-site-packages {Venv}", cancel);
         var wanted = source.Has(Requirements) ? $"-r {Requirements}"
-            : UsesProject ? await Project.ListForPipAsync(shell, Venv, cancel) + (IsDjango ? " django" : "") : "django";
+            : project is null ? "django"
+            : await project.ListForPipAsync(shell, Venv, cancel) + (IsDjango ? " django" : "");
         await shell.RunAsync($"{Venv}/bin/python -m pip install {wanted}", cancel, line =>
         {
             if (SystemPackage().Match(line) is { Success: true } match)
