@@ -28,19 +28,23 @@ sealed class ReleasedHome : IDisposable
 
     public static ReleasedHome Second(string name)
     {
-        var parts = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "SecondRelease"), name + ".tar.br.*");
-        using var packed = new MemoryStream([.. parts.Order(StringComparer.Ordinal).SelectMany(File.ReadAllBytes)]);
+        using var packed = Join(Path.Combine(AppContext.BaseDirectory, "SecondRelease"), name + ".tar.br.*");
         using var archive = new BrotliStream(packed, CompressionMode.Decompress);
         return new ReleasedHome(archive);
     }
 
-    public static ReleasedHome Third(string name = "account") => Gunzip($"ThirdRelease/{name}");
+    public static ReleasedHome Third(string name = "account") => Gunzip("ThirdRelease", name);
 
-    public static ReleasedHome Fourth() => Gunzip("FourthRelease/account");
+    public static ReleasedHome Fourth() => Gunzip("FourthRelease", "account");
 
-    static ReleasedHome Gunzip(string name)
+    public static ReleasedHome Fifth() => Gunzip("FifthRelease", "home");
+
+    static MemoryStream Join(string folder, string parts)
+        => new([.. Directory.GetFiles(folder, parts).Order(StringComparer.Ordinal).SelectMany(File.ReadAllBytes)]);
+
+    static ReleasedHome Gunzip(string release, string name)
     {
-        using var packed = File.OpenRead(Checkout.PathOf($"tests/Samples/{name}.tar.gz"));
+        using var packed = Join(Checkout.PathOf($"tests/Samples/{release}"), name + ".tar.gz*");
         using var archive = new GZipStream(packed, CompressionMode.Decompress);
         return new ReleasedHome(archive);
     }
