@@ -51,6 +51,11 @@ static class ConsensusVerbs
                 : view.Upgrade?.Level >= view.Upgrade?.Highest ? "the ledger has this version's highest level already"
                 : "the vote is stored, and counts whenever this node has a seat; the notice begins once more than two "
                     + "thirds of the seats vote, which `quil market seats` shows");
+            if (!withdraws && view.Upgrade is { } vote && vote.Level + 1 < vote.Highest)
+            {
+                context.Say(parsed, $"the level rises one at a time, up to {vote.Highest}; "
+                    + "at a founder, repeat this command after each rise");
+            }
         }, withdraw);
     }
 

@@ -381,9 +381,9 @@ public sealed class SqliteStoreTests : IDisposable
     public async Task A_newer_schema_is_refused_and_left_alone()
     {
         await Open().DisposeAsync();
-        Query("PRAGMA user_version=8");
+        Query("PRAGMA user_version=9");
         var refused = Assert.Throws<JournalFaultException>(() => Open());
-        Assert.Contains("version 8, but this program supports 7", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("version 9, but this program supports 8", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
