@@ -14,6 +14,7 @@ from network import PATIENCE, Unavailable, require, say, wait_for
 
 HOST = "shop.example.org"
 PAUSE_SECONDS = 0.5
+ANSWER_SECONDS = PATIENCE / 5
 
 
 class Customers:
@@ -25,7 +26,7 @@ class Customers:
     def ask(self, server: Server, method: str, query: str = "") -> list[str]:
         try:
             with contextlib.closing(http.client.HTTPConnection(HOST)) as connection:
-                plain = socket.create_connection((server.address, 443), PATIENCE)
+                plain = socket.create_connection((server.address, 443), ANSWER_SECONDS)
                 connection.sock = self.tls.wrap_socket(plain, server_hostname=HOST)
                 connection.request(method, f"/cgi-bin/orders?{query}")
                 response = connection.getresponse()
@@ -44,26 +45,27 @@ class Customers:
 
     def verify(self, server: Server) -> None:
         wait_for(f"a write through {server.address}", lambda: self.order(server))
-        lost = self.acknowledged - set(self.ask(server, "GET"))
+        lost = self.acknowledged - set(wait_for("the orders", lambda: self.ask(server, "GET")))
         require(not lost, f"acknowledged writes are lost: {sorted(lost)}")
         say(f"{server.address} takes writes, and has all {len(self.acknowledged)} acknowledged ones")
 
     @contextlib.contextmanager
-    def ordering(self, servers: Sequence[Server]) -> Iterator[None]:
-        """Writes through each server meanwhile. No request is repeated, and none may fail."""
+    def ordering(self, servers: Sequence[Server], may_fail: bool = False) -> Iterator[None]:
+        """Writes through each server meanwhile, for as long as it exists. No request is repeated."""
         stop = threading.Event()
         failures: list[Unavailable] = []
         seconds: list[float] = []
 
         def keep_ordering(server: Server) -> None:
-            while not stop.wait(PAUSE_SECONDS):
+            while not stop.wait(PAUSE_SECONDS) and server.exists:
                 began = time.monotonic()
                 try:
                     self.order(server)
                 except Unavailable as failure:
                     say(f"a request failed: {failure}")
                     failures.append(failure)
-                seconds.append(time.monotonic() - began)
+                else:
+                    seconds.append(time.monotonic() - began)
 
         threads = [threading.Thread(target=keep_ordering, args=[one], daemon=True) for one in servers]
         for thread in threads:
@@ -74,5 +76,6 @@ class Customers:
             stop.set()
         for thread in threads:
             thread.join()
-        require(not failures, f"{len(failures)} of {len(seconds)} requests failed")
-        say(f"none of {len(seconds)} requests failed; the slowest took {max(seconds):.1f} s")
+        outcome = f"{len(seconds)} writes were acknowledged, and {len(failures)} failed"
+        require(seconds and (may_fail or not failures), outcome)
+        say(f"{outcome}; the slowest acknowledgement took {max(seconds):.1f} s")

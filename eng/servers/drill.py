@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Runs the commands of docs/operations/three-servers.md on servers that are namespaces of this machine. Every run sets
-up the first server and deploys a stack; the parts follow. It needs root on Debian, a system-wide .NET, Pebble, MinIO,
-docker-registry, skopeo, BusyBox, and what stacks need. ../databases/network.py lists the environment variables."""
+"""Runs the commands of docs/operations/three-servers.md on servers that are namespaces of this machine. The part `age`
+starts from the old home of the last release, and needs x86-64. The others share a new first server with a stack.
+It needs root on Debian, a system-wide .NET, Pebble, MinIO, docker-registry, skopeo, BusyBox, and what stacks need.
+../databases/network.py lists the environment variables."""
 import argparse
 import base64
 import hashlib
@@ -27,10 +28,11 @@ from network import QUIL, require, say, wait_for
 from providers import ADDRESS, DIRECTORY, DIRECTORY_AN_HOUR_AHEAD, Providers
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "grow", "drain", "restore")
+PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "grow", "drain", "restore", "age")
+OLD_HOME = CHECKOUT / "tests/Samples/FifthRelease"
 REGISTRY_PORT = 5000
 COMMANDS_MAX = 12
-USAGE, DENIED, CONFLICT = 2, 4, 5
+USAGE, NOT_FOUND, DENIED, CONFLICT = 2, 3, 4, 5
 
 GUIDE = (CHECKOUT / "docs/operations/three-servers.md").read_text()
 FIRST, DEPLOY, INVITE, JOIN, BACKUP, RESTORE = (one.splitlines() for one in re.findall(r"(?s)```sh\n(.*?)```", GUIDE))
@@ -58,8 +60,21 @@ class Drill:
         self.laptop = Computer(work / "laptop")
         self.laptop.prefix = ["env", f"QUIL_HOME={work}/laptop/.quil"]
         self.laptop.run(f"mkdir -p empty/lib; cd '{CHECKOUT}'; eng/release/debian.sh ~/empty 0 all ~/..")
-        self.first = self.new_server(FIRST[0])
-        self.servers = [self.first]
+        self.servers = [self.new_server(FIRST[0])]
+
+    @property
+    def first(self) -> Server:
+        """The oldest server, to which the domain leads."""
+        return self.servers[0]
+
+    def start_over(self, install: str) -> None:
+        for server in self.servers:
+            server.destroy()
+        self.servers = [self.new_server(install)]
+        self.providers.point_domain_at(self.first.address)
+
+    def log_in(self, printed: str) -> None:
+        self.laptop.run(find(DEPLOY[0], printed), typed=find(r"days:\s+(\S+)", printed))
 
     def new_server(self, install: str) -> Server:
         server = Server(self.work, next(self.numbers))
@@ -91,7 +106,7 @@ class Drill:
         printed = self.first.run(f"{self.with_ca(FIRST[1])} --yes")
         self.words = " ".join(re.findall(r"\b\d\d?\. ([a-z]+)", printed))
         self.first.run("quil account phrase", code=CONFLICT)
-        self.laptop.run(find(DEPLOY[0], printed), typed=find(r"days:\s+(\S+)", printed))
+        self.log_in(printed)
         shutil.copytree(Path(__file__).with_name("shop"), self.laptop.folder / "shop")
         publish(["busybox"], self.work, self.work / "images", REGISTRY_PORT)
         with registry(self.work / "images", REGISTRY_PORT):
@@ -102,9 +117,9 @@ class Drill:
     def invite(self, options: str = "") -> str:
         return find(JOIN[1].replace("TOKEN", r"\S{40,}"), self.laptop.run(f"{INVITE[0]} {options}"))
 
-    def join(self) -> tuple[Server, str]:
+    def join(self, may_fail: bool = False) -> tuple[Server, str]:
         server, line = self.new_server(JOIN[0]), self.invite()
-        with self.customers.ordering(self.servers):
+        with self.customers.ordering(self.servers, may_fail):
             server.run(f"{line} --yes")
         self.customers.verify(server)
         return server, line
@@ -168,17 +183,60 @@ class Drill:
                 server.run("quil server resume")
             self.customers.verify(server)
 
-    def restore(self) -> None:
+    def restore(self, prefix: str = "/new") -> None:
         self.providers.start_bucket()
-        self.laptop.run(BACKUP[0])
+        self.laptop.run(BACKUP[0] + prefix)
         self.laptop.run("quil backup now")
-        for server in self.servers:
-            server.destroy()
-        new = self.new_server(RESTORE[0])
-        self.providers.point_domain_at(new.address)
-        new.run(RESTORE[1], typed=self.words)
-        find("has its owner", new.run(f"{self.with_ca(RESTORE[2])} --yes"))
-        self.customers.verify(new)
+        self.start_over(RESTORE[0])
+        self.first.run(RESTORE[1].replace("/backups", f"/backups{prefix}"), typed=self.words)
+        find("has its owner", self.first.run(f"{self.with_ca(RESTORE[2])} --yes"))
+        self.customers.verify(self.first)
+
+    def age(self) -> None:
+        """The founder is replaced at the release's level, and the other two at the highest."""
+        self.open_old_home()
+        self.fill_up()
+        self.replace_first()
+        self.laptop.run("quil upgrade finish")
+        self.replace_first()
+        self.replace_first()
+        self.restore("/old")
+        self.fill_up()
+        self.replace_first()
+
+    def open_old_home(self) -> None:
+        self.start_over(FIRST[0])
+        self.first.run(f"cat '{OLD_HOME}'/home.tar.gz.* | tar -xz -C /var/lib/quil --exclude scheduled; "
+                       "mv /var/lib/quil/expected.json .")
+        expected = json.loads((self.first.folder / "expected.json").read_text())
+        self.words, self.customers.acknowledged = expected["phrase"], set(expected["orders"])
+        self.log_in(self.first.run(f"{self.with_ca(FIRST[1])} --yes --set 'quil.journal.keep=1 h'"))
+        self.customers.verify(self.first)
+        wait_for("the pruning", lambda: self.first.attempt("sleep 3; quil frame get 1")[0] == NOT_FOUND)
+
+    def fill_up(self) -> None:
+        """A join may overlap the failover that a loss has caused, so writes may fail."""
+        while len(self.servers) < 3:
+            self.servers.append(self.join(may_fail=True)[0])
+
+    def replace_first(self) -> None:
+        lost = self.first
+        with self.customers.ordering(self.servers, may_fail=True):
+            count = len(self.customers.acknowledged)
+            wait_for("some writes", lambda: len(self.customers.acknowledged) > count + 10)
+            self.servers.pop(0).destroy()
+            self.providers.point_domain_at(self.first.address)
+            wait_for("the loss to be noticed", lambda: sum(one["isReachable"] is True for one in self.listed()) == 2)
+            self.first.run(f"quil server remove {lost.name} --yes")
+        self.customers.verify(self.first)
+        self.fill_up()
+        newest = self.servers[-1]
+        find("before", newest.run("quil fs cat rows/before"))
+        find("before,after", newest.run("quil app db shell guestbook 'SELECT group_concat(text) FROM entries'"))
+        newest.run("quil fs check")
+        wait_for("redundancy", lambda: "1 may fail" in newest.attempt("sleep 3; quil status")[1])
+        newest.run("quil status")
+        say(f"{newest.folder.name} has replaced {lost.folder.name}")
 
 
 def isolate() -> None:
@@ -203,7 +261,7 @@ def main() -> None:
     parser.add_argument("--work", type=Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.work is None:
-        for tool in ["pebble", "pebble-challtestsrv", *(["minio"] if "restore" in options.parts else [])]:
+        for tool in ["pebble", "pebble-challtestsrv", *(["minio"] if {"restore", "age"} & {*options.parts} else [])]:
             require(shutil.which(tool), f"{tool} is not installed")
         isolate()
         return
@@ -213,7 +271,8 @@ def main() -> None:
     drill = Drill(options.work)
     if "preflight" in options.parts:
         drill.preflight()
-    drill.set_up()
+    if options.parts != ["age"]:
+        drill.set_up()
     for part in (one for one in PARTS[1:] if one in options.parts):
         getattr(drill, part.replace("-", "_"))()
         say(f"{part} passed")

@@ -71,6 +71,10 @@ class Server(Computer):
         """Of its node."""
         return next(self.folder.glob("disk/n?/node.key")).parent.name
 
+    @property
+    def exists(self) -> bool:
+        return self.boot.poll() is None
+
     def install(self, line: str) -> None:
         """The drill's package has no program, so that it tests a checkout's build."""
         self.run(line.replace("apt install", "dpkg --no-triggers --install"))

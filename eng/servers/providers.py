@@ -75,6 +75,8 @@ class Providers(Computer):
         threading.Thread(target=server.serve_forever, daemon=True).start()
 
     def start_bucket(self) -> None:
+        if (self.folder / "objects").exists():
+            return
         user, password = BUCKET_KEY.values()
         os.environ.update(BUCKET_KEY)
         self.run("mkdir -p objects/backups tls; cp public.crt private.key tls")
