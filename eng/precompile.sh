@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # Precompiles the built program (ReadyToRun), as a release does, in the output of the tests that start real nodes. Each of
 # their many short-lived processes would otherwise compile the same code again. CI runs it after the build.
+#   eng/precompile.sh [FOLDER...]    precompiles these copies of the built program instead; paths start at the checkout
 set -euo pipefail
 cd "$(dirname "$0")/.."
 output=bin/Release/net10.0
 program=src/Cli/$output
+[ $# -gt 0 ] || set -- tests/{Cli,Host}.Tests/"$output"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -34,7 +36,7 @@ assemblies=(
 for name in "${assemblies[@]/%/.dll}"; do
   "${compiler[0]}" -O -o "$work/$name" "$program/$name" -r "$program/*.dll" \
     -r "$(runtime_folder Microsoft.NETCore.App)/*.dll" -r "$(runtime_folder Microsoft.AspNetCore.App)/*.dll" >/dev/null
-  for copy in tests/{Cli,Host}.Tests/"$output/$name"; do
+  for copy in "${@/%//$name}"; do
     ! cmp -s "$program/$name" "$copy" || cp --remove-destination "$work/$name" "$copy"
   done
 done

@@ -59,15 +59,44 @@ public sealed partial class ScriptTests : IDisposable
     [Theory]
     [InlineData("theft", 0, "\n1 passed, 0 failed\n$")]
     [InlineData("recovery theft", 1, "(?s)    an object is lost\n.*\n1 passed, 1 failed\n$")]
+    [InlineData("keys", 0, "Summary\ntheft .*\nnode-keys .*\n2 passed, 0 failed\n$")]
     [InlineData("theft thief", 2, "^there is no drill 'thief'")]
     public async Task The_drill_runner_continues_after_a_failure_and_counts(string names, int code, string pattern)
     {
-        var runner = Write("eng/drills.sh", await File.ReadAllTextAsync(PathOf("eng/drills.sh")));
         Write("eng/recovery-drill.sh", "echo an object is lost; exit 1");
-        Write("eng/theft-drill.sh", "exit 0");
-        var (exit, output, error) = await Tool.CaptureAsync(new("bash", [runner, .. names.Split(' ')]));
-        Assert.Matches(pattern, output + error);
+        Write("eng/node-keys-drill.sh", "exit 0");
+        var (exit, output) = await RunDrillsAsync(names, commit: "aaaa");
+        Assert.Matches(pattern, output);
         Assert.Equal(code, exit);
+    }
+
+    [Fact]
+    public async Task The_drill_runner_resumes_on_the_same_build_and_names_the_commit_of_each_drill()
+    {
+        Write("eng/node-keys-drill.sh", "#!/bin/sh\nkill $PPID");
+        Assert.Matches("^precompiling\ntheft +passed .*\nnode-keys +$", (await RunDrillsAsync("keys", "aaaa")).Output);
+
+        Write("eng/node-keys-drill.sh", "exit 0");
+        Assert.Matches("^node-keys .*\n\nSummary\ntheft .* at aaaa\nnode-keys .* at bbbb\n2 passed",
+            (await RunDrillsAsync("keys --resume", "bbbb")).Output);
+
+        Assert.Matches("^theft .* at cccc", (await RunDrillsAsync("theft --resume --full", "cccc")).Output);
+        Write("src/Cli/bin/Release/net10.0/quil.dll", "changed");
+        Assert.Matches("^precompiling\ntheft .* at dddd", (await RunDrillsAsync("theft", "dddd")).Output);
+    }
+
+    /// <summary>Scripts stand in for Git, the build and the drills.</summary>
+    async Task<(int Exit, string Output)> RunDrillsAsync(string arguments, string commit)
+    {
+        var runner = Write("eng/drills.sh", await File.ReadAllTextAsync(PathOf("eng/drills.sh")));
+        Write("git", $"echo {commit}");
+        Write("quil", "exit 0");
+        Write("src/Cli/bin/Release/net10.0/quil", "exit 0");
+        Write("eng/precompile.sh", "echo precompiling");
+        Write("eng/theft-drill.sh", "\"$QUIL\"");
+        var (exit, output, error) = await Tool.CaptureAsync(
+            new("env", ["-i", $"PATH={_folder}:/usr/bin:/bin", "bash", runner, .. arguments.Split(' ')]));
+        return (exit, output + error);
     }
 
     static string PathOf(string relative) => Path.Combine(Repository.Root, relative);
@@ -77,7 +106,7 @@ public sealed partial class ScriptTests : IDisposable
         var path = Path.Combine(_folder, name);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path, text + "\n");
-        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         return path;
     }
 
