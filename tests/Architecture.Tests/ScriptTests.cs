@@ -99,6 +99,21 @@ public sealed partial class ScriptTests : IDisposable
         return (exit, output + error);
     }
 
+    [Theory]
+    [InlineData("starting", "no", 30)]
+    [InlineData("starting", "yes", 0)]
+    [InlineData("running", "no", 0)]
+    public async Task The_unit_waits_for_the_clock_only_during_a_boot_and_not_forever(
+        string system, string synchronised, int seconds)
+    {
+        Write("systemctl", $"#!/bin/sh\necho {system}");
+        Write("timedatectl", $"#!/bin/sh\necho {synchronised}");
+        Write("sleep", "#!/bin/sh\necho waited");
+        var start = new ProcessStartInfo(PathOf("eng/release/wait-for-clock.sh"));
+        start.Environment["PATH"] = $"{_folder}:{start.Environment["PATH"]}";
+        Assert.Equal(seconds, (await Tool.RunAsync(start)).Split('\n').Count(line => line == "waited"));
+    }
+
     static string PathOf(string relative) => Path.Combine(Repository.Root, relative);
 
     string Write(string name, string text)
