@@ -24,7 +24,9 @@ static class NodeHost
         EventStoresSetup stores, Config settings, Action<ActorSystem> start,
         Func<CancellationToken, Task<GatewayServer>> serve)
     {
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        // The default content root is the working directory, which the node's user may be unable to read.
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+            new() { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.Configure<HostOptions>(static options => options.ShutdownTimeout = 2 * EndMax);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         builder.Services.AddAkka("quil", akka =>

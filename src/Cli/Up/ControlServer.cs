@@ -21,7 +21,7 @@ sealed class ControlServer : IAsyncDisposable
         var socket = devnet.Layout.ControlSocket;
         File.Delete(socket);
         // The default builders read appsettings.json, and watch the whole working directory for changes to it.
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore();
         using var name = new SocketName(socket);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.ListenUnixSocket(name.Short));

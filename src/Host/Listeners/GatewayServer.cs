@@ -115,7 +115,7 @@ public sealed class GatewayServer : IAsyncDisposable
         ILoggerFactory logs, Action<KestrelServerOptions> listen, Action<IServiceCollection>? add = null,
         TimeSpan? farewell = null)
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddSingleton(logs);
         builder.Services.AddRoutingCore();
         builder.Services.Configure<Microsoft.Extensions.Hosting.HostOptions>(
