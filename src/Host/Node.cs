@@ -186,7 +186,7 @@ public sealed class Node : IAsyncDisposable
             RootKeyFingerprint = () => credentials.RootFingerprint,
             RefreshCredentials = credentials.Refresh,
             OpenBackups = BackupStores.Open,
-            Storage = settings.Steward.Over(StorageTuning.Of(genesis.Profile)),
+            Storage = TuningOf(settings, genesis.Profile),
             // Pieces stay on one disk, so a node that can fail over to another machine holds none.
             Holder = store.Shared is null ? OwnPieces(settings) : null,
             GarbageGrace = settings.Files.Gc.Grace,
@@ -274,6 +274,11 @@ public sealed class Node : IAsyncDisposable
         _cleanups.Push(check.DisposeAsync);
         Ended = EndAsync(feed, moved.Task, check.Failed, store, cluster?.View, output);
     }
+
+    /// <summary>Servers have the development profile for its short slots, but hold real data.</summary>
+    internal static StorageTuning TuningOf(NodeSettings settings, ConsensusProfile profile)
+        => settings.Steward.Over(ServerHome.Is(Path.GetDirectoryName(settings.Node.GenesisFile)!)
+            ? StorageTuning.Mainnet : StorageTuning.Of(profile));
 
     static async Task<KeyRing> OpenKeysAsync(NodeSettings settings, NodeIdentity identity, StoreSetup store)
     {
