@@ -46,6 +46,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     readonly SortedDictionary<string, string> _degraded = new(StringComparer.Ordinal);
     readonly Dictionary<string, long> _asked = new(StringComparer.Ordinal);
     ChainStatus? _chain;
+    bool _isMarketOpen;
     IReadOnlyList<ShardInfo> _shards = [];
     Dictionary<string, double> _scores = [];
     IReadOnlyDictionary<string, long> _refused = new Dictionary<string, long>();
@@ -82,6 +83,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
         Receive<MemberStanding>(answer =>
         {
             _asked.Remove(nameof(GetMembers));
+            _isMarketOpen = answer.IsMarketOpen;
             if (answer.Head > 0)
                 _feed.Members = _views.MembersOf(answer);
         });
@@ -276,7 +278,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
             GossipDropped = (ulong)(_feed.Topics?.Totals
                 .Where(total => total.Key is "drop_own" or "drop_forward").Sum(total => total.Value) ?? 0),
             Shards = _shards.Count,
-            Vdf = _chain is null ? null : _views.VdfOf(_chain),
+            Vdf = _chain is null ? null : _views.VdfOf(_chain) with { IsMarketOpen = _isMarketOpen },
             MemoryBytes = _memoryBytes,
             UptimeSeconds = Context.System.Uptime.TotalSeconds,
             Objects = _files.Objects,

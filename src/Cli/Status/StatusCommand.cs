@@ -53,7 +53,7 @@ static class StatusCommand
                 + (vdf.SecondsLeft > 0
                     ? string.Create(CultureInfo.InvariantCulture, $", {vdf.SecondsLeft:0.0} s left")
                     : "")
-                + (vdf.Secure ? "" : "  (not secure: for development only)"));
+                + (vdf.Secure || vdf.IsMarketOpen == false ? "" : "  (not secure: for development only)"));
             if (vdf.NotResumable.Length > 0)
                 yield return ("checkpoints", $"VDF not resumable: {vdf.NotResumable}");
         }

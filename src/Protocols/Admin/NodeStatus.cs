@@ -183,6 +183,9 @@ public sealed record VdfStatus
     /// <summary>False if the profile's discriminant is too small for an untrusted network.</summary>
     public bool Secure { get; init; }
 
+    /// <summary>Whether others rely on this chain, so that the profile must be secure; absent before 0.6.0.</summary>
+    public bool? IsMarketOpen { get; init; }
+
     /// <summary>Why a long evaluation could not resume after a crash; empty if it could.</summary>
     public string NotResumable { get; init; } = "";
 }

@@ -3,7 +3,7 @@ export interface Head { number: number; selector: string; timestamp: string; lea
 export interface Final { number: number; selector: string; lag: number; reason: string }
 export interface Vdf {
   profile: string; difficulty: number; path: string; position: number; total: number; perSecond: number;
-  secondsLeft: number; secure: boolean;
+  secondsLeft: number; secure: boolean; isMarketOpen?: boolean;
 }
 export interface Status {
   name: string; peerId: string; address: string; version: string; phase: string; phaseReason: string; head?: Head;

@@ -159,7 +159,8 @@ export class NodePage {
       text(this.vdfState, vdf.total > 0
         ? `proving frame ${head === undefined ? 0 : head.number + 1}`
         : "another node proves the next frame");
-      this.vdfState.title = `profile ${vdf.profile}${vdf.secure ? "" : ": for development only"}`;
+      const caveat = !vdf.secure && vdf.isMarketOpen ? ": for development only" : "";
+      this.vdfState.title = `profile ${vdf.profile}${caveat}`;
       this.vdfRate.set(vdf.perSecond > 0 ? group(Math.round(vdf.perSecond)) : "–", `code path ${vdf.path}`);
       this.vdfSize.set(group(vdf.difficulty));
     }
