@@ -27,6 +27,7 @@ static class LoginCommand
 
             var (origin, home) = (url.GetLeftPart(UriPartial.Authority), context.ContextsHomeOf(parsed));
             using var admin = AdminClient.ForUrl(origin, token, roots, context.TimeoutOf(parsed));
+            admin.OnTokenWarning = context.WarnOfToken;
             var caller = await admin.CallAsync(AdminTokenRoutes.GetCaller, cancel);
             DateTime? expires = caller.Expires is { } end ? new(end.Ticks, DateTimeKind.Utc) : null;
             var added = new RemoteContext(name, origin, token, caller.Scope, expires, roots);

@@ -34,6 +34,9 @@ sealed class AdminClient : IDisposable
     /// <summary>An access key as ID:SECRET, sent to the graph routes instead of the admin token.</summary>
     public string? GraphKey { get; set; }
 
+    /// <summary>Receives the node's warning that the token is about to expire.</summary>
+    public Action<string>? OnTokenWarning { get; set; }
+
     public static AdminClient ForSocket(string path, TimeSpan timeout)
         => new(new HttpClient(UnixSocketHandler.To(path)) { BaseAddress = new Uri("http://localhost") }, path, timeout);
 
@@ -201,7 +204,10 @@ sealed class AdminClient : IDisposable
         {
             try
             {
-                return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+                var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+                if (answer.Headers.NonValidated.TryGetValues(AdminTokenRoutes.WarningHeader, out var warning))
+                    OnTokenWarning?.Invoke(warning.ToString());
+                return answer;
             }
             catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
             {

@@ -19,6 +19,8 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     /// <summary>What editors and shells put around a secret in a file.</summary>
     static readonly char[] Padding = [' ', '\t', '\r', '\n', '\ufeff'];
 
+    string? _tokenWarning;
+
     public GlobalOptions Options { get; } = new();
 
     /// <summary>Standard input as UTF-8, or as its byte order mark says.</summary>
@@ -125,7 +127,15 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     {
         var client = Connect(parsed);
         client.GraphKey = Environment(KeyVariable)?.Trim(Padding) is { Length: > 0 } key ? key : null;
+        client.OnTokenWarning = WarnOfToken;
         return client;
+    }
+
+    /// <summary>Prints it once, however many requests a command makes.</summary>
+    public void WarnOfToken(string warning)
+    {
+        if (Interlocked.Exchange(ref _tokenWarning, warning) is null)
+            Complain($"warning: {warning}");
     }
 
     /// <summary>The token in a text; null if the text is blank.</summary>

@@ -36,8 +36,11 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
         if (!IsValid(lookup))
         {
             throw NotValid(
-                $"the token '{token.Name}' expired on {DateTimeOffset.FromUnixTimeMilliseconds(token.Expires):u}");
+                $"the token '{token.Name}' expired on {DateTimeOffset.FromUnixTimeMilliseconds(token.Expires):u}",
+                token);
         }
+        if (TokenExpiry.Warning(token, lookup.TableTime) is { } warning)
+            http.Response.Headers[AdminTokenRoutes.WarningHeader] = warning;
         if (AdminHandler.RightOf(http).NeedsNodeOperator && !TrustsNetworkTokens)
         {
             throw new AdminException(403, AdminErrors.Denied,
@@ -72,8 +75,8 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
         await handling;
     }
 
-    static AdminException NotValid(string why) => new(
-        401, AdminErrors.Denied, why, "get a new one from `quil admin-token create`, then run `quil login` again");
+    static AdminException NotValid(string why, AdminToken? token = null)
+        => new(401, AdminErrors.Denied, why, TokenExpiry.Remedy(token));
 
     bool IsValid(Lookup lookup)
         => lookup.TableTime + time.GetElapsedTime(lookup.Asked).TotalMilliseconds < lookup.Token?.Expires;

@@ -5,6 +5,9 @@ namespace QuilActors.Protocols.Routes;
 /// <summary>The routes for admin tokens.</summary>
 static class AdminTokenRoutes
 {
+    /// <summary>A response header of every route: the text that announces the end of the caller's token.</summary>
+    public const string WarningHeader = "x-quil-token-warning";
+
     public static readonly RouteParameter Name = new("name", "The token's name.");
 
     public static readonly AdminRoute<CallerView> GetCaller = new(

@@ -1,10 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
 using Akka.Event;
+using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Reference;
 using QuilActors.Gateways.Services;
+using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Routes;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Tests.Shared;
 using static QuilActors.Cli.Tests.Reference.AdminRouteTests;
 
@@ -108,6 +111,30 @@ public sealed class AdminTokenTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Commands_and_the_health_announce_the_end_of_a_token_with_a_remedy_that_needs_no_login()
+    {
+        Served.Running.Add(AdminTokenRoutes.List);
+        var token = (await RunAsync(AdminServer.Token, "admin-token create owner --scope all --expires 90d")).Output;
+        Served.Table.Skip(TimeSpan.FromDays(75));
+        Assert.Equal("", (await RunAsync(token, "admin-token ls")).Error);
+        Assert.Null(NextEnd());
+
+        Served.Table.Skip(TimeSpan.FromDays(2));
+        var warning = (await RunAsync(token, "admin-token ls --quiet")).Error;
+        Assert.StartsWith("warning: the token 'owner' expires on", warning);
+        Assert.NotNull(NextEnd());
+        var next = (await RunAsync(AdminServer.Token, warning.Split('`')[1]["quil ".Length..])).Output;
+
+        Served.Table.Skip(TimeSpan.FromDays(14));
+        Assert.Contains("on a server, as root", (await RunAsync(token, "admin-token ls")).Error);
+        Assert.Equal("", (await RunAsync(next, "admin-token ls")).Error);
+        Assert.Null(NextEnd());
+
+        DateTimeOffset? NextEnd() => TokenExpiry.Next(
+            TokenExpiry.LongLivedIn(Served.Table.Rows), Served.Table.GetUtcNow().ToUnixTimeMilliseconds());
+    }
+
+    [Fact]
     public async Task Without_a_majority_a_token_is_not_trusted_and_a_mistyped_one_needs_no_lookup()
     {
         var token = await CreateAsync("all");
@@ -145,6 +172,14 @@ public sealed class AdminTokenTests : IAsyncLifetime
     [InlineData("ci", "all", long.MaxValue)]
     public async Task A_malformed_request_creates_no_token(string name, string? scope, long seconds)
         => Assert.Equal(HttpStatusCode.BadRequest, (await PostAsync(new(name, scope, seconds))).StatusCode);
+
+    async Task<(string Output, string Error)> RunAsync(string token, string command)
+    {
+        using StringWriter output = new(), error = new();
+        var context = new CliContext(output, error, name => name == CliContext.TokenVariable ? token : null);
+        await CommandTree.RunAsync(context, [.. command.Split(' '), "--endpoint", $"{_admin.BaseAddress}"]);
+        return (output.ToString(), error.ToString());
+    }
 
     async Task<List<AdminRoute>> OpenToAsync(string scope)
     {

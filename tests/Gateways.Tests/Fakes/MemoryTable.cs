@@ -22,6 +22,12 @@ sealed class MemoryTable : TimeProvider
 
     public bool IsDown { get; set; }
 
+    public int Level { get; set; } = Protocols.Consensus.ChainLevel.Highest;
+
+    public MemberReach Members { get; set; } = new(0, []);
+
+    public Rows Rows => _rows;
+
     public void Skip(TimeSpan time) => _skipped += time;
 
     public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + _skipped;
@@ -44,7 +50,8 @@ sealed class MemoryTable : TimeProvider
     Answer? Run(Call call)
     {
         using var held = _gate.EnterScope();
-        var tx = new TableTransaction(_rows, _account, GetUtcNow().ToUnixTimeMilliseconds(), _bytes.Next, RowJson.Of);
+        var tx = new TableTransaction(_rows, _account, GetUtcNow().ToUnixTimeMilliseconds(), _bytes.Next, RowJson.Of)
+        { Level = Level, FindMembers = () => Members };
         try
         {
             var answer = ServiceDispatcher.Respond(tx, call);
