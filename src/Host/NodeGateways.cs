@@ -22,6 +22,7 @@ using QuilActors.Host.Cluster;
 using QuilActors.Host.Listeners;
 using QuilActors.Host.Logging;
 using QuilActors.Host.Net;
+using QuilActors.Host.Servers;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
@@ -65,6 +66,7 @@ sealed class NodeGateways(
         OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls.Certificates);
         var admin = BuildAdmin(node, metrics) with
         { Mqtt = mqtt, Apps = platform, Handover = handover, Certificates = tls.Renewer };
+        var follower = FollowSettings(ref admin);
         system.ActorOf(UsageActor.Props(actors.Net, admin.MeasureUsage!), "usage");
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
         var serveApp = tls.BeforeApps(
@@ -84,6 +86,7 @@ sealed class NodeGateways(
             : cluster.Gateway.Apps);
         apps.TcpPorts.Start(() => platform.Tunnels);
         tls.Renewer?.Start();
+        follower?.Start(settings.Reload!.RestartAsync, line => system.Log.Info("{0}", line));
         return server;
 
         Task ServeRelayed(HttpContext http) => S3Relay.IsForApp(http) ? serveApp(http) : s3.HandleAsync(http);
@@ -167,6 +170,25 @@ sealed class NodeGateways(
         JournalBytes = () => new DirectoryInfo(settings.Node.Data).EnumerateFiles(DataFolder.JournalFile + "*")
             .Sum(file => file.Length),
     };
+
+    /// <summary>Null unless the node is a server's.</summary>
+    SettingsFollower? FollowSettings(ref AdminContext admin)
+    {
+        if (cluster is not null || settings.Reload is not { } reload
+            || new SettingsFiles(settings, reload.Load, ServerHome.SiteFile) is not { AreOfServer: true } files)
+            return null;
+        var (survey, measure) = (new ServerSurvey(admin), admin.MeasureUsage!);
+        var follower = new SettingsFollower(files, admin.Services!, ports.Identity.PublicKey,
+            async () => ServerEndpoints.UnreadyAmong(await survey.RunAsync()));
+        onStop(follower.DisposeAsync);
+        ports.Feed.SettingsIssues = follower.Issues;
+        admin = admin with
+        {
+            ChangeSettings = follower.ChangeAsync,
+            MeasureUsage = () => measure() with { Settings = follower.Applied },
+        };
+        return follower;
+    }
 
     NodeTls OpenTls(NodeServices node, NodeApps apps)
     {

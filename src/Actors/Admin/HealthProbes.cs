@@ -12,6 +12,7 @@ using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
@@ -55,6 +56,7 @@ sealed class HealthProbes(
     TimeSpan? _leaderlessSince;
     string? _tableProblem;
     BackupPlan? _backups;
+    IReadOnlyList<AdminToken> _tokens = [];
     string? _readFailure, _appsProblem, _processProblem;
     bool _hasRead;
 
@@ -119,6 +121,8 @@ sealed class HealthProbes(
             StorageProblems = feed.Storage.Fence is null ? feed.Storage.Problems : feed.Storage.Market?.Problems ?? [],
             BackupProblem = _backups is { } plan ? BackupStatus.Problems(plan, Clock.Now(system)).FirstOrDefault()
                 : null,
+            SettingsIssues = [.. feed.SettingsIssues?.Invoke() ?? []],
+            TokenExpires = TokenExpiry.Next(_tokens, Clock.Now(system).UnixMilliseconds),
             LastBackupMs = _backups?.State.Last?.Time ?? 0,
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
             ProofInterval = TimeSpan.FromMilliseconds(node.SlotMilliseconds) * active.Length,
@@ -144,6 +148,7 @@ sealed class HealthProbes(
                 _leaderlessSince = table is TableHealth { LacksLeader: false } ? null : _leaderlessSince ?? Now;
                 _tableProblem = (table as TableHealth)?.SpaceProblem;
                 _backups = table is TableHealth health ? health.Backups : _backups;
+                _tokens = (table as TableHealth)?.LongLivedTokens ?? _tokens;
                 if (table is TableHealth { LacksLeader: false, Backups: { } plan } && _readFailure is null)
                     actors.Storage.Tell(new BackupPlanSeen(plan), self);
                 break;

@@ -21,6 +21,14 @@ public sealed class AdminFeed
     volatile IReadOnlyDictionary<string, long> _connectionEnds = new Dictionary<string, long>();
     volatile IReadOnlyList<DeadLetterView> _deadLetters = [];
     volatile IReadOnlyList<ReorgView> _reorgs = [];
+    volatile Func<IEnumerable<HealthIssue>>? _settingsIssues;
+
+    /// <summary>Null unless the node follows shared settings.</summary>
+    internal Func<IEnumerable<HealthIssue>>? SettingsIssues
+    {
+        get => _settingsIssues;
+        set => _settingsIssues = value;
+    }
 
     /// <summary>Checks the certificates in use at a given time; null if the node has none.</summary>
     internal Func<DateTimeOffset, IEnumerable<HealthIssue>>? CertificateIssues

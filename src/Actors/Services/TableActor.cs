@@ -13,6 +13,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Services.Queues;
@@ -101,7 +102,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Command<ResourcesMirrored>(_ => _isMirroring = false);
         Command<GetTableHealth>(_ => Sender.Tell(
             new TableHealth(_router.Leader is null, _router.SpaceProblem, BackupPlan.Of(_log.Rows))
-            { Voters = RaftReplica.VotersOf(_log.Rows) ?? [] }));
+            { Voters = RaftReplica.VotersOf(_log.Rows) ?? [], LongLivedTokens = TokenExpiry.LongLivedIn(_log.Rows) }));
         Command<FlushDue>(_ => Flush());
     }
 

@@ -1,5 +1,6 @@
 using Akka.Event;
 using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Wire;
 
@@ -13,4 +14,6 @@ sealed record TableHealth(bool LacksLeader, string? SpaceProblem = null, BackupP
 {
     /// <summary>Those in this replica's log; null if the table does not run.</summary>
     public IReadOnlyList<Bytes32>? Voters { get; init; }
+
+    public IReadOnlyList<AdminToken> LongLivedTokens { get; init; } = [];
 }

@@ -25,19 +25,32 @@ static class RunCommand
         return Verb.Plain("run", "Run one node in the foreground", async (parsed, cancel) =>
         {
             SpareMemory.LimitArenas();
-            var settings = SettingsLoader.Read(sources.LoadTree(
-                context, parsed, [.. FlagsOf(parsed.GetValue(allowWrite), parsed.GetValue(join)!)]));
+            var settings = Load();
             UnlockKeys(settings);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             var parent = parsed.GetValue(StopSignals.ExitWithParent)
                 ? WatchStandardInput(stop, settings.Links) : Task.CompletedTask;
-            using var traces = TraceExport.Start(settings, context.Output);
-            if (settings.Holder.IsStandalone)
-                await HolderNode.RunAsync(settings, context.Output, stop.Token);
-            else
-                await RunMemberAsync(context, settings, stop);
+            while (await RunUntilReloadAsync(context, settings, Load, stop.Token))
+                settings = Load() with { Links = settings.Links };
             return ExitCode.Ok;
+
+            NodeSettings Load() => SettingsLoader.Read(sources.LoadTree(
+                context, parsed, [.. FlagsOf(parsed.GetValue(allowWrite), parsed.GetValue(join)!)]));
         }, [.. sources.All, allowWrite, join, StopSignals.ExitWithParent]);
+    }
+
+    /// <returns>Whether the node has stopped in order to start with new settings.</returns>
+    static async Task<bool> RunUntilReloadAsync(
+        CliContext context, NodeSettings settings, Func<NodeSettings> load, CancellationToken cancel)
+    {
+        using var reload = new CancellationTokenSource();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, reload.Token);
+        using var traces = TraceExport.Start(settings, context.Output);
+        if (settings.Holder.IsStandalone)
+            await HolderNode.RunAsync(settings, context.Output, stop.Token);
+        else
+            await RunMemberAsync(context, settings with { Reload = new(load, reload.CancelAsync) }, stop);
+        return reload.IsCancellationRequested && !cancel.IsCancellationRequested;
     }
 
     /// <summary>Refuses a wrong passphrase before the node writes anything.</summary>

@@ -12,6 +12,9 @@ sealed class FirstStart(CliContext context, ParseResult parsed, AdminClient admi
 
     const string TokenName = "owner";
 
+    /// <summary>For so many polls the node may be away, as when it restarts for the network's settings.</summary>
+    const int AbsencesMax = 120;
+
     static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(500), WaitMax = TimeSpan.FromMinutes(10);
 
     public Task AwaitReadyAsync(CancellationToken cancel) => WaitAsync("the node", async () =>
@@ -105,6 +108,7 @@ sealed class FirstStart(CliContext context, ParseResult parsed, AdminClient admi
     async Task WaitAsync(string subject, Func<Task<string?>> pending, CancellationToken cancel)
     {
         var line = new ProgressLine(context, parsed);
+        var absences = 0;
         try
         {
             for (var waited = TimeSpan.Zero; await ReasonAsync() is { } reason; waited += Poll)
@@ -129,7 +133,8 @@ sealed class FirstStart(CliContext context, ParseResult parsed, AdminClient admi
             {
                 return await pending();
             }
-            catch (CliException e) when (e.Code is AdminErrors.Unavailable or AdminErrors.Timeout)
+            catch (CliException e) when (e.Code is AdminErrors.Unavailable or AdminErrors.Timeout
+                || (e.ExitCode == ExitCode.Unavailable && ++absences < AbsencesMax))
             {
                 return e.Message;
             }

@@ -41,7 +41,8 @@ sealed class InitVerb(CliContext context)
     {
         _setup.RequireMachine(parsed);
         var stored = ServerSettings.Read(Home);
-        var settings = await _settings.ReadAsync(parsed, stored, cancel);
+        var settings = await _settings.ReadAsync(
+            parsed, stored ?? ServerSettings.Read(Home, ServerSettings.RestoredName), cancel);
         var phrase = await ReadPhraseAsync(parsed, cancel);
         var node = FindNode(isServer: stored is not null);
         await PrepareAsync(parsed, node, settings, stored, cancel);
@@ -53,6 +54,8 @@ sealed class InitVerb(CliContext context)
         using var admin = await _setup.StartAsync(parsed, node.Name, settings, cancel);
         var start = new FirstStart(context, parsed, admin);
         await start.AwaitReadyAsync(cancel);
+        await SettingsVerbs.ShareAsync(context, parsed, admin, settings.Unsent is not null, cancel);
+        settings = ServerSettings.Read(Home)!;
         await start.NameOwnerAsync(phrase, asks: !parsed.GetValue(_setup.Yes), cancel);
         await start.AwaitCertificateAsync(settings.Domain, cancel);
         Print(parsed, node, settings, File.Exists(LoginPendingFile) ? await start.CreateTokenAsync(cancel) : null);
@@ -81,7 +84,13 @@ sealed class InitVerb(CliContext context)
             : ServerHome.IsConfigured(Home, node.Name, settings, addresses) ? $"keep the network in {Home}"
             : $"keep the network in {Home}, and restart {node.Name} with the new settings",
         ];
+        steps.AddRange(StepsFor(settings, stored));
         findings.AddRange(Preflight.Overrides(settings, ServerSetup.Load(settings)));
+        if (stored is null && settings.Revision == ServerSettings.New && File.Exists(HomeKeys.Widest(Home).GenesisFile))
+        {
+            findings.Add(Finding.Warning("settings", "this home has none, as after the restore of a backup of 0.5.0",
+                "check `quil server settings` afterwards, and repeat missing ones such as quil.apps.outbound"));
+        }
         var isKnownDomain = settings.Domain == stored?.Domain;
         var dns = parsed.GetValue(_skipsDns) ? []
             : await MachineProbe.DnsAsync(settings.Domain, addresses, isShared: isKnownDomain, cancel);
@@ -96,6 +105,15 @@ sealed class InitVerb(CliContext context)
         }
         steps.Add($"order certificates for {settings.Domain} and for each app; a public CA publishes those names");
         await _setup.PrepareAsync(parsed, settings, [.. findings], [.. steps], cancel);
+    }
+
+    static IEnumerable<string> StepsFor(ServerSettings settings, ServerSettings? stored)
+    {
+        var added = ServerHome.ValuesOf(settings).Except(stored is null ? [] : ServerHome.ValuesOf(stored));
+        foreach (var (path, text) in added)
+            yield return $"set {path}={text}{(SharedPaths.Settable.Contains(path) ? "" : " on this server only")}";
+        if (stored is not null && settings.Unsent is { } paths)
+            yield return $"share {string.Join(", ", paths)}; servers with other values restart one at a time";
     }
 
     void Print(ParseResult parsed, NodeLayout node, ServerSettings settings, string? token)

@@ -11,9 +11,6 @@ namespace QuilActors.Cli.Server;
 /// </summary>
 sealed class ServerSetup(CliContext context)
 {
-    /// <summary>Gives the usual ports to a server that does not know its network's settings yet.</summary>
-    static ServerSettings Placeholder => new("quil.invalid", "a@quil.invalid", new("https://quil.invalid"), null, []);
-
     readonly Option<string[]> _addresses = new("--address")
     { Description = "this server's public address, if it is behind NAT; repeatable", HelpName = "ip" };
 
@@ -50,7 +47,7 @@ sealed class ServerSetup(CliContext context)
         ParseResult parsed, ServerSettings? settings, Finding[] findings, string[] steps, CancellationToken cancel)
     {
         RequireMachine(parsed);
-        var listeners = MachineProbe.ListenersOf(Load(settings ?? Placeholder));
+        var listeners = MachineProbe.ListenersOf(Load(settings ?? ServerSettings.Placeholder));
         var own = ServerHome.NodesIn(ServerHome.Folder) is [var node]
             && await new NodeService(node).IsRunningAsync(cancel) ? PortsOf(node) : [];
         Report(parsed, [

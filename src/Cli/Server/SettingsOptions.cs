@@ -27,7 +27,7 @@ sealed class SettingsOptions
     readonly Option<string> _roots = new("--acme-ca-file")
     { Description = "PEM certificates that verify the directory of a private CA", HelpName = "file" };
 
-    readonly Option<string[]> _sets = ConfigOptions.SetOption("a setting that servers get when they join; repeatable");
+    readonly Option<string[]> _sets = ConfigOptions.SetOption("a setting, for all servers if shared; repeatable");
 
     public Symbol[] All => [_domain, _email, _directory, _roots, _sets];
 
@@ -36,9 +36,18 @@ sealed class SettingsOptions
         var directory = DirectoryOf(parsed.GetValue(_directory) ?? stored?.AcmeDirectory.AbsoluteUri ?? LetsEncrypt);
         var roots = parsed.GetValue(_roots) is { } file ? await ReadRootsAsync(file, cancel)
             : directory == stored?.AcmeDirectory ? stored.AcmeRoots : null;
-        return new(DomainOf(parsed.GetValue(_domain) ?? stored?.Domain ?? throw Missing(_domain)),
+        var settings = new ServerSettings(
+            DomainOf(parsed.GetValue(_domain) ?? stored?.Domain ?? throw Missing(_domain)),
             EmailOf(parsed.GetValue(_email) ?? stored?.Email ?? throw Missing(_email)),
             directory, roots, Merge((stored?.Sets ?? []).Concat(parsed.GetValue(_sets)!)));
+        (Option<string> Option, string Path)[] options =
+        [
+            (_domain, SharedPaths.Domain), (_email, SharedPaths.Email), (_directory, SharedPaths.Directory),
+            (_roots, SharedPaths.Roots),
+        ];
+        return settings.EditedFrom(stored, options.Where(one => parsed.GetValue(one.Option) is not null)
+            .Select(static one => one.Path)
+            .Concat(parsed.GetValue(_sets)!.Select(static pair => pair.Split('=', 2)[0].Trim())));
     }
 
     /// <summary>The last value of a path counts, and an empty one removes it. Objects merge, so each is kept.</summary>

@@ -80,6 +80,9 @@ public sealed record AdminContext
     /// <summary>Null if the node has no real machine.</summary>
     internal Func<ServerUsage>? MeasureUsage { get; init; }
 
+    /// <summary>Checks and stores pairs of shared settings; null unless the node is a server's.</summary>
+    internal Func<IReadOnlyList<string>, CancellationToken, Task>? ChangeSettings { get; init; }
+
     /// <summary>Reasons for not being ready that the host adds to the health checks. Called per probe.</summary>
     public Func<IReadOnlyList<string>> NotReady { get; init; } = static () => [];
 

@@ -19,6 +19,7 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
         ServerRoutes.List.Handle(ListAsync),
         ServerRoutes.Drain.HandleRaw(DrainAsync),
         ServerRoutes.Resume.Handle(ResumeAsync),
+        .. new ServerSettingsEndpoints(context).Handlers,
     ];
 
     static ServerView Find(HttpContext http, ServerView[] servers)
@@ -30,7 +31,7 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
         bool Is(string text) => text.Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 
-    static Bytes32[] UnreadyAmong(ServerView[] servers)
+    public static Bytes32[] UnreadyAmong(ServerView[] servers)
         => [.. servers.Where(static one => one.Usage is not { Fault: null }).Select(static one => one.PublicKey)];
 
     static DrainView ViewOf(ServerView server, DrainState state)

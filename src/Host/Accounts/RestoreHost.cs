@@ -55,6 +55,8 @@ static class RestoreHost
         using (var blobs = target.NewBlobs(header.Genesis.Level))
             keys = await backup.RestoreAsync(member, journal, blobs, Now(), RandomNumberGenerator.GetBytes);
         var genesis = header.Successor(member.PublicKey, backup.NextEpoch, Now(), RandomNumberGenerator.GetBytes);
+        if (backup.Settings is { } settings)
+            ServerSettings.Placeholder.Matching(settings).WriteRestored(home);
         await target.CompleteAsync(genesis, member, keys, header);
         return genesis;
 

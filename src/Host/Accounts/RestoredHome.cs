@@ -29,6 +29,7 @@ sealed class RestoredHome : IAsyncDisposable
         DataFolder.Make(DataOf(_layout));
         _marker = File.Open(MarkerOf(_layout), FileMode.Create, FileAccess.Write, FileShare.None);
         SecretFile.SyncName(MarkerOf(_layout));
+        File.Delete(Path.Combine(home, ServerSettings.RestoredName));
     }
 
     /// <exception cref="SetupException">The folder has files of a network's members.</exception>

@@ -87,8 +87,9 @@ sealed class JoiningHome
         Write(layout.GenesisFile, files.Genesis);
         if (files.Recovery is { } recovery)
             Write(Path.Combine(layout.Home, GenesisSetup.RecoveryFile), recovery);
+        var settings = SettingsOf(files).ForNewServer();
         if (!ServerHome.Is(layout.Home))
-            SettingsFile.Write(Path.Combine(layout.Home, ServerSettings.FileName), files.Settings);
+            SettingsFile.Write(Path.Combine(layout.Home, ServerSettings.FileName), settings.ToJson());
         SharedFiles.AddNames(layout.Home, grant.Servers);
         // A node that has run keeps its secrets current by itself.
         if (Node is null)
@@ -104,12 +105,20 @@ sealed class JoiningHome
 
     IEnumerable<string> WarningsOf(ExportedFiles files, NodeLayout node)
     {
+        if (SettingsOf(files).NotCopied() is [_, ..] paths)
+        {
+            yield return $"the member's own settings are not copied: {string.Join(", ", paths)}; "
+                + "if this server needs them, run `quil server init --set PATH=VALUE` here";
+        }
         if (files.AreKeysLocked && !KeyLock.IsLocked(_layout.ClusterKeyFile))
             yield return "the member's key files are locked, but this server's are not; see `quil encryption lock`";
         var settings = SettingsLoader.Read(SettingsLoader.LoadTree([node.ConfigFile], [], static _ => null));
         if (files.IsDataEncrypted && !StorageEncryption.IsDefault(settings.Node))
             yield return "the member encrypts its journal, but this server does not; see `quil encryption enable`";
     }
+
+    static ServerSettings SettingsOf(ExportedFiles files)
+        => ServerSettings.Parse(files.Settings, $"the member's {ServerSettings.FileName}");
 
     static string ClaimFileOf(NodeLayout node) => Path.Combine(node.Folder, ClaimName);
 

@@ -58,6 +58,9 @@ public sealed record NodeSettings(
 
     internal StewardSettings Steward { get; init; } = new();
 
+    /// <summary>Null if the node's host cannot restart it.</summary>
+    internal SettingsReload? Reload { get; init; }
+
     /// <summary>Budgets of SPARQL.</summary>
     public required HgSettings Hg { get; init; }
 

@@ -65,19 +65,34 @@ static class ServerHome
         if (File.ReadAllText(node.ConfigFile) is var own && !own.Contains(Include, StringComparison.Ordinal))
             Write(node.ConfigFile, $"{own.TrimEnd()}\n{Include}");
         SettingsFile.Write(Path.Combine(home, ServerSettings.FileName), settings.ToJson());
+        File.Delete(Path.Combine(home, ServerSettings.RestoredName));
     }
 
     /// <summary>Whether <see cref="Configure"/> has applied these values.</summary>
     public static bool IsConfigured(string home, string name, ServerSettings settings, IPAddress[] addresses)
     {
         var file = Path.Combine(home, name, AddressName);
-        return ServerSettings.Read(home)?.ToJson().SequenceEqual(settings.ToJson()) == true
+        return ServerSettings.Read(home) is { } stored && stored.AcmeRoots == settings.AcmeRoots
+            && SettingPairs.Of(TreeOf(stored)).ToHashSet().SetEquals(SettingPairs.Of(TreeOf(settings)))
             && (addresses.Length == 0 || (File.Exists(file) && File.ReadAllText(file) == AnnouncementOf(addresses)));
     }
 
     /// <summary>The settings as the node will read them, with relative paths from its folder.</summary>
     public static HoconLayer LayerOf(ServerSettings settings) => HoconLayer.OfText(
         ConfigOf(settings), Path.Combine(NodesIn(Folder).FirstOrDefault(First).Folder, ConfigName));
+
+    /// <summary>What the further settings change, by path, however they were written.</summary>
+    /// <param name="readsFiles">False for those of another machine.</param>
+    public static Dictionary<string, string> ValuesOf(ServerSettings settings, bool readsFiles = true)
+        => SettingPairs.Of(TreeOf(settings, readsFiles)).Except(SettingPairs.Of(TreeOf(settings with { Sets = [] })))
+            .ToDictionary();
+
+    static HoconObject TreeOf(ServerSettings settings, bool readsFiles = true)
+    {
+        var options = new HoconOptions { Environment = static _ => null };
+        return HoconDocument.LoadLayers(
+            LayersOf(settings), readsFiles ? options : options with { ReadFile = static _ => null });
+    }
 
     /// <summary>The settings of every server, then the operator's.</summary>
     static HoconLayer[] LayersOf(ServerSettings settings) =>
@@ -109,7 +124,7 @@ static class ServerHome
 
     static string ConfigOf(ServerSettings settings)
     {
-        var tree = HoconDocument.LoadLayers(LayersOf(settings), new HoconOptions { Environment = static _ => null });
+        var tree = TreeOf(settings);
         return $"# Written by `quil server`. Put your own settings into {SiteFile}.\n{HoconDocument.Print(tree)}\n";
     }
 

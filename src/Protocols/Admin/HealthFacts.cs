@@ -55,6 +55,11 @@ sealed record HealthFacts
 
     public IReadOnlyList<HealthIssue> CertificateIssues { get; init; } = [];
 
+    public IReadOnlyList<HealthIssue> SettingsIssues { get; init; } = [];
+
+    /// <summary>The end of an admin token, if one is near.</summary>
+    public DateTimeOffset? TokenExpires { get; init; }
+
     /// <summary>Bytes; the total is 0 if it is not known.</summary>
     public (long Free, long Total) Disk { get; init; }
 

@@ -14,10 +14,12 @@ static class HealthModel
 
     public const string Certificate = "certificate", Audit = "audit", Backup = "backup";
 
+    public const string Settings = "settings", Token = "token";
+
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
-        Finality, Proofs, Release, Apps, Storage, Certificate, Audit, Backup,
+        Finality, Proofs, Release, Apps, Storage, Certificate, Audit, Backup, Settings, Token,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -76,6 +78,11 @@ static class HealthModel
             yield return Warning(Apps, failing, "see `quil app ps` and `quil app logs` of that app");
         if (facts.AuditProblem is { } unwritten)
             yield return Warning(Audit, unwritten, "check the disk space and the other members; " + SeeLog);
+        foreach (var issue in facts.SettingsIssues)
+            yield return issue;
+        if (facts.TokenExpires is { } end)
+            yield return Warning(Token, $"an admin token expires on {end:u}", "find it in `quil admin-token ls`, "
+                + "replace it with `quil admin-token create`, and end it with `quil admin-token revoke`");
         var (accepted, missed) = facts.RecentProofs;
         // With many members or long slots, a node has only a few turns in the window.
         if (missed >= Math.Min(MissedProofsMin, ProofWindow / facts.ProofInterval / 2) && missed > accepted)

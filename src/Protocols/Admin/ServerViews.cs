@@ -35,6 +35,9 @@ sealed record ServerView(string Name, Bytes32 PublicKey, string Membership, bool
 sealed record ServerUsage(
     int Cores, double? Load, long? FreeMemoryBytes, long FreeDiskBytes, long DiskBytes, string? Fault)
 {
+    /// <summary>Absent unless <c>quil server</c> has set it up, and before 0.6.0.</summary>
+    public AppliedSettingsView? Settings { get; init; }
+
     /// <summary>Null if the bytes are malformed.</summary>
     public static ServerUsage? Decode(ReadOnlySpan<byte> json)
     {
@@ -63,4 +66,6 @@ sealed record PendingAppView(string App, bool IsBlocked, string Reason);
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(HexConverter)])]
 [JsonSerializable(typeof(ItemList<ServerView>))]
 [JsonSerializable(typeof(DrainView))]
+[JsonSerializable(typeof(SharedSettingsView))]
+[JsonSerializable(typeof(ChangeSettingsRequest))]
 sealed partial class ServerJson : JsonSerializerContext;

@@ -18,4 +18,12 @@ static class ServerRoutes
     public static readonly AdminRoute<DrainView> Resume = new(
         "POST servers/{server}/resume", "Let a drained member run apps again", ServerJson.Default)
     { Commands = "quil server resume", Parameters = [Server] };
+
+    public static readonly AdminRoute<SharedSettingsView> GetSettings = new(
+        "GET server-settings", "Get the shared settings, and where a server differs", ServerJson.Default)
+    { Commands = "quil server settings", Right = AdminRight.Read };
+
+    public static readonly AdminRoute<ChangeSettingsRequest, SharedSettingsView> ChangeSettings = new(
+        "POST server-settings", "Change settings on all servers, which restart one at a time", ServerJson.Default)
+    { Commands = "quil server set", RequestBytesMax = 64 << 10, RequiredFields = ["sets"] };
 }

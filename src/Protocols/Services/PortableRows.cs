@@ -8,6 +8,7 @@ using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
+using QuilActors.Protocols.Services.Settings;
 
 namespace QuilActors.Protocols.Services;
 
@@ -20,10 +21,11 @@ static class PortableRows
     public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(Includes);
 
     /// <summary>All rows except the Raft voters, the level, the named leases, admin tokens, invitations, servers,
-    /// the graph log and the progress of backups.</summary>
+    /// the graph log and the progress of backups and restarts.</summary>
     public static bool Includes(Row row) => row.Key != RaftReplica.VotersKey
         && row.Key != TableTransaction.LevelKey
         && row.Key != BackupState.Key
+        && row.Key != RestartLease.Key
         && !row.Key.StartsWith(LeaseService.Prefix, StringComparison.Ordinal)
         // A token may have been revoked since the rows were saved.
         && !row.Key.StartsWith(AdminTokenService.Prefix, StringComparison.Ordinal)

@@ -17,6 +17,7 @@ using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
 using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Services.Schedules;
+using QuilActors.Protocols.Services.Settings;
 
 namespace QuilActors.Protocols.Services;
 
@@ -51,6 +52,7 @@ static class ServiceDispatcher
             (AdminTokenCalls.Service, _) => new AdminTokenService(tx, input).Run(call.Action),
             (BackupCalls.Service, _) => new BackupService(tx, input).Run(call.Action),
             (JoinCalls.Service, _) => new JoinService(tx, input).Run(call.Action),
+            (SettingsCalls.Service, _) => new SettingsService(tx, input).Run(call.Action),
             (CompromiseCalls.Service, _) => new CompromiseService(tx, input).Run(call.Action),
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
             (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
@@ -135,6 +137,7 @@ sealed partial class RowJson : JsonSerializerContext
         ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
         ?? CertificateJson.Default.GetTypeInfo(type) ?? AdminTokenJson.Default.GetTypeInfo(type)
         ?? BackupRowJson.Default.GetTypeInfo(type) ?? JoinJson.Default.GetTypeInfo(type)
+        ?? SettingsJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)

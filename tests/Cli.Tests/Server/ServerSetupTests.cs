@@ -89,6 +89,14 @@ public sealed class ServerSetupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_named_value_is_shared_even_if_this_server_has_it_already()
+    {
+        var settings = await ReadAsync(
+            "--email", Settings.Email, "--set", "quil.apps.calls=32", "--set", "quil.apps.sandbox=off");
+        Assert.Equal(["quil.acme.email", "quil.apps.calls"], settings.Unsent!);
+    }
+
+    [Fact]
     public void A_setting_that_drops_the_domains_certificate_is_a_fault()
     {
         var settings = Settings with { Sets = ["quil.acme.names=[s3.example]"] };

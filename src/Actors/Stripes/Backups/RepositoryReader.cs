@@ -7,6 +7,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Backups;
+using QuilActors.Protocols.Services.Settings;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -77,6 +78,9 @@ sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, Pac
 
     public bool SkipsDamagedBlocks { get; set; }
 
+    /// <summary>The servers' shared settings, once the backup is restored; null if it has none.</summary>
+    public NetworkSettings? Settings { get; private set; }
+
     /// <summary>Receives the bytes read so far, and their total.</summary>
     public Action<long, long>? Progress { get; set; }
 
@@ -96,6 +100,7 @@ sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, Pac
         var target = new RestoreJournal(journal, import, now);
         await ReadAsync((pack, items) => pack.HasBlocks ? PutBlocksAsync(items, blobs) : WriteAsync(items, target));
         await target.WriteAsync([], [new BackupState { Origin = manifest.Header.Point.Time.UnixMilliseconds }.ToRow()]);
+        Settings = target.Settings;
         if (keys.Epoch == 0)
             return keys;
         var admitted = keys.Admit(member.PublicKey, random);

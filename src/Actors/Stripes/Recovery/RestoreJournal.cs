@@ -2,6 +2,7 @@ using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Settings;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -17,11 +18,16 @@ sealed class RestoreJournal(IJournal journal, RecoveryImport import, Instant now
     readonly CanonicalCodec<TableEvent> _table = new(TableEvent.Manifest);
     long _tableEvents;
 
+    /// <summary>Null unless the rows had them.</summary>
+    public NetworkSettings? Settings { get; private set; }
+
     public Task WriteStorageAsync(IEnumerable<HolderRecord> holders) => WriteAsync(import.StorageOps(holders), []);
 
     /// <exception cref="IOException">The journal did not store them.</exception>
     public async Task WriteAsync(IEnumerable<OpBody[]> atoms, IReadOnlyList<Row> rows)
     {
+        foreach (var row in rows.Where(static row => row is { Key: NetworkSettings.Key, Value: not null }))
+            Settings = NetworkSettings.Decode(row.Value!);
         StoredWrite[] writes =
         [
             .. import.BatchesOf(atoms).Select(one => Encode(one.Shard.JournalId, (long)one.Sequence, _batches, one)),

@@ -3,6 +3,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Services.Keys;
+using QuilActors.Protocols.Services.Settings;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;
@@ -20,6 +21,10 @@ sealed class TablePart(string name, Cluster cluster, Func<string, Call> write, F
         new TablePart("MQTT", cluster,
             topic => Call.Of("ipc", "Publish", new() { ["Topic"] = topic, ["Text"] = topic, ["Retain"] = true }),
             topic => Call.Of("ipc", "GetRetained", new() { ["Topic"] = topic })),
+        new TablePart("shared settings", cluster,
+            path => SettingsCalls.Change(
+                new(new Dictionary<string, string>(), new Dictionary<string, string?> { [path] = "on" })),
+            _ => SettingsCalls.Get()),
         new TablePart("users", cluster,
             user => Call.Of("iam", "CreateUser", new() { ["UserName"] = user }),
             user => Call.Of("iam", "GetUser", new() { ["UserName"] = user })),
