@@ -67,6 +67,7 @@ static class MarketCommand
     {
         var bond = new Option<string>("--bond")
         { Description = "QUIL that a holder locks for each TiB, such as 100/TiB", HelpName = "QUIL", Required = true };
+        var yes = new Option<bool>("--yes") { Description = "on servers, vote without being asked" };
         const string what = "Vote to open this network's market to everyone; it cannot be closed again";
         return Verb.Ask(context, "open", what, async (parsed, admin, print, cancel) =>
         {
@@ -75,13 +76,14 @@ static class MarketCommand
                 text.EndsWith(PerTiB, StringComparison.OrdinalIgnoreCase) ? text[..^PerTiB.Length] : text);
             if (await TryReadAsync(admin, cancel) is { IsOwn: false, Holder: null })
                 context.Complain("warning: this opens the account's own network, not the market that it has joined");
+            await OpeningQuestion.AskAsync(context, parsed, admin, parsed.GetValue(yes), cancel);
             context.Say(parsed, "voting, and waiting until the vote is final ...");
             var view = await VoteAsync(admin, units, cancel);
             Print(print, view);
             context.Say(parsed, view.IsOpen
                 ? $"give holders and accounts the public file: quil market file > {MarketFile.Name}"
                 : "the market opens once more than two thirds of the Active members have voted for the same bond");
-        }, bond);
+        }, bond, yes);
     }
 
     static async Task<MarketFile> FileAsync(
