@@ -11,6 +11,9 @@ static partial class Log
     [LoggerMessage(750, LogLevel.Warning, "the order of a certificate for {Host} failed: {Error}")]
     public static partial void OrderFailed(ILogger logger, string host, string error);
 
+    [LoggerMessage(753, LogLevel.Warning, "the CA did not say when to renew the certificate for {Host}: {Error}")]
+    public static partial void AdviceFailed(ILogger logger, string host, string error);
+
     [LoggerMessage(751, LogLevel.Error, "the renewal of certificates failed, and will be repeated")]
     public static partial void RenewalFailed(ILogger logger, Exception exception);
 

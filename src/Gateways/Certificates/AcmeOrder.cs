@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
@@ -17,6 +18,9 @@ sealed class AcmeOrder(AcmeSession session, OrderStep lease, Func<Call, Task> st
 
     static readonly TimeSpan PollMin = TimeSpan.FromSeconds(1), PollMax = TimeSpan.FromSeconds(60);
 
+    /// <summary>The certificate that this one renews. A CA may exempt such an order from its limits.</summary>
+    public IssuedCertificate? Replaces { get; init; }
+
     /// <param name="earlier">An unfinished order; null if there is none.</param>
     /// <exception cref="AcmeException">The order failed. See also <see cref="AcmeException.Of"/>.</exception>
     public async Task<IssuedCertificate> RunAsync(PlacedOrder? earlier, CancellationToken cancel)
@@ -28,9 +32,7 @@ sealed class AcmeOrder(AcmeSession session, OrderStep lease, Func<Call, Task> st
             if (issued.NotAfter > time.GetUtcNow().ToUnixTimeMilliseconds())
                 return issued;
         }
-        var order = await session.PostAsync("newOrder",
-            new() { ["identifiers"] = new JsonArray(new JsonObject { ["type"] = "dns", ["value"] = lease.Host }) },
-            cancel);
+        var order = await PlaceAsync(cancel);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var url = AcmeSession.UrlOf(order.Location?.OriginalString, "Location");
         return await FinishAsync(
@@ -43,6 +45,38 @@ sealed class AcmeOrder(AcmeSession session, OrderStep lease, Func<Call, Task> st
         => authorization["challenges"]?.AsArray().FirstOrDefault(static one => (string?)one?["type"] == "http-01");
 
     static long MillisecondsOf(DateTime time) => new DateTimeOffset(time).ToUnixTimeMilliseconds();
+
+    /// <summary>A CA may try only one of a name's addresses.</summary>
+    static string RemedyFor(JsonNode challenge)
+    {
+        if ((string?)challenge["error"]?["type"] != "urn:ietf:params:acme:error:connection")
+            return "";
+        var tried = challenge["validationRecord"] is JsonArray and [.., JsonObject last] ? last["addressUsed"] : null;
+        return (tried is null ? "" : $"; it tried {tried}") + "; every address of the name must answer on port 80, "
+            + "so remove those of servers that are down from DNS";
+    }
+
+    async Task<AcmeResponse> PlaceAsync(CancellationToken cancel)
+    {
+        var request = new JsonObject
+        {
+            ["identifiers"] = new JsonArray(new JsonObject { ["type"] = "dns", ["value"] = lease.Host }),
+        };
+        if (Replaces is not null && AcmeRenewalInfo.IsOffered(session) && AcmeRenewalInfo.IdOf(Replaces) is { } id)
+        {
+            try
+            {
+                request["replaces"] = id;
+                return await session.PostAsync("newOrder", request, cancel);
+            }
+            catch (AcmeException e) when (e.IsFinal || e.Status == HttpStatusCode.InternalServerError)
+            {
+                // Another order has replaced it already, or it is from another account or CA.
+                request.Remove("replaces");
+            }
+        }
+        return await session.PostAsync("newOrder", request, cancel);
+    }
 
     /// <summary>Null if the order cannot be resumed.</summary>
     async Task<JsonNode?> TryReadAsync(PlacedOrder placed, CancellationToken cancel)
@@ -132,8 +166,9 @@ sealed class AcmeOrder(AcmeSession session, OrderStep lease, Func<Call, Task> st
                 return response.Json;
             if (status is not ("pending" or "ready" or "processing"))
             {
-                var error = (ChallengeOf(response.Json) ?? response.Json)["error"];
-                throw new AcmeException($"the CA reports: {error?["detail"] ?? $"the order is {status}"}");
+                var failed = ChallengeOf(response.Json) ?? response.Json;
+                throw new AcmeException(
+                    $"the CA reports: {failed["error"]?["detail"] ?? $"the order is {status}"}{RemedyFor(failed)}");
             }
             if (response.RetryAfter > PollMax)
                 throw new AcmeException("the CA is still working on the order", response.RetryAfter);

@@ -85,11 +85,14 @@ sealed class AcmeSession(AcmeSettings settings, ECDsa key, TimeProvider time) : 
 
     /// <param name="resource">A name in the CA's directory.</param>
     public async Task<AcmeResponse> PostAsync(string resource, JsonObject payload, CancellationToken cancel)
-    {
-        Directory ??= (await RetryAsync(
-            () => SendAsync(HttpMethod.Get, settings.Directory, null, cancel), cancel)).Json;
-        return await PostAsync(UrlOf(Directory[resource], resource), payload, cancel);
-    }
+        => await PostAsync(UrlOf((await ReadDirectoryAsync(cancel))[resource], resource), payload, cancel);
+
+    public async Task<JsonNode> ReadDirectoryAsync(CancellationToken cancel)
+        => Directory ??= (await GetAsync(settings.Directory, cancel)).Json;
+
+    /// <summary>Reads a resource that needs no account.</summary>
+    public Task<AcmeResponse> GetAsync(Uri url, CancellationToken cancel)
+        => RetryAsync(() => SendAsync(HttpMethod.Get, url, null, cancel), cancel);
 
     /// <param name="payload">Null reads the resource.</param>
     public Task<AcmeResponse> PostAsync(Uri url, JsonObject? payload, CancellationToken cancel)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Services;
@@ -19,8 +20,14 @@ sealed class CertificateRenewer(
     const int OrdersMax = 4, IssuesMax = 5;
 
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(2), OrderTimeMax = CertificateService.Lease * 0.75;
+    static readonly TimeSpan AdviceRetry = TimeSpan.FromHours(1);
 
     readonly BackgroundWork _work = new();
+    readonly string _directory = settings.Directory.AbsoluteUri;
+
+    /// <summary>The hosts whose order has been at this node's CA since the node started. It does not move them there
+    /// again, or nodes with different settings would replace each other's certificates without end.</summary>
+    readonly ConcurrentDictionary<string, bool> _settled = [];
     volatile string[] _hosts = [];
 
     /// <summary>Why the table refused the last round of orders.</summary>
@@ -38,6 +45,7 @@ sealed class CertificateRenewer(
     {
         _work.Run(() => RepeatAsync(OrderDueAsync, _work.Stopping));
         _work.Run(() => RepeatAsync(RevokeDueAsync, _work.Stopping));
+        _work.Run(() => RepeatAsync(AskAdviceAsync, _work.Stopping));
     }
 
     public IReadOnlyList<CertificateView> List() => [.. wanted().Order(StringComparer.Ordinal).Select(ViewOf)];
@@ -66,6 +74,12 @@ sealed class CertificateRenewer(
             .Select(row => IssueOf(row, now)).OfType<HealthIssue>().ToList();
         if (Problem is { } problem)
             issues.Insert(0, Warning($"certificates cannot be ordered: {problem}"));
+        if (_hosts.Where(_settled.ContainsKey).Select(Shared.Find)
+            .FirstOrDefault(row => row?.IsOfOtherAuthority(_directory) == true) is { } other)
+        {
+            issues.Insert(0, Warning($"another node orders certificates from {other.Directory}, not {_directory}",
+                "give all nodes the same quil.acme.directory, and restart those that you change"));
+        }
         if (Shared.Revocations?.Problem is { } unrevoked)
             issues.Insert(0, Warning(unrevoked, "the nodes keep trying; if the CA refuses, ask it to revoke the key"));
         return issues.Count <= IssuesMax ? issues
@@ -121,6 +135,8 @@ sealed class CertificateRenewer(
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = OrdersMax, CancellationToken = stop };
         _hosts = [.. wanted()];
+        foreach (var host in _hosts.Where(host => Shared.Find(host)?.Directory == _directory))
+            _settled[host] = true;
         // Renewals come first, so that many new hosts cannot delay them.
         var due = _hosts.Where(IsDue).OrderBy(host => Shared.Find(host)?.Certificate is null);
         string? refusal = null;
@@ -148,16 +164,55 @@ sealed class CertificateRenewer(
         }
     }
 
-    bool IsDue(string host) => Shared.IsLoaded && (Shared.Find(host)?.NextOrder ?? 0) <= Now;
+    async Task AskAdviceAsync(CancellationToken stop)
+    {
+        var due = _hosts.Select(Shared.Find).OfType<CertificateRow>()
+            .Where(row => row.NextAdvice <= Now && row.TakesAdvice(Now) && !row.IsOfOtherAuthority(_directory));
+        foreach (var row in due)
+        {
+            var (renewAt, pause) = await AskAdviceAsync(row, stop);
+            var advice = new RenewalAdvice(row.Host, row.Revision, _directory, renewAt, (long)pause.TotalMilliseconds);
+            // Without a majority, or under a leader of an earlier release, the row stays due.
+            if ((await services.AskAsync(CertificateCalls.Advise(advice), stop)).IsRefusal)
+                await Task.Delay(CertificateService.Lease, time, stop);
+        }
+    }
+
+    async Task<(long? RenewAt, TimeSpan RetryAfter)> AskAdviceAsync(CertificateRow row, CancellationToken stop)
+    {
+        using var unused = ECDsa.Create();
+        using var session = new AcmeSession(settings, unused, time);
+        try
+        {
+            return await AcmeRenewalInfo.AskAsync(session, row.Certificate!, stop);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested
+            && (e is OperationCanceledException ? new(e.Message) : AcmeException.Of(e)) is { } fault)
+        {
+            Log.AdviceFailed(log, row.Host, fault.Message);
+            return (null, fault.IsFinal || fault.RetryAfter > AdviceRetry ? fault.RetryAfter : AdviceRetry);
+        }
+    }
+
+    bool IsDue(string host)
+        => Shared.IsLoaded && ((Shared.Find(host)?.NextOrder ?? 0) <= Now || ChangesAuthority(host));
+
+    bool ChangesAuthority(string host) => !_settled.ContainsKey(host)
+        && Shared.Find(host) is { } row && row.IsOfOtherAuthority(_directory) && !row.IsOrdering(Now);
 
     /// <returns>Why the table allows no orders; null if it does.</returns>
     async Task<string?> TryOrderAsync(string host, CancellationToken stop)
     {
-        var order = new OrderStep(host, RandomNumberGenerator.GetHexString(16));
+        var order = new OrderStep(host, RandomNumberGenerator.GetHexString(16))
+        {
+            Directory = _directory,
+            ChangesAuthority = ChangesAuthority(host),
+        };
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var begun = await services.AskAsync(CertificateCalls.Begin(order, new(key.ExportPkcs8PrivateKey())), stop);
         if (begun.IsRefusal)
             return begun.Code == CertificateCalls.NotDue ? null : begun.Message;
+        _settled[host] = true;
         var lease = CertificateCalls.Read<OrderLease>(begun);
         key.ImportPkcs8PrivateKey(lease.Key, out _);
         var outcome = await OrderAsync(order with { Account = new(lease.Key) }, lease.Placed, key, stop);
@@ -174,8 +229,10 @@ sealed class CertificateRenewer(
         limit.CancelAfter(OrderTimeMax);
         try
         {
-            var issued = await new AcmeOrder(session, order, StoreAsync, time).RunAsync(earlier, limit.Token);
-            return CertificateCalls.Complete(order, issued);
+            var replaced = order.ChangesAuthority ? null : Shared.Find(order.Host)?.Certificate;
+            var issued = await new AcmeOrder(session, order, StoreAsync, time) { Replaces = replaced }
+                .RunAsync(earlier, limit.Token);
+            return CertificateCalls.Complete(order with { HasAdvice = AcmeRenewalInfo.IsOffered(session) }, issued);
         }
         catch (Exception e) when (!stop.IsCancellationRequested
             && (e is Refusal or OperationCanceledException ? e : AcmeException.Of(e)) is { } fault)

@@ -1,4 +1,6 @@
+using System.Buffers.Text;
 using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
@@ -19,6 +21,14 @@ sealed class FaultyAuthority(Pebble pebble, string folder) : IDisposable
     readonly ConcurrentDictionary<string, (int Status, int? RetryAfter)> _faults = [];
     readonly ConcurrentBag<string> _succeeded = [];
 
+    /// <summary>Adds ARI, which wants every certificate renewed at once, but refuses the orders that say so.</summary>
+    public bool HasAdvice { get; init; }
+
+    /// <summary>The certificates for which advice was requested.</summary>
+    public ConcurrentQueue<string> Advised { get; } = [];
+
+    public string? Replaced { get; private set; }
+
     public int Issued => Succeeded("finalize-order");
 
     public int Succeeded(string step) => _succeeded.Count(one => one == step);
@@ -33,6 +43,8 @@ sealed class FaultyAuthority(Pebble pebble, string folder) : IDisposable
     {
         using var body = new MemoryStream();
         await http.Request.Body.CopyToAsync(body);
+        if (HasAdvice && await TryAdviseAsync(http, body.ToArray()))
+            return;
         using var request = new HttpRequestMessage(
             new(http.Request.Method), new Uri(new Uri(pebble.Directory), http.Request.Path.Value))
         {
@@ -52,8 +64,29 @@ sealed class FaultyAuthority(Pebble pebble, string folder) : IDisposable
         foreach (var (name, values) in response.Headers.Concat(response.Content.Headers)
             .Where(static one => one.Key is "Location" or "Replay-Nonce" or "Content-Type"))
             http.Response.Headers[name] = values.ToArray();
-        await response.Content.CopyToAsync(http.Response.Body);
+        var text = await response.Content.ReadAsStringAsync();
+        if (HasAdvice && step == "dir")
+            text = text.Insert(1, $"\"renewalInfo\": \"https://{http.Request.Host}/advice/\",");
+        if (text.Length > 0)
+            await http.Response.WriteAsync(text);
     }
 
     public void Dispose() => _http.Dispose();
+
+    async Task<bool> TryAdviseAsync(HttpContext http, byte[] body)
+    {
+        if (http.Request.Path.Value!.Split('/') is [_, "advice", var id])
+        {
+            Advised.Enqueue(id);
+            await http.Response.WriteAsync(
+                """{"suggestedWindow":{"start":"2020-01-01T00:00:00.123456789Z","end":"2020-01-02T00:00:00Z"}}""");
+            return true;
+        }
+        if (http.Request.Path.Value != "/order-plz"
+            || JsonNode.Parse(Base64Url.DecodeFromChars($"{JsonNode.Parse(body)!["payload"]}"))!["replaces"]
+                is not { } replaced)
+            return false;
+        (Replaced, http.Response.StatusCode) = ($"{replaced}", StatusCodes.Status409Conflict);
+        return true;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -57,7 +58,7 @@ public sealed class NodeTlsTests : IAsyncLifetime
         var first = await StartAsync(Acme(pebble.Directory));
         var renewer = first.Tls.Renewer!;
         renewer.Start();
-        Assert.Contains("connection refused", (await renewer.RenewAsync(Shop, default))!.Error);
+        Assert.Matches("connection refused.*from DNS", (await renewer.RenewAsync(Shop, default))!.Error);
         Assert.Contains(Shop, Assert.Single(renewer.IssuesAt(_table.GetUtcNow())).Message);
 
         var second = await StartAsync(
@@ -138,6 +139,26 @@ public sealed class NodeTlsTests : IAsyncLifetime
         Assert.Contains("deactivated", refused.Message);
         Assert.Contains("Revoked", await ca.StatusOfAsync(stolen));
         Assert.Contains("Valid", await ca.StatusOfAsync(await SerialAsync(ports, Shop, root)));
+    }
+
+    [PebbleFact]
+    [Trait("speed", "slow")]
+    public async Task A_certificate_is_replaced_once_on_the_advice_of_its_authority_and_once_for_another_authority()
+    {
+        using var pebble = new Pebble(_folder, rejectedNonces: 0);
+        using var ca = new FaultyAuthority(pebble, _folder) { HasAdvice = true };
+        var (sets, root) = await StartAsync(pebble, ca);
+        var (tls, ports) = await StartAsync([.. sets, $"apps.listen=\"{pebble.ChallengeAddress}\""]);
+        tls.Renewer!.Start();
+        Assert.True(await tls.Renewer.Shared.WaitAsync(() => ca.Advised.Count == 2, Hang.Limit, default));
+        var serial = await SerialAsync(ports, Shop, root);
+        Assert.Equal(ca.Advised.First(), ca.Replaced);
+        Assert.Equal(serial, Convert.ToHexString(Base64Url.DecodeFromChars(ca.Advised.Last().Split('.')[1])));
+
+        (await StartAsync(Acme(pebble.Directory))).Tls.Renewer!.Start();
+        await Eventually.ReadAsync(() => SerialAsync(ports, Shop, root), renewed => renewed != serial);
+        Assert.Contains(pebble.Directory, Assert.Single(tls.Renewer.IssuesAt(_table.GetUtcNow())).Message);
+        Assert.Equal(2, ca.Issued);
     }
 
     [Fact]

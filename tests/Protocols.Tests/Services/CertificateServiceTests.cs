@@ -124,6 +124,50 @@ public sealed class CertificateServiceTests
         void Refuse(Revocation one) => Run(CertificateCalls.EndRevocation(new(one.Id, one.Due, "no", Day)));
     }
 
+    [Theory]
+    [InlineData(6, 3)]
+    [InlineData(12, 8)]
+    public void A_short_certificate_is_renewed_at_half_its_life(int days, int renewal)
+    {
+        Issue(First, days);
+        Assert.Equal(_now + (renewal * Day), Row.NextOrder);
+    }
+
+    [Fact]
+    public void Advice_moves_a_renewal_within_limits_and_never_a_pause_after_a_failure()
+    {
+        Issue(First, days: 90);
+        Assert.Equal(_now + (63 * Day), Advise(long.MaxValue));
+        Assert.Equal(_now + (Day / 2), Row.NextAdvice);
+        Assert.Equal(_now, Advise(_now));
+        Fail();
+        Assert.Equal(_now + (2 * Minute), Advise(_now));
+        _now = Row.NextOrder;
+        var stale = Row.Revision;
+        Issue(Second, days: 90);
+        Assert.Equal(_now + (60 * Day), Advise(_now, stale));
+        Assert.Equal(_now + (360 * Minute), Advise(_now));
+    }
+
+    [Fact]
+    public void Another_authority_gets_one_order_at_once_if_the_present_one_is_known()
+    {
+        var change = Second with { Directory = "new", ChangesAuthority = true };
+        Issue(First, days: 90);
+        Assert.Throws<Refusal>(() => Begin(change));
+        Advise(null);
+        Begin(change);
+        Run(CertificateCalls.Fail(change, "refused"));
+        Assert.Throws<Refusal>(() => Begin(change));
+        Assert.Equal(First.Order, Row.Certificate!.Chain);
+    }
+
+    long Advise(long? renewAt, long? revision = null)
+    {
+        Run(CertificateCalls.Advise(new(First.Host, revision ?? Row.Revision, "old", renewAt)));
+        return Row.NextOrder;
+    }
+
     void Begin(OrderStep order) => Run(CertificateCalls.Begin(order, new([1])));
 
     void Complete(OrderStep order, int days)

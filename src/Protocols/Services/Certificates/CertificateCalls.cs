@@ -36,6 +36,10 @@ static class CertificateCalls
     /// <summary>Makes an order due now, unless one is running.</summary>
     public static Call Renew(string host) => Call.Of(Service, nameof(Renew), new() { ["Host"] = host });
 
+    /// <summary>Does nothing if the row has changed since the CA was asked.</summary>
+    public static Call Advise(RenewalAdvice advice)
+        => new Call(Service, nameof(Advise), Call.Root, "", CertificateJson.Default.Encode(advice)).Idempotent();
+
     /// <summary>Leases the next <see cref="Revocation"/> that is due, and returns it.</summary>
     public static Call BeginRevocation() => Call.Of(Service, nameof(BeginRevocation), []);
 
@@ -66,6 +70,15 @@ sealed record OrderStep(string Host, string Order)
     public long RetryAfterMs { get; init; }
 
     public PlacedOrder? Placed { get; init; }
+
+    /// <summary>The ACME directory of the node's CA.</summary>
+    public string? Directory { get; init; }
+
+    /// <summary>The order is due if the last one went to another CA.</summary>
+    public bool ChangesAuthority { get; init; }
+
+    /// <summary>The CA offers <see cref="RenewalAdvice"/>.</summary>
+    public bool HasAdvice { get; init; }
 }
 
 /// <param name="Key">That of the network's <see cref="AcmeAccount"/>.</param>
@@ -89,6 +102,7 @@ sealed record CertificateChanges(long Revision, IReadOnlyList<CertificateRow> Ch
     GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(OrderStep))]
 [JsonSerializable(typeof(OrderLease))]
+[JsonSerializable(typeof(RenewalAdvice))]
 [JsonSerializable(typeof(Revocation))]
 [JsonSerializable(typeof(RevocationOutcome))]
 [JsonSerializable(typeof(CertificateChanges))]

@@ -19,6 +19,7 @@ sealed class CertificateService(TableTransaction tx, Input input)
     const string Topic = "certificate changes";
     const int PageMax = 32, ErrorCharsMax = 500;
     const long BackoffMaxMs = 6 * TimeSpan.MillisecondsPerHour, RetryAfterMaxMs = 7 * TimeSpan.MillisecondsPerDay;
+    const long AdviceMinMs = TimeSpan.MillisecondsPerMinute, AdviceMaxMs = 12 * TimeSpan.MillisecondsPerHour;
 
     static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
@@ -34,6 +35,7 @@ sealed class CertificateService(TableTransaction tx, Input input)
         nameof(CertificateCalls.Complete) => Complete(Step.Certificate!),
         nameof(CertificateCalls.Fail) => Fail(Leased(), Step.Error!),
         nameof(CertificateCalls.Renew) => Renew(),
+        nameof(CertificateCalls.Advise) => Advise(CertificateJson.Default.Decode<RenewalAdvice>(input)),
         nameof(CertificateCalls.BeginRevocation) => CertificateJson.Default.ToOutput(BeginRevocation()),
         nameof(CertificateCalls.EndRevocation) => EndRevocation(),
         _ => throw Refusal.UnknownAction(action),
@@ -97,14 +99,16 @@ sealed class CertificateService(TableTransaction tx, Input input)
         var row = Find(Step.Host) ?? new(Step.Host);
         if (row.Order != Step.Order)
         {
-            if (tx.Now < row.NextOrder)
+            var isChange = Step.ChangesAuthority && row.IsOfOtherAuthority(Step.Directory) && !row.IsOrdering(tx.Now);
+            if (tx.Now < row.NextOrder && !isChange)
                 throw new Refusal(CertificateCalls.NotDue, $"no order is due for {row.Host}");
             if (row.Certificate is null)
                 tx.RequireAdminSpace();
             Save(row with
             {
                 Order = Step.Order,
-                Attempts = row.Attempts + 1,
+                Directory = Step.Directory,
+                Attempts = isChange ? 1 : row.Attempts + 1,
                 NextOrder = tx.Now + (long)Lease.TotalMilliseconds,
             });
         }
@@ -129,12 +133,36 @@ sealed class CertificateService(TableTransaction tx, Input input)
             Announce();
             return [];
         }
-        if (Find(Step.Host) is { } row && row.Order != Step.Order && row.Certificate?.NotAfter >= issued.NotAfter)
+        var row = Find(Step.Host) ?? new(Step.Host);
+        if (row.Order != Step.Order && row.Certificate is { } present
+            && (present.NotAfter >= issued.NotAfter || row.IsOfOtherAuthority(Step.Directory)))
             return [];
-        var renewal = issued.NotAfter - ((issued.NotAfter - issued.NotBefore) / 3);
-        // With a wrong clock, each new certificate could be due at once.
-        var next = renewal > tx.Now ? renewal : tx.Now + BackoffMaxMs;
-        return Save(new(Step.Host) { Certificate = issued, NextOrder = next });
+        // With a wrong clock or wrong advice, each new certificate could be due at once.
+        var (isDue, later) = (issued.UsualRenewal <= tx.Now, tx.Now + BackoffMaxMs);
+        return Save(new(Step.Host)
+        {
+            Certificate = issued,
+            Directory = Step.Directory,
+            NextOrder = isDue ? later : issued.UsualRenewal,
+            NextAdvice = Step.HasAdvice ? tx.Now : tx.Now + AdviceMaxMs,
+            AdvisableFrom = isDue ? later
+                : tx.Now < row.Certificate?.UsualRenewal ? Math.Min(later, issued.UsualRenewal) : 0,
+        });
+    }
+
+    /// <summary>Also takes a certificate whose CA was not recorded to be from this one.</summary>
+    JsonObject Advise(RenewalAdvice advice)
+    {
+        if (Find(advice.Host) is not { } row || row.Revision != advice.Revision || !row.TakesAdvice(tx.Now))
+            return [];
+        var pause = advice.RetryAfterMs > 0 ? Math.Clamp(advice.RetryAfterMs, AdviceMinMs, AdviceMaxMs) : AdviceMaxMs;
+        return Save(row with
+        {
+            Directory = row.Directory ?? advice.Directory,
+            NextAdvice = tx.Now + pause,
+            NextOrder = advice.RenewAt is not { } advised ? row.NextOrder
+                : Math.Max(Math.Min(advised, row.Certificate!.LatestRenewal), row.AdvisableFrom),
+        });
     }
 
     /// <summary>The challenge is still answered, because a busy CA may validate it late.</summary>
