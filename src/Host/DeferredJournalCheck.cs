@@ -1,3 +1,4 @@
+using QuilActors.Host.Setup;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Ports;
 
@@ -11,6 +12,7 @@ sealed class DeferredJournalCheck : IAsyncDisposable
 
     readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly BackgroundWork _work = new();
+    readonly TaskCompletionSource _hurried = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public DeferredJournalCheck(JournalDatabase database, TimeProvider time, Action<string> say)
     {
@@ -22,12 +24,21 @@ sealed class DeferredJournalCheck : IAsyncDisposable
     /// </summary>
     public Task<string> Failed => _failed.Task;
 
+    /// <summary>The largest journal that a node checks before it starts. Nobody else would have the writes that an only
+    /// member takes into a damaged one.</summary>
+    public static long CheckedBytesMax(string keyFile)
+        => new StateMarkerFile(keyFile, data: null).Marker.HasPeers ? CrashCheck.QuickBytesMax : long.MaxValue;
+
+    /// <summary>Ends the delay.</summary>
+    public void RunNow() => _hurried.TrySetResult();
+
     public ValueTask DisposeAsync() => _work.DisposeAsync();
 
     async Task RunAsync(JournalDatabase database, TimeProvider time, Action<string> say)
     {
         say("the journal was not closed cleanly; it will be checked while the node runs");
-        await Task.Delay(Delay, time, _work.Stopping);
+        await Task.WhenAny(Task.Delay(Delay, time, _work.Stopping), _hurried.Task);
+        _work.Stopping.ThrowIfCancellationRequested();
         try
         {
             await database.RunDeferredCheck(_work.Stopping);

@@ -121,7 +121,7 @@ public sealed class Node : IAsyncDisposable
         StoreSetup store;
         await using (cluster is null ? null : await StandByServer.StartAsync(settings, cluster, cancel))
             store = await StoreSetup.OpenAsync(settings, identity, _cleanups.Push, output.Info, isAgain, cancel,
-                cluster?.View, CrashCheck.QuickBytesMax);
+                cluster?.View, DeferredJournalCheck.CheckedBytesMax(settings.Node.KeyFile));
         store.Node.Lost.Register(_skipDrain.Cancel);
         await PendingRestore.CompleteAsync(settings, store.KeySlots);
         await RequiredData.CheckJournalAsync(settings.Node, store.Actors.Database!.Journal, store.KeySlots);
@@ -163,6 +163,8 @@ public sealed class Node : IAsyncDisposable
         var keys = new NodeKeyRing(await OpenKeysAsync(settings, identity, store));
         var credentials = new NodeCredentials(keys, Path.GetDirectoryName(settings.Node.ClusterKeyFile)!,
             settings.Node.AccessKeyFile, settings.Admin.TokenFile);
+        var marker = await StateMarkerFile.OpenAsync(
+            settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots);
         var ports = new NodePorts
         {
             Identity = identity,
@@ -171,8 +173,7 @@ public sealed class Node : IAsyncDisposable
             Blobs = cluster?.Disks.Blobs ?? (IBlobStore)disk,
             Indexes = DataFolder.OpenIndexes(settings.Node.Data, storageKey),
             Shelves = ShelfFolder.In(settings.Node.Data, storageKey),
-            StateMarker = await StateMarkerFile.OpenAsync(
-                settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots),
+            StateMarker = marker,
             Leases = leases,
             SupportedLevel = () => cluster?.View.Now.SupportedLevel ?? ChainLevel.Highest,
             RequireLevel = async level =>
@@ -271,6 +272,7 @@ public sealed class Node : IAsyncDisposable
             _cleanups.Push(disks.DisposeAsync);
         }
         var check = new DeferredJournalCheck(store.Actors.Database!, TimeProvider.System, output.Info);
+        marker.OnAlone = check.RunNow;
         _cleanups.Push(check.DisposeAsync);
         Ended = EndAsync(feed, moved.Task, check.Failed, store, cluster?.View, output);
     }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using QuilActors.Host.Setup;
 using QuilActors.Host.Tests.Apps;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
@@ -42,6 +43,21 @@ public sealed class DeferredJournalCheckTests : IDisposable
         await Start(store).DisposeAsync();
         Assert.False(_time.HasTimerIn(DeferredJournalCheck.Delay));
         Assert.True(store.Database.IsCheckDeferred);
+    }
+
+    [Fact]
+    public async Task Only_a_member_with_peers_defers_the_check_and_runs_it_when_they_are_removed()
+    {
+        var key = Path.Combine(_folder, "node.key");
+        Assert.Equal(long.MaxValue, DeferredJournalCheck.CheckedBytesMax(key));
+        await using var store = await OpenAfterCrash(isDamaged: true);
+        await using var check = Start(store);
+        var marker = new StateMarkerFile(key, null) { OnAlone = check.RunNow };
+        await marker.WriteAsync(new(default, HasPeers: true));
+        Assert.Equal(CrashCheck.QuickBytesMax, DeferredJournalCheck.CheckedBytesMax(key));
+        await marker.WriteAsync(new(default, HasPeers: false));
+        Assert.Equal(long.MaxValue, DeferredJournalCheck.CheckedBytesMax(key));
+        Assert.Contains("the journal is damaged", await check.Failed, StringComparison.Ordinal);
     }
 
     DeferredJournalCheck Start(SqliteStore store) => new(store.Database, _time, line => _log.Writer.TryWrite(line));

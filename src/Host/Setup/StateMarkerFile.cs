@@ -39,6 +39,9 @@ sealed class StateMarkerFile : IStateMarkerStore
 
     public bool IsRestored => _settleRestore is not null;
 
+    /// <summary>Called whenever the node records that it is the only member.</summary>
+    public Action? OnAlone { get; set; }
+
     /// <summary>Also reads the <see cref="RestoreMark"/> of the journal.</summary>
     public static async Task<StateMarkerFile> OpenAsync(string keyFile, string? data, IKeySlots slots)
     {
@@ -56,6 +59,8 @@ sealed class StateMarkerFile : IStateMarkerStore
     public Task WriteAsync(StateMarker marker)
     {
         Marker = marker;
+        if (!marker.HasPeers)
+            OnAlone?.Invoke();
         var output = new ArrayBufferWriter<byte>(MarkerBytes);
         var writer = new CanonicalWriter(output);
         writer.U8(Version);

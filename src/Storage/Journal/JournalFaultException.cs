@@ -1,3 +1,5 @@
+using QuilActors.Storage.Ports;
+
 namespace QuilActors.Storage.Journal;
 
 /// <summary>A journal storage error. Its one-line message names the journal, the cause and the remedy.</summary>
@@ -6,7 +8,7 @@ namespace QuilActors.Storage.Journal;
 /// <param name="mend">The remedy for the operator, if one is known.</param>
 /// <param name="inner">The database's error.</param>
 public class JournalFaultException(string journal, string cause, string? mend = null, Exception? inner = null)
-    : Exception(mend is null ? $"{journal}: {cause}" : $"{journal}: {cause}; {mend}", inner)
+    : Exception(mend is null ? $"{journal}: {cause}" : $"{journal}: {cause}; {mend}", inner), IStoreFault
 {
     /// <summary>The journal's file or server, and what is wrong.</summary>
     public string Cause { get; } = $"{journal}: {cause}";
@@ -16,6 +18,8 @@ public class JournalFaultException(string journal, string cause, string? mend = 
 
     /// <summary>Whether the server is temporarily unavailable: stopped, starting or unreachable.</summary>
     public bool IsAway { get; init; }
+
+    bool IStoreFault.IsDamage => this is JournalCorruptException;
 }
 
 /// <summary>The disk is full; nothing of the failed commit is stored.</summary>

@@ -62,10 +62,12 @@ sealed class SqliteFile : JournalDatabase, IDisposable
             Rewrite();
             Appender = new SqliteAppender(_keeper, _writeLock);
         }
-        catch (SqliteException e)
+        catch (Exception e) when ((e is SqliteException own ? Typed(own) : e) is JournalFaultException fault)
         {
             _keeper.Dispose();
-            throw Typed(e);
+            if (fault is JournalCorruptException)
+                CrashCheck.RequireReadable(path);
+            throw fault;
         }
         catch
         {

@@ -103,6 +103,14 @@ public sealed class CrashCheckTests : IDisposable
         Assert.False(File.Exists(_folder.File + CrashCheck.MarkerSuffix));
     }
 
+    [Theory]
+    [InlineData("Tree 2 page 7: unable to get the page. error code=8458", false)]
+    [InlineData("Tree 2 page 7 cell 0: failed to get page 9", false)]
+    [InlineData("Tree 2 page 7: unable to get the page. error code=11", true)]
+    [InlineData("Tree 2 page 7: btreeInitPage() returns error code 11", true)]
+    public void A_page_that_the_disk_does_not_return_is_not_damage(string finding, bool isDamage)
+        => Assert.Equal(isDamage, CrashCheck.FaultOf(_folder.File, finding) is JournalCorruptException);
+
     const int Events = 400;
 
     SqliteStore OpenAsLarge() => SqliteStore.Open(_folder.File, pagesMax: 0, checkedBytesMax: 0);

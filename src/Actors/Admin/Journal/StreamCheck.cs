@@ -1,6 +1,7 @@
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Admin.Journal;
 
@@ -61,7 +62,7 @@ static class StreamCheck
                 await paged.VerifyAsync(store, row.Id);
             return null;
         }
-        catch (Exception e)
+        catch (Exception e) when (e is not IStoreFault { IsDamage: false })
         {
             return e.Message;
         }
