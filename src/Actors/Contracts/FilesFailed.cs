@@ -70,7 +70,7 @@ public sealed record FilesFailed(FilesError Error, string Message)
     internal static FilesFailed AwaitsRoom { get; }
         = new(FilesError.Busy, "the disk is full until more blocks are striped");
 
-    /// <summary>The S3 error code for an invalid setting.</summary>
+    /// <summary>The S3 error code for an invalid setting, or the reason why a block cannot be read.</summary>
     public string Code { get; init; } = "";
 
     /// <summary>The id of the delete marker that was found in the place of an object.</summary>

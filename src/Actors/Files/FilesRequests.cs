@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Services;
 
 namespace QuilActors.Actors.Files;
@@ -42,6 +43,7 @@ static class FilesRequests
         {
             if (fault is InvalidOperationException)
                 system.Log.Error(fault, "a request to the object store failed");
-            return messageOf(new FilesFailed(error, fault.Message));
+            var code = error == FilesError.Integrity ? BlockFailures.InDoubt : "";
+            return messageOf(new FilesFailed(error, fault.Message) { Code = code });
         });
 }

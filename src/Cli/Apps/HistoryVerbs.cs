@@ -118,7 +118,7 @@ sealed class HistoryVerbs(CliContext context, string group, string noun)
     {
         var at = change.UndoPosition is { } position ? $"{RestoreTimes.PositionPrefix}{position}"
             : InstantConverter.ToText(change.UndoAt);
-        var undo = change.WasDamaged ? "the replaced state was damaged, so this cannot be undone"
+        var undo = change.WasDamaged ? "the replaced state could not be read, so this cannot be undone now"
             : $"to undo it, run: quil app {group} restore {change.App} --at {at}";
         var note = change.Note is null ? "" : $"; {change.Note}";
         if (change.Problem is { } problem)

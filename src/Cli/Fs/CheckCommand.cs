@@ -63,8 +63,8 @@ static class CheckCommand
         if (left == 0)
             return ExitCode.Ok;
         context.Complain($"quil: {Units.Count(left, "object")} could not be repaired");
-        context.Complain(
-            "hint: if missing, start all members and holders and check again; if lost, upload it again or delete it");
+        context.Complain("hint: if missing, start all members and holders, look for disk errors, and check again; "
+            + "if lost, upload it again or delete it");
         return ExitCode.Integrity;
     }
 

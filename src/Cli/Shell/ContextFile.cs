@@ -24,9 +24,14 @@ sealed record ContextFile(string Current, ImmutableList<RemoteContext> Contexts)
                 : JsonSerializer.Deserialize(SecretFile.Read(path), ContextFileJson.Default.ContextFile)
                     ?? throw new JsonException();
         }
-        catch (Exception e) when (e is JsonException or UnauthorizedAccessException)
+        catch (UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Usage, "BadContexts", $"{path} is damaged or unreadable",
+            throw new CliException(ExitCode.Usage, "BadContexts", $"{path} cannot be read",
+                $"check its owner and permissions, or add --context {Local}");
+        }
+        catch (JsonException)
+        {
+            throw new CliException(ExitCode.Usage, "BadContexts", $"{path} is damaged",
                 $"delete it and run `quil login` again, or add --context {Local}");
         }
     }

@@ -7,7 +7,7 @@ static class HolderHealth
     public static string? ProblemOf(HolderProcessView view) => view switch
     {
         { Problem: not null } => "the disk failed or is full, a relay is unreachable, or a certificate is unusable",
-        { DamagedPieces: > 0 } => "pieces are damaged",
+        { DamagedPieces: > 0 } => "pieces are damaged or unreadable",
         { UnlistedPieces: > 0 } => "its list lacks stored pieces; see `quil holder status`",
         { Market.Deals: var deals } when deals.Any(static deal => deal is { IsUnknown: true, IsInTrash: false })
             => "the market does not know one of its deals; see `quil holder status`",

@@ -44,7 +44,7 @@ sealed class NodeApps : IAsyncDisposable
         DeletePlainCopies("volumes", "uploads");
         NodeSandbox.DeleteLeftovers(settings, FolderOf("processes"));
         foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(LastCopies.In(FolderOf("volumes"))))
-            warn($"{kept} is kept in plain text, as its history was damaged; delete it once the app runs elsewhere");
+            warn($"{kept} is kept in plain text, as its log was unreadable; delete it once the app runs elsewhere");
         _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
             async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn));
         _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes")));

@@ -144,8 +144,8 @@ static class HealthModel
             yield return Warning(Blocks, $"{CountOf(facts.LostBlocks)} lost: no member has an intact copy",
                 "`quil fs check` names the objects; upload them again or delete them");
         if (facts.MissingBlocks > 0)
-            yield return Warning(Blocks, $"{CountOf(facts.MissingBlocks)} missing or damaged here, awaiting repair",
-                "make sure that all members run; `quil fs check` names the objects");
+            yield return Warning(Blocks, $"{CountOf(facts.MissingBlocks)} missing or unreadable here, awaiting repair",
+                "make sure that all members run and can read their disks; `quil fs check` names the objects");
         if (facts.Fence is { } fence)
             yield return Fault(Storage, fence.Reason, fence.Remedy);
         if (facts.StorageProblems is [var worst, ..])

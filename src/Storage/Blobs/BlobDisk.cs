@@ -10,6 +10,8 @@ namespace QuilActors.Storage.Blobs;
 /// <summary>The system calls of a blob store that tests intercept.</summary>
 sealed record BlobDisk
 {
+    public BlobPack.ReadAt ReadPack { get; init; } = RandomAccess.Read;
+
     /// <summary>Syncs a file, given with its path.</summary>
     public Action<SafeFileHandle, string> Sync { get; init; } = static (file, _) => DiskSyncs.Sync(file);
 

@@ -48,7 +48,7 @@ sealed class BlobFiles
     /// <summary>The whole blob, unchecked; null when it is not here.</summary>
     public async ValueTask<byte[]?> ReadAsync(Bytes32 hash)
     {
-        if (!Contains(hash))
+        if (!FilePresence.Exists(PathOf(hash)))
             return null;
         try
         {
@@ -67,7 +67,7 @@ sealed class BlobFiles
     /// <summary>Reads from an offset. Returns the byte count, or -1 if the blob is missing.</summary>
     /// <remarks>Every striped block is missing, so that case must not cost an exception.</remarks>
     public ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
-        => PathOf(hash) is var path && File.Exists(path) ? ReadAsync(path, offset, destination) : new(-1);
+        => PathOf(hash) is var path && FilePresence.Exists(path) ? ReadAsync(path, offset, destination) : new(-1);
 
     /// <summary>The same for any file.</summary>
     public static async ValueTask<int> ReadAsync(string path, long offset, Memory<byte> destination)

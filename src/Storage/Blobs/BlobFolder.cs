@@ -116,6 +116,8 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         }
     }
 
+    bool IBlobStore.HasUnreadFiles => _packs.HasUnreadFiles || _segments.HasUnreadFiles;
+
     async ValueTask<bool> IBlobStore.MayHaveLostBlobsAsync() => _packs.WasRebuilt || await _segments.WasRebuiltAsync();
 
     public async ValueTask<bool> ContainsAsync(Bytes32 hash)

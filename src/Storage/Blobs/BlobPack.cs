@@ -45,10 +45,14 @@ sealed class BlobPack : IDisposable
     /// </summary>
     public bool HasDamagedHeader { get; private set; }
 
+    /// <summary>Whether <see cref="RecordsBefore"/> has skipped a sector, whose blobs the index may lack.</summary>
+    public bool HasUnreadPart { get; private set; }
+
     /// <summary>Opens or creates a pack for exclusive writing.</summary>
     /// <exception cref="IOException">Another process has it open.</exception>
-    public static BlobPack Open(string path) => new(path, File.OpenHandle(path, FileMode.OpenOrCreate,
-        FileAccess.ReadWrite, OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None));
+    public static BlobPack Open(string path, ReadAt? read = null) => new(path, File.OpenHandle(
+        path, FileMode.OpenOrCreate, FileAccess.ReadWrite,
+        OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None), read);
 
     /// <summary>Wraps and owns a handle for a backup, which reads while the node runs (Unix locks are
     /// advisory).</summary>
@@ -105,7 +109,7 @@ sealed class BlobPack : IDisposable
 
     /// <summary>The readable records before an offset. Others may be appended meanwhile.</summary>
     public IEnumerable<(Bytes32 Hash, BlobLocation Place, long GivenMs)> RecordsBefore(long end)
-        => ForReading(_path, _file, _read).Scan(isTail: false, static () => { })
+        => ForReading(_path, _file, _read).Scan(isTail: false, () => HasUnreadPart = true)
             .TakeWhile(record => record.Place.Offset < end)
             .Select(record => (record.Hash, record.Place with { Pack = this }, record.GivenMs));
 

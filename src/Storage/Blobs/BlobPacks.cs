@@ -51,7 +51,8 @@ sealed class BlobPacks : IDisposable
             _ => _work.Run(CompactAsync), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Directory.CreateDirectory(folder);
         // The packs' locks keep a second process away from the index.
-        _packs.AddRange(Directory.GetFiles(folder, "*.pack").Order(StringComparer.Ordinal).Select(BlobPack.Open));
+        _packs.AddRange(Directory.GetFiles(folder, "*.pack").Order(StringComparer.Ordinal)
+            .Select(path => BlobPack.Open(path, _disk.ReadPack)));
         _index = new PackIndex((indexes ?? IndexStore.InMemory).Open(new IndexName("packs")));
         foreach (var pack in _packs)
         {
@@ -72,6 +73,15 @@ sealed class BlobPacks : IDisposable
         {
             lock (_gate)
                 return (_index.Count, _index.Bytes);
+        }
+    }
+
+    public bool HasUnreadFiles
+    {
+        get
+        {
+            lock (_gate)
+                return _packs.Exists(static pack => pack.HasUnreadPart);
         }
     }
 
@@ -346,7 +356,7 @@ sealed class BlobPacks : IDisposable
         }
         Sync();
         var path = Path.Combine(_folder, $"{++_number:D8}.pack");
-        var pack = BlobPack.Open(path);
+        var pack = BlobPack.Open(path, _disk.ReadPack);
         _disk.SyncName(path);
         lock (_gate)
         {
@@ -367,7 +377,8 @@ sealed class BlobPacks : IDisposable
     static bool NeedsCompaction(BlobPack pack)
     {
         var deleted = pack.End - pack.LiveBytes;
-        return deleted > 0 && (pack.LiveBytes == 0 || (deleted >= DeletedBytesMin && deleted >= pack.End / 4));
+        return deleted > 0 && !pack.HasUnreadPart
+            && (pack.LiveBytes == 0 || (deleted >= DeletedBytesMin && deleted >= pack.End / 4));
     }
 
     // Holds the write lock, so nothing is appended afterwards. The emptiest pack goes first to free space for the rest.
@@ -429,6 +440,9 @@ sealed class BlobPacks : IDisposable
 
     async Task RemoveAsync(BlobPack pack)
     {
+        // The next start tries again.
+        if (pack.HasUnreadPart)
+            return;
         await _writing.WaitAsync();
         try
         {

@@ -38,6 +38,9 @@ sealed class BlobSegments : IDisposable
         _loaded = Directory.Exists(_folder) || _index.HasFile ? RunAsync(Load) : Task.CompletedTask;
     }
 
+    /// <summary>Whether the disk has failed on a segment whose blocks were to be indexed.</summary>
+    public bool HasUnreadFiles { get; private set; }
+
     static long Now => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
 
     public static bool Fits(int length) => length is >= 1 << 20 and <= SegmentFile.SlotBytes;
@@ -266,6 +269,7 @@ sealed class BlobSegments : IDisposable
         {
             // The node reports the other blocks of this segment as missing, and fetches them again.
             _faulty.Add(segment);
+            HasUnreadFiles = true;
         }
         return found;
     }

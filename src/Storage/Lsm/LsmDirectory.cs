@@ -129,7 +129,8 @@ sealed class LsmDirectory : IShelfFiles
             if (isNews)
                 _onDamage();
         }
-        return new InvalidDataException($"{path} is damaged; its shard will be rebuilt from the journal", cause);
+        var state = cause is IOException ? "cannot be read" : "is damaged";
+        return new InvalidDataException($"{path} {state}; its shard will be rebuilt from the journal", cause);
     }
 
     /// <summary>Ignores I/O errors. They cost only a journal replay, or disk space until the next start.</summary>

@@ -48,6 +48,9 @@ public readonly record struct DiskSpace(long Free, long Total, long Blobs, long 
 /// durable when <see cref="PutAsync"/> returns. Thread-safe.</summary>
 public interface IBlobStore
 {
+    /// <summary>Whether a blob that is not found may be in a file that could not be indexed.</summary>
+    internal bool HasUnreadFiles => false;
+
     /// <summary>Stores a blob under its hash. A blob that is there already is left alone.</summary>
     /// <exception cref="BlobStoreException">DiskFull, Io; Integrity when the bytes do not have this hash.</exception>
     ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data);

@@ -17,7 +17,8 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
         => PutAsync(hash, store => store.PutOwnAsync(hash, data));
 
     public async ValueTask<bool> ContainsAsync(Bytes32 hash)
-        => await FindAsync(hash, static async (store, hash) => await store.ContainsAsync(hash), static found => found);
+        => await FindAsync(hash, static async (store, hash) => await store.ContainsAsync(hash), static found => found,
+            ignoresFailures: true);
 
     public async ValueTask<byte[]?> GetAsync(Bytes32 hash)
         => await FindAsync(hash, static async (store, hash) => await store.GetAsync(hash),
@@ -91,10 +92,10 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
     }
 
     async ValueTask<T> FindAsync<T>(
-        Bytes32 hash, Func<IBlobStore, Bytes32, ValueTask<T>> ask, Func<T, bool> isFound)
+        Bytes32 hash, Func<IBlobStore, Bytes32, ValueTask<T>> ask, Func<T, bool> isFound, bool ignoresFailures = false)
     {
         var all = disks();
-        BlobStoreException? damage = null;
+        BlobStoreException? fault = null;
         foreach (var disk in MachineDisk.OrderFor(hash, all).Prepend(all[0]).Distinct())
         {
             try
@@ -104,12 +105,15 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
             }
             catch (BlobStoreException e)
             {
-                // An unreachable machine counts as a miss. Damage is reported, so that the caller can repair it.
-                damage ??= e.Fault == BlobFault.Integrity ? e : null;
+                // A machine that fails may have an intact copy, so its error outranks damage on another.
+                if (e.Fault == BlobFault.Integrity)
+                    fault ??= e;
+                else if (!ignoresFailures)
+                    fault = e;
             }
         }
-        if (damage is not null)
-            ExceptionDispatchInfo.Throw(damage);
+        if (fault is not null)
+            ExceptionDispatchInfo.Throw(fault);
         return default!;
     }
 

@@ -77,8 +77,15 @@ public sealed class BlobRepairTests : VirtualTest
         Assert.Equal("DatabaseUnavailable", CodeOfRead());
         Start(2);
         Assert.Equal("DatabaseDamaged", CodeOfRead());
+        foreach (var disk in _disks)
+        {
+            disk.IsUnreadable = true;
+            Assert.Equal("DatabaseUnavailable", CodeOfRead());
+            disk.IsUnreadable = false;
+        }
 
-        string CodeOfRead() => DatabaseException.Unreadable(Ask<ShardFailed>(0, new ReadBlob(hash)).Reason).Code;
+        string CodeOfRead() => DatabaseException.Unreadable(
+            "any words", ShardClient.FailureOf(Ask<ShardFailed>(0, new ReadBlob(hash))).Code).Code;
     }
 
     [Fact]
@@ -144,14 +151,15 @@ public sealed class BlobRepairTests : VirtualTest
     }
 
     [Fact]
-    public void One_read_error_at_the_only_holder_does_not_make_a_block_lost_but_a_lasting_one_does()
+    public void A_lasting_read_error_at_the_only_holder_does_not_make_a_block_lost()
     {
         Start(0, 1, 2);
         var hashes = Store(1, 100, 1);
         _disks[1].IsUnreadable = true;
         Assert.Equal(hashes, Ask<BlobsChecked>(0, new CheckBlobs(hashes)).Missing);
         Run(Minute);
-        Assert.Equal(new MissingBlockCount(0, 1), Count());
+        Assert.Equal(new MissingBlockCount(1, 0), Count());
+        Assert.Equal(hashes, Ask<BlobsChecked>(1, new CheckBlobs(hashes)).Missing);
         _disks[1].IsUnreadable = false;
         Run(Minute);
         Assert.Equal((new MissingBlockCount(0, 0), 1), (Count(), _disks[0].Count));

@@ -103,5 +103,15 @@ public sealed class SpreadBlobsTests
         Assert.Null(await Of(machines).NoteAsync("none"));
     }
 
+    [Fact]
+    public async Task A_blob_is_not_missing_while_a_machine_fails_to_read()
+    {
+        using var machines = new Machines(3);
+        machines["m3"].Fault = BlobFault.Io;
+        var failure = await Assert.ThrowsAsync<BlobStoreException>(
+            async () => await Of(machines).GetAsync(Machines.Blob(1).Hash));
+        Assert.Equal(BlobFault.Io, failure.Fault);
+    }
+
     static SpreadBlobs Of(Machines machines) => new(() => machines.Reachable, Copies);
 }

@@ -146,7 +146,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         }
         catch (Refusal lost) when (lost.Code == IAppObjects.Unreadable)
         {
-            throw DatabaseException.Unreadable(lost.Message);
+            throw DatabaseException.Unreadable(lost.Message, lost.Reason);
         }
     }
 

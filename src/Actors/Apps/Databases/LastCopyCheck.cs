@@ -33,7 +33,7 @@ static class LastCopyCheck
         catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
         {
             session.Volume!.KeepCopy(isLastCopy: true);
-            scope.System.Log.Warning("app {0}: its volume stays in plain text, since its history is damaged", app);
+            scope.System.Log.Warning("app {0}: its volume stays in plain text, since its history is unreadable", app);
             return true;
         }
         catch (Refusal)

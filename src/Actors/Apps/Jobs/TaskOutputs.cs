@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -85,7 +86,8 @@ sealed class TaskOutputs(
             var found = await objects.GetAsync(IAppObjects.Root, bucket, keys.Record, TaskRecord.BytesMax, cancel);
             return found is null ? null : TaskRecord.Parse(found.Content.Span);
         }
-        catch (Refusal refusal) when (refusal.Code is IAppObjects.TooLarge or IAppObjects.Unreadable)
+        catch (Refusal refusal) when (refusal.Code is IAppObjects.TooLarge or IAppObjects.Unreadable
+            && !BlockFailures.MayBeTemporary(refusal.Reason))
         {
             return null;
         }

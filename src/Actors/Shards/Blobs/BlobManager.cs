@@ -186,9 +186,9 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     void Take(RepairReport report)
     {
         SetSources();
-        var lost = Missing.Lost;
+        var (lost, unheld) = (Missing.Lost, Missing.Unheld.Count);
         _repairs.Take(report, Now);
-        if (Missing.Lost > lost)
+        if (Missing.Lost > lost || Missing.Unheld.Count > unheld)
             Context.System.EventStream.Publish(new BlocksLost());
         if (report.Searches.FirstOrDefault(static one => one.Fault is not null)?.Fault is { } fault)
             TellOfDisk(fault);
@@ -282,8 +282,8 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         catch (BlobStoreException e)
         {
             TellOfDisk(e);
-            sender.Tell(e.Fault == BlobFault.DiskFull
-                ? _admission.OnFull(e.Message) : new ShardFailed(ShardFault.Integrity, e.Message), _self);
+            sender.Tell(e.Fault == BlobFault.DiskFull ? _admission.OnFull(e.Message)
+                : new ShardFailed(ShardFault.Integrity, e.Message) { IsInDoubt = e.Fault == BlobFault.Io }, _self);
         }
     }
 
@@ -352,10 +352,13 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             && await _striped.AskAsync(new ReadStriped(message, true)) is not NotStriped and var last)
             return last;
         _self.Tell(report, _self);
-        var doubt = search.Outcome == SearchOutcome.NotFound && _keepers.Except(search.Answered).Any()
-            ? $", and {BlockFailures.Unanswered}" : "";
+        var doubt = search.Outcome != SearchOutcome.NotFound ? null
+            : damage == BlobDamage.Unreadable ? ", and this node's disk fails to read it"
+            : _keepers.Except(search.Answered).Any() ? ", and a member that may have it does not answer"
+            : _keepers.Except(search.Denied).Any() ? ", and a member that may have it cannot read it now" : null;
         return isFound ? new BlobBytes(hash, search.Data) : new ShardFailed(ShardFault.Integrity,
-            $"no reachable replica has block {hash.ToShortString()}{doubt}; see `quil fs check`");
+            $"no reachable replica has block {hash.ToShortString()}{doubt}; see `quil fs check`")
+        { IsInDoubt = doubt is not null };
     }
 
     async Task<RepairReport> CheckAsync(IReadOnlyList<Bytes32> hashes, IReadOnlyList<Bytes32> sources)

@@ -19,7 +19,7 @@ sealed record RepairReport(IReadOnlyList<BlobSearch> Searches)
     public IReadOnlyList<(Bytes32 Hash, BlobStanding Standing)> Standings { get; init; } = [];
 }
 
-/// <summary>On the event stream: no member has an intact copy of some further blocks.</summary>
+/// <summary>On the event stream: no member can supply an intact copy of some further blocks.</summary>
 sealed record BlocksLost;
 
 /// <summary>Records, logs and counts repairs and losses. Only the blob manager's message handlers use it.</summary>
@@ -76,7 +76,8 @@ sealed class BlobRepairs(ILoggingAdapter log)
             Missing.Add(hash, wasHere, now);
         if (search.Outcome == SearchOutcome.NotStored)
             Missing.OnNotStored(hash);
-        if (search.Outcome == SearchOutcome.NotFound && Missing.OnNotFound(hash, search.Answered, search.Denied))
+        if (search.Outcome == SearchOutcome.NotFound
+            && Missing.OnNotFound(hash, search.Answered, search.Denied, search.Damage == BlobDamage.Unreadable))
         {
             log.Warning("block {0} is lost: it is {1} on this node and no other member has an intact copy; "
                 + "`quil fs check` names the object", hash, damage);

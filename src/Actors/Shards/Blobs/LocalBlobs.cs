@@ -20,6 +20,8 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
 {
     const int VerifiedBytesMax = 16 << 20;
 
+    BlobDamage NotFound => settings.Blobs.HasUnreadFiles ? BlobDamage.Unreadable : BlobDamage.Missing;
+
     public async Task KeepAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
     {
         using var write = settings.Writes.Begin(hash);
@@ -50,11 +52,11 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
         {
             if (skipsHash && into is { } whole && await settings.Blobs.ReadAsync(hash, 0, whole) is var read
                 && (read < 0 || read == whole.Length))
-                return (whole, read < 0 ? BlobDamage.Missing : BlobDamage.None);
+                return (whole, read < 0 ? NotFound : BlobDamage.None);
             if (into is { } memory)
-                return (memory, await settings.Blobs.GetAsync(hash, memory) ? BlobDamage.None : BlobDamage.Missing);
+                return (memory, await settings.Blobs.GetAsync(hash, memory) ? BlobDamage.None : NotFound);
             var data = await settings.Blobs.GetAsync(hash);
-            return (data, data is null ? BlobDamage.Missing : BlobDamage.None);
+            return (data, data is null ? NotFound : BlobDamage.None);
         }
         catch (BlobStoreException e)
         {
@@ -106,8 +108,7 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
             room -= data.Length;
             copies.Add(damage == BlobDamage.None
                 ? new BlobCopy(CopyState.Intact, get.Detail == BlobDetail.Data ? data : default)
-                : new BlobCopy(damage == BlobDamage.Unreadable && !knownBad.Contains(hash)
-                    ? CopyState.Unknown : CopyState.Absent));
+                : new BlobCopy(damage == BlobDamage.Unreadable ? CopyState.Unknown : CopyState.Absent));
         }
         int[] bad = [.. Enumerable.Range(0, copies.Count).Where(i => copies[i].State != CopyState.Intact)];
         var standings = await StandingsAsync([.. bad.Select(i => get.Hashes[i])]);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
@@ -94,7 +95,10 @@ sealed class ShardClient(IActorRef shards, ShardPlacement first)
 
     static bool IsRedirect(WriteStatus outcome) => (outcome as WriteStatus.Failed)?.Reason == Redirected;
 
-    static FilesFailed FailureOf(ShardFailed failed) => new(failed.Fault switch
+    public static FilesFailed FailureOf(ShardFailed failed)
+        => new(ErrorOf(failed.Fault), failed.Reason) { Code = failed.IsInDoubt ? BlockFailures.InDoubt : "" };
+
+    static FilesError ErrorOf(ShardFault fault) => fault switch
     {
         ShardFault.NoQuorum => FilesError.NoQuorum,
         ShardFault.Busy => FilesError.Busy,
@@ -103,7 +107,7 @@ sealed class ShardClient(IActorRef shards, ShardPlacement first)
         ShardFault.TooLarge => FilesError.TooLarge,
         ShardFault.ReadOnly => FilesError.ReadOnly,
         _ => throw new System.Diagnostics.UnreachableException(),
-    }, failed.Reason);
+    };
 
     async Task<WriteStatus> SendAsync(uint shard, OpBody[] ops, ulong after, ulong limit, TimeSpan? expires)
     {

@@ -47,7 +47,11 @@ enum ShardFault
     ReadOnly,
 }
 
-sealed record ShardFailed(ShardFault Fault, string Reason) : IStoreReply;
+sealed record ShardFailed(ShardFault Fault, string Reason) : IStoreReply
+{
+    /// <summary>With <see cref="ShardFault.Integrity"/>: the block was not read, but may be intact.</summary>
+    public bool IsInDoubt { get; init; }
+}
 
 /// <summary>To /user/shards: timestamp, sign, journal and replicate these ops. Their blobs must be stored. Answer:
 /// <see cref="Written"/> after a majority has journalled them, <see cref="ShardFailed"/> or

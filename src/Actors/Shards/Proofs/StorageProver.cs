@@ -47,7 +47,7 @@ sealed class StorageProver : ReceiveActor
             if (leaves is null)
             {
                 return new StorageMissing(challenge.Frame, entry.ShardId,
-                    $"the block that contains chunk {index} is missing or damaged");
+                    $"the block that contains chunk {index} is missing or damaged, or cannot be read");
             }
             opened.Add(new OpenedChunk(index, at, leaves));
             walk.Give(Chunk(at).ToArray());

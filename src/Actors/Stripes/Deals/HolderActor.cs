@@ -209,7 +209,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             Report(unreadable);
         var hasDamage = accounts.Deals.Any(static deal => deal.Core.Log.Damaged.Count > 0);
         if (hasDamage && !_hasDamage)
-            Context.GetLogger().Warning("pieces are damaged or missing; the account repairs them, but check the disk");
+            Context.GetLogger().Warning("pieces are damaged or unreadable; the account repairs them; check the disk");
         var hasUnlisted = accounts.Deals.Any(static deal => deal.Core.Unlisted.Count > 0);
         if (hasUnlisted && !_hasUnlisted)
             Context.GetLogger().Warning("the list lacks stored pieces; they are kept for the account to list again");

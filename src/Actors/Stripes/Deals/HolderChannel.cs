@@ -90,7 +90,7 @@ sealed class HolderChannel(HolderLink link, Bytes32 member, Func<AccountKeys> ke
             && IsProof(proof, holder.Key) => new(fault,
                 $"the account was restored elsewhere (account epoch {proof.Epoch}), so this network may only read"),
         HolderFault.Conflict => new(fault, "another member changed its state first"),
-        HolderFault.Missing => new(fault, "a piece is missing or damaged"),
+        HolderFault.Missing => new(fault, "a piece is missing or damaged, or cannot be read"),
         HolderFault.Full => new(fault, "it is full"),
         HolderFault.DiskError => new(fault, "its disk failed or is missing; see its log"),
         _ => HolderFailure.Wrong("refusal"),

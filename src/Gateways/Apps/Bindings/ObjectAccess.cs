@@ -31,7 +31,10 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
         catch (Exception e) when (e is not (Refusal or OperationCanceledException) && S3Error.From(e) is { } error)
         {
             var mayRetry = error.Status == 503 || e is FilesException { Error: FilesError.ConditionRace };
-            throw new Refusal(mayRetry ? Refusal.Unavailable : error.Code, error.Message);
+            throw new Refusal(mayRetry ? Refusal.Unavailable : error.Code, error.Message)
+            {
+                Reason = (e as FilesException)?.Code,
+            };
         }
     }
 

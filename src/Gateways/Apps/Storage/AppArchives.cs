@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using QuilActors.Gateways.Files;
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -40,7 +41,8 @@ sealed class AppArchives(AppFiles files) : IAppArchives
         }
         catch (Exception fault)
         {
-            var isLost = fault is FilesException { Error: FilesError.NoSuchKey or FilesError.Integrity };
+            var isLost = fault is FilesException { Error: FilesError.NoSuchKey or FilesError.Integrity } failed
+                && !BlockFailures.MayBeTemporary(failed.Code);
             await pipe.CompleteAsync(fault is OperationCanceledException ? fault : new Refusal(
                 isLost ? Refusal.Failed : Refusal.Unavailable, $"cannot read {file.Path}: {fault.Message}"));
         }

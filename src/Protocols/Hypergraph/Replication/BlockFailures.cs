@@ -1,10 +1,11 @@
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
-/// <summary>A lost block and an unreachable one have the same error code in every API, so the message tells them apart.
-/// </summary>
+/// <summary>A lost block and one that cannot be read now have the same error code in every API, so an internal reason
+/// tells them apart.</summary>
 static class BlockFailures
 {
-    public const string Unanswered = "a member that may have it does not answer";
+    /// <summary>The reason if a member or a disk that may have an intact copy has failed to answer.</summary>
+    public const string InDoubt = "BlockInDoubt";
 
-    public static bool MayBeTemporary(string message) => message.Contains(Unanswered, StringComparison.Ordinal);
+    public static bool MayBeTemporary(string? reason) => reason == InDoubt;
 }

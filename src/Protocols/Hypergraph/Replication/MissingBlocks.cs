@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
 /// <summary>The blocks that this node needs and has no intact copy of, and when to look for each again. A block is lost
-/// only after every node that may hold it has denied having it. Silence proves nothing.</summary>
+/// only after every node that may hold it has denied having it. Silence and read errors prove nothing.</summary>
 sealed class MissingBlocks
 {
     public static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(2);
@@ -86,7 +86,9 @@ sealed class MissingBlocks
     /// <summary>A search found no copy. True if the block counts as lost from now on.</summary>
     /// <param name="answered">The nodes that answered at all.</param>
     /// <param name="denied">Those of them that are sure they have no intact copy.</param>
-    public bool OnNotFound(Bytes32 hash, IReadOnlyList<Bytes32> answered, IReadOnlyList<Bytes32> denied)
+    /// <param name="mayBeHere">This node's disk has failed to read its copy.</param>
+    public bool OnNotFound(
+        Bytes32 hash, IReadOnlyList<Bytes32> answered, IReadOnlyList<Bytes32> denied, bool mayBeHere = false)
     {
         var block = _blocks[hash];
         if (_members.All(answered.Contains))
@@ -94,7 +96,7 @@ sealed class MissingBlocks
         if (block.IsLost)
             return false;
         block.Denied = denied;
-        block.IsLost = _members.Concat(_guests).All(denied.Contains);
+        block.IsLost = !mayBeHere && _members.Concat(_guests).All(denied.Contains);
         Lost += block.IsLost ? 1 : 0;
         return block.IsLost;
     }

@@ -107,6 +107,9 @@ public sealed class Refusal(string code, string message)
 
     public string Code => code;
 
+    /// <summary>A finer code, for decisions within this process.</summary>
+    internal string? Reason { get; init; }
+
     public Answer Answer => new([], code, Message);
 
     public static Refusal UnknownAction(string action) => new(NoAction, $"the operation '{action}' is not supported");

@@ -87,7 +87,7 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
                 FilesFailed { Error: FilesError.NoSuchKey or FilesError.NoSuchBucket or FilesError.ConditionFailed } no
                     => throw new Refusal($"{no.Error}", no.Message),
                 FilesFailed { Error: FilesError.Integrity } lost
-                    => throw new Refusal(IAppObjects.Unreadable, lost.Message),
+                    => throw new Refusal(IAppObjects.Unreadable, lost.Message) { Reason = lost.Code },
                 FilesFailed { Error: FilesError.DiskFull } full => throw new Refusal(Refusal.DiskFull, full.Message),
                 FilesFailed { Error: FilesError.OverQuota } over => throw new Refusal(Refusal.OverQuota, over.Message),
                 var other => throw new Refusal(Refusal.Unavailable, (other as FilesFailed)?.Message ?? $"{other}"),

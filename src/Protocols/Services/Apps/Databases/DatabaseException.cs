@@ -73,12 +73,12 @@ sealed class DatabaseException(DatabaseFault fault, string message) : IOExceptio
 
     /// <summary>The nodes guard their working copies even if the block may return. The user is then not told that it
     /// is damaged, since going back would discard writes.</summary>
-    public static DatabaseException Unreadable(string cause)
+    public static DatabaseException Unreadable(string cause, string? reason)
     {
-        if (!BlockFailures.MayBeTemporary(cause))
+        if (!BlockFailures.MayBeTemporary(reason))
             return Damaged(cause);
-        var text = $"the database is unavailable: {cause}; start the members that are down, and only if they are lost, "
-            + "use `quil app db restore` or import a copy";
+        var text = $"the database is unavailable: {cause}; start the members that are down and check the disks, "
+            + "and only if they are lost, use `quil app db restore` or import a copy";
         return new(DatabaseFault.Damaged, text) { MayBeTemporary = true };
     }
 
