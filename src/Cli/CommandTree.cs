@@ -92,7 +92,7 @@ static class CommandTree
         {
             var exit = e.Fault switch
             {
-                SetupFault.DiskFull => ExitCode.Unavailable,
+                SetupFault.DiskFull or SetupFault.Unreadable => ExitCode.Unavailable,
                 SetupFault.Damaged => ExitCode.Integrity,
                 SetupFault.Conflict => ExitCode.Conflict,
                 SetupFault.Locked => ExitCode.Denied,

@@ -24,6 +24,9 @@ sealed record MakeBackup(bool ReadsAll = false) : BackupRequest;
 /// <summary>Answer: a list of <see cref="StoredBackupView"/>.</summary>
 sealed record ListBackups : BackupRequest;
 
+/// <summary>Answer: a list of <see cref="PrunedHistoryView"/>, once this member's table has caught up.</summary>
+sealed record ListPrunes : BackupRequest;
+
 /// <summary>To /user/storage: this member's copy of the plan, every few seconds while there is one.</summary>
 [Secret]
 sealed record BackupPlanSeen(BackupPlan Plan);

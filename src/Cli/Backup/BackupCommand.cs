@@ -3,6 +3,7 @@ using QuilActors.Cli.Node;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Backup;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Cli.Backup;
 
@@ -33,6 +34,7 @@ static class BackupCommand
             {
                 LocksKeys = parsed.GetValue(locks) || KeyLock.Current.IsExplicit,
                 Earlier = parsed.GetValue(reuse) is { } earlier ? Open(earlier) : null,
+                ListPrunes = source => BackupSources.ListPrunesAsync(source, cancel),
             }.RunAsync(target, cancel);
             Print(context, parsed, BackupView.Of(target, manifest));
             WarnIfPlain(context, parsed, Open(target));
@@ -47,7 +49,7 @@ static class BackupCommand
         {
             var location = parsed.GetValue(folder)!;
             if (scheduled.Applies(parsed, location))
-                return await scheduled.RestoreAsync(parsed, location, home: null, skipsDamagedBlocks: false, cancel);
+                return await scheduled.RestoreAsync(parsed, location, home: null, BlockSkipping.None, cancel);
             var backup = Open(location);
             var faults = await backup.VerifyAsync(backup.Manifest.Files, cancel);
             var losses = faults.Count > 0 ? backup.Manifest.Losses : await backup.FindLossesAsync();
@@ -71,16 +73,20 @@ static class BackupCommand
         var (folder, scheduled) = (Source(), new RepositoryOptions(context));
         var skip = new Option<bool>("--skip-damaged-blocks")
         { Description = "skip damaged blocks and restore the rest" };
+        var unread = new Option<bool>("--skip-unreadable-blocks")
+        { Description = "also skip blocks that the disk or the provider fails to return, although they may be intact" };
         var sets = ConfigOptions.SetOption(
             "override where data is restored: quil.node.data or a setting under quil.journal");
         return Verb.Plain("restore", "Restore into an empty --home, or one --node of a home", async (parsed, cancel) =>
         {
             var location = parsed.GetValue(folder)!;
             var (home, node) = (FullPath(context.HomeOf(parsed)), parsed.GetValue(context.Options.Node));
+            var skips = parsed.GetValue(unread) ? BlockSkipping.Unreadable
+                : parsed.GetValue(skip) ? BlockSkipping.Damaged : BlockSkipping.None;
             if (scheduled.Applies(parsed, location))
             {
                 TargetOptions.Refuse(parsed, "does not apply to a scheduled backup", sets, context.Options.Node);
-                return await scheduled.RestoreAsync(parsed, location, home, parsed.GetValue(skip), cancel);
+                return await scheduled.RestoreAsync(parsed, location, home, skips, cancel);
             }
             var backup = Open(location);
             if (node is not null)
@@ -89,14 +95,14 @@ static class BackupCommand
             {
                 Node = node,
                 Sets = parsed.GetValue(sets)!,
-                SkipsDamagedBlocks = parsed.GetValue(skip),
+                Skips = skips,
             }.RunAsync(cancel);
             var view = BackupView.Of(home, backup.Manifest);
             Print(context, parsed, view with
             {
                 Nodes = node is null ? view.Nodes : [node],
                 Blocks = blocks,
-                Damaged = parsed.GetValue(skip) && blocks < view.Blocks
+                Damaged = skips != BlockSkipping.None && blocks < view.Blocks
                     ? [$"{Units.Count(view.Blocks - blocks, "block")} skipped; `quil fs check` names the objects"] : [],
             });
             if (HomeKeys.Widest(home).ClusterKeyFile is var key && File.Exists(key) && !KeyLock.IsLocked(key))
@@ -106,7 +112,7 @@ static class BackupCommand
                 ? $"restored; stop the original nodes, then start these with `quil up{option}` or `quil run`"
                 : $"restored; start it with `quil lab restart {node}{option}`, `quil up{option}` or `quil run`");
             return ExitCode.Ok;
-        }, [folder, skip, sets, .. scheduled.All]);
+        }, [folder, skip, unread, sets, .. scheduled.All]);
     }
 
     /// <summary>Whoever gives a passphrase expects a lock, and so is told even with --quiet.</summary>
@@ -144,7 +150,7 @@ static class BackupCommand
             Path.GetFullPath(Hocon.HomePath.Expand(path, Directory.GetCurrentDirectory())));
 
     static CliException Incomplete() => new(ExitCode.Integrity, "Incomplete",
-        "the backup is usable, but lacks data that was already damaged on the nodes",
+        "the backup is usable, but lacks data that was unreadable or already damaged on the nodes",
         "keep earlier backups too; `quil doctor` and `quil fs check` say what to repair");
 
     static void Print(CliContext context, ParseResult parsed, BackupView view)

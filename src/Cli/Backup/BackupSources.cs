@@ -25,6 +25,23 @@ static class BackupSources
             $"{home} has no settings for {node ?? "any node"}", "name the home with --home, or one node with --config");
     }
 
+    /// <returns>Null if the node is down, has no majority, or runs an earlier release.</returns>
+    public static async Task<IReadOnlyList<PrunedHistoryView>?> ListPrunesAsync(
+        BackupSource source, CancellationToken cancel)
+    {
+        if (!File.Exists(source.Settings.Admin.Socket))
+            return null;
+        using var admin = AdminClient.ForSocket(source.Settings.Admin.Socket, RequestTimeout);
+        try
+        {
+            return (await admin.CallAsync(BackupRoutes.ListPrunes, cancel)).Items;
+        }
+        catch (CliException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>A node that was started with other settings would otherwise be backed up from stale files.</summary>
     static async Task RequireSameStoresAsync(BackupSource source, CancellationToken cancel)
     {

@@ -39,12 +39,12 @@ sealed class RepositoryOptions(CliContext context)
 
     /// <param name="home">Null to only verify the backup.</param>
     public async Task<int> RestoreAsync(
-        ParseResult parsed, string location, string? home, bool skipsDamagedBlocks, CancellationToken cancel)
+        ParseResult parsed, string location, string? home, BlockSkipping skips, CancellationToken cancel)
     {
         if (home is not null)
             RestoredHome.RequireUnused(home);
         var view = await UseAsync(parsed, location,
-            (reader, show) => reader.RestoreAsync(parsed.GetValue(_id), home, skipsDamagedBlocks, show), cancel);
+            (reader, show) => reader.RestoreAsync(parsed.GetValue(_id), home, skips, show), cancel);
         var printer = context.Printer(parsed);
         printer.One(view, BackupAdminJson.Default.StoredBackupView,
             ("backup", view.Id), ("made", printer.Time(view.Contents!.Time)),
@@ -62,7 +62,8 @@ sealed class RepositoryOptions(CliContext context)
         CancellationToken cancel)
     {
         var reader = new TargetReader(await _target.ReadAsync(parsed, location, isRemote: false, cancel),
-            () => PhraseInput.ReadKeyAsync(context, parsed.GetValue(PhraseFile), cancel), cancel);
+            () => PhraseInput.ReadKeyAsync(context, parsed.GetValue(PhraseFile), cancel), cancel)
+        { OnWait = text => context.Say(parsed, text) };
         var line = new ProgressLine(context, parsed);
         try
         {

@@ -34,6 +34,9 @@ static class ScheduleVerbs
         var keep = Count("--keep", "keep so many of the newest backups; at first 7");
         var daily = Count("--keep-daily", "also keep the last backup of so many days");
         var weekly = Count("--keep-weekly", "also keep the last backup of so many weeks");
+        var read = DurationOption.Create("--read-every",
+            "download and verify a bucket's unchanged data once in this period; at first 60d",
+            TimeSpan.Zero, TimeSpan.FromSeconds(BackupSchedule.ReadEverySecondsMax));
         return Verb.Ask(context, "schedule", "Back up regularly to a folder or an S3 bucket",
             async (parsed, admin, printer, cancel) =>
         {
@@ -51,10 +54,11 @@ static class ScheduleVerbs
                 Keep = parsed.GetValue(keep),
                 KeepDaily = parsed.GetValue(daily),
                 KeepWeekly = parsed.GetValue(weekly),
+                ReadEverySeconds = (long?)parsed.GetValue(read)?.TotalSeconds,
             }, cancel));
             context.Say(parsed, "A restore needs the target and the 24 words: the owner's, or without an owner those "
                 + "of `quil account phrase`.\nKeep them elsewhere, and test them with `quil backup verify TARGET`.");
-        }, [location, every, keep, daily, weekly, .. access.All]);
+        }, [location, every, keep, daily, weekly, read, .. access.All]);
     }
 
     static Command Now(CliContext context)
@@ -81,10 +85,13 @@ static class ScheduleVerbs
                 : await AskAsync(parsed, cancel);
             printer.List(backups, BackupAdminJson.Default.StoredBackupView,
                 new("BACKUP", one => one.Id),
-                new("MADE", one => one.Contents is { } point ? printer.Time(point.Time) : "damaged, or other keys"),
+                new("MADE", one => one.Contents is { } point ? printer.Time(point.Time)
+                    : one.ReadError is null ? "damaged, or other keys" : "could not be read"),
                 new("OBJECTS", one => $"{one.Contents?.Objects}", Right: true),
                 new("SIZE", one => Units.Bytes(one.Bytes), Right: true),
                 new("LOST BLOCKS", one => $"{one.Losses}", Right: true));
+            if (backups.LastOrDefault(static one => one.ReadError is not null) is { } unread)
+                context.Complain($"quil: {unread.ReadError}");
             return ExitCode.Ok;
         }, [location, .. from.Access]);
 
@@ -109,6 +116,8 @@ static class ScheduleVerbs
         yield return ("target", schedule.Target + (schedule.Member is { } member ? $" on {member}" : ""));
         yield return ("every", DurationOption.Spell(TimeSpan.FromSeconds(schedule.EverySeconds)));
         yield return ("keeps", $"the newest {schedule.Keep}, {schedule.KeepDaily} daily, {schedule.KeepWeekly} weekly");
+        if (schedule.ReadEverySeconds is { } period)
+            yield return ("reads", $"unchanged data every {DurationOption.Spell(TimeSpan.FromSeconds(period))}");
         yield return ("last backup", status.Last is not { } last ? "none yet" : $"{last.Id}, made "
             + $"{printer.Time(last.Time)}; {Units.Bytes(last.Bytes)}, {Units.Bytes(last.WrittenBytes)} written");
         if (status.Running is var (runner, started, written))

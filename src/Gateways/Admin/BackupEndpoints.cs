@@ -17,6 +17,7 @@ sealed class BackupEndpoints(AdminContext context) : ICommandPalette
         BackupRoutes.Make.Handle(
             http => AskAsync<BackupStatusView>(http, new MakeBackup(http.Flag(BackupRoutes.ReadAll)))),
         BackupRoutes.List.Handle(http => AskAsync<ItemList<StoredBackupView>>(http, new ListBackups())),
+        BackupRoutes.ListPrunes.Handle(http => AskAsync<ItemList<PrunedHistoryView>>(http, new ListPrunes())),
     ];
 
     async Task<BackupStatusView> ScheduleAsync(HttpContext http)

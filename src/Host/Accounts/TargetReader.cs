@@ -12,6 +12,9 @@ namespace QuilActors.Host.Accounts;
 /// <param name="readPhrase">Called only once the target has shown backups.</param>
 sealed class TargetReader(BackupTarget target, Func<Task<byte[]>> readPhrase, CancellationToken cancel)
 {
+    /// <inheritdoc cref="BucketStore.OnWait"/>
+    public Action<string>? OnWait { get; init; }
+
     public static bool IsTarget(string folder) => File.Exists(Path.Combine(folder, IBackupStore.Marker))
         || Directory.Exists(Path.Combine(folder, BackupRunId.Packs));
 
@@ -25,17 +28,17 @@ sealed class TargetReader(BackupTarget target, Func<Task<byte[]>> readPhrase, Ca
     /// <param name="id">Null for the newest backup.</param>
     /// <param name="home">Null to only verify it.</param>
     public Task<StoredBackupView> RestoreAsync(
-        string? id, string? home, bool skipsDamagedBlocks, Action<long, long> progress) => UseAsync(async reader =>
+        string? id, string? home, BlockSkipping skips, Action<long, long> progress) => UseAsync(async reader =>
     {
         var backup = await reader.OpenAsync(id);
-        (backup.SkipsDamagedBlocks, backup.Progress) = (skipsDamagedBlocks, progress);
+        (backup.Skips, backup.Progress) = (skips, progress);
         await (home is null ? backup.VerifyAsync() : RestoreHost.RunAsync(backup, home));
         return backup.View;
     });
 
     async Task<T> UseAsync<T>(Func<RepositoryReader, Task<T>> use)
     {
-        using var store = BackupStores.Open(target, cancel);
+        using var store = BackupStores.Open(target, OnWait, cancel);
         try
         {
             return await store.ListAsync(BackupRunId.Manifests) is [] ? throw BackupSelection.NoBackups

@@ -1,6 +1,7 @@
 using QuilActors.Crypto.Files;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Backup;
@@ -15,7 +16,7 @@ namespace QuilActors.Host.Backup;
 /// <param name="progress">Gets a line for each step.</param>
 sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> progress)
 {
-    const int NamedBlocksMax = 20;
+    const int NamedBlocksMax = 20, ImageAttempts = 5;
 
     readonly List<string> _notes = [], _losses = [];
     readonly Dictionary<BackupSource, IDisposable> _holds = [];
@@ -34,6 +35,10 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
     /// <summary>Replaces the system call that reads from a pack.</summary>
     public BlobPack.ReadAt? ReadPack { get; init; }
 
+    /// <summary>Asks a node how far the histories of apps were pruned; null if it cannot tell.</summary>
+    public Func<BackupSource, Task<IReadOnlyList<PrunedHistoryView>?>> ListPrunes { get; init; }
+        = static _ => Task.FromResult<IReadOnlyList<PrunedHistoryView>?>(null);
+
     bool IsLocked
         => LocksKeys || sources.SelectMany(static one => one.Files()).Any(file => KeyLock.IsLocked(file.From));
 
@@ -50,8 +55,7 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
                 await BeginReuseAsync(Earlier, writer, genesis, cancel);
             foreach (var source in sources.Where(static source => Directory.Exists(source.Blobs)))
                 _holds.Add(source, await DeletionHold.TakeAsync(source.Blobs, cancel));
-            foreach (var node in sources.GroupBy(static source => source.Node))
-                await TakeImageAsync(node);
+            await TakeImagesAsync();
             if (Earlier is not null)
                 RequireLevel(genesis);
             // After the images: a journal may depend on the newest entry of the recovery file.
@@ -124,6 +128,26 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             throw new SetupException("the network may still run 0.4.0, which cannot restore an incremental backup",
                 "run `quil upgrade finish` first, or leave out --reuse", SetupFault.Conflict);
         }
+    }
+
+    /// <summary>A prune through any member deletes objects at once. Images from that moment could have the deletions,
+    /// and also the rows that name those objects.</summary>
+    async Task TakeImagesAsync()
+    {
+        for (var attempt = 0; attempt < ImageAttempts; attempt++)
+        {
+            var before = await Task.WhenAll(sources.Select(ListPrunes));
+            foreach (var node in sources.GroupBy(static source => source.Node))
+                await TakeImageAsync(node);
+            var unchanged = await Task.WhenAll(sources.Zip(before, async (source, earlier)
+                => earlier is null || (await ListPrunes(source))?.Except(earlier).Any() == false));
+            if (!unchanged.Contains(false))
+                return;
+            _losses.Clear();
+            while (_images.TryDequeue(out var taken))
+                await taken.Image.DisposeAsync();
+        }
+        throw new SetupException("the history of an app is being pruned", "try again afterwards", SetupFault.Conflict);
     }
 
     async Task TakeImageAsync(IEnumerable<BackupSource> machines)
@@ -221,9 +245,11 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             var logged = await SavedJournal.ReadLoggedBlobsAsync(Path.Combine(writer.Folder, journal.Path));
             damaged = [.. damaged.Except(logged.Select(static blob => JoinedHash.Of(blob)))];
         }
-        _losses.AddRange(damaged.Take(NamedBlocksMax).Select(static hash => $"block {hash} has no intact copy here"));
+        _losses.AddRange(damaged.Take(NamedBlocksMax).Select(hash => collector.WasUnreadable(hash)
+            ? $"block {hash} cannot be read: check the disk, and back up again"
+            : $"block {hash} has no intact copy here"));
         if (damaged.Count > NamedBlocksMax)
-            _losses.Add($"{damaged.Count - NamedBlocksMax} more blocks have no intact copy here");
+            _losses.Add($"{damaged.Count - NamedBlocksMax} more blocks have no readable, intact copy here");
         _losses.AddRange(collector.UnreadablePacks.Select(
             static pack => $"a part of {pack} cannot be read: blocks that only that part held are missing"));
         _notes.AddRange(collector.FilesWithDamagedHeaders.Select(static file

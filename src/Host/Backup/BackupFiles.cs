@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Ports;
 
@@ -40,6 +41,26 @@ static class BackupFiles
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The leftovers lack the file that is written last, so they cannot be mistaken for a complete result.
+        }
+    }
+
+    /// <summary>Whether an error says nothing about the content of the file that was read.</summary>
+    public static bool IsReadFailure(Exception e)
+        => e is IOException or UnauthorizedAccessException or IStoreFault { IsDamage: false };
+
+    public static SetupException Unreadable(string path, Exception cause) => new(
+        $"{path} could not be read: {cause.Message}", RecoveryException.UnreadHint, SetupFault.Unreadable);
+
+    /// <exception cref="SetupException">The file could not be read.</exception>
+    public static T Reading<T>(string path, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (IsReadFailure(e))
+        {
+            throw Unreadable(path, e);
         }
     }
 

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using QuilActors.Host.Setup;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Backup;
 
@@ -59,11 +60,12 @@ sealed partial record BackupManifest(
         var (path, checksum) = (Path.Combine(backup, FileName), Path.Combine(backup, ChecksumName));
         foreach (var file in (string[])[path, checksum])
         {
-            if (new FileInfo(file) is not { Exists: true, LinkTarget: null, Length: > 0 and <= BytesMax })
+            if (!BackupFiles.Reading(file, () => FilePresence.Exists(file))
+                || new FileInfo(file) is not { LinkTarget: null, Length: > 0 and <= BytesMax })
                 throw Damaged($"{file} is missing or damaged, so {backup} is not a complete backup");
         }
-        var bytes = File.ReadAllBytes(path);
-        if (File.ReadAllText(checksum) != ChecksumOf(bytes))
+        var bytes = BackupFiles.Reading(path, () => File.ReadAllBytes(path));
+        if (BackupFiles.Reading(checksum, () => File.ReadAllText(checksum)) != ChecksumOf(bytes))
             throw Damaged($"{path} does not match {ChecksumName}");
         try
         {

@@ -3,6 +3,7 @@ using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Backup;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Backup;
 
@@ -21,6 +22,7 @@ sealed class BackupReader(string folder)
     public string PathOf(BackupEntry entry) => Path.Combine(folder, entry.Path);
 
     /// <returns>A line for each damaged file.</returns>
+    /// <exception cref="SetupException">A file could not be read.</exception>
     public async Task<List<string>> VerifyAsync(IReadOnlyList<BackupEntry> entries, CancellationToken cancel)
     {
         var faults = new List<string>();
@@ -57,30 +59,45 @@ sealed class BackupReader(string folder)
         }
         catch (JournalFaultException e)
         {
-            throw new SetupException(e.Cause, BackupManifest.DamageHint, SetupFault.Damaged);
+            throw BackupFiles.IsReadFailure(e) ? BackupFiles.Unreadable(folder, e)
+                : new SetupException(e.Cause, BackupManifest.DamageHint, SetupFault.Damaged);
         }
     }
 
     /// <summary>The blocks of a pack whose header is readable; the data is null where it is damaged.</summary>
-    public IEnumerable<(Bytes32 Hash, byte[]? Data)> Blocks(BackupEntry entry)
+    /// <param name="skipsUnreadable">A read error costs only its blocks, and is not thrown.</param>
+    public IEnumerable<(Bytes32 Hash, byte[]? Data)> Blocks(BackupEntry entry, bool skipsUnreadable = false)
     {
         var path = PathOf(entry);
-        if (IsLinked(entry) || new FileInfo(path) is not { Exists: true, Length: > 0 })
-            yield break;
-        using var pack = BlobPack.ForReading(path, File.OpenHandle(path), ReadPack);
+        using var pack = Read(() => IsPresent(entry) && !IsLinked(entry) && new FileInfo(path).Length > 0
+            ? BlobPack.ForReading(path, File.OpenHandle(path), ReadPack) : null);
+        var onUnreadable = skipsUnreadable ? new Action(static () => { }) : null;
         // The caller compares the number of blocks with the manifest.
-        foreach (var (hash, place, _) in pack.Scan(isTail: false, onUnreadable: static () => { }))
-            yield return (hash, ReadIntact(hash, place));
+        foreach (var (hash, place, _) in Read(() => pack?.Scan(isTail: false, onUnreadable).ToList()) ?? [])
+            yield return (hash, Read(() => ReadIntact(hash, place)));
+
+        T? Read<T>(Func<T?> read)
+            where T : class
+        {
+            try
+            {
+                return read();
+            }
+            catch (Exception e) when (BackupFiles.IsReadFailure(e))
+            {
+                return skipsUnreadable ? null : throw BackupFiles.Unreadable(path, e);
+            }
+        }
     }
 
     /// <summary>The blocks of all packs, without those that were deleted before the backup.</summary>
-    public IEnumerable<(Bytes32 Hash, byte[]? Data)> UsedBlocks()
+    public IEnumerable<(Bytes32 Hash, byte[]? Data)> UsedBlocks(bool skipsUnreadable = false)
     {
         var unused = Manifest.Files
             .Where(file => file.Path == BackupManifest.UnusedPath && File.Exists(PathOf(file)) && !IsLinked(file))
             .SelectMany(file => File.ReadAllBytes(PathOf(file)).Chunk(Bytes32.Length))
             .Where(static hash => hash.Length == Bytes32.Length).Select(static hash => new Bytes32(hash)).ToHashSet();
-        return Manifest.Files.Where(static file => file.IsPack).SelectMany(Blocks)
+        return Manifest.Files.Where(static file => file.IsPack).SelectMany(file => Blocks(file, skipsUnreadable))
             .Where(block => !unused.Contains(block.Hash));
     }
 
@@ -97,17 +114,8 @@ sealed class BackupReader(string folder)
 
     /// <summary>Null if the block is damaged.</summary>
     public static byte[]? ReadIntact(Bytes32 hash, BlobLocation place)
-    {
-        try
-        {
-            return place.Length <= BlobCollector.BlobBytesMax && place.Pack.Read(place) is var data
-                && BlobPack.HasHash(hash, data) ? data : null;
-        }
-        catch (IOException)
-        {
-            return null;
-        }
-    }
+        => place.Length <= BlobCollector.BlobBytesMax && place.Pack.Read(place) is var data
+            && BlobPack.HasHash(hash, data) ? data : null;
 
     async Task<string?> FaultOfKeysAsync(BackupEntry journal)
     {
@@ -121,17 +129,18 @@ sealed class BackupReader(string folder)
         }
         catch (JournalFaultException e)
         {
-            return $"cannot be read ({e.Cause})";
+            return BackupFiles.IsReadFailure(e) ? throw BackupFiles.Unreadable(journal.SlotsPath, e) : e.Cause;
         }
     }
 
     /// <summary>Null if the file is intact.</summary>
+    /// <exception cref="SetupException">It could not be read.</exception>
     public async Task<string?> FaultOfAsync(BackupEntry entry, CancellationToken cancel)
     {
         try
         {
             var file = new FileInfo(PathOf(entry));
-            if (!file.Exists)
+            if (!IsPresent(entry))
                 return "is missing";
             if (IsLinked(entry))
                 return "is reached through a symbolic link";
@@ -145,8 +154,16 @@ sealed class BackupReader(string folder)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return $"cannot be read ({e.Message})";
+            throw BackupFiles.Unreadable(PathOf(entry), e);
         }
+    }
+
+    /// <summary>If the manifest has gone too, the disk was removed or unmounted.</summary>
+    bool IsPresent(BackupEntry entry)
+    {
+        var isPresent = FilePresence.Exists(PathOf(entry));
+        return isPresent || FilePresence.Exists(Path.Combine(folder, BackupManifest.FileName)) ? isPresent
+            : throw new SetupException($"{folder} has gone", "mount its disk, and try again", SetupFault.Unreadable);
     }
 
     bool IsLinked(BackupEntry entry)

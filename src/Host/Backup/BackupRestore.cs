@@ -1,6 +1,7 @@
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Backup;
 using QuilActors.Storage.Blobs;
@@ -29,7 +30,9 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
     /// <summary>Pairs <c>path=value</c> that name another data folder or journal store.</summary>
     public IReadOnlyList<string> Sets { get; init; } = [];
 
-    public bool SkipsDamagedBlocks { get; init; }
+    public BlockSkipping Skips { get; init; }
+
+    bool SkipsDamagedBlocks => Skips != BlockSkipping.None;
 
     RestoreSettings Settings => new(home, Sets);
 
@@ -210,7 +213,7 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
         using var store = DataFolder.OpenBlobs(data);
         var batch = new List<(Bytes32 Hash, byte[] Data)>();
         long count = 0, bytes = 0;
-        foreach (var (hash, block) in backup.UsedBlocks())
+        foreach (var (hash, block) in backup.UsedBlocks(Skips == BlockSkipping.Unreadable))
         {
             cancel.ThrowIfCancellationRequested();
             if (block is null)

@@ -32,8 +32,8 @@ sealed class BackupReuse(BackupReader earlier, BackupWriter writer)
         var notes = new List<string>();
         foreach (var entry in earlier.Manifest.Files.Where(static file => file.IsPack || file.HasRows))
         {
-            if (await earlier.FaultOfAsync(entry, cancel) is { } fault)
-                notes.Add($"the earlier backup is damaged, so this was not reused: {earlier.PathOf(entry)} {fault}");
+            if (await FindProblemAsync(entry, cancel) is { } problem)
+                notes.Add(problem);
             else
                 _files.Add(Link(entry));
         }
@@ -81,6 +81,19 @@ sealed class BackupReuse(BackupReader earlier, BackupWriter writer)
         {
             yield return (hash, BackupReader.ReadIntact(hash, place)
                 ?? throw new IOException($"{earlier.PathOf(pack.Entry)} became unreadable during the backup"));
+        }
+    }
+
+    async Task<string?> FindProblemAsync(BackupEntry entry, CancellationToken cancel)
+    {
+        try
+        {
+            return await earlier.FaultOfAsync(entry, cancel) is { } fault
+                ? $"the earlier backup is damaged, so this was not reused: {earlier.PathOf(entry)} {fault}" : null;
+        }
+        catch (SetupException e) when (e.Fault == SetupFault.Unreadable)
+        {
+            return $"a file of the earlier backup was not reused: {e.Message}";
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Security.Cryptography;
 using System.Xml;
 using System.Xml.Linq;
@@ -13,15 +12,19 @@ namespace QuilActors.Host.BackupTargets;
 /// follows no redirect.</summary>
 sealed class BucketStore : IBackupStore
 {
-    const int Attempts = 4, XmlBytesMax = 16 << 20, BytesPerSecondMin = 8 << 10;
+    /// <summary>For a server that has never answered, whose address is probably wrong.</summary>
+    const int FirstAttempts = 4;
+    const int ReasonCharsMax = 200, XmlBytesMax = 16 << 20, BytesPerSecondMin = 8 << 10;
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(30), FirstPause = TimeSpan.FromMilliseconds(500);
+    static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(15), RetryFor = TimeSpan.FromMinutes(3);
 
     readonly BackupTarget _target;
     readonly CancellationToken _cancel;
     readonly HttpClient _http;
     readonly string _origin, _bucket, _prefix;
     volatile string _region;
+    volatile bool _hasAnswered;
 
     public BucketStore(BackupTarget target, CancellationToken cancel)
     {
@@ -36,8 +39,21 @@ sealed class BucketStore : IBackupStore
         };
     }
 
+    /// <summary>Times the retries.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Gets a line when a request has failed several times, and is still repeated.</summary>
+    public Action<string>? OnWait { get; init; }
+
     public async Task PutAsync(string name, byte[] content)
-        => BodyOf(await SendAsync(new(HttpMethod.Put, PathOf(name)) { Content = content }));
+    {
+        var reply = await SendAsync(new(HttpMethod.Put, PathOf(name)) { Content = content });
+        // A locked bucket refuses to replace what an attempt with a lost response has stored.
+        if (reply is { Body: null, IsRepeated: true, Fault: TargetFault.Refused }
+            && await GetAsync(name, IBackupStore.FileBytesMax) is { } stored && stored.AsSpan().SequenceEqual(content))
+            return;
+        BodyOf(reply);
+    }
 
     public async Task<byte[]?> GetAsync(string name, int bytesMax)
     {
@@ -74,7 +90,6 @@ sealed class BucketStore : IBackupStore
 
     static string? TextOf(XElement? parent, string name) => parent?.Element(parent.Name.Namespace + name)?.Value;
 
-    /// <summary>Only short names are taken from an error, whose other text may repeat the request.</summary>
     static string? NameIn(string? text)
         => text is { Length: > 0 and <= 64 } && text.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')
             ? text : null;
@@ -91,16 +106,6 @@ sealed class BucketStore : IBackupStore
             return null;
         }
     }
-
-    static string RemedyFor(Reply reply) => (reply.Code, (int)reply.Status) switch
-    {
-        ("NoSuchBucket", _) => "create the bucket first",
-        ("InvalidAccessKeyId" or "SignatureDoesNotMatch", _) => "check the access key, its secret and --region",
-        ("RequestTimeTooSkewed", _) => "correct this machine's clock",
-        (_, 401 or 403) => "the key needs the rights to get, put, list and delete objects",
-        (_, >= 300 and <= 405) => "check that the URL is the S3 endpoint of the bucket's region, and --region",
-        _ => "check the provider's status and the bucket's quota",
-    };
 
     /// <summary>The deadline starts anew with each read, so a slow download succeeds.</summary>
     static async Task<byte[]> ReadAsync(HttpContent content, int bytesMax, CancellationTokenSource deadline)
@@ -128,13 +133,22 @@ sealed class BucketStore : IBackupStore
     BackupStoreException NoListing()
         => new($"{_target} gives no S3 listing; name the bucket in the path, as in https://HOST/BUCKET");
 
-    byte[] BodyOf(Reply reply) => reply.Body ?? throw new BackupStoreException(
-        $"{_target} answers {(int)reply.Status} {reply.Code ?? $"{reply.Status}"}; {RemedyFor(reply)}");
+    /// <summary>Leaves out a text that repeats the request's credentials.</summary>
+    string? ReasonIn(string? text)
+        => string.IsNullOrWhiteSpace(text) || text.Contains(_target.AccessKeyId!, StringComparison.Ordinal)
+            || text.Contains(_target.SecretAccessKey!, StringComparison.Ordinal) ? null
+            : string.Concat(text.Trim().Take(ReasonCharsMax).Select(static c => c is >= ' ' and <= '~' ? c : ' '));
 
-    async Task<Reply> SendAsync(Request request)
+    byte[] BodyOf(BucketReply reply)
+        => reply.Body ?? throw new BackupStoreException($"{_target} {reply.Summary}; {reply.Remedy}", reply.Fault);
+
+    async Task<BucketReply> SendAsync(Request request)
     {
-        for (var (attempt, pause) = (1, FirstPause); ; attempt++, pause *= 3)
+        var began = Time.GetTimestamp();
+        for (var attempt = 1; ; attempt++)
         {
+            var pause = FirstPause * Math.Min(Math.Pow(3, attempt - 1), PauseMax / FirstPause);
+            string problem;
             try
             {
                 var region = _region;
@@ -142,36 +156,54 @@ sealed class BucketStore : IBackupStore
                 var isOtherRegion = _target.Region is null && (reply.Region ?? region) != region;
                 if (isOtherRegion)
                     _region = reply.Region!;
-                if (attempt == Attempts || !(reply.IsTransient || isOtherRegion))
-                    return reply;
+                (problem, pause) = (reply.Summary, reply.RetryAfter > pause ? reply.RetryAfter : pause);
+                if (IsLate(pause) || !(reply.IsTransient || (isOtherRegion && attempt < FirstAttempts)))
+                    return reply with { IsRepeated = attempt > 1 };
             }
             catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
             {
                 _cancel.ThrowIfCancellationRequested();
                 var cause = e is OperationCanceledException ? "no answer in time" : e.GetBaseException().Message;
-                if (attempt == Attempts)
-                    throw new BackupStoreException($"{_target} cannot be reached: {cause}");
+                problem = $"cannot be reached: {cause}";
+                if (attempt >= FirstAttempts && (!_hasAnswered || IsLate(pause)))
+                    throw new BackupStoreException($"{_target} {problem}");
             }
-            await Task.Delay(pause, _cancel);
+            if (attempt == FirstAttempts)
+                OnWait?.Invoke($"{_target} {problem}; retrying for up to {RetryFor.Minutes} minutes ...");
+            await Task.Delay(pause, Time, _cancel);
         }
+
+        bool IsLate(TimeSpan wait) => Time.GetElapsedTime(began) + wait > RetryFor;
     }
 
-    async Task<Reply> AttemptAsync(Request request, string region)
+    async Task<BucketReply> AttemptAsync(Request request, string region)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_cancel);
         deadline.CancelAfter(Patience + TimeSpan.FromSeconds((request.Content?.Length ?? 0) / BytesPerSecondMin));
         using var message = Sign(request, region);
         using var response = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, deadline.Token);
+        _hasAnswered = true;
+        var status = response.StatusCode;
         if (response.IsSuccessStatusCode)
-            return new(response.StatusCode, await ReadAsync(response.Content, request.BytesMax, deadline));
+            return new(request.Method, status, await ReadAsync(response.Content, request.BytesMax, deadline));
         var error = XmlOf(await ReadAsync(response.Content, XmlBytesMax, deadline));
         var named = response.Headers.TryGetValues("x-amz-bucket-region", out var values) ? values.First() : null;
-        return new(response.StatusCode, null, NameIn(TextOf(error, "Code")), NameIn(named ?? TextOf(error, "Region")));
+        var retry = response.Headers.RetryAfter;
+        return new(request.Method, status, null)
+        {
+            Code = NameIn(TextOf(error, "Code")),
+            Reason = ReasonIn(TextOf(error, "Message")),
+            Region = NameIn(named ?? TextOf(error, "Region")),
+            RetryAfter = retry?.Delta ?? (retry?.Date - Time.GetUtcNow()) ?? default,
+        };
     }
 
     HttpRequestMessage Sign(Request request, string region)
     {
-        const string Signed = "host;x-amz-content-sha256;x-amz-date";
+        // A bucket with Object Lock takes no object without this checksum.
+        var md5 = request.Content is null ? null : MD5.HashData(request.Content);
+        var md5Line = md5 is null ? "" : $"content-md5:{Convert.ToBase64String(md5)}\n";
+        var signed = (md5 is null ? "" : "content-md5;") + "host;x-amz-content-sha256;x-amz-date";
         var url = new Uri($"{_origin}{request.Path}?{request.Query}".TrimEnd('?'));
         var host = new UriBuilder(url) { Host = url.IdnHost }.Uri.Authority;
         var time = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
@@ -179,17 +211,18 @@ sealed class BucketStore : IBackupStore
         var scope = new CredentialScope(time[..8], region, "s3");
         var signature = new SigningKey(_target.SecretAccessKey!, scope).SignRequest(time, string.Join('\n',
             request.Method.Method, request.Path, request.Query,
-            $"host:{host}", $"x-amz-content-sha256:{hash}", $"x-amz-date:{time}", "", Signed, hash));
+            $"{md5Line}host:{host}", $"x-amz-content-sha256:{hash}", $"x-amz-date:{time}", "", signed, hash));
         var message = new HttpRequestMessage(request.Method, url)
         {
             Content = request.Content is null ? null : new ByteArrayContent(request.Content),
             Headers = { Host = host, Range = request.IsRange ? new(0, request.BytesMax - 1) : null },
         };
+        message.Content?.Headers.ContentMD5 = md5;
         message.Headers.Add("x-amz-content-sha256", hash);
         message.Headers.Add("x-amz-date", time);
         message.Headers.TryAddWithoutValidation("Authorization",
             $"{SigningKey.Algorithm} Credential={_target.AccessKeyId}/{scope.Date}/{region}/s3/aws4_request, "
-            + $"SignedHeaders={Signed}, Signature={signature}");
+            + $"SignedHeaders={signed}, Signature={signature}");
         return message;
     }
 
@@ -203,13 +236,5 @@ sealed class BucketStore : IBackupStore
         public int BytesMax { get; init; } = XmlBytesMax;
 
         public bool IsRange { get; init; }
-    }
-
-    /// <param name="Body">Null for an error.</param>
-    sealed record Reply(HttpStatusCode Status, byte[]? Body, string? Code = null, string? Region = null)
-    {
-        public bool IsMissing => Code == "NoSuchKey";
-
-        public bool IsTransient => (int)Status is 408 or 429 or >= 500 || Code == "RequestTimeout";
     }
 }

@@ -20,7 +20,8 @@ sealed class FolderStore(string root, CancellationToken cancel) : IBackupStore
         var content = new byte[Math.Min(file.Length, bytesMax)];
         file.ReadExactly(content);
         return content;
-    }));
+    }) ?? (name == IBackupStore.Marker || IsMounted() ? null : throw new BackupStoreException(
+        $"{root} has become empty or has gone; mount its disk")));
 
     public Task<List<TargetFile>> ListAsync(string folder) => RunAsync(folder, path =>
     {
@@ -55,16 +56,24 @@ sealed class FolderStore(string root, CancellationToken cancel) : IBackupStore
         }
     }
 
+    bool IsMounted() => IfPresent(() => Directory.GetFileSystemEntries(root)) is [_, ..];
+
     async Task<T> RunAsync<T>(string name, Func<string, T> work)
     {
         try
         {
             return await Task.Run(() => work(Path.Combine(root, name)), cancel).WaitAsync(cancel);
         }
+        catch (IOException e) when (FullDisk.Is(e))
+        {
+            throw new BackupStoreException(
+                $"the disk of {root} is full; {BackupStoreException.FullRemedy}", TargetFault.Full);
+        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new BackupStoreException($"{e.Message.TrimEnd('.')}; check that {root} is a folder with free space, "
-                + $"which the user {Environment.UserName} may use");
+                + $"which the user {Environment.UserName} may use",
+                e is IOException ? TargetFault.Failed : TargetFault.Refused);
         }
     }
 }

@@ -17,6 +17,9 @@ public enum SetupFault
 
     /// <summary>A key file is locked, and the passphrase is missing or wrong.</summary>
     Locked,
+
+    /// <summary>Stored data cannot be read now, and may be intact.</summary>
+    Unreadable,
 }
 
 /// <summary>A problem with a node's machine or files. The message gives the cause, and <see cref="Hint"/> the

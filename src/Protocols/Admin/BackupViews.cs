@@ -30,6 +30,9 @@ sealed record BackupScheduleRequest
     /// <summary>The same for weeks.</summary>
     public int? KeepWeekly { get; init; }
 
+    /// <summary>Unchanged data in a bucket is downloaded and verified once in this period; at first 60 days.</summary>
+    public long? ReadEverySeconds { get; init; }
+
     public override string ToString() => nameof(BackupScheduleRequest);
 }
 
@@ -58,7 +61,11 @@ sealed record BackupStatusView
 /// <param name="Target">A folder, or the URL of a bucket.</param>
 /// <param name="Member">The member that has the folder; null for a bucket.</param>
 sealed record BackupScheduleView(
-    string Target, string? Member, long EverySeconds, int Keep, int KeepDaily, int KeepWeekly);
+    string Target, string? Member, long EverySeconds, int Keep, int KeepDaily, int KeepWeekly)
+{
+    /// <summary>Unchanged data is downloaded and verified once in this period; null for a folder.</summary>
+    public long? ReadEverySeconds { get; init; }
+}
 
 /// <param name="Time">It has the writes that were acknowledged before this time.</param>
 /// <param name="Bytes">The size of the packs that it needs, most of which it shares with other backups.</param>
@@ -72,14 +79,23 @@ sealed record RunningBackupView(string Member, Instant Started, long WrittenByte
 
 /// <summary>A backup in a target.</summary>
 /// <param name="Id">The network that made it, and its number.</param>
-/// <param name="Contents">Null if it is damaged, or was made with other keys.</param>
+/// <param name="Contents">Null if it cannot be read, is damaged, or was made with other keys.</param>
 /// <param name="Bytes">The size of the packs that it needs, most of which it shares with other backups.</param>
 /// <param name="Losses">Blocks and objects that it lacks.</param>
-sealed record StoredBackupView(string Id, RecoveryPointView? Contents, long Bytes, long Losses);
+sealed record StoredBackupView(string Id, RecoveryPointView? Contents, long Bytes, long Losses)
+{
+    /// <summary>Why the target did not return a file that it needs. The backup may be intact.</summary>
+    public string? ReadError { get; init; }
+}
+
+/// <summary>The history of a database or volume that was shortened by a command.</summary>
+/// <param name="PrunedTo">The position before which it was deleted.</param>
+sealed record PrunedHistoryView(string App, long PrunedTo);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(InstantConverter)])]
 [JsonSerializable(typeof(BackupScheduleRequest))]
 [JsonSerializable(typeof(BackupStatusView))]
 [JsonSerializable(typeof(ItemList<StoredBackupView>))]
+[JsonSerializable(typeof(ItemList<PrunedHistoryView>))]
 sealed partial class BackupAdminJson : JsonSerializerContext;

@@ -26,4 +26,8 @@ static class BackupRoutes
     public static readonly AdminRoute<ItemList<StoredBackupView>> List = new(
         "GET backups", "List the backups in the target", BackupAdminJson.Default)
     { Commands = "quil backup ls", IsLongRunning = true };
+
+    public static readonly AdminRoute<ItemList<PrunedHistoryView>> ListPrunes = new(
+        "GET backups/prunes", "List how far the histories of apps were pruned", BackupAdminJson.Default)
+    { Commands = "quil backup create" };
 }

@@ -14,7 +14,7 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
     /// <summary>Far more than any block or checkpoint; a longer file is damaged.</summary>
     public const int BlobBytesMax = 256 << 20;
 
-    readonly HashSet<Bytes32> _collected = [], _damaged = [];
+    readonly HashSet<Bytes32> _collected = [], _damaged = [], _unread = [];
     readonly SortedSet<string> _unreadable = new(StringComparer.Ordinal), _garbled = new(StringComparer.Ordinal);
 
     /// <summary>Asked before a blob is read. True if the caller has an intact copy, which then counts.</summary>
@@ -22,7 +22,7 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
 
     public int Count => _collected.Count;
 
-    /// <summary>Blobs of which only damaged copies were found so far.</summary>
+    /// <summary>Blobs of which only damaged or unreadable copies were found so far.</summary>
     public IEnumerable<Bytes32> Damaged => _damaged.Except(_collected).Order();
 
     /// <summary>Packs and segments in which some record headers could not be read, so that their blobs are unknown.
@@ -36,6 +36,9 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
     /// <summary>The names of the holders that keep the blocks which a folder has released.</summary>
     public static async Task<string[]> HoldersAsync(string root) => HoldersNote.Parse(
         await new BlobNotes(Path.Combine(root, "notes"), static _ => null).ReadAsync(HoldersNote.Name));
+
+    /// <summary>Whether the disk failed to return a copy, which may be intact.</summary>
+    public bool WasUnreadable(Bytes32 hash) => _unread.Contains(hash);
 
     /// <summary>The blobs of a folder that no earlier folder supplied.</summary>
     public IEnumerable<(Bytes32 Hash, byte[] Data)> Read(string root)
@@ -97,7 +100,8 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
             if (Take(hash, () => InSegment(path, file => file.Read(entry.Slot, length))) is { } data)
                 yield return (hash, data);
             // Neither a write that a power loss tore is damage, nor a deletion that began before the hold.
-            else if (!wasDamaged && _damaged.Contains(hash) && !(entry.IsSynced && TableOf(path).Contains(entry)))
+            else if (!wasDamaged && _damaged.Contains(hash) && !_unread.Contains(hash)
+                && !(entry.IsSynced && TableOf(path).Contains(entry)))
                 _damaged.Remove(hash);
         }
     }
@@ -154,6 +158,7 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
         catch (IOException)
         {
             // A bad sector; another node may have the blob.
+            _unread.Add(hash);
         }
         _damaged.Add(hash);
         return null;

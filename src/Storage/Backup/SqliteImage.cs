@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Ports;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Backup;
@@ -15,7 +16,7 @@ sealed class SqliteImage : JournalImage
     /// <exception cref="JournalFaultException">A file is damaged or cannot be opened.</exception>
     public static async Task<JournalImage?> TakeAsync(string journalFile, string slotsFile)
     {
-        if (!File.Exists(journalFile))
+        if (!FilePresence.Exists(journalFile))
             return null;
         var (image, file) = (new SqliteImage(), slotsFile);
         try
@@ -23,7 +24,8 @@ sealed class SqliteImage : JournalImage
             // An older slot needs events that were deleted, and a newer one needs events that came later. So the read
             // lock keeps the node from changing a slot until the journal's transaction has begun. Write access lets
             // SQLite roll back what a killed node left half done.
-            await using var slots = File.Exists(slotsFile) ? Connect(slotsFile, SqliteOpenMode.ReadWrite) : null;
+            await using var slots = FilePresence.Exists(slotsFile)
+                ? Connect(slotsFile, SqliteOpenMode.ReadWrite) : null;
             if (slots is not null)
             {
                 await slots.Execute("BEGIN");

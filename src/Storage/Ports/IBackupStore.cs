@@ -4,8 +4,27 @@ namespace QuilActors.Storage.Ports;
 /// <param name="Tag">Changes with the contents, like an ETag; empty if the store has no such thing.</param>
 sealed record TargetFile(string Name, long Bytes, string Tag);
 
-/// <summary>The target of backups failed or refused. The message has no credentials.</summary>
-sealed class BackupStoreException(string message) : Exception(message);
+enum TargetFault
+{
+    /// <summary>The request may succeed later, or may have taken effect.</summary>
+    Failed,
+
+    /// <summary>The target has considered the request, and denied it.</summary>
+    Refused,
+
+    /// <summary>It has denied a write for lack of space.</summary>
+    Full,
+}
+
+/// <summary>The target of backups failed or refused. That says nothing about the stored data. The message has no
+/// credentials.</summary>
+sealed class BackupStoreException(string message, TargetFault fault = TargetFault.Failed) : Exception(message)
+{
+    public const string FullRemedy = "give the target more space, or keep fewer backups with "
+        + "`quil backup schedule --keep COUNT`";
+
+    public TargetFault Fault => fault;
+}
 
 /// <summary>A folder or bucket for scheduled backups. Writes are atomic and durable, and a listing shows all writes
 /// that were completed before it. Each method may throw a <see cref="BackupStoreException"/>. Thread-safe.</summary>

@@ -1,6 +1,8 @@
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Host.Backup;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Host.Tests.Backup;
 
@@ -57,12 +59,51 @@ public sealed class BackupChecksTests : BackupFixture
         Assert.Contains("00000001.pack", Assert.Single(manifest.Losses));
 
         var backup = new BackupReader(At("backup")) { ReadPack = FailInFirstSector };
-        var restore = new BackupRestore(backup, At("other"), _ => { }) { SkipsDamagedBlocks = true };
+        var restore = new BackupRestore(backup, At("other"), _ => { }) { Skips = BlockSkipping.Damaged };
+        await AssertUnreadableAsync(() => restore.RunAsync(default));
+        restore = new BackupRestore(backup, At("other"), _ => { }) { Skips = BlockSkipping.Unreadable };
         Assert.Equal(3, await restore.RunAsync(default));
 
         static int FailInFirstSector(SafeFileHandle file, Span<byte> buffer, long offset)
             => offset < 512 ? throw new IOException("Input/output error") : RandomAccess.Read(file, buffer, offset);
     }
+
+    [Fact]
+    public async Task A_backup_that_cannot_be_read_is_not_called_damaged()
+    {
+        await FillAsync("n1");
+        var (manifest, backup) = (await CreateAsync(), new BackupReader(At("backup")));
+        using (File.OpenHandle(At("backup/blocks/00000001.pack"), share: FileShare.None))
+        {
+            await AssertUnreadableAsync(() => backup.VerifyAsync(manifest.Files, default));
+            await AssertUnreadableAsync(() => RestoreAsync("other"));
+            var next = await new BackupCreation(Sources(), _ => { }) { Earlier = backup }.RunAsync(At("next"), default);
+            Assert.DoesNotContain("damaged", Assert.Single(next.Notes, note => note.Contains("not reused")));
+        }
+        Directory.Move(At("backup"), At("unmounted"));
+        await AssertUnreadableAsync(() => backup.VerifyAsync(manifest.Files, default));
+        File.CreateSymbolicLink(At("backup"), At("backup"));
+        await AssertUnreadableAsync(() => RestoreAsync("other"));
+    }
+
+    [Fact]
+    public async Task The_journals_are_taken_again_if_a_history_is_pruned_meanwhile()
+    {
+        var (stores, asked) = (await FillAsync("n1"), 0);
+        await new BackupCreation(Sources()[..1], _ => { }) { ListPrunes = PruneAsync }.RunAsync(At("backup"), default);
+        await RestoreAsync("other");
+        Assert.Equal(2, await (await OpenAsync("other/n1")).Journal.Highest("stream"));
+
+        async Task<IReadOnlyList<PrunedHistoryView>?> PruneAsync(BackupSource _)
+        {
+            if (++asked == 2)
+                await stores.WriteAsync(2);
+            return [new("shop", asked < 2 ? 5 : 9)];
+        }
+    }
+
+    static async Task AssertUnreadableAsync(Func<Task> read)
+        => Assert.Equal(SetupFault.Unreadable, (await Assert.ThrowsAsync<SetupException>(read)).Fault);
 
     async Task FillSealedAsync(string node)
     {

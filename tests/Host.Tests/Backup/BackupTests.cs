@@ -3,6 +3,7 @@ using QuilActors.Host.Backup;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Backup;
@@ -124,7 +125,7 @@ public sealed class BackupTests : BackupFixture
         Flip(At("backup/blocks/00000001.pack"), 60);
         var backup = new BackupReader(At("backup"));
         Assert.Contains($"{Hash(Small)}", Assert.Single(await backup.VerifyAsync(manifest.Files, default)));
-        var restore = new BackupRestore(backup, At("other"), _ => { }) { SkipsDamagedBlocks = true };
+        var restore = new BackupRestore(backup, At("other"), _ => { }) { Skips = BlockSkipping.Damaged };
         Assert.Equal(1, await restore.RunAsync(default));
     }
 

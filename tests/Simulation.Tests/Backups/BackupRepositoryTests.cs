@@ -40,7 +40,7 @@ public sealed class BackupRepositoryTests : IDisposable
                 || one.Exception?.InnerException is BackupStoreException or StorageUnavailableException);
             Assert.All(writers, one => Assert.Null(one.Exception));
             if (writers.Count < 3)
-                writers.Add(BackUpAsync([random.Next(3), random.Next(3)]));
+                writers.Add(random.Next(4) == 0 ? MakeRoomAsync() : BackUpAsync([random.Next(3), random.Next(3)]));
             var next = waiting[random.Next(15) == 0 ? random.Next(waiting.Count) : ^1];
             waiting.Remove(next);
             if (random.Next(100) == 0) next.SetException(new BackupStoreException("failed"));
@@ -48,7 +48,7 @@ public sealed class BackupRepositoryTests : IDisposable
             if (_committed is null)
                 continue;
             seen.Add(_committed);
-            var manifest = Assert.IsType<PackManifest>(await observer.ReadAsync(_committed));
+            var manifest = Assert.IsType<PackManifest>((await observer.ReadAsync(_committed)).Manifest);
             Assert.Empty(manifest.Packs.Select(pack => pack.Name).Except(_store.Files.Keys));
         }
         Assert.InRange(seen.Count, 20, int.MaxValue);
@@ -90,12 +90,76 @@ public sealed class BackupRepositoryTests : IDisposable
     }
 
     [Fact]
-    public void Compaction_and_reading_take_a_share_of_a_large_backup()
+    public void Compaction_takes_a_share_of_a_large_backup()
     {
         var packs = Enumerable.Range(0, 3_000)
             .Select(at => new PackEntry($"{at}", true, 8 << 20, 8, (ulong)at) { UsedBytes = 3 << 20 }).ToList();
         Assert.Equal(2_850, PackReuse.WorthReusing(packs).Count);
-        Assert.Equal([.. packs[..100].Select(pack => pack.Name)], PackReuse.DueForReading(packs));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(6)]
+    [InlineData(240)]
+    public void A_pack_is_read_once_in_each_period_whatever_the_interval(int hours)
+    {
+        var times = Enumerable.Range(1_000, (60 * 24 / hours) + 1)
+            .Select(at => new Instant(at * hours * TimeSpan.TicksPerHour)).ToList();
+        var moments = Enumerable.Range(0, 20).Select(pack => Assert.Single(times.Zip(times.Skip(1)),
+            pair => PackReuse.IsDueForReading($"{pack}", pair.First, pair.Second, KeepOne.ReadEvery)));
+        Assert.InRange(moments.Distinct().Count(), 4, 20);
+    }
+
+    [Theory]
+    [InlineData("packs/")]
+    [InlineData("backups/")]
+    public async Task A_file_that_cannot_be_read_is_neither_damaged_nor_skipped_nor_reused(string folder)
+    {
+        await BackUpAsync([1]);
+        Fail($" {_store.NamesIn(folder)[0]}", TargetFault.Failed, "GET", "RANGE");
+        var failure = await Assert.ThrowsAsync<RecoveryException>(() => VerifyAsync(BlockSkipping.Damaged));
+        Assert.Equal(RecoveryFault.Unavailable, failure.Fault);
+        Assert.Contains("the provider's reason", failure.Message);
+        if (folder == "packs/")
+            Assert.Equal(1, await VerifyAsync(BlockSkipping.Unreadable));
+
+        var packs = await BackUpAsync([1]);
+        Assert.Equal((0, failure.Message), (packs.DamagedPacks, packs.ReadError));
+        Assert.Equal(0, await VerifyAsync());
+        Assert.Equal(folder == "packs/" ? 1 : 2, _store.NamesIn("backups/").Length);
+    }
+
+    [Fact]
+    public async Task A_download_that_is_cut_short_is_not_damage_but_a_short_pack_is()
+    {
+        await BackUpAsync([1]);
+        var (name, whole) = _store.Files.Last();
+        _store.Before = request => Task.FromResult(_store.Files[name] = request == $"GET {name}" ? whole[..9] : whole);
+        Assert.Equal(RecoveryFault.Unavailable, await FaultAsync());
+        (_store.Before, _store.Files[name]) = (null, whole[..9]);
+        Assert.Equal(RecoveryFault.Damaged, await FaultAsync());
+
+        async Task<RecoveryFault> FaultAsync()
+            => (await Assert.ThrowsAsync<RecoveryException>(() => VerifyAsync())).Fault;
+    }
+
+    [Fact]
+    public async Task Room_is_made_only_after_the_backup_that_stays_was_read_and_is_intact()
+    {
+        Fail(" backups/", TargetFault.Refused, "DELETE");
+        await BackUpAsync([1]);
+        await BackUpAsync([2]);
+        var (names, pack) = (_store.NamesIn(""), _committed!.Pack(0));
+        Assert.Equal(2, _store.NamesIn("packs/").Length);
+        Fail($" {pack}", TargetFault.Failed, "GET");
+        Assert.Contains("could not be read", await MakeRoomAsync());
+        Fail("", TargetFault.Full, "PUT");
+        _store.Files[pack][^1] ^= 1;
+        Assert.Contains("damaged", await MakeRoomAsync());
+        Assert.Equal(names, _store.Files.Keys);
+        _store.Files[pack][^1] ^= 1;
+        Assert.Null(await MakeRoomAsync());
+        Assert.Equal([_committed.Manifest, _committed.Claim, pack], _store.Files.Keys);
     }
 
     [Fact]
@@ -103,7 +167,7 @@ public sealed class BackupRepositoryTests : IDisposable
     {
         await BackUpAsync([1, 2]);
         var repository = RepositoryIn(_store);
-        var pack = Assert.Single((await repository.ReadAsync(_committed!))!.Packs);
+        var pack = Assert.Single((await repository.ReadAsync(_committed!)).Manifest!.Packs);
         var head = await _store.GetAsync(pack.Name, BackupCipher.HeadBytesOf(pack));
         Assert.Equal([1, 2], repository.Cipher.DecryptContents(pack.Name, head)!.Items.Select(one => (int)one.Digest));
         Assert.Null(repository.Cipher.DecryptContents(_committed!.Pack(1), head));
@@ -129,12 +193,34 @@ public sealed class BackupRepositoryTests : IDisposable
         TableTerm = 0,
     }, packs, 0, 0);
 
-    async Task BackUpAsync(IEnumerable<int> items)
+    BackupPruner NewPruner() => new(RepositoryIn(_store), new(KeepOne, new() { Owned = [.. _owned] }));
+
+    void Fail(string name, TargetFault fault, params string[] methods) => _store.Before = request
+        => methods.Any(method => request.StartsWith(method + name, StringComparison.Ordinal))
+            ? throw new BackupStoreException("the provider's reason", fault) : Task.CompletedTask;
+
+    async Task<string?> MakeRoomAsync()
+    {
+        var pruner = NewPruner();
+        await pruner.MakeRoomAsync();
+        return pruner.Problem;
+    }
+
+    /// <returns>The number of skipped blocks.</returns>
+    async Task<long> VerifyAsync(BlockSkipping skips = BlockSkipping.None)
+    {
+        var backup = await new RepositoryReader(_store, new byte[32]).OpenAsync(null);
+        backup.Skips = skips;
+        await backup.VerifyAsync();
+        return backup.View.Losses;
+    }
+
+    async Task<PackWriter> BackUpAsync(IEnumerable<int> items)
     {
         var (repository, nonce) = (RepositoryIn(_store), RandomNumberGenerator.GetHexString(16, lowercase: true));
         var run = await repository.ClaimAsync(nonce, []);
         var packs = new PackWriter(repository, run, RandomNumberGenerator.GetBytes);
-        await packs.LoadAsync(0, readsAll: false);
+        await packs.LoadAsync(0, default, KeepOne.ReadEvery);
         foreach (var item in items.Where(item => !packs.TryReuse((UInt128)item, sizeof(int))))
             await packs.AddAsync(new((UInt128)item, BitConverter.GetBytes(item)), isBlock: true);
         var manifest = ManifestOf(await packs.EndAsync());
@@ -142,6 +228,7 @@ public sealed class BackupRepositoryTests : IDisposable
         await repository.CommitAsync(
             run, repository.Cipher.EncryptManifest(run, manifest, RandomNumberGenerator.GetBytes));
         _committed = run;
-        await repository.PruneAsync(run, new(KeepOne, new() { Owned = [.. _owned] }));
+        await NewPruner().PruneAsync(run);
+        return packs;
     }
 }

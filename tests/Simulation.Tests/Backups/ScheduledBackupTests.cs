@@ -78,7 +78,7 @@ public sealed class ScheduledBackupTests : IDisposable
     public void Damaged_and_missing_packs_are_replaced_and_reported()
     {
         Start();
-        var (first, packs) = (Schedule(), Store.NamesIn("packs/"));
+        var (first, packs) = (Schedule(Daily with { ReadEverySeconds = 0 }), Store.NamesIn("packs/"));
         Store.Files[packs[0]][^1] ^= 1;
         Store.Files.Remove(packs[1]);
         Assert.Equal(2, Backup().DamagedPacks);
@@ -206,6 +206,56 @@ public sealed class ScheduledBackupTests : IDisposable
         _sim = new(holders: 0, level: ChainLevel.Safety);
         Assert.Contains("quil upgrade finish", _sim.Storage<StorageRefused>(new ScheduleBackups(Daily)).Message);
         Assert.Empty(Store.Files);
+    }
+
+    [Fact]
+    public void A_lower_retention_makes_room_in_a_full_bucket_and_first_reads_what_stays()
+    {
+        Start();
+        Schedule(Daily with { Keep = 3 });
+        Backup();
+        Backup();
+        Store.Before = request => request.StartsWith("PUT") && Store.NamesIn("backups/").Length == 3
+            ? throw new BackupStoreException("no room", TargetFault.Full) : Task.CompletedTask;
+        Assert.Contains("no room", _sim.Storage<StorageRefused>(new MakeBackup()).Message);
+        Assert.Equal(3, Ids.Length);
+        Assert.Equal(Schedule(Daily with { Keep = 2 }).Id, Ids[1]);
+
+        Store.Files[Store.NamesIn("packs/")[0]][^1] ^= 1;
+        Assert.Equal(0, Backup().DamagedPacks);
+        Schedule(new() { Keep = 1 });
+        Assert.Equal((1, 1), (Backup().DamagedPacks, Ids.Length));
+    }
+
+    [Fact]
+    public void A_locked_bucket_gets_a_warning_and_its_old_files_are_deleted_later()
+    {
+        Start();
+        Store.Before = request => request.Split(' ') is ["PUT" or "DELETE", var name] && Store.Files.ContainsKey(name)
+            ? throw new BackupStoreException("locked", TargetFault.Refused) : Task.CompletedTask;
+        Assert.Contains("locked", Assert.Single(_sim.Storage<BackupStatusView>(new ScheduleBackups(Daily)).Problems));
+        Schedule();
+        Backup();
+        Assert.Empty(Status.Problems);
+        Backup();
+        Assert.Contains("locked", Assert.Single(Status.Problems));
+        Store.Before = null;
+        Backup();
+        Assert.Equal((0, 2, 0), (Status.Problems.Count, Ids.Length, Store.NamesIn("probe/").Length));
+    }
+
+    [Fact]
+    public void A_block_that_the_disk_fails_to_read_is_left_out_only_after_two_failed_backups()
+    {
+        Start(objects: 0);
+        Schedule();
+        _sim.Put("large", new string('x', 600_000));
+        var mend = _sim.Member.Disk.Break(DiskFaultKind.ReadError);
+        for (var attempt = 0; attempt < 2; attempt++)
+            Assert.Contains("fails to read", _sim.Storage<StorageRefused>(new MakeBackup()).Message);
+        Assert.Equal(1, Backup().Losses);
+        mend();
+        Assert.Equal(0, Backup().Losses);
     }
 
     static string TextOf(int number) => $"{number}".PadRight(500);

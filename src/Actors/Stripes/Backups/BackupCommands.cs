@@ -3,8 +3,10 @@ using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Ports;
@@ -14,7 +16,7 @@ namespace QuilActors.Actors.Stripes;
 /// <summary>Carries out operators' requests about scheduled backups. Thread-safe.</summary>
 sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember member)
 {
-    const string ProbeFolder = "probe/";
+    public const string ProbeFolder = "probe/";
 
     /// <summary>Longer than the lease of a member that has died.</summary>
     const int IdlePollsMax = 90;
@@ -33,12 +35,18 @@ sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember
         _ => StorageRefusal.Unavailable,
     }, failure.Message);
 
+    /// <summary>Whether a file in <see cref="ProbeFolder"/> is from a test of the target.</summary>
+    public static bool IsProbe(TargetFile file) => file.Bytes == BackupRunId.NonceBytes
+        && file.Name[ProbeFolder.Length..] is { Length: 2 * BackupRunId.NonceBytes } name
+        && name.All(char.IsAsciiHexDigitLower);
+
     public async Task<object> RunAsync(BackupRequest request) => request switch
     {
-        ScheduleBackups schedule => StatusOf(await ScheduleAsync(schedule.Change)),
+        ScheduleBackups schedule => await ScheduleAsync(schedule.Change),
         UnscheduleBackups => await UnscheduleAsync(),
         MakeBackup make => StatusOf(await MakeAsync(make.ReadsAll)),
         ListBackups => await ListAsync(),
+        ListPrunes => await ListPrunesAsync(),
         _ => (object)StatusOf(await FindAsync()),
     };
 
@@ -53,26 +61,35 @@ sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember
     BackupRepository RepositoryIn(IBackupStore store)
         => new(store, scope.Ports.Keys.Current, scope.Ports.Genesis.Filter.ToShortString());
 
-    async Task<BackupPlan> ScheduleAsync(BackupScheduleRequest change)
+    async Task<BackupStatusView> ScheduleAsync(BackupScheduleRequest change)
     {
         if (LevelStatus.Of(system).Level < BackupService.Level)
             throw TableTransaction.LevelTooLow(BackupService.Level, BackupService.Feature);
+        if (change.ReadEverySeconds is not null && LevelStatus.Of(system).Level < ChainLevel.Longevity)
+            throw TableTransaction.LevelTooLow(ChainLevel.Longevity, "--read-every");
         if (change.Target is null && (change.AccessKeyId ?? change.SecretAccessKey ?? change.Region) is not null)
             throw new Refusal(Refusal.Invalid, "name the target together with its credentials and region");
         var target = change.Target is null ? null
             : new BackupTarget(change.Target, change.AccessKeyId, change.SecretAccessKey, change.Region);
-        var before = (await FindAsync())?.Schedule ?? BackupSchedule.Default(target ?? throw BackupCalls.Unscheduled);
+        var current = (await FindAsync())?.Schedule;
+        var before = current ?? BackupSchedule.Default(target ?? throw BackupCalls.Unscheduled);
         var schedule = new BackupSchedule(target ?? before.Target, change.EverySeconds ?? before.EverySeconds,
-            change.Keep ?? before.Keep, change.KeepDaily ?? before.KeepDaily, change.KeepWeekly ?? before.KeepWeekly);
+            change.Keep ?? before.Keep, change.KeepDaily ?? before.KeepDaily, change.KeepWeekly ?? before.KeepWeekly)
+        { ReadEverySeconds = change.ReadEverySeconds ?? before.ReadEverySeconds };
         if (schedule.FindFault() is { } fault)
             throw new Refusal(Refusal.Invalid, fault);
-        if (target is not null)
-            await ProbeAsync(target);
-        return BackupCalls.Read(await _table.AskAsync(BackupCalls.Set(schedule, target is null ? null : member)));
+        if (change.ReadEverySeconds is not null && !schedule.Target.IsBucket)
+            throw new Refusal(Refusal.Invalid, "--read-every applies only to a bucket; a folder is read each time");
+        var warning = target is null ? null : await ProbeAsync(target, isInUse: target == current?.Target);
+        var set = BackupCalls.Set(schedule, target is null ? null : member);
+        var status = StatusOf(BackupCalls.Read(await _table.AskAsync(set)));
+        return warning is null ? status : status with { Problems = [.. status.Problems, warning] };
     }
 
     /// <summary>Tries each kind of request that a backup needs.</summary>
-    async Task ProbeAsync(BackupTarget target)
+    /// <param name="isInUse">It may be full, since the change may be what makes room.</param>
+    /// <returns>A warning, or null.</returns>
+    async Task<string?> ProbeAsync(BackupTarget target, bool isInUse)
     {
         var rootKey = Encoding.UTF8.GetString(scope.Ports.RootAccessKey().Span);
         if (target.IsBucket && rootKey.Contains($"\"{target.AccessKeyId}\"", StringComparison.Ordinal))
@@ -84,10 +101,16 @@ sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember
         {
             await RepositoryIn(store).PutAsync(name, content);
             var isListed = (await store.ListAsync(ProbeFolder)).Exists(file => file.Name == name);
-            await store.DeleteAsync(name);
+            var refusal = await BackupPruner.TryDeleteAsync(store, name);
             if (!isListed)
                 throw new BackupStoreException($"{target} does not list a file that was just written");
-            await store.PutAsync(IBackupStore.Marker, MarkerText.ToArray());
+            if (await store.GetAsync(IBackupStore.Marker) is null)
+                await store.PutAsync(IBackupStore.Marker, MarkerText.ToArray());
+            return refusal is null ? null : $"old backups will stay until the target allows their deletion: {refusal}";
+        }
+        catch (BackupStoreException e) when (isInUse && e.Fault == TargetFault.Full)
+        {
+            return e.Message;
         }
         catch (BackupStoreException e)
         {
@@ -122,6 +145,13 @@ sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember
         }
         return plan.State.Failures == 0 ? plan
             : throw new StorageUnavailableException($"the backup failed: {plan.State.Error}");
+    }
+
+    async Task<ItemList<PrunedHistoryView>> ListPrunesAsync()
+    {
+        var table = await new AccountReader(system, scope).ReadTableAsync();
+        var pruned = table is null ? [] : DatabaseRetention.PrunedIn(table.Rows);
+        return new(pruned.Select(static one => new PrunedHistoryView(one.App, one.PrunedTo)).ToList());
     }
 
     async Task<ItemList<StoredBackupView>> ListAsync()

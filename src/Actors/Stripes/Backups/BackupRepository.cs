@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Ports;
 
@@ -21,39 +20,46 @@ sealed class BackupRepository(IBackupStore store, KeyRing keys, string network)
         => [.. (await store.ListAsync(folder)).Select(static file => BackupRunId.Of(file.Name)).OfType<BackupRunId>()
             .OrderBy(static run => run.Network, StringComparer.Ordinal).ThenBy(static run => run.Number)];
 
-    /// <summary>Some servers answer with an error for a damaged file. If the target still answers otherwise, the file
-    /// counts as missing.</summary>
-    public static async Task<byte[]?> TryGetAsync(
-        IBackupStore store, string name, int bytesMax = IBackupStore.FileBytesMax)
-    {
-        for (var attempt = 0; attempt < 2; attempt++)
-        {
-            try
-            {
-                return await store.GetAsync(name, bytesMax);
-            }
-            catch (BackupStoreException)
-            {
-                await store.GetAsync(IBackupStore.Marker);
-            }
-        }
-        return null;
-    }
+    public Task<List<BackupRunId>> ClaimsAsync() => RunsInAsync(store, $"{BackupRunId.Claims}{network}/");
 
     public Task<List<BackupRunId>> ManifestsAsync() => RunsInAsync(store, $"{BackupRunId.Manifests}{network}/");
 
     public async Task<Dictionary<string, TargetFile>> PacksAsync()
         => (await store.ListAsync($"{BackupRunId.Packs}{network}/")).ToDictionary(static file => file.Name);
 
-    /// <returns>Null if it is missing or damaged, or has another key.</returns>
-    public async Task<PackManifest?> ReadAsync(BackupRunId run)
-        => BackupCipher.DecryptManifest(keys, run, await TryGetAsync(store, run.Manifest));
+    /// <returns>Neither if it is missing or damaged, or has another key.</returns>
+    public async Task<(PackManifest? Manifest, string? ReadError)> ReadAsync(BackupRunId run)
+    {
+        var read = await TargetRead.OfAsync(store, run.Manifest);
+        return (BackupCipher.DecryptManifest(keys, run, read.Content), read.Error);
+    }
+
+    /// <summary>Reads all of a backup.</summary>
+    /// <returns>Null if it is intact.</returns>
+    public async Task<string?> FindFaultAsync(BackupRunId run)
+    {
+        var (manifest, error) = await ReadAsync(run);
+        if (manifest is null)
+            return error ?? $"{run.Manifest} is missing or damaged";
+        try
+        {
+            await new OpenedBackup(store, keys, run, manifest).VerifyAsync();
+            return null;
+        }
+        catch (RecoveryException e)
+        {
+            return e.Message;
+        }
+    }
 
     public async Task<List<ListedBackup>> DescribeAsync(IEnumerable<BackupRunId> runs)
     {
         var listed = new List<ListedBackup>();
         foreach (var run in runs)
-            listed.Add(ListedBackup.Of(run, await ReadAsync(run)));
+        {
+            var (manifest, error) = await ReadAsync(run);
+            listed.Add(ListedBackup.Of(run, manifest, error));
+        }
         return listed;
     }
 
@@ -86,33 +92,6 @@ sealed class BackupRepository(IBackupStore store, KeyRing keys, string network)
         await store.DeleteAsync(run.Manifest);
         throw Overtaken;
     }
-
-    /// <summary>Deletes the expired backups before a committed one, and then the packs that no backup uses.</summary>
-    public async Task PruneAsync(BackupRunId committed, BackupPlan plan)
-    {
-        var runs = await ManifestsAsync();
-        if (runs.LastOrDefault() != committed)
-            return;
-        var own = await DescribeAsync(runs.IntersectBy(plan.State.Owned ?? [], static run => run.Nonce));
-        var expired = BackupSelection.Expired(own, plan.Schedule);
-        foreach (var run in expired)
-            await store.DeleteAsync(run.Manifest);
-        var unused = (await PacksAsync()).Keys.Where(name => NumberOf(name) < committed.Number).ToHashSet();
-        foreach (var run in runs.Except(expired).TakeWhile(_ => unused.Count > 0))
-        {
-            if (await ReadAsync(run) is { } manifest)
-                unused.ExceptWith(manifest.Packs.Select(static pack => pack.Name));
-            else
-                unused.RemoveWhere(name => NumberOf(name) <= run.Number);
-        }
-        var claims = (await ClaimsAsync()).Where(run => run.Number < committed.Number);
-        foreach (var name in unused.Concat(claims.Select(static run => run.Claim)))
-            await store.DeleteAsync(name);
-    }
-
-    static ulong? NumberOf(string pack) => BackupRunId.Of(pack)?.Number;
-
-    Task<List<BackupRunId>> ClaimsAsync() => RunsInAsync(store, $"{BackupRunId.Claims}{network}/");
 
     async Task<bool> IsOvertakenAsync(BackupRunId run) => (await ClaimsAsync()).Exists(one => one.Number > run.Number);
 }

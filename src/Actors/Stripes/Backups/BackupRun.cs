@@ -38,16 +38,17 @@ sealed class BackupRun(ActorSystem system, StorageScope scope, BackupMember memb
     volatile PackWriter? _packs;
     volatile string? _lostLease;
     BackupResult? _result;
+    bool _readsAll, _awaitsBlocks;
 
     /// <summary>Does nothing unless the table grants the lease.</summary>
     public async Task RunAsync(ILoggingAdapter log)
     {
         if (await _table.AskAsync(BackupCalls.Begin(_nonce, member)) is not { IsRefusal: false } granted)
             return;
-        string? error = null;
+        string? error;
         try
         {
-            await MakeAsync(BackupCalls.Read(granted));
+            error = await MakeAsync(BackupCalls.Read(granted));
             log.Info("backup {0} is stored and verified; it added {1} bytes", _result!.Id, _result.WrittenBytes);
         }
         catch (Exception e) when (!Background.Stopping.IsCancellationRequested)
@@ -58,7 +59,7 @@ sealed class BackupRun(ActorSystem system, StorageScope scope, BackupMember memb
             else
                 log.Error(e, "a backup failed");
         }
-        await _table.AskAsync(BackupCalls.End(_nonce, _result, error));
+        await _table.AskAsync(BackupCalls.End(_nonce, _result, error, _readsAll));
     }
 
     /// <summary>Any thread may call it.</summary>
@@ -71,8 +72,10 @@ sealed class BackupRun(ActorSystem system, StorageScope scope, BackupMember memb
             _lostLease = answer.Message;
     }
 
-    async Task MakeAsync(BackupPlan plan)
+    /// <returns>Why expired backups are left; null if none are.</returns>
+    async Task<string?> MakeAsync(BackupPlan plan)
     {
+        (_readsAll, _awaitsBlocks) = (plan.ReadsAll, plan.AwaitsBlocks);
         var target = plan.Schedule.Target;
         using var store = scope.Ports.OpenBackups(target, Background.Stopping);
         if (!target.IsBucket && await store.GetAsync(IBackupStore.Marker) is null)
@@ -81,9 +84,39 @@ sealed class BackupRun(ActorSystem system, StorageScope scope, BackupMember memb
                 + "or name the folder to `quil backup schedule` again");
         }
         var repository = new BackupRepository(store, _keys, scope.Ports.Genesis.Filter.ToShortString());
+        try
+        {
+            return await WriteAsync(repository, plan);
+        }
+        catch (BackupStoreException e) when (e.Fault != TargetFault.Failed && _result is null && plan.MayDownload)
+        {
+            // Not every provider says that it refuses for lack of space.
+            await MakeRoomAsync(repository, e);
+            _missing.Clear();
+            return await WriteAsync(repository, plan);
+        }
+    }
+
+    /// <exception cref="BackupStoreException">Nothing was deleted.</exception>
+    async Task MakeRoomAsync(BackupRepository repository, BackupStoreException refusal)
+    {
+        var plan = BackupCalls.Read(await _table.AskAsync(BackupCalls.Renew(_nonce, 0)));
+        var pruner = new BackupPruner(repository, plan);
+        await pruner.MakeRoomAsync();
+        if (pruner.HasFreed)
+            return;
+        throw new BackupStoreException(
+            refusal.Message + (pruner.Problem is { } problem ? $"; no older backup was deleted, since {problem}" : ""));
+    }
+
+    async Task<string?> WriteAsync(BackupRepository repository, BackupPlan plan)
+    {
+        // Listed now and deleted last, so that a test of the target that is under way can end.
+        var probes = await repository.Store.ListAsync(BackupCommands.ProbeFolder);
         var run = await repository.ClaimAsync(_nonce, repository.Cipher.EncryptClaim(_random));
         var packs = _packs = new PackWriter(repository, run, _random);
-        await packs.LoadAsync(_keys.Epoch, readsAll: plan.State.ReadAllRequest > plan.State.Served);
+        await packs.LoadAsync(_keys.Epoch, Clock.Now(system),
+            _readsAll ? TimeSpan.Zero : plan.MayDownload ? plan.Schedule.ReadEvery : null);
         PackManifest manifest;
         try
         {
@@ -101,8 +134,15 @@ sealed class BackupRun(ActorSystem system, StorageScope scope, BackupMember memb
         var file = repository.Cipher.EncryptManifest(run, manifest, _random);
         await repository.CommitAsync(run, file);
         _result = new($"{run}", manifest.Header.Point.Time.UnixMilliseconds, _keys.Epoch, manifest.Bytes,
-            packs.WrittenBytes + file.Length, manifest.Losses, packs.DamagedPacks);
-        await repository.PruneAsync(run, plan);
+            packs.WrittenBytes + file.Length, manifest.Losses, packs.DamagedPacks)
+        { ReadError = packs.ReadError };
+        if (plan.State.IsRetentionLowered && !_readsAll)
+            return null;
+        var pruner = new BackupPruner(repository, plan);
+        await pruner.PruneAsync(run);
+        foreach (var probe in probes.Where(BackupCommands.IsProbe))
+            await BackupPruner.TryDeleteAsync(repository.Store, probe.Name);
+        return pruner.Problem;
     }
 
     async Task<PackManifest> ExportAsync(BackupRunId run, PackWriter packs, long origin)
@@ -152,14 +192,16 @@ sealed class BackupRun(ActorSystem system, StorageScope scope, BackupMember memb
         }
     }
 
-    /// <returns>Null if no member or holder has an intact copy.</returns>
+    /// <returns>Null if no member or holder has an intact copy, or earlier runs have waited for it.</returns>
     async Task<BlobBytes?> ReadAsync(BlobRef block)
     {
         for (var attempt = 1; ; attempt++)
         {
             var answer = await scope.Shards.TryAsk(new ReadBlob(block.Hash), Deadlines.Shards);
-            if (answer is BlobBytes or ShardFailed { Fault: ShardFault.Integrity })
+            if (answer is BlobBytes or ShardFailed { Fault: ShardFault.Integrity, IsInDoubt: false })
                 return answer as BlobBytes;
+            if (attempt == ReadAttempts && !_awaitsBlocks && answer is ShardFailed { IsInDoubt: true })
+                return null;
             if (attempt == ReadAttempts)
                 throw new StorageUnavailableException((answer as ShardFailed)?.Reason ?? "the shards did not answer");
             await system.Delay(TimeSpan.FromSeconds(attempt));

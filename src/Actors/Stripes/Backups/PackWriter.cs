@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Stripes;
@@ -20,19 +21,27 @@ sealed class PackWriter(BackupRepository repository, BackupRunId run, Entropy ra
 
     public int DamagedPacks { get; private set; }
 
+    /// <summary>Why a file that may be intact was not reused; null if all could be read.</summary>
+    public string? ReadError { get; private set; }
+
+    IBackupStore Store => repository.Store;
+
     /// <summary>Verifies the packs of the newest backup and of the interrupted runs since. Other packs may be about to
     /// be deleted.</summary>
-    public async Task LoadAsync(uint keyEpoch, bool readsAll)
+    /// <param name="readEvery">The period in which each unchanged pack is read once; null to read none.</param>
+    public async Task LoadAsync(uint keyEpoch, Instant now, TimeSpan? readEvery)
     {
         var newest = (await repository.ManifestsAsync()).LastOrDefault();
-        var manifest = newest is null ? null : await repository.ReadAsync(newest);
+        (var manifest, ReadError) = newest is null ? default : await repository.ReadAsync(newest);
         var known = PackReuse.WorthReusing(manifest?.Header.KeyEpoch == keyEpoch ? manifest.Packs : []);
-        var (files, due) = (await repository.PacksAsync(), PackReuse.DueForReading(known));
+        var files = await repository.PacksAsync();
         _reuse = new PackReuse(known.Sum(static pack => pack.Count));
-        DamagedPacks = await AddAllAsync(known.Select(pack
-            => readsAll || due.Contains(pack.Name) || !IsUnchanged(pack) ? ReadAsync(pack.Name) : ReadHeadAsync(pack)));
+        DamagedPacks = await AddAllAsync(known.Select(pack => ReadAsync(pack, IsDue(pack) || !IsUnchanged(pack))));
         var unfinished = files.Keys.Where(name => BackupRunId.Of(name)?.Number > (newest?.Number ?? 0));
-        await AddAllAsync(unfinished.Select(ReadAsync));
+        await AddAllAsync(unfinished.Select(async name => Open(name, await TargetRead.OfAsync(Store, name))));
+
+        bool IsDue(PackEntry pack) => readEvery is { } period
+            && PackReuse.IsDueForReading(pack.Name, manifest!.Header.Point.Time, now, period);
 
         bool IsUnchanged(PackEntry pack)
             => pack.Tag != "" && files.GetValueOrDefault(pack.Name) == new TargetFile(pack.Name, pack.Bytes, pack.Tag);
@@ -66,15 +75,17 @@ sealed class PackWriter(BackupRepository repository, BackupRunId run, Entropy ra
     }
 
     /// <returns>How many were missing or damaged.</returns>
-    async Task<int> AddAllAsync(IEnumerable<Task<(PackEntry, PackContents)?>> reads)
+    async Task<int> AddAllAsync(IEnumerable<Task<PackRead>> reads)
     {
         var damaged = 0;
         foreach (var some in reads.Chunk(ReadAtOnce))
         {
             foreach (var read in await Task.WhenAll(some))
             {
-                if (read is var (pack, contents))
+                if (read.Intact is var (pack, contents))
                     _reuse.Add(pack, contents);
+                else if (read.Error is { } error)
+                    ReadError ??= error;
                 else
                     damaged++;
             }
@@ -82,19 +93,25 @@ sealed class PackWriter(BackupRepository repository, BackupRunId run, Entropy ra
         return damaged;
     }
 
-    async Task<(PackEntry, PackContents)?> ReadHeadAsync(PackEntry pack)
+    async Task<PackRead> ReadAsync(PackEntry pack, bool isWhole)
     {
-        var head = await BackupRepository.TryGetAsync(repository.Store, pack.Name, BackupCipher.HeadBytesOf(pack));
-        return repository.Cipher.DecryptContents(pack.Name, head) is { } contents ? (pack, contents) : null;
+        if (!isWhole)
+        {
+            var head = await TargetRead.OfAsync(Store, pack.Name, BackupCipher.HeadBytesOf(pack));
+            if (repository.Cipher.DecryptContents(pack.Name, head.Content) is { } contents)
+                return new((pack, contents));
+            if (head.Content is null)
+                return new(null, head.Error);
+        }
+        return Open(pack.Name, await TargetRead.OfAsync(Store, pack));
     }
 
-    async Task<(PackEntry, PackContents)?> ReadAsync(string name)
+    PackRead Open(string name, TargetRead read)
     {
-        var file = await BackupRepository.TryGetAsync(repository.Store, name);
-        if (file is null || repository.Cipher.DecryptPack(name, file) is null)
-            return null;
+        if (read.Content is not { } file || repository.Cipher.DecryptPack(name, file) is null)
+            return new(null, read.Error);
         var contents = repository.Cipher.DecryptContents(name, file)!;
-        return (new PackEntry(name, contents.HasBlocks, file.Length, contents.Items.Count, run.Number), contents);
+        return new((new PackEntry(name, contents.HasBlocks, file.Length, contents.Items.Count, run.Number), contents));
     }
 
     async Task FlushAsync(OpenPack pack)
@@ -109,6 +126,9 @@ sealed class PackWriter(BackupRepository repository, BackupRunId run, Entropy ra
         await repository.PutAsync(name, file);
         Interlocked.Add(ref _writtenBytes, file.Length);
     }
+
+    /// <summary>With neither field, the pack is missing or damaged.</summary>
+    sealed record PackRead((PackEntry, PackContents)? Intact, string? Error = null);
 
     sealed class OpenPack(bool hasBlocks)
     {

@@ -22,6 +22,9 @@ sealed class RepositoryReader(IBackupStore store, ReadOnlyMemory<byte> phrase)
     readonly OwnerKey _owner = new(phrase.Span);
     readonly List<KeyRing> _rings = [KeyRing.Of(phrase)];
 
+    /// <summary>The last failure to read a file, which may also have had the keys of other backups.</summary>
+    string? _readError;
+
     public async Task<List<ListedBackup>> ListAsync()
     {
         // The keys of a later epoch also open the backups from before the account had this owner.
@@ -29,7 +32,7 @@ sealed class RepositoryReader(IBackupStore store, ReadOnlyMemory<byte> phrase)
             await ReadWithKeysAsync(run.Claim);
         var listed = new List<ListedBackup>();
         foreach (var run in Enumerable.Reverse(await BackupRepository.RunsInAsync(store, BackupRunId.Manifests)))
-            listed.Insert(0, ListedBackup.Of(run, (await TryOpenAsync(run))?.Manifest));
+            listed.Insert(0, ListedBackup.Of(run, (await TryOpenAsync(run))?.Manifest, _readError));
         return listed;
     }
 
@@ -37,8 +40,10 @@ sealed class RepositoryReader(IBackupStore store, ReadOnlyMemory<byte> phrase)
     public async Task<OpenedBackup> OpenAsync(string? id)
     {
         var run = BackupSelection.ToRestore(await ListAsync(), id);
-        return await TryOpenAsync(run)
-            ?? throw new RecoveryException(RecoveryFault.NotFound, $"backup {run} was just deleted", "try again");
+        _readError = null;
+        return await TryOpenAsync(run) ?? throw (_readError is { } error
+            ? new RecoveryException(RecoveryFault.Unavailable, error, RecoveryException.UnreadHint)
+            : new RecoveryException(RecoveryFault.NotFound, $"backup {run} was just deleted", "try again"));
     }
 
     /// <summary>Prefers the newest keys, so that restoring an old backup does not undo a rotation.</summary>
@@ -55,7 +60,8 @@ sealed class RepositoryReader(IBackupStore store, ReadOnlyMemory<byte> phrase)
 
     async Task<byte[]?> ReadWithKeysAsync(string name)
     {
-        var file = await BackupRepository.TryGetAsync(store, name);
+        var (file, error) = await TargetRead.OfAsync(store, name);
+        _readError = error ?? _readError;
         if (SealedKeys.Open(_owner, BackupCipher.KeysIn(file)) is { } ring
             && !_rings.Exists(known => known.History.Hash == ring.History.Hash))
             _rings.Add(ring);
@@ -76,7 +82,7 @@ sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, Pac
     /// <summary>The account epoch of the restored network.</summary>
     public uint NextEpoch => manifest.Header.Epoch + 1;
 
-    public bool SkipsDamagedBlocks { get; set; }
+    public BlockSkipping Skips { get; set; }
 
     /// <summary>The servers' shared settings, once the backup is restored; null if it has none.</summary>
     public NetworkSettings? Settings { get; private set; }
@@ -86,12 +92,12 @@ sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, Pac
 
     public StoredBackupView View => manifest.ToView(run) with { Losses = manifest.Losses + _skippedBlocks };
 
-    /// <exception cref="RecoveryException">A pack is missing or damaged.</exception>
+    /// <exception cref="RecoveryException">A pack is missing or damaged, or cannot be read.</exception>
     public Task VerifyAsync() => ReadAsync(static (_, _) => Task.CompletedTask);
 
     /// <summary>Fills the empty stores of a member that has never run.</summary>
     /// <returns>Its keys.</returns>
-    /// <exception cref="RecoveryException">A pack is missing or damaged.</exception>
+    /// <exception cref="RecoveryException">A pack is missing or damaged, or cannot be read.</exception>
     public async Task<KeyRing> RestoreAsync(
         NodeIdentity member, IJournal journal, IBlobStore blobs, Instant now, Entropy random)
     {
@@ -129,10 +135,13 @@ sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, Pac
         foreach (var pack in manifest.Packs.OrderBy(static pack => pack.HasBlocks))
         {
             var used = Enumerable.Range(0, pack.Count).Where(pack.Uses);
-            if (_cipher.DecryptPack(pack.Name, await BackupRepository.TryGetAsync(store, pack.Name)) is { } items)
+            var (file, error) = await TargetRead.OfAsync(store, pack);
+            if (_cipher.DecryptPack(pack.Name, file) is { } items)
                 await use(pack, used.Select(position => items[position].Data));
-            else if (pack.HasBlocks && SkipsDamagedBlocks)
+            else if (pack.HasBlocks && Skips >= (error is null ? BlockSkipping.Damaged : BlockSkipping.Unreadable))
                 _skippedBlocks += used.Count();
+            else if (error is not null)
+                throw new RecoveryException(RecoveryFault.Unavailable, error, RecoveryException.UnreadHint);
             else
                 throw Damaged(pack);
             Progress?.Invoke(done += pack.Bytes, total);

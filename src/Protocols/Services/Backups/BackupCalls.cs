@@ -34,8 +34,8 @@ static class BackupCalls
     public static Call Own(string run, string[] gone) => Of(nameof(Own), new() { Run = run, Gone = gone });
 
     /// <summary>A run whose retention failed has both a result and an error.</summary>
-    public static Call End(string run, BackupResult? result, string? error)
-        => Of(nameof(End), new() { Run = run, Result = result, Error = error });
+    public static Call End(string run, BackupResult? result, string? error, bool hasReadAll)
+        => Of(nameof(End), new() { Run = run, Result = result, Error = error, ReadsAll = hasReadAll });
 
     /// <exception cref="Refusal">The call was refused.</exception>
     public static BackupPlan Read(Answer answer) => BackupRowJson.Default.Decode<BackupPlan>(answer);

@@ -12,14 +12,27 @@ sealed record BackupSchedule(BackupTarget Target, long EverySeconds, int Keep, i
     public const string Key = "backup-schedule";
     public const int KeepMax = 500;
     public const long EverySecondsMin = 10, EverySecondsMax = 31 * TimeSpan.SecondsPerDay;
+    public const long ReadEverySecondsMax = 365 * TimeSpan.SecondsPerDay;
+
+    /// <summary>With the reads of new data, this stays within an allowance of the stored volume a month.</summary>
+    const long ReadEverySecondsDefault = 60 * TimeSpan.SecondsPerDay;
+
+    /// <summary>Unchanged data in a bucket is downloaded once in this period; null for the default.</summary>
+    public long? ReadEverySeconds { get; init; }
+
+    public TimeSpan ReadEvery => TimeSpan.FromSeconds(ReadEverySeconds ?? ReadEverySecondsDefault);
 
     public long EveryMs => EverySeconds * TimeSpan.MillisecondsPerSecond;
 
     public static BackupSchedule Default(BackupTarget target) => new(target, TimeSpan.SecondsPerDay, 7, 0, 0);
 
+    public bool KeepsLessThan(BackupSchedule other)
+        => Keep < other.Keep || KeepDaily < other.KeepDaily || KeepWeekly < other.KeepWeekly;
+
     public string? FindFault() => this switch
     {
         { EverySeconds: < EverySecondsMin or > EverySecondsMax } => "the interval must be from 10 seconds to 31 days",
+        { ReadEverySeconds: < 0 or > ReadEverySecondsMax } => "the period of reading must be from 0 to 365 days",
         { Keep: < 1 or > KeepMax } => $"keep from 1 to {KeepMax} backups, not {Keep}",
         { KeepDaily: < 0 or > KeepMax } or { KeepWeekly: < 0 or > KeepMax }
             => $"keep from 0 to {KeepMax} daily and weekly backups",
@@ -32,7 +45,11 @@ sealed record BackupSchedule(BackupTarget Target, long EverySeconds, int Keep, i
 /// <param name="Losses">Blocks and objects that the members could not read.</param>
 /// <param name="DamagedPacks">Packs of earlier backups that were missing or damaged, and were replaced.</param>
 sealed record BackupResult(
-    string Id, long Time, uint KeyEpoch, long Bytes, long WrittenBytes, long Losses, int DamagedPacks);
+    string Id, long Time, uint KeyEpoch, long Bytes, long WrittenBytes, long Losses, int DamagedPacks)
+{
+    /// <summary>Why a file of an earlier backup could not be read, and was not reused; null if all could.</summary>
+    public string? ReadError { get; init; }
+}
 
 /// <summary>The progress of these members' backups. Times are the table's, in milliseconds since 1970.</summary>
 sealed record BackupState
@@ -70,6 +87,9 @@ sealed record BackupState
     /// <summary>The last request that asked to read all reused data.</summary>
     public long ReadAllRequest { get; init; }
 
+    /// <summary>No backup has read all its data since the retention was lowered.</summary>
+    public bool IsRetentionLowered { get; init; }
+
     /// <summary>Failed runs in a row.</summary>
     public int Failures { get; init; }
 
@@ -94,7 +114,18 @@ sealed record BackupPlan(BackupSchedule Schedule, BackupState State)
 {
     public const long LeaseMs = TimeSpan.MillisecondsPerMinute;
 
+    const int FirstAttempts = 2;
     const long FirstRetryMs = 30_000, HandoverMs = 10_000, HourMs = TimeSpan.MillisecondsPerHour;
+
+    /// <summary>Whether the next run may download unchanged data. Hourly retries must not add up to a large bill.
+    /// </summary>
+    public bool MayDownload => State.Requested > State.Served || State.Failures < FirstAttempts;
+
+    /// <summary>Whether the next run verifies all the data that it reuses.</summary>
+    public bool ReadsAll => State.ReadAllRequest > State.Served || (State.IsRetentionLowered && MayDownload);
+
+    /// <summary>Whether the next run fails on a block that may return, rather than leave it out.</summary>
+    public bool AwaitsBlocks => State.Failures < FirstAttempts && State.Last is not { Losses: > 0 };
 
     /// <returns>Null without a schedule.</returns>
     public static BackupPlan? Of(Rows rows) => rows[BackupSchedule.Key] is not { } schedule ? null : new(

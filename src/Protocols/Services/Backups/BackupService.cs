@@ -41,11 +41,15 @@ sealed class BackupService(TableTransaction tx, Input input)
     BackupState Set(BackupSchedule schedule)
     {
         var owner = schedule.Target.IsBucket ? null : _step.Member ?? _state.FolderOwner;
-        var isSameTarget = BackupPlan.Of(tx.Rows)?.Schedule.Target.Location == schedule.Target.Location
+        var before = BackupPlan.Of(tx.Rows)?.Schedule;
+        var isSameTarget = before?.Target.Location == schedule.Target.Location
             && owner?.Key == _state.FolderOwner?.Key;
         tx.Put(BackupSchedule.Key, schedule);
-        return !isSameTarget ? Cleared with { Since = tx.Now, FolderOwner = owner }
+        var state = !isSameTarget ? Cleared with { Since = tx.Now, FolderOwner = owner }
             : _state.Failures > 0 ? Request() : _state;
+        // After a time without this target, its earlier retention is unknown.
+        var isLowered = isSameTarget ? schedule.KeepsLessThan(before!) : state.Owned is [_, ..];
+        return state with { IsRetentionLowered = state.IsRetentionLowered || isLowered };
     }
 
     JsonObject Stop()
@@ -92,6 +96,7 @@ sealed class BackupService(TableTransaction tx, Input input)
         Served = _state.Serving,
         Since = _step.Result is null ? _state.Since : tx.Now,
         Last = _step.Result ?? _state.Last,
+        IsRetentionLowered = _state.IsRetentionLowered && !(_step.ReadsAll && _step.Result is not null),
         Failures = _step.Result is null ? _state.Failures + 1 : 0,
         Error = _step.Error?[..Math.Min(_step.Error.Length, ErrorCharsMax)],
     };

@@ -7,8 +7,10 @@ namespace QuilActors.Protocols.Stripes;
 /// <param name="Header">Null if the manifest cannot be decrypted.</param>
 sealed record ListedBackup(BackupRunId Run, RecoveryHeader? Header, StoredBackupView View, long Origin)
 {
-    public static ListedBackup Of(BackupRunId run, PackManifest? manifest)
-        => new(run, manifest?.Header, manifest?.ToView(run) ?? new($"{run}", null, 0, 0), manifest?.Origin ?? 0);
+    /// <param name="readError">Why a manifest that may be intact is absent.</param>
+    public static ListedBackup Of(BackupRunId run, PackManifest? manifest, string? readError = null) => new(
+        run, manifest?.Header, manifest?.ToView(run) ?? new($"{run}", null, 0, 0) { ReadError = readError },
+        manifest?.Origin ?? 0);
 }
 
 /// <summary>Chooses the backups to delete, and the one to restore. Neither reads a clock.</summary>
@@ -25,12 +27,12 @@ static class BackupSelection
     {
         var readable = own.Where(static one => one.Header is not null)
             .OrderByDescending(static one => one.Run.Number).ToList();
-        // One that cannot be read now counts for nothing, and stays as long as its neighbours.
+        // A damaged one counts for nothing, and stays as long as its neighbours. One that was not read stays.
         var oldestRecent = readable.ElementAtOrDefault(schedule.Keep - 1)?.Run.Number ?? 0;
         var kept = readable.Where(static one => one.View.Losses == 0).Take(1)
             .Concat(LastOfEach(days: 1).Take(schedule.KeepDaily)).Concat(LastOfEach(days: 7).Take(schedule.KeepWeekly));
-        return [.. own.Select(static one => one.Run).Where(run => run.Number < oldestRecent)
-            .Except(kept.Select(static one => one.Run))];
+        return [.. own.Where(one => one.View.ReadError is null && one.Run.Number < oldestRecent)
+            .Select(static one => one.Run).Except(kept.Select(static one => one.Run))];
 
         IEnumerable<ListedBackup> LastOfEach(int days)
             => readable.DistinctBy(one => one.Header!.Point.Time.Ticks / (days * TimeSpan.TicksPerDay));
@@ -59,6 +61,8 @@ static class BackupSelection
             throw NoBackups;
         if (all.All(static one => one.Header is null))
         {
+            if (all.LastOrDefault(static one => one.View.ReadError is not null) is { } unread)
+                throw Unreadable(unread);
             throw new RecoveryException(RecoveryFault.NotFound, "the words open none of the backups in the target",
                 "use the phrase of the right account, which after `quil account rotate` is the owner's");
         }
@@ -83,7 +87,11 @@ static class BackupSelection
             && other.Epoch < header.Epoch && other.Genesis.FirstFilter == header.Genesis.FirstFilter;
     }
 
-    static RecoveryException Unreadable(ListedBackup backup) => new(RecoveryFault.Conflict,
+    static RecoveryException Unreadable(ListedBackup backup) => backup.View.ReadError is { } error
+        ? new(RecoveryFault.Unavailable, error, RecoveryException.UnreadHint)
+        : Undecryptable(backup);
+
+    static RecoveryException Undecryptable(ListedBackup backup) => new(RecoveryFault.Conflict,
         $"backup {backup.Run} is damaged, or needs other words or a newer program",
         $"after `quil account rotate`, use the owner's words; for other backups, {ListHint}");
 }

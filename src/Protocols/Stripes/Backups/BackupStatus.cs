@@ -15,7 +15,8 @@ static class BackupStatus
         return new()
         {
             Schedule = new(schedule.Target.Location, state.FolderOwner?.Name, schedule.EverySeconds, schedule.Keep,
-                schedule.KeepDaily, schedule.KeepWeekly),
+                schedule.KeepDaily, schedule.KeepWeekly)
+            { ReadEverySeconds = schedule.Target.IsBucket ? (long)schedule.ReadEvery.TotalSeconds : null },
             Last = state.Last is not { } last ? null : new(last.Id, Instant.FromUnixMilliseconds(last.Time),
                 last.Bytes, last.WrittenBytes, last.Losses, last.DamagedPacks),
             Running = !plan.IsRunning(now) ? null
@@ -46,5 +47,7 @@ static class BackupStatus
             yield return $"the backup target had missing or damaged packs ({damaged}); the last backup has replaced "
                 + "them, but earlier ones may not restore";
         }
+        if (state.Last?.ReadError is { } unread)
+            yield return $"the last backup has uploaded data again, since {unread}";
     }
 }

@@ -1,4 +1,8 @@
+using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
 
@@ -7,10 +11,6 @@ namespace QuilActors.Protocols.Stripes;
 /// <param name="capacity">The expected number of items.</param>
 sealed class PackReuse(int capacity)
 {
-    /// <summary>Each backup downloads at least this much of the reused data, and all of it within so many backups.
-    /// </summary>
-    const long ReadBytesMin = 256 << 20, ReadRounds = 30;
-
     /// <summary>Compaction rewrites at most a twentieth of a backup.</summary>
     const int CompactionShare = 20;
     const int SmallPackBytes = 1 << 20, SmallPacksMax = 32;
@@ -41,17 +41,16 @@ sealed class PackReuse(int capacity)
         return reused;
     }
 
-    /// <summary>The packs to download even if the target reports no change: those verified longest ago.</summary>
-    public static HashSet<string> DueForReading(IReadOnlyList<PackEntry> packs)
+    /// <summary>Whether to download a pack even if the target reports no change. Its name gives it one moment in each
+    /// period, so the downloads are spread evenly, and do not depend on the number of backups.</summary>
+    /// <param name="previous">The time of the previous backup.</param>
+    public static bool IsDueForReading(string pack, Instant previous, Instant now, TimeSpan period)
     {
-        var budget = Math.Max(ReadBytesMin, packs.Sum(static pack => (long)pack.Bytes) / ReadRounds);
-        var due = new HashSet<string>();
-        foreach (var pack in packs.OrderBy(static pack => pack.Verified).TakeWhile(_ => budget > 0))
-        {
-            due.Add(pack.Name);
-            budget -= pack.Bytes;
-        }
-        return due;
+        if (period <= TimeSpan.Zero)
+            return true;
+        var hash = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(pack)));
+        var phase = (long)(hash % (ulong)period.Ticks);
+        return (now.Ticks + phase) / period.Ticks > (previous.Ticks + phase) / period.Ticks;
     }
 
     public void Add(PackEntry pack, PackContents contents)

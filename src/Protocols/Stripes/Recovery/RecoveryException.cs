@@ -13,6 +13,9 @@ enum RecoveryFault
 /// <summary>A recovery point cannot be made or restored.</summary>
 sealed class RecoveryException(RecoveryFault fault, string message, string hint) : Exception(message)
 {
+    public const string UnreadHint = "the backup may be intact, so correct the cause or wait, and run the command "
+        + "again; docs/operations/backups.md says what to do if a file can never be read";
+
     public RecoveryFault Fault => fault;
 
     /// <summary>The remedy.</summary>

@@ -29,6 +29,10 @@ static class DatabaseRetention
     public static bool HasRows(Rows rows)
         => rows.CountUnder(DatabaseRows.Prefix) + rows.CountUnder(DatabaseDeletions.Prefix) > 0;
 
+    public static IEnumerable<DatabaseRow> PrunedIn(Rows rows) => rows.Under(DatabaseRows.Prefix)
+        .Select(static row => JsonSerializer.Deserialize(row.Value!, DatabaseJson.Default.DatabaseRow)!)
+        .Where(static database => database.PrunedTo > 0);
+
     /// <summary>Whether a prune may have deleted objects that the earlier rows name.</summary>
     public static bool WasPrunedBetween(Rows earlier, Rows later)
     {

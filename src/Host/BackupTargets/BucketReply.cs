@@ -1,0 +1,54 @@
+using System.Net;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Host.BackupTargets;
+
+/// <summary>A provider's response, and what its errors mean.</summary>
+/// <param name="Body">Null for an error.</param>
+sealed record BucketReply(HttpMethod Method, HttpStatusCode Status, byte[]? Body)
+{
+    public string? Code { get; init; }
+
+    /// <summary>The provider's own explanation, if it is safe to print.</summary>
+    public string? Reason { get; init; }
+
+    public string? Region { get; init; }
+
+    public TimeSpan RetryAfter { get; init; }
+
+    /// <summary>An earlier attempt of the request may have taken effect.</summary>
+    public bool IsRepeated { get; init; }
+
+    public bool IsMissing => Status == HttpStatusCode.NotFound && Code == "NoSuchKey";
+
+    public bool IsTransient => (int)Status is 408 or 429 or (>= 500 and not (501 or 507))
+        || Code is "RequestTimeout" or "SlowDown" or "OperationAborted";
+
+    public TargetFault Fault => IsTransient ? TargetFault.Failed : IsFull ? TargetFault.Full : TargetFault.Refused;
+
+    public string Summary => $"answers {(int)Status} {Code ?? $"{Status}"}" + (Reason is null ? "" : $" ({Reason})");
+
+    public string Remedy => (Code, (int)Status) switch
+    {
+        _ when IsTransient => RetryAfter > TimeSpan.Zero
+            ? $"it asks for a pause of {(long)RetryAfter.TotalSeconds} s" : "check the provider's status",
+        ("NoSuchBucket", _) => "create the bucket first",
+        ("InvalidAccessKeyId" or "SignatureDoesNotMatch", _) => "check the access key, its secret and --region",
+        ("RequestTimeTooSkewed", _) => "correct this machine's clock",
+        ("InvalidObjectState", _) => "retrieve the archived objects, and remove the rule that archives them",
+        _ when IsFull => BackupStoreException.FullRemedy,
+        _ when IsOverLimit => "raise that limit at the provider",
+        _ when Mentions("ObjectLock") || Mentions("object lock") => "check the bucket's lock and its period",
+        (_, 401 or 403) => "the key needs the rights to get, put, list and delete objects",
+        ("InvalidRequest" or "InvalidArgument", _) => "check the bucket's settings",
+        (_, >= 300 and <= 405) => "check that the URL is the S3 endpoint of the bucket's region, and --region",
+        _ => "check the provider's status and the bucket's quota",
+    };
+
+    bool IsFull => Method == HttpMethod.Put && (Status == HttpStatusCode.InsufficientStorage || IsOverLimit);
+
+    /// <summary>S3 has no code for this, so each provider has its own, or only a sentence.</summary>
+    bool IsOverLimit => Mentions("quota") || Mentions("cap exceeded") || Mentions("StorageFull");
+
+    bool Mentions(string words) => $"{Code} {Reason}".Contains(words, StringComparison.OrdinalIgnoreCase);
+}
