@@ -25,14 +25,19 @@ static class FileTree
         => $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 
     /// <summary>Each entry counts as at least a block, so that a limit on the size also limits their number.</summary>
-    public static long Size(string folder)
+    public static long Size(string folder) => Size(folder, static (_, _) => { });
+
+    /// <param name="onFolder">Is given each folder, with the size of its direct entries.</param>
+    public static long Size(string folder, Action<string, long> onFolder)
     {
         var (total, pending) = (0L, new Stack<string>([folder]));
         while (pending.TryPop(out var next))
         {
             try
             {
-                total += new FileSystemEnumerable<long>(next, Visit, Everything).Sum();
+                var bytes = new FileSystemEnumerable<long>(next, Visit, Everything).Sum();
+                onFolder(next, bytes);
+                total += bytes;
             }
             catch (Exception fault) when (IsTooDeep(fault))
             {
@@ -51,6 +56,13 @@ static class FileTree
                 pending.Push(entry.ToFullPath());
             return Math.Max(entry.Length, BlockBytes);
         }
+    }
+
+    /// <summary>A path that an app has chosen, in a form that is safe to show.</summary>
+    public static string Printable(string path)
+    {
+        const int CharsMax = 200;
+        return string.Concat(path.Take(CharsMax).Select(c => char.IsControl(c) ? '?' : c));
     }
 
     /// <summary>Deletes as much as it can.</summary>

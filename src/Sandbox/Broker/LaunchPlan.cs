@@ -51,6 +51,9 @@ sealed record LaunchPlan
     /// <summary>The folders that count towards <see cref="DiskBytes"/>.</summary>
     public required string[] Writable { get; init; }
 
+    /// <summary>The paths at which the app sees those folders.</summary>
+    public required string[] WritablePaths { get; init; }
+
     public required long MemoryBytes { get; init; }
 
     public required long DiskBytes { get; init; }

@@ -15,6 +15,8 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
     // Measuring many files takes at most one part in this many of a processor.
     const int RestFactor = 50;
 
+    const int WarningPercent = 80;
+
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     readonly Lock _turn = new();
@@ -23,6 +25,7 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
     readonly long _reserveBytes = DiskPolicy.ReserveOf(DiskUse.NewData, FileTree.DiskOf(plan.Writable[0]).Total);
     TimeSpan _due, _diskDue;
     long _freeBytes, _diskBytes;
+    string? _diskWarning;
 
     /// <summary>The first limit that was exceeded.</summary>
     public ProcessExit? Violation { get; private set; }
@@ -53,7 +56,10 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
         if (memory > plan.MemoryBytes)
             memory = members.Sum(one => one.ProportionalBytes());
         var threads = members.Sum(one => one.Threads);
-        report(new(memory, _diskBytes, threads, new(members.Sum(one => one.ProcessorTime.Ticks))));
+        report(new(memory, _diskBytes, threads, new(members.Sum(one => one.ProcessorTime.Ticks)))
+        {
+            DiskWarning = _diskWarning,
+        });
 
         return threads > plan.Threads ? plan.Exceeded(ExitCause.ProcessLimit, 1)
             : memory > plan.MemoryBytes ? plan.Exceeded(ExitCause.MemoryLimit, 1)
@@ -68,9 +74,22 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
     {
         var began = _clock.Elapsed;
         _freeBytes = FreeBytes();
-        _diskBytes = Math.Max(0, plan.Writable.Sum(FileTree.Size) - _initialBytes)
-            + members.SelectMany(one => one.DeletedFiles(IsInVolume)).DistinctBy(file => file.Inode)
-                .Sum(file => file.Bytes);
+        var deleted = members.SelectMany(one => one.DeletedFiles(IsInVolume)).DistinctBy(file => file.Inode)
+            .Sum(file => file.Bytes);
+        var (total, largest) = (0L, (Bytes: deleted, Place: "deleted files that are still open"));
+        foreach (var (root, path) in plan.Writable.Zip(plan.WritablePaths))
+        {
+            total += FileTree.Size(root, (folder, bytes) =>
+            {
+                if (bytes > largest.Bytes)
+                    largest = (bytes, Path.GetFullPath(Path.GetRelativePath(root, folder), path));
+            });
+        }
+        _diskBytes = Math.Max(0, total - _initialBytes) + deleted;
+        _diskWarning = _diskBytes < plan.DiskBytes / 100 * WarningPercent ? null
+            : $"has written {_diskBytes >> 20} MiB outside volumes, and is killed at {plan.DiskBytes >> 20} MiB; "
+                + $"the largest part is in {FileTree.Printable(largest.Place)}; log to standard output, use a volume, "
+                + "or raise quil.apps.disk";
         _diskDue = began + (_clock.Elapsed - began) * RestFactor;
     }
 

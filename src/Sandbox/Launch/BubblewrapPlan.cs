@@ -55,6 +55,7 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
                 settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", "--", .. folder.CommandOf(Spec)],
             HiddenArguments = [.. _options],
             Writable = [Staged(LaunchPlan.Changes), Staged(SandboxFolder.Temporary), Staged(SandboxFolder.Data)],
+            WritablePaths = [Spec.MountPoint, "/tmp", ProcessSpec.DataPath],
             MemoryBytes = Spec.Limits.MemoryBytes,
             DiskBytes = settings.DiskBytesFor(Spec),
             Threads = Spec.Limits.Threads,

@@ -45,6 +45,7 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
         ],
         HiddenArguments = [.. Options()],
         Writable = [$"{LaunchPlan.Stage}/{LaunchPlan.Changes}"],
+        WritablePaths = ["/"],
         MemoryBytes = _spec.Limits.MemoryBytes,
         DiskBytes = settings.DiskBytesFor(_spec),
         Threads = _spec.Limits.Threads,

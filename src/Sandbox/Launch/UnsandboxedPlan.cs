@@ -34,6 +34,7 @@ sealed partial class UnsandboxedPlan(SandboxSettings settings, SandboxFolder fol
                 Relocate(Spec.WorkingDirectory ?? Spec.MountPoint), .. Spec.Command.Select(RelocateAll)],
             Environment = [.. variables.Select(pair => $"{pair.Key}={Adapt(pair.Key, pair.Value)}")],
             Writable = [Relocate(Spec.MountPoint), Relocate("/tmp"), Relocate(ProcessSpec.DataPath)],
+            WritablePaths = [Spec.MountPoint, "/tmp", ProcessSpec.DataPath],
             MemoryBytes = Spec.Limits.MemoryBytes,
             DiskBytes = settings.DiskBytesFor(Spec),
             Threads = Spec.Limits.Threads,

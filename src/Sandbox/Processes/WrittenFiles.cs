@@ -4,7 +4,7 @@ namespace QuilActors.Sandbox;
 /// here. It blocks, follows no link, and opens no file.</summary>
 sealed class WrittenFiles(ProcessSpec spec, LaunchPlan plan)
 {
-    const int EntriesMax = 20_000, PathCharsMax = 200;
+    const int EntriesMax = 20_000;
 
     static readonly EnumerationOptions WithoutLinks = new() { AttributesToSkip = FileAttributes.ReparsePoint };
 
@@ -35,9 +35,6 @@ sealed class WrittenFiles(ProcessSpec spec, LaunchPlan plan)
         return DiscardedFiles.Outermost(_found.Values);
     }
 
-    static string Printable(string path)
-        => string.Concat(path.Take(PathCharsMax).Select(c => char.IsControl(c) ? '?' : c));
-
     void Visit(Folder folder)
     {
         foreach (var entry in folder.Real.EnumerateFileSystemInfos("*", WithoutLinks))
@@ -54,7 +51,7 @@ sealed class WrittenFiles(ProcessSpec spec, LaunchPlan plan)
             }
             // Sockets, pipes and an overlay's marks of deleted files are empty.
             else if (entry is FileInfo { Exists: true, Length: > 0 } file && !IsKept(folder, file))
-                _found.TryAdd(folder.Reported, new(Printable(folder.Reported), Printable(path)));
+                _found.TryAdd(folder.Reported, new(FileTree.Printable(folder.Reported), FileTree.Printable(path)));
         }
     }
 

@@ -83,6 +83,16 @@ public sealed class ProcessLifeTests(TestSandbox box) : IClassFixture<TestSandbo
         ExceedAsync(ExitCause.ProcessLimit, "for n in $(seq 200); do sleep inf & done"));
 
     [SandboxFact]
+    public async Task A_warning_names_the_largest_folder_before_the_disk_limit()
+    {
+        var script = "mkdir /tmp/log; head -c 1M /dev/zero > a; head -c 8M /dev/zero > /tmp/log/b; sleep inf";
+        var app = await box.StartAsync(Shell(script) with { Limits = new(64 << 20, 10 << 20) });
+        await using var process = app.Process;
+        var usage = await Eventually.ReadAsync(() => Task.FromResult(process.Usage), seen => seen.DiskBytes > 9 << 20);
+        Assert.Matches("9 MiB .* at 10 MiB.* in /tmp/log;", usage.DiskWarning);
+    }
+
+    [SandboxFact]
     public async Task Node_sizes_its_heap_by_the_limit_and_a_full_heap_is_named()
     {
         var heap = TestArchive.Tar("bin/heap=#!/bin/sh\nnode -p 'v8.getHeapStatistics().heap_size_limit < 700e6'");

@@ -25,4 +25,8 @@ enum ExitCause
 }
 
 /// <summary>The totals of a sandbox's processes.</summary>
-sealed record SandboxUsage(long MemoryBytes = 0, long DiskBytes = 0, int Threads = 0, TimeSpan ProcessorTime = default);
+sealed record SandboxUsage(long MemoryBytes = 0, long DiskBytes = 0, int Threads = 0, TimeSpan ProcessorTime = default)
+{
+    /// <summary>Set near the disk limit. It continues a sentence about the process.</summary>
+    public string? DiskWarning { get; init; }
+}
