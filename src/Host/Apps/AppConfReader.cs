@@ -190,6 +190,8 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             SetLimits("volume", _app.Limits with { VolumeBytes = volume });
         if (section.BytesOrNull("history") is { } history)
             SetLimits("history", _app.Limits with { HistoryBytes = history });
+        if (section.BytesOrNull("versions") is { } versions)
+            SetLimits("versions", _app.Limits with { VersionsBytes = versions });
         if (section.DurationOrNull("time") is { } time)
             SetLimits("time", _app.Limits with { Time = time });
     }

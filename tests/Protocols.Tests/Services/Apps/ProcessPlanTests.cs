@@ -118,6 +118,24 @@ public sealed class ProcessPlanTests
         Assert.Same(rows, _world.Rows);
     }
 
+    [Theory]
+    [InlineData(null, 5)]
+    [InlineData(1L, 7)]
+    [InlineData(3L << 30, 3)]
+    public void Earlier_images_are_kept_up_to_a_size_and_the_last_one_always(long? limit, int oldest)
+    {
+        for (var number = 1; number <= 8; number++, _world.Now += 3_600_000)
+        {
+            var process = Web with { Archives = [new("base", "0", 900 << 20), new("app", $"{number}", 600 << 20)] };
+            var limits = AppLimits.Default with { VersionsBytes = limit };
+            _world.Apply(AppCalls.Deploy(new() { Name = Name, Process = process, Limits = limits }));
+        }
+
+        var kept = AppCalls.ReadDescription(_world.Ask(AppCalls.Describe(Name))).Versions;
+
+        Assert.Equal(oldest, kept.Min(one => one.Number));
+    }
+
     [Fact]
     public void Reports_and_failed_deploys_do_not_prevent_a_rollback()
     {

@@ -159,6 +159,9 @@ sealed record AppLimits(long Fuel, long MemoryBytes, TimeSpan Time)
 
     /// <summary>For the history of its database or volume; null for the default.</summary>
     public long? HistoryBytes { get; init; }
+
+    /// <summary>For the archives and images that only its earlier versions use; null for the default.</summary>
+    public long? VersionsBytes { get; init; }
 }
 
 /// <summary>The settings of a Lambda function that have no counterpart in app.conf.</summary>

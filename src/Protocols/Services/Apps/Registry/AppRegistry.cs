@@ -85,6 +85,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             VolumeRules.RequireLevel(tx);
         if (StackRules.NewFeatureOf(manifest) is { } feature)
             tx.RequireLevel(ChainLevel.Resilience, feature);
+        if (manifest.Limits.VersionsBytes is not null)
+            tx.RequireLevel(ChainLevel.Longevity, "limits.versions");
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)

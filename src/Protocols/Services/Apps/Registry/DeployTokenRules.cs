@@ -40,6 +40,7 @@ static class DeployTokenRules
             (next.Process?.Volumes?.Any(path => !VolumeFolders.Covers(live.Process?.Volumes, path)) == true, "volume"),
             (VolumeRules.LimitOf(next) > VolumeRules.LimitOf(live), "limits.volume"),
             (next.Limits.HistoryBytes != live.Limits.HistoryBytes, "limits.history"),
+            (next.Limits.VersionsBytes != live.Limits.VersionsBytes, "limits.versions"),
             (next.Function?.Role != live.Function?.Role, "the function's role"),
         ];
         return next.Bindings.Where(one => one.Kind != BindingKind.Actor && !live.Bindings.Any(had => Covers(had, one)))

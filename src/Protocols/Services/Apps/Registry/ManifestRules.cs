@@ -154,6 +154,8 @@ static class ManifestRules
             $"{VolumeRules.LimitMin >> 20} MiB to {VolumeRules.LimitMax >> 30} GiB");
         Require(manifest.Process is not null || manifest.Limits.VolumeBytes is null,
             "limits.volume", $"{limit} bytes", "absent, because only process apps have a volume");
+        Require(manifest.Limits.VersionsBytes is null || manifest is { Process: not null, Limits.VersionsBytes: > 0 },
+            "limits.versions", $"{manifest.Limits.VersionsBytes} bytes", "positive, and set only for a process app");
         Require(manifest.Limits.HistoryBytes is null || manifest is { Process: not null, Limits.HistoryBytes: > 0 },
             "limits.history", $"{manifest.Limits.HistoryBytes} bytes", "positive, and set only for a process app");
     }

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
@@ -11,6 +12,7 @@ static class VersionRetention
     public const int RecentCount = 20;
 
     const int VersionsMax = 1_000;
+    const long DefaultBytesMax = 2L << 30;
 
     /// <summary>The longest call, plus time for nodes to learn of the next version.</summary>
     const long DrainMs = 20 * 60_000;
@@ -43,13 +45,15 @@ static class VersionRetention
     {
         var (policies, deadlines) = (new Dictionary<string, string>(), new List<long?>());
         var seen = new HashSet<(string, VersionRole?)>();
-        foreach (var (age, version) in Enumerable.Reverse(AppRows.Versions(tx, app.Serial)).Index())
+        List<AppVersionRow> versions = [.. Enumerable.Reverse(AppRows.Versions(tx, app.Serial))];
+        var recent = Recent(tx, app, versions).ToHashSet();
+        foreach (var version in versions)
         {
             var isInUse = IsInUse(tx, app, version);
             if (version.Policy is not null && (isInUse || IsPending(version.Retired + DrainMs))
                 && seen.Add((version.Policy, version.Role)) && FunctionRoles.PolicyOf(tx, version) is { } policy)
                 policies.TryAdd(policy, $"version-{version.Number}");
-            if (isInUse || age < RecentCount
+            if (isInUse || recent.Contains(version)
                 || IsPending(version.Retired + (version.HasReceipts ? ReceiptMs : DrainMs)))
                 continue;
             tx.Remove(AppRows.VersionKey(app.Serial, version.Number));
@@ -64,6 +68,27 @@ static class VersionRetention
                 deadlines.Add(deadline);
             return deadline > tx.Now;
         }
+    }
+
+    /// <summary>The versions that are kept for a rollback. Those of a process app also have a limit in bytes, to which
+    /// a shared layer counts once. The target of a plain rollback stays whatever its size.</summary>
+    /// <param name="versions">The newest comes first.</param>
+    static IEnumerable<AppVersionRow> Recent(TableTransaction tx, AppRow app, List<AppVersionRow> versions)
+    {
+        if (tx.Level < ChainLevel.Longevity || versions.Find(one => one.Number == app.Version) is not { } live
+            || AppRows.Manifest(tx, app) is not { Process: not null } manifest)
+            return versions.Take(RecentCount);
+        var counted = manifest.Files().Select(static file => file.Sha256).ToHashSet();
+        var (kept, left) = (new List<AppVersionRow>(), manifest.Limits.VersionsBytes ?? DefaultBytesMax);
+        foreach (var version in versions.Take(RecentCount).OrderBy(one => one.Number != live.Previous))
+        {
+            left -= AppRows.Manifest(tx, app.Serial, version.Number).Files()
+                .Where(file => counted.Add(file.Sha256)).Sum(static file => file.Size);
+            if (left < 0 && version.Number != live.Previous)
+                break;
+            kept.Add(version);
+        }
+        return kept;
     }
 
     /// <summary>Full queues do not prevent an ordinary deploy, which may be the fix that empties them.</summary>
