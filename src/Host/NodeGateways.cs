@@ -25,6 +25,7 @@ using QuilActors.Host.Net;
 using QuilActors.Host.Servers;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Host;
 
@@ -43,6 +44,7 @@ sealed class NodeGateways(
         NodeApps apps, TcpTransport transport, Handover? handover, CancellationToken skipDrain,
         CancellationToken cancel)
     {
+        ports.Feed.PortIssues = static () => [new(HealthModel.Startup, true, "the ports are opening", "wait")];
         var meter = Own(new Meter("quil"));
         var metrics = Own(new MetricsText(m => m.Name.StartsWith("quil", StringComparison.Ordinal)));
         NodeMetrics.Register(meter, metrics, ports.Feed);
@@ -62,8 +64,11 @@ sealed class NodeGateways(
             Audit = actors.Audit,
             SubscriptionsMax = settings.Mqtt.SubscriptionsMax,
         };
-        OpenMqtt(settings.Mqtt.Listen, mqtt, null);
-        OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls.Certificates);
+        RetriedPort?[] mqttPorts =
+        [
+            await OpenMqttAsync(settings.Mqtt.Listen, mqtt, null),
+            await OpenMqttAsync(settings.Mqtt.TlsListen, mqtt, tls.Certificates),
+        ];
         var admin = BuildAdmin(node, metrics) with
         { Mqtt = mqtt, Apps = platform, Handover = handover, Certificates = tls.Renewer };
         var follower = FollowSettings(ref admin);
@@ -80,10 +85,13 @@ sealed class NodeGateways(
         var server = await GatewayServer.StartAsync(
             ListenersWith(tls.Certificates) with { Proxies = proxies }, s3, admin, node.Logs, cancel);
         // Opened last, so that its default port cannot displace one that the settings name.
-        (platform.Port, platform.IsSecure) = tls.Advertised(cluster is null
+        var appsPorts = cluster is null
             ? await OpenAppsAsync(proxies.Before(serveApp), tls.Certificates, node.Logs,
                 () => DrainAsync(ProcessShutdown.Limit, skipDrain))
-            : cluster.Gateway.Apps);
+            : cluster.Gateway.Apps;
+        platform.Advertised = () => tls.Advertised(appsPorts);
+        ports.Feed.PortIssues = () => (appsPorts?.Issues(hasApps: apps.Ports.Directory.Count > 0) ?? [])
+            .Concat(mqttPorts.Select(static port => port?.IssueOf(isNeeded: false)).OfType<HealthIssue>());
         apps.TcpPorts.Start(() => platform.Tunnels);
         tls.Renewer?.Start();
         follower?.Start(settings.Reload!.RestartAsync, line => system.Log.Info("{0}", line));
@@ -244,20 +252,15 @@ sealed class NodeGateways(
         }
     }
 
-    /// <summary>A port conflict does not prevent startup, because <c>quil up</c> also assigns MQTT ports to networks
-    /// whose ports were chosen without them.</summary>
-    void OpenMqtt(IPEndPoint? listen, MqttGateway gateway, ServerCertificates? tls)
+    async Task<RetriedPort?> OpenMqttAsync(IPEndPoint? listen, MqttGateway gateway, ServerCertificates? tls)
     {
-        try
-        {
-            if (listen is not null)
-                onStop(MqttPort.Open(listen, gateway, tls).DisposeAsync);
-        }
-        catch (ListenerException e)
-        {
-            system.Log.Warning("{0}; continuing without it; to enable it, set quil.mqtt.{1} to another port",
-                e.Message, tls is null ? "listen" : "tls-listen");
-        }
+        if (listen is null)
+            return null;
+        var port = new RetriedPort(listen, tls is null ? "quil.mqtt.listen" : "quil.mqtt.tls-listen",
+            () => Task.FromResult<IAsyncDisposable>(MqttPort.Open(listen, gateway, tls)));
+        onStop(port.DisposeAsync);
+        await port.StartAsync(TimeProvider.System, line => system.Log.Warning("{0}", line));
+        return port;
     }
 
     /// <summary>The newest frame is over two slots old.</summary>

@@ -58,6 +58,7 @@ sealed class HealthProbes(
     BackupPlan? _backups;
     IReadOnlyList<AdminToken> _tokens = [];
     string? _readFailure, _appsProblem, _processProblem;
+    IReadOnlyList<HealthIssue> _appIssues = [];
     bool _hasRead;
 
     public enum Kind
@@ -97,6 +98,11 @@ sealed class HealthProbes(
             IsOutsider = feed.Members?.State is "None" or nameof(MemberState.Left) or nameof(MemberState.Kicked),
             ActiveMembers = active.Length,
             Unreachable = [.. unreachable.Select(_views.NameOrAddress)],
+            Evicted = [.. FindEvicted(status, heard)],
+            Uncompacted = (shards.Sum(static shard => shard.Log.Bytes),
+                shards.Max(shard => Clock.Now(system) - shard.Log.Begun).GetValueOrDefault()),
+            Lifetime = new(shards.Select(static shard => shard.Versions.Count).DefaultIfEmpty().Max(),
+                node.Keys().ChangesInEpoch, node.Keys().Bytes),
             Uncounted = others[true].Count(static one => one.IsRevoked)
                 + active.Count(one => isLearner && one.PeerId == status.PeerId),
             OlderMembers = FindOlder(others[true]),
@@ -108,6 +114,8 @@ sealed class HealthProbes(
             TableProblem = _tableProblem,
             AppsProblem = _appsProblem,
             ProcessProblem = _processProblem,
+            AppIssues = _appIssues,
+            PortIssues = [.. feed.PortIssues?.Invoke() ?? []],
             AuditProblem = actors.Audit?.Problems.Values.Min(StringComparer.Ordinal),
             State = RollbackStatus.Of(system).Verdict,
             IsClockDisputed = clock.IsDisputed,
@@ -153,7 +161,7 @@ sealed class HealthProbes(
                     actors.Storage.Tell(new BackupPlanSeen(plan), self);
                 break;
             case (Kind.Apps, AppsHealth apps):
-                (_appsProblem, _processProblem) = apps;
+                (_appsProblem, _processProblem, _appIssues) = apps;
                 break;
             case (Kind.Blocks, BlockHealth blocks):
                 _blocks = blocks;
@@ -185,6 +193,12 @@ sealed class HealthProbes(
         else if (_due.GetValueOrDefault(Kind.Space) != TimeSpan.MaxValue)
             _due[Kind.Space] = Now;
     }
+
+    IEnumerable<string> FindEvicted(NodeStatus status, HashSet<string> heard) =>
+        from member in feed.Members?.Items ?? []
+        where member is { State: nameof(MemberState.Evicted), IsRevoked: false } && member.PeerId != status.PeerId
+        where !heard.Contains(member.PeerId) && !node.IsGivenUp(member.PublicKey, member.Since)
+        select _views.NameOrAddress(member.Address);
 
     /// <summary>Finds members on an older release, and logs a warning when a new one appears.</summary>
     string[] FindOlder(IEnumerable<MemberView> members)

@@ -18,8 +18,10 @@ sealed class AppRuntime
         var runner = new FunctionRunner(system, os, node.Account, ports);
         var members = new AppMembers(node);
         Activity = new AppActivity(system, ports);
-        var channel = new AppPeerChannel(system, node, os, members, Activity);
         LocalApps = new LocalApps(system, ports, members);
+        var snapshots = new SnapshotRoom(system, node.Ports.RandomBytes);
+        var report = new OwnReport(node.Ports, LocalApps, snapshots);
+        var channel = new AppPeerChannel(system, node, os, members, Activity, report.Build);
         Shutdown = new ProcessShutdown(system, LocalApps, members);
         var processRouter = new ProcessRouter(system, new(os), LocalApps, members);
         Scope = new AppScope
@@ -31,6 +33,7 @@ sealed class AppRuntime
             RandomBytes = node.Ports.RandomBytes,
             Ports = ports,
             Room = UploadRoom.Of(node.Ports),
+            Snapshots = snapshots,
             Calls = new AppInvoker(system, runner, Activity, router, receipts, node.Ports.RandomBytes)
             {
                 Processes = ports.ProcessEvents,
@@ -41,6 +44,8 @@ sealed class AppRuntime
         PeersProps = AppPeersActor.Props(node, members, channel);
         MemberDirectory = channel;
         Members = new MemberQueries(system, members, channel);
+        Findings = new AppFindings(Scope, report, Members);
+        ReportsProps = ReportCollector.Props(report, Findings);
         Handover = new AppHandover(Scope, LocalApps, members, Members);
         Processes = new ProcessClient(Scope, LocalApps, members, channel);
         Verifier = new ReceiptVerifier(Scope, receipts, members);
@@ -75,5 +80,9 @@ sealed class AppRuntime
 
     public ReceiptVerifier Verifier { get; }
 
+    public AppFindings Findings { get; }
+
     public Props PeersProps { get; }
+
+    public Props ReportsProps { get; }
 }

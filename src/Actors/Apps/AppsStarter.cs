@@ -4,6 +4,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Services;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services.Apps;
 
@@ -22,7 +23,7 @@ sealed record GetAppsHealth : IDeadLetterSuppression;
 
 /// <param name="Problem">Null if there is none.</param>
 /// <param name="ProcessProblem">See <see cref="LocalApps.Problem"/>.</param>
-sealed record AppsHealth(string? Problem, string? ProcessProblem = null);
+sealed record AppsHealth(string? Problem, string? ProcessProblem, IReadOnlyList<HealthIssue> Issues);
 
 /// <summary>The part of /user/os that starts /user/os/apps when the first app appears.</summary>
 sealed class AppsStarter(IActorContext context, ServicesSettings node)
@@ -54,8 +55,7 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node)
                 sender.Tell(new NotRunning());
                 return true;
             case GetAppsHealth:
-                sender.Tell(new AppsHealth(
-                    Problem(), _runtime?.LocalApps.Problem ?? node.Ports.Apps?.Databases?.Problem));
+                sender.Tell(new AppsHealth(Problem(), _runtime?.LocalApps.Problem, _runtime?.Findings.Issues() ?? []));
                 return true;
             case ConfirmNoApps:
                 Background.Pipe(() => HasNoAppsAsync(context.Child("services")), sender, failure: _ => false);

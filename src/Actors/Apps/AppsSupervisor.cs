@@ -157,8 +157,10 @@ sealed class AppsSupervisor : Keeper, IInspectable
     void Start(string name)
     {
         Keep(name, () => AppSupervisor.Props(_runtime, _directory.Find(name)!));
-        if (_directory.Find(name)!.Plan is not null)
-            Keep(LeaseRenewer.Name, () => LeaseRenewer.Props(_runtime.Scope, _runtime.LocalApps));
+        if (_directory.Find(name)!.Plan is null)
+            return;
+        Keep(LeaseRenewer.Name, () => LeaseRenewer.Props(_runtime.Scope, _runtime.LocalApps));
+        Keep(ReportCollector.Name, () => _runtime.ReportsProps);
     }
 
     sealed record Retry;

@@ -23,7 +23,11 @@ public sealed record ShardList(IReadOnlyList<ShardInfo> Items);
 public sealed record ShardInfo(
     uint ShardId, Bytes32 ShardAddress, long Atoms, long Visible, ulong Bytes, uint LeafCount, Bytes32 ContentRoot,
     Bytes32 ChunkRoot, ulong CommittedFrame, IReadOnlyList<AuthorVersion> Versions, IReadOnlyList<Bytes32> Holders,
-    long Epoch);
+    long Epoch)
+{
+    /// <summary>The batches that await compaction. A shard on another machine of a cluster reports none.</summary>
+    internal (long Bytes, Instant? Begun) Log { get; init; }
+}
 
 /// <param name="Author">Ed25519 key of a node that writes.</param>
 /// <param name="Sequence">Its newest batch in the shard, from 1.</param>

@@ -13,6 +13,7 @@ public sealed class AdminFeed
     volatile StorageStatusView _storage = new();
     volatile bool _areShardsRead;
     volatile Func<DateTimeOffset, IEnumerable<HealthIssue>>? _certificateIssues;
+    volatile Func<IEnumerable<HealthIssue>>? _portIssues;
     volatile NodeStatus? _status;
     volatile EarningsView? _earnings;
     volatile IReadOnlyList<PeerView> _peers = [];
@@ -35,6 +36,13 @@ public sealed class AdminFeed
     {
         get => _certificateIssues;
         set => _certificateIssues = value;
+    }
+
+    /// <summary>Lists the ports on which the node cannot listen; null if it has no gateways.</summary>
+    internal Func<IEnumerable<HealthIssue>>? PortIssues
+    {
+        get => _portIssues;
+        set => _portIssues = value;
     }
 
     /// <summary>Null until the first collection.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -13,6 +14,12 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
 
     /// <summary>See <see cref="AppFootprint"/>. The service table keeps it current.</summary>
     public long FootprintBytes { get; set; }
+
+    /// <summary>The size of each process app's database or volume. The service table keeps it current.</summary>
+    public IReadOnlyDictionary<string, long> DataBytes { get; set; } = new Dictionary<string, long>();
+
+    /// <summary>Those that the reachable members have last reported.</summary>
+    public IReadOnlyList<MemberDisk> Disks { get; set; } = [];
 
     /// <summary>Set when /user/storage has started.</summary>
     public IWorkerMarket? Workers { get; set; }

@@ -22,16 +22,19 @@ sealed record DatabasePorts(IDatabaseFiles Files)
     /// <summary>The disk space that copies of volumes may still take.</summary>
     public Func<DiskUse, long> SpareBytes { get; init; } = static _ => long.MaxValue;
 
+    /// <summary>The disk that stores the histories. Its total is 0 if it is not known.</summary>
+    public Func<(long Free, long Total)> HistoryDisk { get; init; } = static () => default;
+
     /// <summary>The open sessions, by app name.</summary>
     public ConcurrentDictionary<string, IDatabaseSession> Sessions { get; } = new(StringComparer.Ordinal);
 
     /// <summary>How many sessions have failed.</summary>
     public ConcurrentDictionary<DatabaseFault, long> Failures { get; } = new();
 
-    /// <summary>The first warning about any database; null if there is none.</summary>
-    public string? Problem => Sessions.OrderBy(static one => one.Key, StringComparer.Ordinal)
+    /// <summary>The warnings of the open sessions.</summary>
+    public IEnumerable<string> Problems => Sessions.OrderBy(static one => one.Key, StringComparer.Ordinal)
         .Select(static one => one.Value.Status.Problem is { } problem ? $"{one.Key}: {problem}" : null)
-        .OfType<string>().FirstOrDefault();
+        .OfType<string>();
 
     /// <returns>Why this node declines apps with a volume, with the remedy; null if it takes them.</returns>
     public async Task<string?> FindVolumeProblemAsync(CancellationToken cancel)

@@ -110,6 +110,9 @@ public static class NodeSupervisor
         var probes = new ProbeSettings(ports.Genesis.MemberKeys, ports.Genesis.Placement, ports.HasServices)
         {
             RunsApps = ports.HasServices && ports.Apps is not null,
+            Keys = () => ports.Keys.Current.History,
+            IsGivenUp = (key, frame) => ports.ReplacedKeys().Contains(key)
+                || ports.Genesis.Recoveries.Any(one => one.From == frame),
             SlotMilliseconds = ports.Genesis.Profile.SlotMilliseconds,
         };
         system.ActorOf(AdminActor.Props(ports.Admin with { Probes = probes }, actors, ports.Feed), "admin");

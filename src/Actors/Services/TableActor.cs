@@ -235,8 +235,11 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         if (!_hasApps || _settings.Ports.Apps is not { } apps)
             return;
         var rows = _router.LocalRows;
-        apps.FootprintBytes = AppFootprint.OfFailover(
-            apps.Directory.All(), name => DatabaseRows.Find(rows, name)?.Head.Image.Bytes ?? 0);
+        var all = apps.Directory.All();
+        apps.DataBytes = all.Where(static app => app.Manifest.Process is not null)
+            .ToDictionary(static app => app.Name, app => DatabaseRows.Find(rows, app.Name)?.Head.Image.Bytes ?? 0);
+        apps.FootprintBytes = AppFootprint.OfFailover(all, name => apps.DataBytes[name]);
+        _router.Disks = apps.Disks;
     }
 
     void OnMembers(MemberStanding standing)

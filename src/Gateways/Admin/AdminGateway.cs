@@ -55,12 +55,12 @@ public sealed class AdminGateway
         var pipeline = new AdminPipeline(new(context.Token), context.AllowWrite, hasCluster: true,
             context.IsOpenToOthers, TimeProvider.System, log);
         pipeline.UseMiddleware(app);
-        // A standby's S3 gateway relays requests, so it is ready whenever some machine leads.
+        // A standby's S3 gateway relays requests, so it is ready whenever some machine leads and its ports are open.
         var ready = ProbeRoutes.Ready.HandleRaw(http =>
         {
-            var isReady = context.Cluster.State().Leader is not null;
-            http.Response.StatusCode = isReady ? 200 : 503;
-            return http.Response.WriteAsync(isReady ? "ok\n" : context.Why() + "\n", http.RequestAborted);
+            var fault = context.Cluster.State().Leader is null ? context.Why() : context.PortFault();
+            http.Response.StatusCode = fault is null ? 200 : 503;
+            return http.Response.WriteAsync($"{fault ?? "ok"}\n", http.RequestAborted);
         });
         var metrics = ProbeRoutes.Metrics.HandleRaw(http => ProbeEndpoints.MetricsAsync(http, context.Metrics));
         pipeline.Map(app, context.DashboardUrl, [new ClusterEndpoints(context.Cluster)],
@@ -74,6 +74,9 @@ public sealed class AdminGateway
 public sealed record StandByContext
 {
     public required ClusterAccess Cluster { get; init; }
+
+    /// <summary>Why visitors cannot connect to this machine; null if they can.</summary>
+    internal Func<string?> PortFault { get; init; } = static () => null;
 
     /// <summary>The metrics of this process.</summary>
     public required MetricsText Metrics { get; init; }

@@ -45,11 +45,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     /// <summary>Throws a <see cref="Refusal"/> if this node could not listen on a version's new TCP ports.</summary>
     public Action<AppManifest> RequireTcpPorts { get; init; } = static _ => { };
 
-    /// <summary>The apps' port; null while it is not open.</summary>
-    public int? Port { get; set; }
-
-    /// <summary>Whether <see cref="Port"/> serves HTTPS.</summary>
-    public bool IsSecure { get; set; }
+    /// <summary>The apps' port, which is null while it is not open, and whether it serves HTTPS.</summary>
+    public Func<(int? Port, bool IsSecure)> Advertised { get; set; } = static () => default;
 
     public IGuestRunner Runner => ports.Runner;
 
@@ -133,9 +130,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         => field ?? Create(ref field, () => new OutboundClient(new OutboundRules(Outbound), Network));
 
     /// <summary>An app's URL on this node, without a final slash; null if the node has no port for apps.</summary>
-    public string? UrlOf(string name) => Port is not { } port ? null
-        : $"{(IsSecure ? "https" : "http")}://{HostOf(name)}"
-            + (port == (IsSecure ? 443 : 80) ? "" : $":{port}");
+    public string? UrlOf(string name) => Advertised() is not ({ } port, var isSecure) ? null
+        : $"{(isSecure ? "https" : "http")}://{HostOf(name, isSecure)}"
+            + (port == (isSecure ? 443 : 80) ? "" : $":{port}");
 
     /// <summary>Supplies the AWS APIs for sandboxes. They come last, because Lambda's is built on this platform.
     /// </summary>
@@ -153,8 +150,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     }
 
     /// <summary>A public certificate cannot cover a name under localhost.</summary>
-    string HostOf(string name)
-        => IsSecure && Domain is null && ports.Directory.Find(name)?.Manifest.Http.Hosts is [var own, ..]
+    string HostOf(string name, bool isSecure)
+        => isSecure && Domain is null && ports.Directory.Find(name)?.Manifest.Http.Hosts is [var own, ..]
             ? own : new AppHosts(Domain).HostOf(name);
 
     T Create<T>(ref T? part, Func<T> create)

@@ -71,6 +71,7 @@ sealed class NodeApps : IAsyncDisposable
                 IsGated = settings.Apps.HasOutputGate,
                 Volumes = _volumes,
                 DeletesVolumesAtStop = isEncrypted,
+                HistoryDisk = () => DiskUsage.Of(settings.Node.Data),
                 HadVolumes = Directory.Exists(FolderOf("volumes")),
                 SpareBytes = SpareBytes,
             },

@@ -24,6 +24,7 @@ public sealed class StandByServer : IAsyncDisposable
         {
             Cluster = cluster.Access,
             Metrics = cluster.Gateway.Metrics,
+            PortFault = () => cluster.Gateway.Apps?.Issues(hasApps: false).FirstOrDefault(one => one.IsFault)?.Message,
             Token = AdminAccess.Token(settings.Admin.TokenFile),
             DashboardUrl = AdminAccess.DashboardUrl(settings.Admin),
             IsOpenToOthers = !System.Net.IPAddress.IsLoopback(settings.Admin.Listen.Address),

@@ -50,16 +50,11 @@ sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
         _server = new KestrelServer(Options.Create(options), TransportOf(_host, logs), logs);
     }
 
-    /// <summary>Null if the port cannot be bound. The node then continues, because its other ports may have been chosen
-    /// without this one in mind.</summary>
-    /// <param name="listen">Null opens no port.</param>
     /// <param name="certificates">Null for plain HTTP.</param>
-    public static async Task<AppsPort?> TryOpenAsync(
-        IPEndPoint? listen, RequestDelegate handle, ILoggerFactory logs, Action<string> warn,
-        ServerCertificates? certificates = null)
+    /// <exception cref="ListenerException">The port cannot be bound.</exception>
+    public static async Task<AppsPort> OpenAsync(
+        IPEndPoint listen, RequestDelegate handle, ILoggerFactory logs, ServerCertificates? certificates = null)
     {
-        if (listen is null)
-            return null;
         var port = new AppsPort(listen, handle, logs, certificates);
         try
         {
@@ -69,9 +64,7 @@ sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
         catch (Exception e) when (e is IOException or SocketException)
         {
             await port.DisposeAsync();
-            warn($"{new ListenerException("server for apps", $"{listen}", e).Message}; continuing without it; "
-                + $"to enable it, set quil.apps.{(certificates is null ? "listen" : "tls-listen")} to another port");
-            return null;
+            throw new ListenerException("server for apps", $"{listen}", e);
         }
     }
 

@@ -11,7 +11,7 @@ readonly record struct CatchUpProgress(long BytesLeft, int Percent, TimeSpan? Ti
         => (BytesLeft > 0 ? $"; it has {Percent} % of the blocks, with {((BytesLeft - 1) >> 20) + 1} MiB to copy" : "")
             + (TimeLeft is { } time ? $"; about {TextOf(time)} left" : "");
 
-    static string TextOf(TimeSpan time) => time.TotalMinutes < 2 ? $"{(long)time.TotalSeconds} s"
+    public static string TextOf(TimeSpan time) => time.TotalMinutes < 2 ? $"{(long)time.TotalSeconds} s"
         : time.TotalHours < 2 ? $"{(long)time.TotalMinutes} min"
         : time.TotalDays < 2 ? $"{(long)time.TotalHours} h" : $"{(long)time.TotalDays} days";
 }

@@ -16,6 +16,14 @@ sealed record HealthFacts
     /// <summary>Names of the active members that are not connected, or silent.</summary>
     public IReadOnlyList<string> Unreachable { get; init; } = [];
 
+    /// <summary>Names of the unreachable members that the chain has evicted, and no operator has removed.</summary>
+    public IReadOnlyList<string> Evicted { get; init; } = [];
+
+    /// <summary>The size of the shards' batches that await compaction, and the age of the oldest.</summary>
+    public (long Bytes, TimeSpan Age) Uncompacted { get; init; }
+
+    public LifetimeUsage Lifetime { get; init; }
+
     /// <summary>Reachable active members that count in no quorum: revoked ones, and this node as a learner.</summary>
     public int Uncounted { get; init; }
 
@@ -42,6 +50,12 @@ sealed record HealthFacts
 
     /// <summary>An instance of a process app that cannot run; null if there is none.</summary>
     public string? ProcessProblem { get; init; }
+
+    /// <summary>Apps that cannot fail over, approach a limit, or lack a published port.</summary>
+    public IReadOnlyList<HealthIssue> AppIssues { get; init; } = [];
+
+    /// <summary>The node's own ports on which it cannot listen.</summary>
+    public IReadOnlyList<HealthIssue> PortIssues { get; init; } = [];
 
     /// <summary>Why audit records cannot be stored; null if they can.</summary>
     public string? AuditProblem { get; init; }

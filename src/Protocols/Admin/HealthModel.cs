@@ -15,11 +15,12 @@ static class HealthModel
     public const string Certificate = "certificate", Audit = "audit", Backup = "backup";
 
     public const string Settings = "settings", Token = "token";
+    public const string Ports = "ports", Failover = "failover", Limits = "limits";
 
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
-        Finality, Proofs, Release, Apps, Storage, Certificate, Audit, Backup, Settings, Token,
+        Finality, Proofs, Release, Apps, Storage, Certificate, Audit, Backup, Settings, Token, Ports, Failover, Limits,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -30,6 +31,9 @@ static class HealthModel
     /// <summary>An ordinary election is not a fault, since requests wait for it.</summary>
     static readonly TimeSpan ElectionMax = TimeSpan.FromSeconds(5);
     static readonly TimeSpan LagMax = TimeSpan.FromSeconds(30), HeadAheadMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>Compaction ordinarily takes less.</summary>
+    static readonly TimeSpan CompactionWaitMax = TimeSpan.FromMinutes(2);
 
     /// <summary>Adds the health to a status, and lists what is broken among its degraded parts.</summary>
     public static NodeStatus Apply(NodeStatus status, HealthFacts facts)
@@ -76,6 +80,8 @@ static class HealthModel
             yield return Warning(Apps, problem, "check this machine's free memory and disk space; " + SeeLog);
         else if (facts.ProcessProblem is { } failing)
             yield return Warning(Apps, failing, "see `quil app ps` and `quil app logs` of that app");
+        foreach (var issue in facts.PortIssues.Concat(facts.AppIssues).Concat(facts.Lifetime.Warnings()))
+            yield return issue;
         if (facts.AuditProblem is { } unwritten)
             yield return Warning(Audit, unwritten, "check the disk space and the other members; " + SeeLog);
         foreach (var issue in facts.SettingsIssues)
@@ -94,15 +100,18 @@ static class HealthModel
     {
         var (members, present) = (facts.ActiveMembers, facts.ActiveMembers - facts.Unreachable.Count);
         var absent = string.Join(", ", facts.Unreachable);
-        var removal = $"; after a permanent loss, run `quil server remove {string.Join(' ', facts.Unreachable)}`";
+        var removal = RemovalOf(facts.Unreachable);
         var hasQuorum = members == 0 || present > members / 2;
         if (!hasQuorum)
             yield return Fault(Quorum, $"no quorum: {present} of {members} members are here, {members / 2 + 1} are "
                 + "needed", $"bring back {absent}, or check this machine's network"
                 + ((members, present) is (2, 1) ? removal : ""));
         else if (present < members)
-            yield return Warning(Quorum, $"{present} of {members} members are reachable",
+            yield return Warning(Quorum, $"{present} of {members} members are reachable{CompactionOf(facts)}",
                 $"bring back {absent}{removal}");
+        if (facts.Evicted.Count > 0 && IsCurrent(status) && string.Join(", ", facts.Evicted) is var evicted)
+            yield return Warning(Quorum, $"evicted after a long absence, and still unreachable: {evicted}",
+                $"bring back {evicted}{RemovalOf(facts.Evicted)}, and update the DNS records");
         if (facts.OlderMembers.Count > 0)
             yield return OlderRelease(facts.OlderMembers);
         // A node that catches up may not have reached the frame in which it joined.
@@ -156,6 +165,13 @@ static class HealthModel
             yield return Warning(Repairs, $"{CountOf(facts.RecentRepairs)} repaired in the last hour",
                 "check this node's disk, and run `quil fs check`");
     }
+
+    static string RemovalOf(IEnumerable<string> members)
+        => $"; after a permanent loss, run `quil server remove {string.Join(' ', members)}`";
+
+    static string CompactionOf(HealthFacts facts) => facts.Uncompacted.Age < CompactionWaitMax ? ""
+        : $"; log compaction has waited for {CatchUpProgress.TextOf(facts.Uncompacted.Age)}, "
+            + $"and the log has grown to {((facts.Uncompacted.Bytes - 1) >> 20) + 1} MiB";
 
     static string CountOf(long blocks) => blocks == 1 ? "1 block" : $"{blocks} blocks";
 

@@ -53,6 +53,11 @@ static class DiskPolicy
     /// <summary>What uploads leave to the deployed apps, beyond the reserve for new data.</summary>
     public static long RoomForApps(long footprintBytes, long diskBytes) => Math.Min(footprintBytes, diskBytes / 4);
 
+    /// <summary>What histories leave beyond that reserve: enough to refuse no upload, and to cause no warning.
+    /// </summary>
+    public static long HeadroomOf(long footprintBytes, long diskBytes)
+        => Math.Max(RoomForApps(footprintBytes, diskBytes) + (diskBytes / 20), diskBytes / 10);
+
     /// <summary>Whether an app's own writes fail, so that the node never sees them.</summary>
     public static bool IsExhausted((long Free, long Total) disk) => disk.Free < ExhaustedBytes;
 }

@@ -24,6 +24,7 @@ sealed class KeyHistory : ICanonical<KeyHistory>
     KeyHistory(IReadOnlyList<KeyChange> changes)
     {
         Changes = changes;
+        ChangesInEpoch = changes.Reverse().TakeWhile(static one => one is not KeyChange.Rotation).Count();
         Rotations = [.. changes.OfType<KeyChange.Rotation>().Select(static one => one.Order)];
         Revoked = new SortedSet<Bytes32>(changes.OfType<KeyChange.Revocation>().Select(static one => one.Node));
         var admitted = changes.OfType<KeyChange.Admission>().Where(one => one.Epoch == Epoch);
@@ -59,8 +60,10 @@ sealed class KeyHistory : ICanonical<KeyHistory>
     /// <summary>Only while it is empty does the cluster key alone admit a node.</summary>
     public bool IsEmpty => Changes.Count == 0;
 
-    bool IsEpochFull => Changes.TakeLast(ChangesPerEpochMax)
-        .Count(static one => one is not KeyChange.Rotation) == ChangesPerEpochMax;
+    /// <summary>The revocations and admissions since the last rotation.</summary>
+    public int ChangesInEpoch { get; }
+
+    bool IsEpochFull => ChangesInEpoch >= ChangesPerEpochMax;
 
     /// <summary>Whether the node was confirmed or admitted in this epoch, and is not revoked.</summary>
     public bool Admits(Bytes32 node) => _sealed.ContainsKey(node) && !Revoked.Contains(node);

@@ -80,6 +80,9 @@ public sealed class Desk
     /// <summary>They apply while this node leads.</summary>
     internal QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
 
+    /// <inheritdoc cref="TableTransaction.Disks"/>
+    internal IReadOnlyList<MemberDisk> Disks { get; set; } = [];
+
     /// <summary>The fingerprint of this node's root key.</summary>
     internal uint RootKey { get; set; }
 
@@ -228,6 +231,7 @@ public sealed class Desk
     void UpdateExecutor()
     {
         _executor?.Quotas = Quotas;
+        _executor?.Disks = Disks;
         _executor?.ReadOnlyReason = ReadOnlyReason;
         _executor?.RootKey = RootKey;
         _executor?.HasFarMember = Distance.HasFarMember;

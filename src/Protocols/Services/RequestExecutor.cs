@@ -33,6 +33,8 @@ sealed class RequestExecutor(
 
     public QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
 
+    public IReadOnlyList<MemberDisk> Disks { get; set; } = [];
+
     /// <summary>While it is set, no alarm fires, and a call that changes rows is refused with this text.</summary>
     public string? ReadOnlyReason { get; set; }
 
@@ -214,6 +216,7 @@ sealed class RequestExecutor(
         Position = lead.Position,
         Level = _level,
         Quotas = Quotas,
+        Disks = Disks,
     };
 
     void Commit(TableTransaction tx, Action<bool> done)

@@ -21,6 +21,7 @@ public sealed class HealthModelTests
         Expect(false, "learner", new() { State = new(StateCheck.Confirmed, StateParts.Table | StateParts.Chat) });
         Expect(false, "clock", new() { IsClockDisputed = true });
         Expect(false, "clock", new(), Well with { ClockIsOff = true });
+        Expect(false, "ports", new() { PortIssues = [new("ports", true, "443 is taken", "free it")] });
         Expect(false, "disk", new() { Disk = (50, 1000) });
         Expect(false, "chain", new() { IsOutsider = true }, Well with { Phase = NodePhase.Syncing });
     }
@@ -42,6 +43,15 @@ public sealed class HealthModelTests
         Expect(true, "proofs", new() { RecentProofs = (0, 4), ProofInterval = Minute });
         Expect(true, null, new() { RecentProofs = (0, 4), ProofInterval = Minute / 20 });
         Expect(true, null, new() { RecentProofs = (100, 30), Leaderless = Minute / 60, Disk = (11, 100) });
+    }
+
+    [Fact]
+    public void The_limits_of_a_long_life_warn_at_four_fifths()
+    {
+        Expect(true, null, new() { Lifetime = new(204, 204, 716 << 10) });
+        Expect(true, "limits", new() { Lifetime = new(205, 0, 0) });
+        Expect(true, "limits", new() { Lifetime = new(0, 205, 0) });
+        Expect(true, "limits", new() { Lifetime = new(0, 0, 717 << 10) });
     }
 
     [Fact]

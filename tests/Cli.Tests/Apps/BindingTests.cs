@@ -134,8 +134,8 @@ public sealed class BindingTests(RunningNetwork network)
             bindings.B { bucket = bind-shared, prefix = "{{prefix}}", write = true }
             bindings.G { graph = own, write = true }
             """;
-        await using var server = await AppsPort.TryOpenAsync(IPEndPoint.Parse(new Uri(network.OutboundUrl).Authority),
-            http => http.Response.WriteAsync("fetched"), NullLoggerFactory.Instance, Assert.Fail);
+        await using var server = await AppsPort.OpenAsync(IPEndPoint.Parse(new Uri(network.OutboundUrl).Authority),
+            http => http.Response.WriteAsync("fetched"), NullLoggerFactory.Instance);
         await using var owner = await network.DeployScriptedAsync(
             "bind-owner", $"{Bindings("z/")}\noutbound = [\"{network.OutboundUrl}\"]");
         await using var other = await network.DeployScriptedAsync("bind-other", Bindings("a/"));

@@ -14,8 +14,8 @@ public sealed class ProcessImageTests(RunningNetwork network)
     [ProcessFact("nginx", "umoci")]
     public async Task An_image_of_nginx_serves_on_its_own_port_and_reaches_only_its_outbound_list()
     {
-        await using var server = await AppsPort.TryOpenAsync(IPEndPoint.Parse(new Uri(network.OutboundUrl).Authority),
-            http => http.Response.WriteAsync("relayed"), NullLoggerFactory.Instance, Assert.Fail);
+        await using var server = await AppsPort.OpenAsync(IPEndPoint.Parse(new Uri(network.OutboundUrl).Authority),
+            http => http.Response.WriteAsync("relayed"), NullLoggerFactory.Instance);
         // With a database, the outbound connection passes through the output gate.
         await using var app = new TestApp(network, "nginx-image")
             .Configure($"database = on\noutbound = [\"{network.OutboundUrl}\"]")

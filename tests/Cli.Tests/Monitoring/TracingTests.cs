@@ -188,12 +188,12 @@ public sealed class TracingTests(FaultNetwork network) : FaultTest(network)
         ]);
     }
 
-    Task<AppsPort?> CollectAsync() => AppsPort.TryOpenAsync(
+    Task<AppsPort> CollectAsync() => AppsPort.OpenAsync(
         new IPEndPoint(IPAddress.Loopback, FaultNetwork.CollectorPortOf(Network.Layout)), async http =>
         {
             Assert.Equal("/v1/traces", http.Request.Path);
             var spans = OtlpSpan.Read(await ByteString.FromStreamAsync(http.Request.Body));
             foreach (var span in spans.Where(span => span.Trace == _trace))
                 _spans.Add(span);
-        }, NullLoggerFactory.Instance, Assert.Fail);
+        }, NullLoggerFactory.Instance);
 }

@@ -30,19 +30,34 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
         var gateway = new AppGateway(new(_apps, () => ValueTask.FromResult(_apps.IsComplete), InvokeAsync),
             new AppHosts(null), guard: null!, new SiteServer(this), NullLogger.Instance)
         { Bodies = _bodies };
-        _port = (await AppsPort.TryOpenAsync(
-            new(IPAddress.Loopback, 0), gateway.HandleAsync, NullLoggerFactory.Instance, Assert.Fail))!;
+        _port = await AppsPort.OpenAsync(
+            new(IPAddress.Loopback, 0), gateway.HandleAsync, NullLoggerFactory.Instance);
     }
 
     public async Task DisposeAsync() => await _port.DisposeAsync();
 
     [Fact]
-    public async Task A_port_in_use_causes_only_a_warning()
+    public async Task A_port_in_use_is_a_fault_until_it_can_be_bound()
     {
-        var warnings = new List<string>();
-        Assert.Null(await AppsPort.TryOpenAsync(
-            new(IPAddress.Loopback, _port.Number), _ => Task.CompletedTask, NullLoggerFactory.Instance, warnings.Add));
-        Assert.Matches("in use.*quil.apps.listen", Assert.Single(warnings));
+        var (warnings, time, logs) = (new List<string>(), new ManualTimers(), NullLoggerFactory.Instance);
+        var address = IPEndPoint.Parse($"{TestPorts.Address()}");
+        await using var port = new RetriedPort(address, "quil.apps.listen", OpenAsync);
+        await using (await OpenAsync())
+        {
+            await port.StartAsync(time, warnings.Add);
+            Assert.Matches("in use.*quil.apps.listen", Assert.Single(warnings));
+            Assert.True(port.IssueOf(isNeeded: true)?.IsFault);
+            Assert.False(port.IssueOf(isNeeded: false)?.IsFault);
+        }
+
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(RetriedPort.RetryPause);
+            return Task.FromResult(port.IssueOf(isNeeded: true) is null);
+        });
+        Assert.Equal(address.Port, Assert.IsType<AppsPort>(port.Listener).Number);
+
+        async Task<IAsyncDisposable> OpenAsync() => await AppsPort.OpenAsync(address, _ => Task.CompletedTask, logs);
     }
 
     [Fact]

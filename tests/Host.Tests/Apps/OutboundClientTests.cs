@@ -23,8 +23,8 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
     string _method = "POST", _body = "body";
     string _headers = """[["Authorization","token"],["Host","other"],["Content-Length","1"]]""";
 
-    public async Task InitializeAsync() => _server = (await AppsPort.TryOpenAsync(
-        new(IPAddress.Loopback, 0), RespondAsync, NullLoggerFactory.Instance, Assert.Fail))!;
+    public async Task InitializeAsync() => _server = await AppsPort.OpenAsync(
+        new(IPAddress.Loopback, 0), RespondAsync, NullLoggerFactory.Instance);
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
 

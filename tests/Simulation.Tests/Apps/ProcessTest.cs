@@ -86,6 +86,9 @@ public abstract class ProcessTest : IDisposable
         Net.Run(1);
     }
 
+    private protected string IssuesAt(int node) => string.Join('\n',
+        Net.Ask<AppsHealth>(new GetAppsHealth(), node).Issues.Select(one => $"{one.Check}: {one.Message}; {one.Fix}"));
+
     private protected SimResponse Get(int node) => Net.Await(() => Processes.RequestAsync(World.Nodes[node], App));
 
     /// <summary>Waits for the only process with this command, and moves <see cref="Via"/> off its node.</summary>

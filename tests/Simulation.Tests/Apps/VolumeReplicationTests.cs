@@ -203,6 +203,32 @@ public sealed class VolumeReplicationTests : ProcessTest
     }
 
     [Fact]
+    public void A_snapshot_waits_until_it_fits_on_every_member()
+    {
+        Start(WithVolume);
+        Net.Run(DatabaseLimits.HistoryPoll.TotalSeconds);
+        var (first, hasBegun) = (Locate().Snapshot, false);
+        Volumes.DuringSnapshot = _ => hasBegun = true;
+        Volumes.HistoryDisks[World.Nodes.Except([Primary.Node, Standby]).Single()] = (128 << 20, 1 << 30);
+        for (var pages = 400; pages < 410; pages++)
+        {
+            Net.Apps.DatabaseOf(Primary).Fill(pages, randomBytes: 16, World.Stream("pages"));
+            Net.Run(2);
+        }
+        Net.Run(11);
+
+        Assert.Matches(@"shop: a snapshot .* lacks \d+ MiB", IssuesAt(Via));
+        Assert.Equal((false, "a b"), (hasBegun, Write("b").Text));
+        var summary = DatabaseToolCalls.Read<DatabaseSummary>(Net.Call(DatabaseToolCalls.Describe(App)));
+        Assert.Equal(DatabaseLimits.ReplayCostMin, summary.History.Limit);
+
+        Volumes.HistoryDisks.Clear();
+        Net.Run(70);
+        Assert.NotEqual(first, Locate().Snapshot);
+        Assert.Empty(IssuesAt(Via));
+    }
+
+    [Fact]
     public void A_snapshot_continues_while_the_app_is_stopped()
     {
         Start(WithVolume);

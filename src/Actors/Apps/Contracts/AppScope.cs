@@ -29,6 +29,8 @@ sealed class AppScope
 
     public required UploadRoom Room { get; init; }
 
+    public required SnapshotRoom Snapshots { get; init; }
+
     public required IAppInvoker Calls { get; init; }
 
     public required IAppPeers Peers { get; init; }

@@ -10,6 +10,9 @@ interface IAppPeers
     /// If there are none, it has only this node.</summary>
     IReadOnlyList<Bytes32> InReach { get; }
 
+    /// <summary>Asks the connected active members, including this one. They are sorted by name.</summary>
+    Task<ReportingMember[]> CollectReportsAsync();
+
     /// <summary>Delivers a <see cref="PeerRequest"/> to an actor class on a member, which may be this node.</summary>
     /// <param name="payload">At most 7 MiB, as is the response.</param>
     /// <param name="timeout">Capped at one minute.</param>

@@ -4,6 +4,7 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using static QuilActors.Actors.Apps.DatabaseSession;
 
@@ -222,12 +223,12 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     }
 
     /// <summary>A further round puts all that the upload has read into the log.</summary>
-    async Task CommitAsync(SnapshotUpload upload, LogWriter writer)
+    async Task<SnapshotRow> CommitAsync(SnapshotUpload upload, LogWriter writer)
     {
         // The upload outlives this session, and the next one waits for it instead.
         var snapshot = await upload.Stored.WaitAsync(_stopping);
         await _session.Gate.WaitForRoundAsync();
-        await writer.AddSnapshotAsync(snapshot with { End = _database.Head });
+        return await writer.AddSnapshotAsync(snapshot with { Row = snapshot.Row with { End = _database.Head } });
     }
 
     async Task<SegmentEnded> StoreSegmentsAsync(DatabaseRow database)
@@ -263,12 +264,18 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     void OnDescribed(Described described)
     {
         Timers.StartSingleTimer(nameof(HistoryTick), new HistoryTick(), DatabaseLimits.HistoryPoll);
-        _upkeep.SpareBytes = _ports.SpareBytes(DiskUse.NewData);
+        MeasureSpace();
         if (described.Summary is not { } summary)
             return;
         _session.Status = _session.Status with { History = summary.History };
         _isRowStale = summary.Database.DamagedUpTo != _database.DamagedUpTo;
+        if (summary.Newest is { } newest && newest.Position.Sequence <= _database.Head.Sequence
+            && _upkeep.TryAdopt(newest))
+            _volume?.EndSnapshot();
     }
+
+    void MeasureSpace() => _upkeep.SpareBytes
+        = _scope.Ports.Disks.Select(static disk => disk.SpareBytes).Append(_ports.SpareBytes(DiskUse.NewData)).Min();
 
     void OnOpened(Opened opened)
     {
@@ -302,10 +309,17 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
             _snapshot?.Cancel();
         if (!IsSnapshotDue)
             return;
-        if (_volume?.ContinueSnapshot(_scope.System, _database, BackgroundWriter) is { } upload)
-            BeginSnapshot(upload.Start, writer => CommitAsync(upload, writer));
+        if (_volume?.ContinueSnapshot(_scope.System, _database, BackgroundWriter, Admission()) is { } upload)
+            BeginSnapshot(writer => CommitAsync(upload, writer));
         else if (_file.ReadSnapshot() is { } pages)
-            BeginSnapshot(_database, writer => writer.StoreSnapshotAsync(_database, pages));
+            BeginSnapshot(writer => writer.StoreSnapshotAsync(_database, pages, Admission()));
+    }
+
+    /// <summary>The repair of a damaged history is always attempted, since the data has no other intact copy.</summary>
+    SnapshotAdmission Admission()
+    {
+        var (isRepair, bytes) = (_upkeep.IsDamaged(_database), _upkeep.EstimateSnapshot(_database));
+        return upload => isRepair ? upload() : _scope.Snapshots.UploadAsync(_scope.Peers, bytes, upload);
     }
 
     void Advance(DatabaseRow database, PageBatch? batch)
@@ -315,7 +329,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         if (batch is not null)
             _upkeep.OnAppended(batch, Now);
         if (batch is { Objects.Count: > 0 })
-            _upkeep.SpareBytes = _ports.SpareBytes(DiskUse.NewData);
+            MeasureSpace();
         var isDamaged = _upkeep.IsDamaged(database);
         if (isDamaged != _session.Status.IsDamaged)
             _file.KeepCopy(isDamaged);
@@ -332,23 +346,27 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         };
     }
 
-    void BeginSnapshot(DatabaseRow database, Func<LogWriter, Task> store)
+    void BeginSnapshot(Func<LogWriter, Task<SnapshotRow>> store)
     {
         _upkeep.BeginSnapshot();
         _snapshot = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
         Background.Pipe(() => store(BackgroundWriter(_snapshot.Token)), Self,
-            success: () => new SnapshotEnded(database, null), failure: fault => new SnapshotEnded(database, fault));
+            success: stored => new SnapshotEnded(stored, null), failure: fault => new SnapshotEnded(null, fault));
     }
 
     void OnSnapshotEnded(SnapshotEnded ended)
     {
         using var snapshot = _snapshot!;
         _snapshot = null;
-        if (ended.Fault is null)
+        // After any other failure, a finished upload can still be committed.
+        if (ended.Fault is null or Refusal { Code: AppCalls.Conflict or Refusal.NoAction })
             _volume?.EndSnapshot();
         if (ended.Fault is DatabaseException fault && !snapshot.IsCancellationRequested)
             Fail(fault);
-        _upkeep.EndSnapshot(ended.Database, ended.Fault?.Message, Now);
+        if (ended.Stored is { } stored)
+            _upkeep.EndSnapshot(stored, Clock.Agreed(_scope.System)?.UnixMilliseconds);
+        else
+            _upkeep.FailSnapshot(ended.Fault!.Message, Now);
     }
 
     void Fail(Exception fault)
@@ -381,5 +399,5 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
 
     sealed record SegmentEnded(string? Failure) : IDeadLetterSuppression;
 
-    sealed record SnapshotEnded(DatabaseRow Database, Exception? Fault) : IDeadLetterSuppression;
+    sealed record SnapshotEnded(SnapshotRow? Stored, Exception? Fault) : IDeadLetterSuppression;
 }

@@ -49,6 +49,10 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
     /// <summary>A refusal, as by a leader of version 0.4.0, is ignored so that it does not hide the damage.</summary>
     public Task ReportDamageAsync(RestorePlan plan) => AskAsync(DatabaseCalls.ReportDamage(plan).Idempotent());
 
+    /// <summary>It also works after a cancellation. If it fails, the upload is deleted later.</summary>
+    public Task AbandonAsync(DatabaseDeletion upload)
+        => _table.AskAsync(DatabaseToolCalls.Abandon(upload), CancellationToken.None);
+
     public Task DelayAsync(TimeSpan time) => _system.Delay(time);
 
     /// <summary>Deletes the objects that a deletion names, and then the deletion.</summary>
@@ -66,7 +70,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         () => objects.PutAsync(IAppObjects.Root, AppNames.Bucket, key, content, onlyIfAbsent: false, cancel));
 
     /// <summary>Stores the remaining pages of a reader.</summary>
-    /// <param name="prefix">From <see cref="DatabaseObjects.Upload"/>.</param>
+    /// <param name="prefix">See <see cref="DatabaseObjects"/>.</param>
     /// <param name="first">A chunk that the caller has already read.</param>
     public async Task<ChunkObjects> UploadAsync(string prefix, IPageReader pages, byte[]? first = null)
     {

@@ -69,22 +69,52 @@ sealed class LogWriter(DatabaseStore store, DatabaseLease lease, Func<int, byte[
     }
 
     /// <param name="pages">The whole database at its head.</param>
-    public async Task StoreSnapshotAsync(DatabaseRow database, IPageReader pages)
+    public async Task<SnapshotRow> StoreSnapshotAsync(DatabaseRow database, IPageReader pages, SnapshotAdmission admit)
     {
-        var snapshot = await UploadSnapshotAsync(database, pages);
+        var upload = await UploadSnapshotAsync(database, pages, admit);
         if (pages.Image != database.Head.Image)
             throw DatabaseException.WrittenDirectly();
-        await AddSnapshotAsync(snapshot);
+        return await AddSnapshotAsync(upload);
     }
 
-    public async Task<SnapshotRow> UploadSnapshotAsync(DatabaseRow database, IPageReader pages)
+    /// <summary>It records its own deletion first, so that a crash leaks nothing. That precedes the admission, since it
+    /// also frees what an earlier upload has left.</summary>
+    public async Task<UploadedSnapshot> UploadSnapshotAsync(
+        DatabaseRow database, IPageReader pages, SnapshotAdmission admit)
     {
-        var prefix = NewPrefix(database, DatabaseObjects.Snapshot, database.Head.Sequence);
-        return database.SnapshotOf(await store.UploadAsync(prefix, pages));
+        var deletion = await TryRecordDeletionAsync(database);
+        var prefix = deletion?.Import ?? NewPrefix(database, DatabaseObjects.Snapshot, database.Head.Sequence);
+        try
+        {
+            return new(database.SnapshotOf(await admit(() => store.UploadAsync(prefix, pages))), deletion);
+        }
+        catch when (deletion is not null)
+        {
+            await store.AbandonAsync(deletion);
+            throw;
+        }
     }
 
-    public Task AddSnapshotAsync(SnapshotRow snapshot)
-        => store.CallAsync<DatabaseRow>(DatabaseCalls.AddSnapshot(lease, snapshot));
+    public async Task<SnapshotRow> AddSnapshotAsync(UploadedSnapshot upload)
+    {
+        await (upload.Deletion is { } deletion
+            ? store.CallToolAsync<DatabaseRow>(DatabaseToolCalls.CommitSnapshot(new(lease, deletion, upload.Row)))
+            : store.CallAsync<DatabaseRow>(DatabaseCalls.AddSnapshot(lease, upload.Row)));
+        return upload.Row;
+    }
+
+    async Task<DatabaseDeletion?> TryRecordDeletionAsync(DatabaseRow database)
+    {
+        try
+        {
+            return await store.CallToolAsync<DatabaseDeletion>(
+                DatabaseToolCalls.BeginSnapshot(lease, database.Head.Sequence));
+        }
+        catch (Refusal older) when (older.Code == Refusal.NoAction)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Reads the oldest rows, as many as make one segment.</summary>
     async Task<List<DatabasePosition>> ReadRowsAsync(DatabaseRow database, MemoryStream content)

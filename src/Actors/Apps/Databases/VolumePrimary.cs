@@ -62,9 +62,9 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
 
     /// <summary>Begins an upload, unless an earlier session has left one.</summary>
     public SnapshotUpload ContinueSnapshot(
-        ActorSystem system, DatabaseRow log, Func<CancellationToken, LogWriter> writerOf)
+        ActorSystem system, DatabaseRow log, Func<CancellationToken, LogWriter> writerOf, SnapshotAdmission admit)
         => Copy.Snapshot ??= new(
-            system, log, cancel => writerOf(cancel).UploadSnapshotAsync(log, File.ReadSnapshot()!));
+            system, log, cancel => writerOf(cancel).UploadSnapshotAsync(log, File.ReadSnapshot()!, admit));
 
     public void EndSnapshot() => Copy.Snapshot = null;
 

@@ -11,8 +11,8 @@ namespace QuilActors.Actors.Apps;
 /// <summary>Both ends of the request/response protocol between app runtimes. Messages are sealed with the cluster key,
 /// like those of the service table. Thread-safe.</summary>
 sealed class AppPeerChannel(
-    ActorSystem system, ServicesSettings node, IActorRef os, AppMembers members, AppActivity activity)
-    : IAppPeers, IMemberDirectory
+    ActorSystem system, ServicesSettings node, IActorRef os, AppMembers members, AppActivity activity,
+    Func<MemberReport> report) : IAppPeers, IMemberDirectory
 {
     /// <summary>Apps get half of what may be in flight to a peer, so that they cannot stall replication.</summary>
     static readonly SlotLimits PerPeer = new(
@@ -21,12 +21,17 @@ sealed class AppPeerChannel(
     static readonly TimeSpan LivenessPoll = TimeSpan.FromMilliseconds(250);
 
     readonly ConcurrentDictionary<Bytes32, SlotGate> _inFlight = [];
+    readonly ConcurrentDictionary<Bytes32, MemberReport> _reports = [];
 
     public IReadOnlyList<Bytes32> InReach => members.All.Where(static one => one.IsActive && one.RunsApps)
         .Select(static one => one.Key).DefaultIfEmpty(members.Self).ToArray();
 
     public AppMember? Find(Bytes32 key)
         => members.All.FirstOrDefault(one => one.Key == key && one.IsCurrent && node.Ports.Keys.Trusts(key));
+
+    public Task<ReportingMember[]> CollectReportsAsync() => Task.WhenAll(members.All
+        .Where(static one => one.IsActive && one.IsConnected).OrderBy(static one => one.Name, StringComparer.Ordinal)
+        .Select(ReportOfAsync));
 
     public async Task<bool> AskToDialAsync(Bytes32 member, TimeSpan timeout)
         => await AskAsync(member, new AppPeerMessage { DialBack = true }, timeout) is not null;
@@ -68,6 +73,15 @@ sealed class AppPeerChannel(
             ? new SendResponse(Seal(response)) : new RefuseRequest("the request cannot be served now");
     }
 
+    /// <summary>For a member that is too busy to answer, its last report counts.</summary>
+    async Task<ReportingMember> ReportOfAsync(AppMember member)
+    {
+        if (member.RunsApps
+            && await AskAsync(member.Key, new() { GetReport = true }, Deadlines.Replica) is { Report: { } newest })
+            _reports[member.Key] = newest;
+        return new(member.Name, member.Key == members.Self, _reports.GetValueOrDefault(member.Key));
+    }
+
     async Task<AppPeerMessage?> SendAsync(Bytes32 member, AppPeerMessage request, TimeSpan timeout)
     {
         using var slot = await _inFlight.GetOrAdd(member, _ => new SlotGate(system, PerPeer))
@@ -88,6 +102,8 @@ sealed class AppPeerChannel(
                 return new AppPeerMessage { Log = activity.ReadLog(log) };
             case { GetUsage: { } app } when directory.IsComplete:
                 return new AppPeerMessage { Usage = activity.Usage(app) };
+            case { GetReport: true }:
+                return new AppPeerMessage { Report = report() };
             case { Actor: { } to } when directory.Find(to.App)?.Revision >= to.Revision:
                 var message = new ToAppChild(to.App, to.Serial, to.Class, new PeerRequest(from, request.Payload));
                 return await os.TryAsk(message, timeout) is PeerResponse response

@@ -179,11 +179,8 @@ sealed class InstanceLifecycle(
         if (HasLostCopy && instance.Plan?.Standby?.IsReady == true)
             throw new Refusal(LastResort, "this node's copy of the volume was interrupted; the standby takes over");
         var process = app.Manifest.Process!;
-        // Services rarely set a limit, and their default is far above what most use.
-        var memory = Math.Min(
-            app.Manifest.Limits.MemoryBytes, process.HasOwnCode ? long.MaxValue : AppProcess.DefaultMemoryBytes);
         if (!instance.IsAdmitted
-            && (await ports.FindProblemAsync(process) ?? apps.Admit(instance, memory)) is { } problem)
+            && (await ports.FindProblemAsync(process) ?? apps.Admit(instance, app.Manifest)) is { } problem)
             throw new Refusal(Declined, problem);
         if (HasVolume && await scope.Ports.Databases!.FindVolumeProblemAsync(Background.Stopping) is { } unsupported)
             throw new Refusal(Declined, unsupported);

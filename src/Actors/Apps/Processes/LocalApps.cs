@@ -32,6 +32,15 @@ sealed class LocalApps(ActorSystem system, AppPorts ports, AppMembers members)
         select $"{instance.Name} of the app {app.Name} " + (instance.Member is null ? "has no member" : "keeps failing")
     ).FirstOrDefault();
 
+    /// <summary>The services and instances that approach their disk limit.</summary>
+    public IEnumerable<string> DiskWarnings =>
+        from app in All
+        from running in (app.Stack?.Services ?? []).Select(one => (one.Name, one.Link))
+            .Concat(app.Instances.Select(one => (one.Name, one.Link))).DistinctBy(one => one.Link)
+        let warning = running.Link?.Process.Usage.DiskWarning
+        where warning is not null
+        select $"{running.Name} of the app {app.Name} {warning}";
+
     public LocalApp Of(DeployedApp app) => Of(app.Name, app.Serial);
 
     public LocalApp Of(string name, long serial) => _apps.GetValueOrDefault(serial)
@@ -56,17 +65,27 @@ sealed class LocalApps(ActorSystem system, AppPorts ports, AppMembers members)
         }
     }
 
+    /// <returns>Why the node has no room for a further instance of the app; otherwise null.</returns>
+    public string? FindLackOfRoom(AppManifest app)
+    {
+        if (Instances.Count(one => one.IsAdmitted) >= ProcessRules.InstancesPerNodeMax)
+            return $"it runs {ProcessRules.InstancesPerNodeMax} instances; scale apps down, or set process.idle";
+        // Services rarely set a limit, and their default is far above what most use.
+        var memory = Math.Min(
+            app.Limits.MemoryBytes, app.Process!.HasOwnCode ? long.MaxValue : AppProcess.DefaultMemoryBytes);
+        return ports.Processes!.Value.FreeMemory() >= memory ? null
+            : $"less than {memory >> 20} MiB of memory is free; lower limits.memory, or stop other apps";
+    }
+
     /// <returns>Why the node has no room for the instance; null if it now counts against the limit.</returns>
-    public string? Admit(LocalInstance instance, long memoryBytes)
+    public string? Admit(LocalInstance instance, AppManifest app)
     {
         lock (_admission)
         {
             // A full node must still be able to replace what it runs.
             var isReplacement = instance.App.Instances.Any(one => one.IsAdmitted && one.Name == instance.Name);
-            if (!isReplacement && Instances.Count(one => one.IsAdmitted) >= ProcessRules.InstancesPerNodeMax)
-                return $"it runs {ProcessRules.InstancesPerNodeMax} instances; scale apps down, or set process.idle";
-            if (!isReplacement && ports.Processes!.Value.FreeMemory() < memoryBytes)
-                return $"less than {memoryBytes >> 20} MiB of memory is free; lower limits.memory, or stop other apps";
+            if (!isReplacement && FindLackOfRoom(app) is { } problem)
+                return problem;
             instance.IsAdmitted = true;
             return null;
         }

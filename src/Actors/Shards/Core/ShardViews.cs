@@ -22,7 +22,10 @@ static class ShardViews
             entry?.ChunkRoot ?? default, desk.CommittedFrame,
             [.. replica.Versions.Entries.Select(version => new AuthorVersion(version.Author, version.Sequence))],
             [.. members.Where(member => (member == self ? replica.Versions : plan.VersionsOf(member))
-                .Covers(desk.CommittedCut)).Select(ChainHashes.AddressOf)], epoch);
+                .Covers(desk.CommittedCut)).Select(ChainHashes.AddressOf)], epoch)
+        {
+            Log = (replica.LogBytes, replica.LogBegun),
+        };
     }
 
     /// <summary>The state shown when the shard actor is inspected.</summary>

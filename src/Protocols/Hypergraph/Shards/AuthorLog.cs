@@ -10,6 +10,9 @@ sealed class AuthorLog(ulong start, Bytes32 startHash)
 
     public List<LoggedBatch> Batches { get; } = [];
 
+    /// <summary>The encoded size of the batches.</summary>
+    public long Bytes { get; private set; }
+
     public ulong End => Start + (ulong)Batches.Count;
 
     public Bytes32 EndHash => HashOf(End);
@@ -23,6 +26,7 @@ sealed class AuthorLog(ulong start, Bytes32 startHash)
     {
         Batches.LastOrDefault()?.Shrink();
         Batches.Add(new LoggedBatch(batch));
+        Bytes += batch.Length;
     }
 
     public Bytes32 HashOf(ulong sequence) => sequence == Start ? startHash : this[sequence]!.Hash;
@@ -33,6 +37,7 @@ sealed class AuthorLog(ulong start, Bytes32 startHash)
     public void Compact(ulong to)
     {
         startHash = HashOf(to);
+        Bytes -= Batches.Take((int)(to - Start)).Sum(static batch => (long)batch.Length);
         Batches.RemoveRange(0, (int)(to - Start));
         Start = to;
     }

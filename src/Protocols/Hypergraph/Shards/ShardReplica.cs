@@ -86,6 +86,13 @@ public sealed class ShardReplica
     /// <summary>The number of atoms in the snapshot.</summary>
     public int PastAtoms => _snapshot.Atoms.Count;
 
+    /// <summary>The size of the batches that await compaction.</summary>
+    internal long LogBytes => _logs.Values.Sum(static log => log.Bytes);
+
+    /// <summary>When the oldest of them was written; null without any.</summary>
+    internal Instant? LogBegun => _logs.Values.Min(static log => log.Batches.FirstOrDefault()?.Hlc) is { } hlc
+        ? HybridClock.TimeOf(hlc) : null;
+
     /// <summary>When the first op was written; null without any.</summary>
     public Instant? Begun { get; private set; }
 

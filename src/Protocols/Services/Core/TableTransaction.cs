@@ -43,6 +43,9 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public QueueQuotas Quotas { get; init; } = QueueQuotas.Default;
 
+    /// <summary>Those that the reachable members have last reported.</summary>
+    public IReadOnlyList<MemberDisk> Disks { get; init; } = [];
+
     public bool HasSpace => UsesLessThan(account.BytesMax);
 
     public long Now => now ?? throw new TimeUnknownException();

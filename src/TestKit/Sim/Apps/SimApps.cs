@@ -65,6 +65,7 @@ sealed class SimApps
             {
                 Volumes = new(Volumes.Of(context.Node, context.System)),
                 DeletesVolumesAtStop = true,
+                HistoryDisk = () => Volumes.HistoryDisks.GetValueOrDefault(context.Node),
                 SpareBytes = use => Volumes.FullDisks.Contains(context.Node)
                     || (use == DiskUse.NewData && context.Node.Blobs.IsAtReserve) ? 0 : long.MaxValue,
             },

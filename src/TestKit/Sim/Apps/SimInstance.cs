@@ -32,7 +32,7 @@ sealed class SimInstance(SimNode node, ActorSystem system, ProcessSpec spec, Fun
 
     public Task<ProcessExit> Exited => _exit.Task;
 
-    public SandboxUsage Usage { get; } = new(MemoryBytes: 1 << 20);
+    public SandboxUsage Usage { get; set; } = new(MemoryBytes: 1 << 20);
 
     public ISandboxedProcess Process => this;
 

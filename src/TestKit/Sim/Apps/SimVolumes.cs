@@ -28,6 +28,9 @@ sealed class SimVolumes
 
     public HashSet<SimNode> FullDisks { get; } = [];
 
+    /// <summary>What nodes report of the disks that store the histories.</summary>
+    public Dictionary<SimNode, (long Free, long Total)> HistoryDisks { get; } = [];
+
     /// <summary>These nodes take long for each chunk that they replay.</summary>
     public HashSet<SimNode> SlowDisks { get; } = [];
 

@@ -41,7 +41,7 @@ sealed class DatabaseWorkload
         cluster.Audits.Add(AuditAsync);
         World.On<MakeCall>((_, made) =>
         {
-            if (made.Call.Action is nameof(DatabaseCalls.AddSegment) or nameof(DatabaseCalls.AddSnapshot))
+            if (made.Call.Action is nameof(DatabaseCalls.AddSegment) or nameof(DatabaseToolCalls.CommitSnapshot))
                 World.Hit(made.Call.Action == nameof(DatabaseCalls.AddSegment) ? SegmentStored : SnapshotStored);
         });
     }

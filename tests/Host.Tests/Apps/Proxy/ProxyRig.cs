@@ -70,8 +70,8 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
         {
             ProxyAsync = proxy.ServeAsync,
         };
-        _port = Own((await AppsPort.TryOpenAsync(
-            new(IPAddress.Loopback, 0), gateway.HandleAsync, logs, Assert.Fail, certificates))!);
+        _port = Own(await AppsPort.OpenAsync(
+            new(IPAddress.Loopback, 0), gateway.HandleAsync, logs, certificates));
     }
 
     public void SetTimeLimit(TimeSpan time) => _apps.Set(new DeployedApp

@@ -122,8 +122,38 @@ public sealed class DatabaseLogTests
 
         Assert.False(upkeep.IsSnapshotDue(database, TimeSpan.Zero, _now + week));
         Assert.True(upkeep.IsSnapshotDue(database, TimeSpan.Zero, _now + week + 1));
-        upkeep.EndSnapshot(database, failure: null, TimeSpan.Zero);
+        upkeep.EndSnapshot(database.SnapshotOf(ChunkObjects.None), _now + week + 1);
+        Assert.False(upkeep.IsSnapshotDue(Append(lease, 2), TimeSpan.Zero, _now + week + 2));
         Assert.False(upkeep.IsSnapshotDue(database, TimeSpan.Zero, _now + (9 * week)));
+    }
+
+    [Fact]
+    public void The_next_primary_dates_a_snapshot_by_its_upload()
+    {
+        var (lease, week) = (Open(), (long)DatabaseLimits.SnapshotAge.TotalMilliseconds);
+        var idle = Append(lease, 1);
+        _now += 2 * week;
+        Run<DatabaseRow>(DatabaseCalls.AddSnapshot(lease, idle.SnapshotOf(ChunkObjects.None)));
+
+        var upkeep = new LogUpkeep(Run<RestorePlan>(DatabaseCalls.Open(lease)), TimeSpan.Zero);
+
+        Assert.False(upkeep.IsSnapshotDue(Append(lease, 2), TimeSpan.Zero, _now + week));
+        Assert.True(upkeep.IsSnapshotDue(Append(lease, 3), TimeSpan.Zero, _now + week + 1));
+    }
+
+    [Fact]
+    public void Rewritten_data_gets_a_snapshot_while_that_still_fits()
+    {
+        var upkeep = new LogUpkeep(Run<RestorePlan>(DatabaseCalls.Open(Open())), TimeSpan.Zero);
+        var first = new DatabaseRow("shop", 1, new(1, _now, new(4_096, 1 << 18, 0)));
+        Assert.True(upkeep.TryAdopt(first.SnapshotOf(new(DatabaseObjects.PrefixOf(1), 1, 900 << 20))));
+        var later = first with { Head = first.Head with { Sequence = 2 }, LogBytes = 500 << 20 };
+        Assert.Equal((900 << 20, 1 << 30), (upkeep.EstimateSnapshot(first), upkeep.EstimateSnapshot(later)));
+        Assert.False(upkeep.IsSnapshotDue(later, TimeSpan.Zero, _now));
+
+        upkeep.SpareBytes = 2L << 30;
+
+        Assert.True(upkeep.IsSnapshotDue(later, TimeSpan.Zero, _now));
     }
 
     [Fact]

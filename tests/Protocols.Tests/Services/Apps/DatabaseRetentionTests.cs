@@ -15,6 +15,7 @@ public sealed class DatabaseRetentionTests
     static readonly Account Account = new(default, new byte[32]);
 
     readonly HashSet<string> _objects = [];
+    readonly List<MemberDisk> _disks = [];
     Rows _rows = Rows.Empty;
     long _now = 1_000 * Day;
 
@@ -160,6 +161,48 @@ public sealed class DatabaseRetentionTests
         Collect();
         Assert.Equal(DatabaseCalls.TooEarly, Assert.Throws<Refusal>(() => Ask(undo)).Code);
         Assert.Equal(0, Summary.History.Bytes >> 20);
+    }
+
+    [Fact]
+    public void A_history_gives_up_only_as_much_as_the_fullest_disk_lacks()
+    {
+        Create("shop");
+        for (var count = 0; count < 8; count++)
+            Write("shop", withSnapshot: true, logMiB: 100);
+        _disks.AddRange(new(9_000L << 20, 1_000 << 20, 10L << 30), new(750 << 20, 1_000 << 20, 10L << 30));
+        Collect();
+        Assert.Equal((500, 550), (Summary.History.Bytes >> 20, Summary.History.Limit >> 20));
+
+        _disks.Add(new(0, 1_000 << 20, 10L << 30));
+        Collect();
+        Assert.Equal(100, Summary.History.Bytes >> 20);
+    }
+
+    [Fact]
+    public void An_interrupted_snapshot_is_deleted_and_a_committed_one_stays()
+    {
+        Write(Create("shop"), withSnapshot: false);
+        var (lease, database) = (new DatabaseLease("shop", 1, Run(tx => AppLeases.Grant(tx, 1))), Summary.Database);
+        var (interrupted, repeated) = (UploadSnapshot(), UploadSnapshot());
+        Collect();
+        Assert.Empty(_objects.Intersect(interrupted.Snapshot.Objects.Keys()));
+        Assert.Throws<Refusal>(() => Ask(DatabaseToolCalls.CommitSnapshot(interrupted)));
+
+        Ask(DatabaseToolCalls.CommitSnapshot(repeated));
+        Ask(DatabaseToolCalls.CommitSnapshot(repeated));
+        Ask(DatabaseToolCalls.Abandon(repeated.Deletion));
+        UploadSnapshot();
+        Expire();
+
+        Assert.Equal(repeated.Snapshot.Objects.Keys(), _objects);
+
+        CommitSnapshotRequest UploadSnapshot()
+        {
+            var deletion = Ask<DatabaseDeletion>(DatabaseToolCalls.BeginSnapshot(lease, database.Head.Sequence));
+            var pages = new ChunkObjects(deletion.Import!, 1, 1);
+            _objects.UnionWith(pages.Keys());
+            return new(lease, deletion, database.SnapshotOf(pages));
+        }
     }
 
     [Fact]
@@ -324,7 +367,10 @@ public sealed class DatabaseRetentionTests
 
     T Run<T>(Func<TableTransaction, T> work)
     {
-        var tx = new TableTransaction(_rows, Account, _now, RandomNumberGenerator.GetBytes, RowJson.Of);
+        var tx = new TableTransaction(_rows, Account, _now, RandomNumberGenerator.GetBytes, RowJson.Of)
+        {
+            Disks = _disks,
+        };
         (var result, _rows) = (work(tx), tx.Rows);
         return result;
     }

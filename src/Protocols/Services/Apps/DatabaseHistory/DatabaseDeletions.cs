@@ -3,11 +3,14 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The record that objects of a database are garbage: the snapshot at <paramref name="From"/> and the log
 /// after it, up to <paramref name="To"/>. The range also covers uploads that never committed.</summary>
 /// <param name="Due">In milliseconds since 1970.</param>
-/// <param name="Import">The prefix of an imported snapshot, whose keys have no sequence.</param>
+/// <param name="Import">The prefix of an imported snapshot, whose keys have no sequence, or of an upload.</param>
 sealed record DatabaseDeletion(long Number, long Due, long Database, long From, long To, string? Import)
 {
     /// <summary>Whether a collector may have begun to delete.</summary>
     public bool IsClaimed { get; init; }
+
+    /// <summary>The stored size of expired history; otherwise 0.</summary>
+    public long Bytes { get; init; }
 
     public IEnumerable<ObjectRange> Ranges()
     {
@@ -43,11 +46,17 @@ static class DatabaseDeletions
     const int ClaimsMax = 16;
     const long ImportMs = 6 * 3_600_000;
 
+    /// <summary>The snapshot of a sleeping app is committed only when the app wakes.</summary>
+    const long SnapshotMs = 7 * 86_400_000;
+
     /// <summary>Records the deletion of a snapshot, and of the log after it.</summary>
-    public static void Add(TableTransaction tx, long database, SnapshotRow snapshot, long to, long delayMs)
+    public static void Add(TableTransaction tx, long database, SnapshotRow snapshot, long to, long delayMs, long bytes)
     {
         var import = IsImport(database, snapshot) ? snapshot.Objects.Prefix : null;
-        Save(tx, new(tx.NextNumber(), tx.Now + delayMs, database, snapshot.Position.Sequence, to, import));
+        Save(tx, new(tx.NextNumber(), tx.Now + delayMs, database, snapshot.Position.Sequence, to, import)
+        {
+            Bytes = bytes,
+        });
     }
 
     /// <summary>Records the deletion of all that is left before a sequence, such as uploads that ended after their
@@ -62,6 +71,22 @@ static class DatabaseDeletions
     /// <summary>Reserves keys for a snapshot. They are deleted unless <see cref="TryCancel"/> comes first.</summary>
     public static DatabaseDeletion BeginImport(TableTransaction tx, long database)
         => Save(tx, new(tx.NextNumber(), tx.Now + ImportMs, database, 0, 0, $"{ImportPrefix(database)}{tx.NewId()}/"));
+
+    /// <summary>Like <see cref="BeginImport"/> for a primary, whose earlier uploads it abandons. Each call reserves
+    /// other keys, so that a delayed duplicate cannot name a committed snapshot.</summary>
+    public static DatabaseDeletion BeginSnapshot(TableTransaction tx, long database, long sequence, long token)
+    {
+        var uploads = $"{DatabaseObjects.PrefixOf(database)}{DatabaseObjects.Snapshot}/";
+        foreach (var earlier in tx.All<DatabaseDeletion>(Prefix)
+            .Where(one => one.Import?.StartsWith(uploads, StringComparison.Ordinal) == true))
+            Abandon(tx, earlier);
+        var prefix = DatabaseObjects.Upload(database, DatabaseObjects.Snapshot, sequence, token, tx.NewId());
+        return Save(tx, new(tx.NextNumber(), tx.Now + SnapshotMs, database, 0, 0, prefix));
+    }
+
+    /// <summary>The size of the history that has expired, and only waits for the collector.</summary>
+    public static long ExpiredBytes(TableTransaction tx)
+        => tx.All<DatabaseDeletion>(Prefix).Where(one => !BranchHolds.Covers(tx, one)).Sum(static one => one.Bytes);
 
     public static bool TryCancel(TableTransaction tx, DatabaseDeletion deletion)
     {

@@ -45,7 +45,7 @@ static class DatabaseRetention
     /// <summary>Does one bounded step.</summary>
     /// <param name="app">Null if none uses the history, which then does not grow and expires only by age.</param>
     /// <returns>Whether it changed anything.</returns>
-    public static bool Trim(TableTransaction tx, DatabaseRow database, AppManifest? app)
+    public static bool Trim(TableTransaction tx, DatabaseRow database, AppManifest? app, long expiredBytes)
     {
         var (id, snapshots) = (database.Id, DatabaseRows.Snapshots(tx, database.Id).ToList());
         if (RemoveRowsUpTo(tx, id, snapshots[0]))
@@ -58,7 +58,7 @@ static class DatabaseRetention
         if (SnapshotLinks.SuccessorOfOldest(snapshots) is not { } successor
             || HistoryReads.AnyBefore(tx, id, successor))
             return false;
-        var size = HistorySize.Of(database, snapshots, app);
+        var size = HistorySize.Of(database, snapshots, app).Within(tx.Disks, database, expiredBytes);
         var isOverLimit = app is not null && tx.Level >= ChainLevel.Resilience && size.Bytes > size.Limit
             && snapshots.Take(1..(snapshots.IndexOf(successor) + 1))
                 .All(one => !DatabaseDeletions.IsImport(id, one) || IsOlder(tx, id, one, UndoMs));
@@ -160,14 +160,15 @@ static class DatabaseRetention
 
     static void Expire(TableTransaction tx, long id, SnapshotRow oldest, SnapshotRow next, long delayMs)
     {
-        Drop(tx, id, oldest, next.Position.Sequence, delayMs);
+        var bytes = oldest.Objects.Bytes + Math.Max(0, next.LogBytes - oldest.LogBytes);
+        Drop(tx, id, oldest, next.Position.Sequence, delayMs, bytes);
         BranchHolds.Release(tx, id, next.Position.Sequence);
     }
 
-    static void Drop(TableTransaction tx, long id, SnapshotRow snapshot, long end, long delayMs)
+    static void Drop(TableTransaction tx, long id, SnapshotRow snapshot, long end, long delayMs, long bytes = 0)
     {
         tx.Remove(DatabaseRows.SnapshotKey(id, snapshot.Position.Sequence));
-        DatabaseDeletions.Add(tx, id, snapshot, end, delayMs);
+        DatabaseDeletions.Add(tx, id, snapshot, end, delayMs, bytes);
     }
 
     static IEnumerable<Row> UpTo(TableTransaction tx, string prefix, SnapshotRow snapshot) => tx.Rows.Under(prefix)

@@ -5,7 +5,16 @@ namespace QuilActors.Protocols.Services.Apps;
 
 /// <param name="Earliest">The first time that can be restored, in milliseconds since 1970.</param>
 /// <param name="HasApp">Whether the live version of an app uses it.</param>
-sealed record DatabaseSummary(DatabaseRow Database, long Earliest, bool HasApp, HistorySize History = default);
+sealed record DatabaseSummary(DatabaseRow Database, long Earliest, bool HasApp, HistorySize History = default)
+{
+    /// <summary>Null from a leader of 0.5.0.</summary>
+    public SnapshotRow? Newest { get; init; }
+}
+
+sealed record BeginSnapshotRequest(DatabaseLease Lease, long Sequence);
+
+/// <param name="Deletion">From <see cref="DatabaseToolCalls.BeginSnapshot"/>.</param>
+sealed record CommitSnapshotRequest(DatabaseLease Lease, DatabaseDeletion Deletion, SnapshotRow Snapshot);
 
 sealed record DatabaseSummaryPage(IReadOnlyList<DatabaseSummary> Items, string? Next);
 
@@ -48,6 +57,14 @@ static class DatabaseToolCalls
 
     /// <summary>Returns the <see cref="DatabaseDeletion"/> that names the keys for a new snapshot.</summary>
     public static Call BeginImport(string app) => Named(nameof(BeginImport), app);
+
+    /// <summary>Like <see cref="BeginImport"/>, for a primary's snapshot.</summary>
+    public static Call BeginSnapshot(DatabaseLease lease, long sequence)
+        => Of(nameof(BeginSnapshot), new BeginSnapshotRequest(lease, sequence));
+
+    /// <summary>Returns the <see cref="DatabaseRow"/>. It is an action of its own, since a leader of 0.5.0 would add
+    /// the snapshot without cancelling its deletion.</summary>
+    public static Call CommitSnapshot(CommitSnapshotRequest request) => Of(nameof(CommitSnapshot), request);
 
     public static Call Abandon(DatabaseDeletion import) => Of(nameof(Abandon), import);
 
@@ -97,4 +114,6 @@ static class DatabaseToolCalls
 [JsonSerializable(typeof(BranchHold))]
 [JsonSerializable(typeof(CompactRequest))]
 [JsonSerializable(typeof(HistoryRead))]
+[JsonSerializable(typeof(BeginSnapshotRequest))]
+[JsonSerializable(typeof(CommitSnapshotRequest))]
 sealed partial class DatabaseToolJson : JsonSerializerContext;

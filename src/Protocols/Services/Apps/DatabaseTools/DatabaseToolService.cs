@@ -10,6 +10,10 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
 {
     const int PageSize = 200;
 
+    long? _expiredBytes;
+
+    long ExpiredBytes => _expiredBytes ??= DatabaseDeletions.ExpiredBytes(tx);
+
     string Name => input.Text(nameof(Name)) ?? "";
 
     public JsonObject Run(string action) => action switch
@@ -18,6 +22,8 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         nameof(DatabaseToolCalls.Describe) => Reply(SummaryOf(DatabaseRows.Require(tx, Name))),
         nameof(DatabaseToolCalls.List) => Reply(List()),
         nameof(DatabaseToolCalls.BeginImport) => Reply(BeginImport()),
+        nameof(DatabaseToolCalls.BeginSnapshot) => Reply(BeginSnapshot(Request<BeginSnapshotRequest>())),
+        nameof(DatabaseToolCalls.CommitSnapshot) => Reply(CommitSnapshot(Request<CommitSnapshotRequest>())),
         nameof(DatabaseToolCalls.Replace) or nameof(DatabaseToolCalls.Link)
             => Reply(Replace(Request<ReplaceRequest>())),
         nameof(DatabaseToolCalls.Branch) => Branch(Request<BranchRequest>()),
@@ -49,7 +55,8 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
     DatabaseSummary SummaryOf(DatabaseRow database)
     {
         var (snapshots, app) = (SnapshotsOf(database).ToList(), ManifestOf(database.App));
-        return new(database, snapshots[0].ValidFrom.Time, app is not null, HistorySize.Of(database, snapshots, app));
+        var size = HistorySize.Of(database, snapshots, app).Within(tx.Disks, database, ExpiredBytes);
+        return new(database, snapshots[0].ValidFrom.Time, app is not null, size) { Newest = snapshots[^1] };
     }
 
     DatabaseSummaryPage List()
@@ -64,6 +71,17 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         if (DatabaseRows.Find(tx, Name) is null && ManifestOf(Name) is not null)
             DatabaseRows.Create(tx, Name);
         return DatabaseDeletions.BeginImport(tx, DatabaseRows.Require(tx, Name).Id);
+    }
+
+    DatabaseDeletion BeginSnapshot(BeginSnapshotRequest request) => DatabaseDeletions.BeginSnapshot(
+        tx, DatabaseLog.RequireHeld(tx, request.Lease).Id, request.Sequence, request.Lease.Token);
+
+    DatabaseRow CommitSnapshot(CommitSnapshotRequest request)
+    {
+        DatabaseLog.RequireHeld(tx, request.Lease);
+        var database = Compact(new(request.Lease.App, request.Deletion, request.Snapshot));
+        return DatabaseRows.LacksSnapshot(tx, database.Id, request.Snapshot.Position.Sequence)
+            ? throw new Refusal(AppCalls.Conflict, "its upload has expired, and will be repeated") : database;
     }
 
     DatabaseReplaced Replace(ReplaceRequest request)
@@ -175,7 +193,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
     {
         foreach (var (index, database) in tx.Rows.Under(DatabaseRows.Prefix, Name).Select(tx.Read<DatabaseRow>).Index())
         {
-            if (index == PageSize || DatabaseRetention.Trim(tx, database, ManifestOf(database.App)))
+            if (index == PageSize || DatabaseRetention.Trim(tx, database, ManifestOf(database.App), ExpiredBytes))
                 return database.App;
         }
         return null;

@@ -58,7 +58,7 @@ static class DatabaseLog
         return database;
     }
 
-    static DatabaseRow RequireHeld(TableTransaction tx, DatabaseLease lease)
+    public static DatabaseRow RequireHeld(TableTransaction tx, DatabaseLease lease)
     {
         AppLeases.Require(tx, lease.Serial, lease.Token);
         return DatabaseRows.Require(tx, lease.App);

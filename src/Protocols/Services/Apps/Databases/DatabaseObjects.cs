@@ -12,6 +12,8 @@ static class DatabaseObjects
     public static string PrefixOf(long id) => $"{Prefix}{TableTransaction.Sorted(id)}/";
 
     public static string Upload(long id, string kind, long sequence, long token, ReadOnlySpan<byte> nonce)
-        => $"{PrefixOf(id)}{kind}/{TableTransaction.Sorted(sequence)}/{TableTransaction.Sorted(token)}-"
-            + $"{Convert.ToHexStringLower(nonce)}/";
+        => Upload(id, kind, sequence, token, Convert.ToHexStringLower(nonce));
+
+    public static string Upload(long id, string kind, long sequence, long token, string nonce)
+        => $"{PrefixOf(id)}{kind}/{TableTransaction.Sorted(sequence)}/{TableTransaction.Sorted(token)}-{nonce}/";
 }

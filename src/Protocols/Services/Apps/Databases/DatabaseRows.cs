@@ -63,6 +63,9 @@ sealed record SnapshotRow(DatabasePosition Position, ChunkObjects Objects, long 
     /// <summary>Set for a link, which has no objects: its content is that of this earlier sequence.</summary>
     public long? Source { get; init; }
 
+    /// <summary>When a snapshot of an earlier position was committed; 0 if that is not recorded.</summary>
+    public long StoredAt { get; init; }
+
     /// <summary>The first position that can be restored from it.</summary>
     public DatabasePosition ValidFrom => End ?? Position;
 }
@@ -124,7 +127,9 @@ static class DatabaseRows
         var sequence = snapshot.Position.Sequence;
         if (!LacksSnapshot(tx, database.Id, sequence))
             return database;
-        tx.Put(SnapshotKey(database.Id, sequence), snapshot);
+        // A member of 0.5.0 would drop the time from the plan with which it reports damage.
+        tx.Put(SnapshotKey(database.Id, sequence),
+            tx.Level >= ChainLevel.Longevity ? snapshot with { StoredAt = tx.Now } : snapshot);
         if (sequence > database.DamagedUpTo)
             Save(tx, database = database with { DamagedUpTo = null });
         return database;

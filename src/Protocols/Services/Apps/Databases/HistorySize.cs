@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Services.Apps;
 readonly record struct HistorySize(long Bytes, long Limit)
 {
     const long LimitMin = 1 << 30;
-    const int LimitFactor = 5;
+    const int LimitFactor = 5, DiskShareMin = 100;
 
     /// <summary>The default limit follows the largest state, so that deleting data by mistake does not expire its
     /// history.</summary>
@@ -15,5 +15,20 @@ readonly record struct HistorySize(long Bytes, long Limit)
         var log = Math.Max(0, database.LogBytes - snapshots[0].LogBytes);
         var limit = app?.Limits.HistoryBytes ?? Math.Max(LimitMin, LimitFactor * largest);
         return new(log + snapshots.Sum(static one => one.Objects.Bytes), limit);
+    }
+
+    /// <summary>Lowers the limit until each disk has its headroom, and room for the next snapshot. A history may always
+    /// take a hundredth of the disk, since deleting less would not help.</summary>
+    /// <param name="expiredBytes">What the disks will regain soon.</param>
+    public HistorySize Within(IEnumerable<MemberDisk> disks, DatabaseRow database, long expiredBytes)
+    {
+        var limit = Limit;
+        foreach (var disk in disks)
+        {
+            var wanted = Math.Max(disk.HeadroomBytes, disk.NeededFor(database.Head.Image.Bytes));
+            var least = Math.Max(DatabaseLimits.ReplayCostMin, disk.TotalBytes / DiskShareMin);
+            limit = Math.Min(limit, Math.Max(least, Bytes + expiredBytes + disk.SpareBytes - wanted));
+        }
+        return this with { Limit = limit };
     }
 }

@@ -4,10 +4,13 @@ namespace QuilActors.Protocols.Services.Apps;
 /// </summary>
 sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
 {
+    /// <summary>An estimate for the name and attributes of a file.</summary>
+    const int NameBytes = 128;
+
     static readonly TimeSpan SegmentRetry = TimeSpan.FromSeconds(5), SnapshotRetry = TimeSpan.FromMinutes(1);
 
-    long _rowBytes = plan.RowBytes, _snapshotCost = plan.Snapshot.ReplayCost;
-    DatabasePosition _snapshot = plan.Snapshot.Position;
+    long _rowBytes = plan.RowBytes;
+    SnapshotRow _snapshot = plan.Snapshot;
     TimeSpan? _segmentDue = plan.RowBytes > 0 ? opened : null;
     TimeSpan _snapshotAllowed;
     string? _segmentProblem, _snapshotProblem;
@@ -15,7 +18,7 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
 
     public bool IsStoringSnapshot { get; private set; }
 
-    /// <summary>The disk space that new data may still take, as last measured.</summary>
+    /// <summary>The disk space that new data may still take on the fullest member, as last measured.</summary>
     public long SpareBytes { get; set; } = long.MaxValue;
 
     public bool HasRows => _segmentDue is not null || _isStoringSegment;
@@ -50,25 +53,48 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
     {
         // A full disk may have no room for the snapshot without which a log cannot be pruned, so it comes earlier.
         var costMin = Math.Clamp(SpareBytes / 2, DatabaseLimits.ChunkBytes, DatabaseLimits.ReplayCostMin);
-        var costMax = costMin + (database.Head.Image.Bytes / 4 * 5);
-        return !IsStoringSnapshot && now >= _snapshotAllowed && database.Head.Sequence > _snapshot.Sequence
-            && (database.ReplayCost - _snapshotCost > costMax || IsDamaged(database)
-                || agreedTime - _snapshot.Time > DatabaseLimits.SnapshotAge.TotalMilliseconds);
+        var bytes = database.Head.Image.Bytes;
+        var costMax = costMin + (bytes / 4 * 5);
+        var isLastChance = SpareBytes < 3 * bytes && StoredBytes(database) > costMax
+            && database.LogBytes - _snapshot.LogBytes > costMin;
+        var age = agreedTime - Math.Max(_snapshot.StoredAt, _snapshot.Position.Time);
+        return !IsStoringSnapshot && now >= _snapshotAllowed && database.Head.Sequence > _snapshot.Position.Sequence
+            && (database.ReplayCost - _snapshot.ReplayCost > costMax || isLastChance || IsDamaged(database)
+                || age > DatabaseLimits.SnapshotAge.TotalMilliseconds || _snapshotProblem is not null);
     }
 
+    /// <summary>The size of the next snapshot. Compressed, it is hardly larger than the last one with its log.
+    /// </summary>
+    public long EstimateSnapshot(DatabaseRow database) => Math.Min(
+        database.Head.Image.Bytes + (database.Head.Image.Files * NameBytes), StoredBytes(database) ?? long.MaxValue);
+
     /// <summary>Whether the primary's file is the only intact copy. The row may predate the last snapshot.</summary>
-    public bool IsDamaged(DatabaseRow database) => database.DamagedUpTo >= _snapshot.Sequence;
+    public bool IsDamaged(DatabaseRow database) => database.DamagedUpTo >= _snapshot.Position.Sequence;
 
     public void BeginSnapshot() => IsStoringSnapshot = true;
 
-    /// <param name="database">As it was when the snapshot began.</param>
-    public void EndSnapshot(DatabaseRow database, string? failure, TimeSpan now)
+    public void EndSnapshot(SnapshotRow stored, long? agreedTime)
+        => (IsStoringSnapshot, _snapshotProblem, _snapshot) = (false, null, stored with { StoredAt = agreedTime ?? 0 });
+
+    public void FailSnapshot(string failure, TimeSpan now)
     {
-        IsStoringSnapshot = false;
-        _snapshotProblem = failure is null ? null : $"a snapshot could not be stored: {failure}";
-        if (failure is null)
-            (_snapshot, _snapshotCost) = (database.Head, database.ReplayCost);
-        else
-            _snapshotAllowed = now + SnapshotRetry;
+        (IsStoringSnapshot, _snapshotAllowed) = (false, now + SnapshotRetry);
+        _snapshotProblem = $"a snapshot could not be stored: {failure}";
     }
+
+    /// <summary>Learns of a snapshot that a tool has stored, as a prune does.</summary>
+    /// <returns>Whether it is newer than the known one.</returns>
+    public bool TryAdopt(SnapshotRow newest)
+    {
+        if (IsStoringSnapshot || newest.Position.Sequence <= _snapshot.Position.Sequence)
+            return false;
+        (_snapshot, _snapshotProblem) = (newest, null);
+        return true;
+    }
+
+    /// <summary>Of the last snapshot and its log. Null for a link or a new branch, which do not count what they share.
+    /// </summary>
+    long? StoredBytes(DatabaseRow database) => _snapshot.Source is null && database.LogBytes >= _snapshot.LogBytes
+        && _snapshot.Objects.Prefix.StartsWith(DatabaseObjects.PrefixOf(database.Id), StringComparison.Ordinal)
+            ? _snapshot.Objects.Bytes + database.LogBytes - _snapshot.LogBytes : null;
 }

@@ -24,6 +24,13 @@ sealed record AppPeerMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool DialBack { get; init; }
 
+    /// <summary>A member of 0.5.0 refuses it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool GetReport { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MemberReport? Report { get; init; }
+
     [JsonIgnore]
     public ReadOnlyMemory<byte> Payload { get; set; }
 

@@ -1,0 +1,47 @@
+using System.Net;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>What the members' last reports mean for this node's health. Thread-safe.</summary>
+sealed class AppFindings(AppScope scope, OwnReport own, MemberQueries queries)
+{
+    volatile ReportingMember[] _members = [];
+    volatile TcpPortStatus[] _closed = [];
+
+    /// <summary>Whether the reports cover all live versions.</summary>
+    public bool IsComplete => scope.Ports.Directory.All().Where(ReportRules.NeedsMember)
+        .All(app => _members.All(one => one.Report is null || one.Report.SupportOf(app) is not null));
+
+    IEnumerable<TcpPortStatus> Unbound
+        => scope.Ports.Tcp.Statuses.Where(static port => port is { Address: not null, Problem: not null });
+
+    IEnumerable<string> WarningsOfOthers => _members.Where(static one => !one.IsSelf)
+        .SelectMany(static one => one.Report?.Warnings ?? [], static (one, warning) => $"on {one.Name}, {warning}");
+
+    public IReadOnlyList<HealthIssue> Issues() =>
+    [
+        .. own.Warnings.Concat(WarningsOfOthers).Select(static warning
+            => new HealthIssue(HealthModel.Apps, false, warning, "see `quil app ps` and `quil app logs` of that app")),
+        .. ReportRules.WithoutFailover(scope.Ports.Directory.All(), _members)
+            .Select(static one => new HealthIssue(HealthModel.Failover, false, one.Message, one.Causes)),
+        .. Unbound.Intersect(_closed).Select(static port => new HealthIssue(HealthModel.Ports,
+            !IPAddress.IsLoopback(IPEndPoint.Parse(port.Address!).Address),
+            $"the port {port.Port} of the app {port.App} is closed: {port.Problem}",
+            "free that port, or publish another one")),
+    ];
+
+    public async Task RefreshAsync()
+    {
+        var hasProcesses = scope.Ports.Directory.All().Any(static app => app.Plan is not null);
+        _members = hasProcesses ? await scope.Peers.CollectReportsAsync() : [];
+        scope.Ports.Disks = [.. _members.Select(static one => one.Report?.Disk).OfType<MemberDisk>()];
+        // Of several nodes on one machine, only one can listen.
+        TcpPortStatus[] unbound = [.. Unbound];
+        var others = (unbound is [] ? [] : await queries.StatusAsync(app: null))
+            .SelectMany(static one => one.Apps ?? []).SelectMany(static app => app.Tcp ?? []).ToList();
+        _closed = Array.FindAll(unbound, port => !others.Exists(port.StandsByFor));
+    }
+}

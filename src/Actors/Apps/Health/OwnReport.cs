@@ -1,0 +1,65 @@
+using QuilActors.Actors.Ports;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Makes this node's <see cref="MemberReport"/>. Thread-safe.</summary>
+sealed class OwnReport(NodePorts node, LocalApps apps, SnapshotRoom snapshots)
+{
+    const int WarningsMax = 16;
+
+    readonly AppPorts _ports = node.Apps!;
+    volatile VersionSupport[] _checked = [];
+
+    public IEnumerable<string> Warnings
+        => (_ports.Databases?.Problems ?? []).Concat(apps.DiskWarnings).Take(WarningsMax);
+
+    /// <summary>Whether all live versions have been checked.</summary>
+    public bool IsComplete => Live.All(app => _checked.Any(one => one.IsOf(app)));
+
+    IEnumerable<DeployedApp> Live => _ports.Directory.All().Where(ReportRules.NeedsMember);
+
+    public MemberReport Build() => new(MeasureDisk(), snapshots.ReservedBytes, _checked, [.. Warnings]);
+
+    /// <summary>Makes the checks that precede the start of an instance, for each live version.</summary>
+    public async Task CheckAsync()
+    {
+        var found = new List<VersionSupport>();
+        // A trial that fails starts processes each time, so all apps share its result.
+        ProcessSupport? support = null;
+        Task<string?>? network = null, volumes = null;
+        foreach (var app in Live)
+            found.Add(new(app.Serial, app.Version, await FindProblemAsync(app.Manifest.Process!) ?? LackOfRoom(app)));
+        _checked = [.. found];
+
+        async Task<string?> FindProblemAsync(AppProcess process)
+        {
+            if (_ports.Processes?.Value.Sandbox is not { } sandbox)
+                return "this node runs no processes";
+            var cancel = Background.Stopping;
+            return RuntimeMatch.Problem(process, support ??= await sandbox.SupportAsync(cancel))
+                ?? (process.Stack is null ? null : await (network ??= sandbox.FindNetworkProblemAsync(cancel)))
+                ?? (process.HasVolumes ? await (volumes ??= _ports.Databases!.FindVolumeProblemAsync(cancel)) : null);
+        }
+    }
+
+    string? LackOfRoom(DeployedApp app)
+    {
+        var (plan, self) = (app.Plan!, node.Identity.PublicKey);
+        if (plan.Members().Contains(self))
+            return null;
+        var hasCopy = plan.Standby?.Member == self || plan.LastMembers.Contains(self);
+        var bytes = hasCopy || !app.Manifest.Process!.IsStateful ? 0 : _ports.DataBytes.GetValueOrDefault(app.Name);
+        return _ports.Processes!.Value.IsDiskFull() || bytes > _ports.Databases?.SpareBytes(DiskUse.ExistingData)
+            ? "the disk of data/apps has no room for a working copy; free some of it, or enlarge it"
+            : apps.FindLackOfRoom(app.Manifest);
+    }
+
+    /// <summary>With holders, blocks only pass through this disk, and uploads wait for striping.</summary>
+    MemberDisk? MeasureDisk()
+        => node.Feed.Storage.Code is not null || _ports.Databases?.HistoryDisk() is not { Total: > 0 } disk ? null
+            : new(DiskPolicy.SpareBytes(DiskUse.NewData, disk),
+                DiskPolicy.HeadroomOf(_ports.FootprintBytes, disk.Total), disk.Total);
+}
