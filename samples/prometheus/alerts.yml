@@ -57,7 +57,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees a shard with too few replicas"
       - alert: QuilMemberUnreachable
-        expr: quil_members_reachable < quil_members_active
+        expr: quil_members_reachable < quil_members_active or ignoring (check) quil_health{check="quorum"} > 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -123,7 +123,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} can pay its rented holders for less than a week"
       - alert: QuilServiceWarning
-        expr: quil_health{check=~"apps|services|certificate|audit"} > 0
+        expr: quil_health{check=~"apps|services|certificate|audit|ports|failover|limits|settings|token"} > 0
         for: 10m
         labels: { severity: warning }
         annotations:
