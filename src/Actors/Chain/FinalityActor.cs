@@ -48,7 +48,8 @@ sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapsh
         (_settings, _reel) = (settings, reel);
         _topic = TopicNames.Votes(settings.Genesis);
         _finality = new Finality(
-            settings.Genesis, settings.Signatures, settings.Identity.Address, settings.Identity.Seed);
+            settings.Genesis, settings.Signatures, settings.Identity.Address, settings.Identity.Seed)
+        { ReelFrames = settings.ReelFrames };
         if (!settings.Keep.IsAll)
             Release();
         Recover<SnapshotOffer>(offer =>

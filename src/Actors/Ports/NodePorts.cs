@@ -114,6 +114,12 @@ public sealed record NodePorts
     /// <summary>How much chain history the journal retains.</summary>
     public KeepRule Keep { get; init; } = KeepRule.All;
 
+    /// <inheritdoc cref="Chain.ChainSettings.ReelFrames"/>
+    internal int ReelFrames { get; init; } = ConsensusLimits.ReelFrames;
+
+    /// <inheritdoc cref="Chain.ChainSettings.SnapshotFrames"/>
+    internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
+
     /// <summary>Returns the given number of cryptographically secure random bytes.</summary>
     public required Func<int, byte[]> RandomBytes { get; init; }
 

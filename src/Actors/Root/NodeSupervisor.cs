@@ -142,6 +142,8 @@ public static class NodeSupervisor
         Verifiers = verifiers,
         Prover = ports.VdfProver,
         Keep = ports.Keep,
+        ReelFrames = ports.ReelFrames,
+        SnapshotFrames = ports.SnapshotFrames,
         SupportedLevel = ports.SupportedLevel,
         ServicesPath = ports.HasServices ? "/user/os/services" : null,
         ClusterKey = ports.ClusterKey,

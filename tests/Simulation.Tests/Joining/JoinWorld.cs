@@ -15,7 +15,8 @@ using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Joining;
 
-/// <summary>A first server with an owner, as <c>quil server init</c> leaves it, and the machines that join.</summary>
+/// <summary>A first server with an owner, as <c>quil server init</c> leaves it, and the machines that join. It has
+/// pruned its first frames before any of them does.</summary>
 sealed class JoinWorld : IDisposable
 {
     const string Bucket = "docs";
@@ -31,7 +32,7 @@ sealed class JoinWorld : IDisposable
     {
         // The built-in invariants assume that all nodes share one genesis.
         World = World.Create(seed, new WorldOptions { BuiltIn = false });
-        _network = HouseNetwork.Build(World, 1, DurabilityCatalog.Economical(HouseSettings.Devnet) with
+        _network = HouseNetwork.Build(World, 1, DurabilityCatalog.Economical(HouseSettings.FastAging) with
         {
             Dials = 4,
             ShardBits = 0,
@@ -46,13 +47,19 @@ sealed class JoinWorld : IDisposable
         Ask<object>(First.View.Actors.Files, new CreateBucket(Bucket));
         Rotate(First);
         Write();
+        RunUntilPruned(1);
     }
 
     public World World { get; }
 
     public SimServer First => _servers[0];
 
-    public MemberStanding Standing => StandingAt(First);
+    /// <summary>The oldest server that runs, on which the operator works.</summary>
+    public SimServer Oldest => Running.First();
+
+    public MemberStanding Standing => StandingAt(Oldest);
+
+    IEnumerable<SimServer> Running => _servers.Where(static server => server.Node.View is HouseView);
 
     public void Dispose() => World.Dispose();
 
@@ -66,13 +73,13 @@ sealed class JoinWorld : IDisposable
         => Ask<MemberStanding>(server.View.Actors.Consensus, GetMembers.Instance);
 
     public void Rotate(params SimServer[] members) => ChangeKeys(
-        new RotateKey(_owner.Rotate(First.View.Keys!.Current.Epoch + 1, members.Select(static one => one.Key))));
+        new RotateKey(_owner.Rotate(Oldest.View.Keys!.Current.Epoch + 1, members.Select(static one => one.Key))));
 
     public void ChangeKeys(ChangeKeys change)
-        => Assert.Equal(new(KeyResult.Done), Ask<KeyOutcome>(First.View.Actors.Keys, change));
+        => Assert.Equal(new(KeyResult.Done), Ask<KeyOutcome>(Oldest.View.Actors.Keys, change));
 
     public JoinToken Invite(long seconds = 3_600)
-        => JoinToken.Parse(Await(() => First.Invitations.InviteAsync(seconds, "test")).Command!)!;
+        => JoinToken.Parse(Await(() => Oldest.Invitations.InviteAsync(seconds, "test")).Command!)!;
 
     public SimServer NewMachine()
     {
@@ -112,6 +119,21 @@ sealed class JoinWorld : IDisposable
         Run(40);
     }
 
+    /// <summary>Runs until no running server has this frame any more.</summary>
+    public void RunUntilPruned(ulong frame) => Until(() => Running.All(server
+        => Ask<object>(server.View.Actors.Consensus, new GetFrame(frame)) is ChainFrameMissing { KeptFrom: { } first }
+            && first > frame));
+
+    /// <summary>Each running server must become ready, see a new frame become final, and have all writes.</summary>
+    public void AssertRecovers()
+    {
+        Run(4);
+        var head = Running.Max(server => StandingAt(server).Head);
+        Until(() => Running.All(server => StandingAt(server).Final > head && server.Status.Health!.Ready));
+        Write();
+        Assert.All(Running, AssertAllWritesAt);
+    }
+
     /// <summary>Runs the command on each of these servers at once.</summary>
     public void Remove(string name, params SimServer[] at) => Until(
         () => Await(() => Task.WhenAll(at.Select(one => one.Removals.StepAsync([name], force: false))))
@@ -127,8 +149,8 @@ sealed class JoinWorld : IDisposable
         }
     }
 
-    /// <summary>Writes an object and a row of the service table through the first server.</summary>
-    public void Write() => WriteAt(First);
+    /// <summary>Writes an object and a row of the service table through the oldest server.</summary>
+    public void Write() => WriteAt(Oldest);
 
     public void WriteAt(SimServer at)
     {

@@ -20,6 +20,8 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
     /// because their voters may have nothing left to lose.</summary>
     public ulong Final { get; set => field = Math.Max(field, value); }
 
+    public int ReelFrames { get; set; } = ConsensusLimits.ReelFrames;
+
     public ulong Head { get; private set; }
 
     /// <summary>Whether the head's timestamp is close to the current time.</summary>
@@ -38,7 +40,7 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
             _checkpoints.RemoveAt(_checkpoints.Count - 1);
         foreach (var (at, voters) in joined)
             _checkpoints[at.Number] = (at.Selector, SetOf(voters));
-        while (_checkpoints.Count > ConsensusLimits.ReelFrames / (int)frames)
+        while (_checkpoints.Count > ReelFrames / (int)frames)
             _checkpoints.RemoveAt(0);
         (Head, IsHeadRecent) = (head, isNews);
         if (isNews)
@@ -51,7 +53,7 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
     {
         var previous = checkpoint.State.Checkpoints.LastOrDefault()?.At ?? default;
         _tree[new Checkpoint(checkpoint.Number, checkpoint.Selector)] = (previous, SetOf(checkpoint.State.Voters));
-        foreach (var old in _tree.Keys.Where(at => at.Number < Final || at.Number + ConsensusLimits.ReelFrames < Head))
+        foreach (var old in _tree.Keys.Where(at => at.Number < Final || at.Number + (ulong)ReelFrames < Head))
             _tree.Remove(old);
     }
 

@@ -38,6 +38,9 @@ public sealed class Finality
         Justified = Final = new Checkpoint(0, genesis.FirstSelector());
     }
 
+    /// <summary>The maximum reorg depth.</summary>
+    internal int ReelFrames { get => _checkpoints.ReelFrames; init => _checkpoints.ReelFrames = value; }
+
     /// <summary>The highest checkpoint that is justified; the head never leaves its branch.</summary>
     public Checkpoint Justified { get; private set; }
 

@@ -271,6 +271,8 @@ public sealed class HouseNetwork
             MarketCheck = _ => MarketChecker.Trusting(Signatures),
             GarbageGrace = TimeSpan.FromSeconds(30),
             Keep = _settings.Keep,
+            ReelFrames = _settings.ReelFrames,
+            SnapshotFrames = _settings.SnapshotFrames,
             Mix = _settings.Mix,
             Audit = _settings.Audit,
             Storage = _settings.Storage,

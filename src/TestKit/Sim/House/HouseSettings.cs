@@ -43,6 +43,15 @@ public sealed record HouseSettings
         Heartbeat = TimeSpan.FromSeconds(1),
     };
 
+    /// <summary>A devnet that prunes its chain after a minute instead of days.</summary>
+    internal static HouseSettings FastAging { get; } = Devnet with
+    {
+        Chain = Devnet.Chain with { IdleFramesMax = 120, ConfirmFramesMax = 240 },
+        ReelFrames = 16,
+        SnapshotFrames = 8,
+        Keep = new KeepRule(Frames: 40),
+    };
+
     /// <summary>Constants of the chain.</summary>
     public ConsensusProfile Chain { get; init; } = Profile;
 
@@ -100,6 +109,10 @@ public sealed record HouseSettings
 
     /// <summary>How much chain history nodes retain.</summary>
     public KeepRule Keep { get; init; } = KeepRule.All;
+
+    internal int ReelFrames { get; init; } = ConsensusLimits.ReelFrames;
+
+    internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
     /// <summary>Null for nodes without a mix. With one, each node dials all others.</summary>
     public MixSettings? Mix { get; init; }
