@@ -36,7 +36,11 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         IActorRef scores, IActorRef anchor, IActorRef finality)
     {
         _settings = settings;
-        _sync = new ChainSync(settings.Genesis, settings.ReelFrames, settings.RandomBytes, line);
+        var trust = new SnapshotTrust(
+            settings.Identity.PublicKey, settings.Directory, key => settings.Keys.Current.History.Excludes(key))
+        { IsArchive = settings.Keep.IsAll };
+        _sync = new ChainSync(settings.Genesis, settings.ReelFrames, settings.RandomBytes, line)
+        { Trust = trust, SnapshotFrames = settings.SnapshotFrames };
         (_reel, _chain) = (reel, chain);
         var answers = Context.ActorOf(
             NodeProps.Of(() => new SyncRequestHandler(settings.Genesis.Filter, master, chain, work, scores, finality)),
@@ -45,7 +49,13 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         _snapshotSync = Context.ActorOf(NodeProps.Of(() => new SnapshotSyncActor(settings, coordinator)), "start");
         _branchValidator = Context.ActorOf(
             NodeProps.Of(() => new BranchValidator(settings, line, master, anchor)), "branch");
-        On<ReelReady>(Begin);
+        On<ReelReady>(ready =>
+        {
+            if (ready.Begun is { Start: var installed })
+                answers.Tell(installed);
+            Begin(ready);
+        });
+        On<SnapshotSyncActor.MarketSeen>(_ => trust.HasSeenMarket = true);
         On<FollowHead>(head => _sync.OnHead(head.Change));
         On<MasterAdvanced>(advanced => _sync.OnPulse(advanced.Line));
         On<MasterGap>(_ => _sync.AskAll());

@@ -46,6 +46,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     (IActorRef From, ulong UpTo) _import = (ActorRefs.Nobody, 0);
     Bytes32? _proving;
     ulong _run, _keptFrom;
+    bool _isPaused;
 
     public MasterClock(ChainSettings settings)
     {
@@ -76,6 +77,9 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         Command<ImportMasters>(OnImport);
         Command<GetMasterLine>(_ =>
         {
+            // The chain starts anew, and knows nothing of a pause.
+            if (_isPaused)
+                OnPause(new PausePulses(false));
             if (!_line.IsEmpty)
                 Sender.Tell(new MasterAdvanced(_line));
         });
@@ -85,6 +89,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         Command<BeginMasters>(Begin);
         Command<MastersReply>(older => PrependOlder(older.Masters));
         Command<ProvePulses>(prove => OnProvers(prove.State));
+        Command<PausePulses>(OnPause);
         Command<Published>(_ => { });
         Command<PublishFailed>(_ => { });
         Command<VdfVerified>(OnVerified);
@@ -144,7 +149,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     void AwaitTurn()
     {
         var order = LeaderSchedule.Order(_state, _line.Newest.Selector(), _line.Next);
-        if (LeaderSchedule.PositionIn(order, _settings.Identity.Address) is not { } rank)
+        if (_isPaused || LeaderSchedule.PositionIn(order, _settings.Identity.Address) is not { } rank)
             return;
         var pulses = 1 + Math.Min(rank, 4);
         Timers.StartSingleTimer(nameof(ProvePulse), ProvePulse.Instance,
@@ -157,6 +162,15 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         _state = state;
         if (!_line.IsEmpty && _proving is null && !Timers.IsTimerActive(nameof(ProvePulse)))
             AwaitTurn();
+    }
+
+    void OnPause(PausePulses pause)
+    {
+        _isPaused = pause.IsPaused;
+        if (_isPaused)
+            Timers.Cancel(nameof(ProvePulse));
+        else
+            OnProvers(_state);
     }
 
     void Prove()

@@ -315,6 +315,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             Changed = head?.State.PendingChanges.Changed ?? 0,
             Final = head?.State.Final ?? 0,
             IsMarketOpen = IsMarketOpen,
+            IsRecent = head is not null && IsRecent(head),
             Level = head?.State.Level ?? 0,
             TargetLevel = head is null ? 0 : LevelVotes.Target(head.State),
             Validators = head?.State.Validators ?? ValidatorState.None,

@@ -40,6 +40,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     string? _notResumable;
     string _learnerWaits = "asking its peers";
     double _perSecond;
+    bool _arePulsesPaused;
 
     public RoundCoordinator(ChainSettings settings, IActorRef master)
     {
@@ -50,8 +51,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         _coins = new CoinIndex(_profile);
         _first = settings.Genesis.FirstSelector();
         _vdf = VdfLink.Profile(_profile);
-        _round = new Round(_rules, settings.Identity.Address,
-            Math.Min(_profile.PeersToLeadMin, settings.Genesis.MemberKeys.Count - 1));
+        _round = new Round(_rules, settings.Identity.Address, _profile.PeersToLeadMin);
         Facts();
         Leading();
         Requests();
@@ -290,6 +290,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         while (_round.TryTake(out var effect))
             CarryOut(effect);
         Timers.SetDeadline(TurnDue.Instance, ref _timer, _round.Deadline, now);
+        if (_arePulsesPaused != _round.HasEnoughPulses)
+            _master.Tell(new PausePulses(_arePulsesPaused = !_arePulsesPaused));
     });
 
     void CarryOut(RoundEffect effect)

@@ -10,7 +10,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>sync/start: snapshot sync, used when no peer still has the frames that this node needs. It polls the
+/// <summary>sync/start: snapshot sync, for a new node and when no peer still has the next frames. It polls the
 /// members until a majority offers the same snapshot, then downloads it.</summary>
 sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
 {
@@ -24,7 +24,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
     readonly ChainSettings _settings;
     readonly Dictionary<PeerId, StartPart> _parts = [];
     readonly Dictionary<PeerId, int> _failedDownloads = [];
-    ProverRing? _members;
+    SeekStart _seek = new(null);
     IReadOnlyList<PeerId> _others = [];
     StartPoll _poll = new([]);
     Fetch? _fetch;
@@ -45,7 +45,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         });
         Receive<ResponseReceived>(response =>
         {
-            if (_members is not null && PeerProtocols.Sync.Read(response) is StartPart part
+            if (_seek.Members is not null && PeerProtocols.Sync.Read(response) is StartPart part
                 && Take(response.From, part) is { } start)
                 coordinator.Tell(new InstallChainStart(start));
         });
@@ -60,7 +60,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
-        ["looking"] = _members is null ? "no" : "yes",
+        ["looking"] = _seek.Members is null ? "no" : "yes",
         ["members alike"] = $"{_poll.Alike}",
     };
 
@@ -68,14 +68,15 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
 
     void Seek(SeekStart seek)
     {
-        var members = _members = seek.Members;
-        var keys = seek.Seats ?? (members?.Active(Bytes32.Zero) ?? []).Select(static one => one.Member.PublicKey);
+        (_seek, var members) = (seek, seek.Members);
+        var keys = seek.Seats ?? seek.Trusted
+            ?? (members?.Active(Bytes32.Zero) ?? []).Select(static one => one.Member.PublicKey);
         _others = [.. keys.Where(key => key != _settings.Identity.PublicKey)
             .Select(static key => PeerId.FromEd25519(key.ToArray()))];
         _poll = new StartPoll(_others) { Seats = seek.Seats?.Count ?? 0 };
         _parts.Clear();
         // A change of the seats does not interrupt a download.
-        if (members is not null && Timers.IsTimerActive(nameof(AskAll)))
+        if (AsksSeats && Timers.IsTimerActive(nameof(AskAll)))
             return;
         _failedDownloads.Clear();
         _fetch = null;
@@ -123,12 +124,25 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         }
         var bytes = fetch.Bytes.ToArray();
         return new Bytes32(SHA256.HashData(bytes)) == fetch.Digest
-            && Canonical.TryRead<ChainStart>(bytes, out var start)
-            && start.IsSound(_settings.Genesis, AsksSeats ? start.Root.State.Ring : _members!, _settings.Signatures)
-            ? start : null;
+            && Canonical.TryRead<ChainStart>(bytes, out var start) && Accepts(start) ? start : null;
+    }
+
+    bool Accepts(ChainStart start)
+    {
+        var (state, isPrivate) = (start.Root.State, _seek.Trusted is not null);
+        if (isPrivate && state.Market.IsOpen)
+        {
+            Context.Parent.Tell(new MarketSeen());
+            return false;
+        }
+        return state.Final >= _seek.FinalMin && start.IsSound(
+            _settings.Genesis, AsksSeats || isPrivate ? state.Ring : _seek.Members!, _settings.Signatures);
     }
 
     void ReportProgress() => Context.Parent.Tell(new StartSought(_poll.Alike, _poll.Needed));
+
+    /// <summary>To the parent: the network has opened a market, whose stricter poll must confirm a snapshot.</summary>
+    internal sealed record MarketSeen;
 
     /// <summary>A download in progress from one of the members that agree.</summary>
     sealed record Fetch(PeerId From, Bytes32 Digest, uint BytesTotal)

@@ -27,11 +27,12 @@ sealed class SyncRequestHandler : ReceiveActor
     {
         (_filter, _master, _chain, _work, _scores, _finality) = (filter, master, chain, work, scores, finality);
         Receive<RequestReceived>(request => Answer(SyncMessage.TryRead(request.Payload.Span), Sender));
+        Receive<ChainStart>(installed => _start = new PackedStart(installed));
         Receive<StartAsked>(asked =>
         {
-            _start = asked.Start;
-            asked.ReplyTo.Tell(_start is null ? new RefuseRequest("no snapshot is available yet")
-                : new SendResponse(_start.PartAt(asked.Offset).ToArray()));
+            _start = asked.Start ?? _start;
+            asked.ReplyTo.Tell(asked.Start is null ? new RefuseRequest("no snapshot is available yet")
+                : new SendResponse(asked.Start.PartAt(asked.Offset).ToArray()));
         });
     }
 
@@ -68,14 +69,14 @@ sealed class SyncRequestHandler : ReceiveActor
     }
 
     /// <summary>Encodes the chain's newest snapshot for peers.</summary>
-    /// <param name="known">The cached encoding.</param>
+    /// <param name="known">The cached encoding, or the snapshot from which this node has started.</param>
     /// <returns>Null if a part of the snapshot is not available.</returns>
     static async Task<PackedStart?> PackAsync(
         PackedStart? known, IActorRef chain, IActorRef master, IActorRef scores)
     {
         var root = await StartReads.RootAsync(chain);
         if (root is null || root.Selector == known?.Frame)
-            return root is null ? null : known;
+            return known;
         return await StartReads.OfAsync(root, master, scores) is { } start ? new PackedStart(start) : null;
     }
 
@@ -89,13 +90,14 @@ sealed class SyncRequestHandler : ReceiveActor
     /// <summary>An encoded snapshot, cached because many peers ask for the same one.</summary>
     sealed class PackedStart(ChainStart start)
     {
-        readonly byte[] _bytes = Canonical.ToArray(start);
+        byte[]? _bytes;
         Bytes32? _digest;
 
         public Bytes32 Frame => start.Root.Selector;
 
         public StartPart PartAt(uint offset)
         {
+            _bytes ??= Canonical.ToArray(start);
             var from = (int)Math.Min(offset, (uint)_bytes.Length);
             return new StartPart(
                 start.Root.Number, _digest ??= new Bytes32(SHA256.HashData(_bytes)), (uint)_bytes.Length, offset,

@@ -17,6 +17,8 @@ namespace QuilActors.Actors.Chain;
 /// have been pruned. Its journal holds only the newest trail, and is empty until the members change.</summary>
 sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
 {
+    const ulong CheckFrames = 16;
+
     readonly Genesis _genesis;
     readonly IActorRef _net;
     readonly SignatureScheme _signatures;
@@ -56,7 +58,9 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
 
     protected override bool BeginsAnywhere => true;
 
-    bool NeedsOlderLinks => _storedSeats.InheritedUpTo < _startFrame;
+    bool IsOpen => _head is { State.Validators.IsOpen: true };
+
+    bool NeedsOlderLinks => IsOpen && _storedSeats.InheritedUpTo < _startFrame;
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -83,22 +87,30 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
         foreach (var node in nodes)
             _watch.On(_head = node);
         if (_head is { State.Validators: { IsOpen: true } validators })
-            Exchange(validators.Committee.Keys);
+            Exchange(validators.Committee.Keys, NeedsOlderLinks);
+        else if (_head is { State: { PendingChanges.Changed: > 0 } state })
+            Exchange([.. state.Voters.Select(static voter => voter.PublicKey)], HasMissedChange(_head));
         Store();
     }
 
-    /// <summary>A snapshot has no trail, so a node that starts from one asks seats for the links before it.</summary>
-    void Exchange(IReadOnlyList<Bytes32> seats)
+    /// <summary>A snapshot has no trail, so a node that starts from one asks voters for the links before it.</summary>
+    void Exchange(IReadOnlyList<Bytes32> seats, bool isIncomplete)
     {
         if (!_isServing)
             _net.Tell(PeerProtocols.Trail.ServedBy(Self));
         _isServing = true;
-        if (!NeedsOlderLinks || _isAsking)
+        if (!isIncomplete || _isAsking)
             return;
         _isAsking = true;
         var seat = seats[(int)(NodeChance.Of(Context.System).Random.Next() % (ulong)seats.Count)];
         _net.Tell(PeerProtocols.Trail.Request(PeerId.FromEd25519(seat.ToArray()), default, NetLimits.ResponseDeadline));
     }
+
+    /// <summary>Whether the trail should have reached the present members by now. It is checked only now and then,
+    /// since no member may have a better one.</summary>
+    bool HasMissedChange(FrameNode head) => head.Number % CheckFrames == 0
+        && head.State.Final > head.State.PendingChanges.Changed + CheckFrames
+        && !head.State.Voters.SequenceEqual(_watch.Trail.Voters(_genesis));
 
     void Inherit(ResponseReceived response)
     {
@@ -108,8 +120,9 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
         if (peer.Founders.Links is [.., var last] && _stored.Links.All(own => own.Header.Number < last.Header.Number)
             && peer.Founders.Fault(_genesis, _signatures, static _ => true) is null)
             _watch.Trail = peer.Founders;
-        _watch.Seats = _watch.Seats.Inherit(peer.Seats, _startFrame, _genesis, _signatures);
-        if (++_sources >= SeatTrail.Sources)
+        if (IsOpen)
+            _watch.Seats = _watch.Seats.Inherit(peer.Seats, _startFrame, _genesis, _signatures);
+        if (IsOpen && ++_sources >= SeatTrail.Sources)
             _watch.Seats = _watch.Seats with { InheritedUpTo = _startFrame };
         Store();
     }

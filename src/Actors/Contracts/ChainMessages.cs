@@ -27,6 +27,9 @@ sealed record HistoryRetained(ulong Frame, ulong Pulse);
 /// <summary>To the master clock: who proves pulses from now on.</summary>
 sealed record ProvePulses(ChainState State);
 
+/// <summary>To the master clock: whether to stop proving pulses, because the chain has enough.</summary>
+sealed record PausePulses(bool IsPaused);
+
 /// <summary>To the round: a verified step of a seed, for this node's next frame.</summary>
 sealed record SeedStepKnown(Request Step);
 

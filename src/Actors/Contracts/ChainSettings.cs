@@ -73,6 +73,9 @@ public sealed record ChainSettings
     /// <summary>The unexpired checkpoint of a validator's light client; null at a member.</summary>
     internal Func<TrustedCheckpoint?> Trusted { get; init; } = static () => null;
 
+    /// <summary>The members that the node has stored outside its journal; null if it has none.</summary>
+    internal Func<MemberDirectory?> Directory { get; init; } = static () => null;
+
     /// <summary>What frames pay.</summary>
     public required IRewardPolicy Rewards { get; init; }
 }

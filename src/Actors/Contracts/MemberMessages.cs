@@ -54,6 +54,9 @@ public sealed record MemberStanding(
 
     internal bool IsMarketOpen { get; init; }
 
+    /// <summary>The head was made about now.</summary>
+    internal bool IsRecent { get; init; }
+
     /// <summary>Those of the head.</summary>
     internal ValidatorState Validators { get; init; } = ValidatorState.None;
 

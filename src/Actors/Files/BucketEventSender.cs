@@ -29,7 +29,7 @@ sealed class BucketEventSender : ReceiveActor, IWithTimers, IInspectable
 
     BucketEventSender(FilesSettings settings, IActorRef services)
     {
-        _outbox = new EventOutbox(settings.Author, settings.Members);
+        _outbox = new EventOutbox(settings.Author, settings.Members) { CurrentMembers = settings.CurrentMembers };
         (_shards, _table) = (new ShardClient(settings.Shards, settings.Placement), new TableClient(services));
         Receive<AtomFact>(fact =>
         {

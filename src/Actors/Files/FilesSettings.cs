@@ -25,6 +25,11 @@ public sealed record FilesSettings
     /// <summary>All nodes that hold the shards.</summary>
     public IReadOnlyList<Bytes32> Members { get; init; } = [];
 
+    /// <summary>Replaces <see cref="Members"/> on a network whose members change.</summary>
+    internal Func<IReadOnlyList<Bytes32>>? ReadMembers { get; init; }
+
+    internal IReadOnlyList<Bytes32> CurrentMembers() => ReadMembers?.Invoke() ?? Members;
+
     /// <summary>How long the blocks of a deleted or overwritten object are kept for reads in progress.</summary>
     public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);
 

@@ -101,7 +101,8 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     protected override void PostStop() => _atoms.Close();
 
     FileGarbage NewGarbage(KnownAtoms known, IndexDatabase index)
-        => new(_settings.Author, _settings.Members, _settings.GarbageGrace, known.Find, index);
+        => new(_settings.Author, _settings.Members, _settings.GarbageGrace, known.Find, index)
+        { CurrentMembers = _settings.CurrentMembers };
 
     void Add(CollectGarbage message)
     {

@@ -44,7 +44,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
 
     readonly ShardClient _shards;
     readonly IActorRef _files = Context.Parent;
-    readonly TimeSpan _wait;
+    readonly FilesSettings _settings;
     readonly Queue<(IActorRef Sender, Instant? At)> _askers = new();
     object? _last;
     long _scanned;
@@ -52,13 +52,13 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
     LifecycleActor(FilesSettings settings)
     {
         _shards = new ShardClient(settings.Shards, settings.Placement);
-        _wait = Soon + Turn * settings.Members.Count(member => member.CompareTo(settings.Author) < 0);
+        _settings = settings;
         Receive<RulesChanged>(changed =>
         {
             if (changed.ObjectsAtStart > VersionsPerHour)
-                Timers.StartSingleTimer(nameof(Every), new Look(), Every + _wait);
+                Timers.StartSingleTimer(nameof(Every), new Look(), Every + Wait);
             else if (!Timers.IsTimerActive(nameof(Soon)))
-                Timers.StartSingleTimer(nameof(Soon), new Look(), _wait);
+                Timers.StartSingleTimer(nameof(Soon), new Look(), Wait);
         });
         Receive<Look>(_ => Add(ActorRefs.Nobody, null));
         Receive<ExpireObjects>(message => Add(Sender, message.At));
@@ -67,13 +67,15 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable
             if (_askers.Dequeue().Sender is var asker && !asker.IsNobody())
                 asker.Tell(round.Result.Message);
             _last = round.Result.Message;
-            Timers.StartSingleTimer(nameof(Every), new Look(), round.Result.IsOk ? PauseAfter(_scanned) : Turn + _wait);
+            Timers.StartSingleTimer(nameof(Every), new Look(), round.Result.IsOk ? PauseAfter(_scanned) : Turn + Wait);
             if (_askers.Count > 0)
                 Begin();
         });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    TimeSpan Wait => Soon + Turn * _settings.CurrentMembers().Count(member => member < _settings.Author);
 
     public static Props Props(FilesSettings settings) => NodeProps.Of(() => new LifecycleActor(settings));
 

@@ -22,6 +22,9 @@ sealed class JoinActor : ReceiveActor, IWithTimers
     /// <summary>For each protocol, so that visitors cannot hold up an eviction.</summary>
     const int RequestsMax = 16;
 
+    /// <summary>For each connection. A returning member may need a snapshot before it accepts a recovery.</summary>
+    const int OffersMax = 150;
+
     static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     readonly NodePorts _ports;
@@ -49,6 +52,12 @@ sealed class JoinActor : ReceiveActor, IWithTimers
         Receive<KeysChanged>(_ => Schedule(new NamesDue()));
         Receive<NamesDue>(_ => CopyNames());
         Receive<RecoveryAdopted>(_ => Spread());
+        Receive<PeerConnected>(connected =>
+        {
+            if (ports.Genesis.Recovery is not null && connected.Peer.Ed25519Key() is { } key)
+                Offer(new OfferDue(key, OffersMax));
+        });
+        Receive<OfferDue>(Offer);
         Receive<StepEnded>(ended => Schedule(ended.Next));
     }
 
@@ -58,7 +67,8 @@ sealed class JoinActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        foreach (var fact in (Type[])[typeof(MembersChanged), typeof(KeysChanged), typeof(RecoveryAdopted)])
+        foreach (var fact in (Type[])
+            [typeof(MembersChanged), typeof(KeysChanged), typeof(RecoveryAdopted), typeof(PeerConnected)])
             Context.System.EventStream.Subscribe(Self, fact);
         _consensus.Tell(GetMembers.Instance);
         Spread();
@@ -131,16 +141,25 @@ sealed class JoinActor : ReceiveActor, IWithTimers
             failure: static _ => new StepEnded(new RecoveryAdopted()));
     }
 
+    void Offer(OfferDue due)
+    {
+        var next = due.Left > 1 ? due with { Left = due.Left - 1 } : null;
+        Background.Pipe(() => _removals.OfferAsync(due.Member), Self,
+            success: isDone => new StepEnded(isDone ? null : next), failure: _ => new StepEnded(next));
+    }
+
     void Schedule(object? due)
     {
         if (due is not null)
-            Timers.StartSingleTimer(due.GetType().Name, due, Pause);
+            Timers.StartSingleTimer($"{due.GetType().Name}{(due as OfferDue)?.Member}", due, Pause);
     }
 
     [Secret]
     sealed record Answered(string Protocol, IActorRef Asker, Answer Answer);
 
     sealed record NamesDue;
+
+    sealed record OfferDue(Bytes32 Member, int Left);
 
     /// <param name="Next">The message that repeats the step; null if it is done.</param>
     sealed record StepEnded(object? Next);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using QuilActors.Actors.Admin;
@@ -25,6 +26,9 @@ sealed record RecoveryAdopted;
 /// failure is a <see cref="Refusal"/>.</summary>
 sealed class Removals(ActorSystem system, NodePorts ports, NodeActors actors)
 {
+    /// <summary>The newest recovery that each member has sent.</summary>
+    readonly ConcurrentDictionary<Bytes32, string> _offers = new();
+
     Bytes32 Own => ports.Identity.PublicKey;
 
     public async Task<RemovalView> StepAsync(IReadOnlyList<string> servers, bool force)
@@ -55,11 +59,28 @@ sealed class Removals(ActorSystem system, NodePorts ports, NodeActors actors)
         if (!plan.Survivors.Contains(sender) || survey.Standing.IsMarketOpen)
             throw new Refusal(Refusal.Denied, "only an active member of a private network may send a recovery");
         var offered = Recovery.Parse(Encoding.UTF8.GetString(json.Span), ports.Genesis);
-        if (plan.IsRecovering && plan.Recovery!.MemberKeys.SequenceEqual(offered.MemberKeys))
+        var text = _offers[sender] = offered.ToJson();
+        if ((plan.IsRecovering && plan.Recovery!.MemberKeys.SequenceEqual(offered.MemberKeys))
+            || ports.Genesis.Recoveries.Any(known => known.ToJson() == text))
             return;
-        if (survey.Standing.State == MemberState.Active && !plan.Allows(offered))
+        var missed = offered.History.TakeWhile(one => one.From > (plan.Recovery?.From ?? 0));
+        var isPast = missed.All(plan.Reflects);
+        var isMissed = (isPast || !survey.Standing.IsRecent)
+            && plan.IsConfirmedBy(Own, _offers.Where(one => one.Value == text).Select(static one => one.Key));
+        if (survey.Standing.State == MemberState.Active && !isMissed && !plan.Allows(offered))
             throw new Refusal(Refusal.Denied, "the recovery does not evict exactly the revoked members");
-        Adopt(offered, plan.Head);
+        Adopt(offered, isMissed && isPast ? 0 : plan.Head);
+    }
+
+    /// <summary>Sends this node's recovery to a member that has connected, and may have been away at the time.
+    /// </summary>
+    /// <returns>Whether nothing remains to be sent.</returns>
+    public async Task<bool> OfferAsync(Bytes32 peer)
+    {
+        var survey = await MemberSurvey.TakeAsync(ports, actors);
+        return survey.Standing.IsMarketOpen || !survey.Reachable.Contains(peer)
+            || !survey.Standing.CurrentKeys.Contains(peer) || survey.Standing.KeyHistory.Excludes(peer)
+            || await SendAsync(peer, ports.Genesis.Recovery!) is { IsRefusal: false };
     }
 
     /// <summary>Sends a recovery to all other members, including those that are joining.</summary>

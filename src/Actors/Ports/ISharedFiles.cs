@@ -9,6 +9,11 @@ namespace QuilActors.Actors.Ports;
 /// </summary>
 interface ISharedFiles
 {
+    /// <summary>What was stored last, or named by an invitation. It is kept in memory.</summary>
+    MemberDirectory? Members { get; }
+
+    void StoreMembers(MemberDirectory directory);
+
     /// <summary>The genesis, settings and secrets, for a new server.</summary>
     byte[] Export();
 

@@ -59,13 +59,14 @@ public static class NodeSupervisor
         var keys = system.ActorOf(KeysSupervisor.Props(ports, net, consensus), "keys");
         system.ActorOf(RollbackSupervisor.Props(GuardSettings.Of(ports), net, consensus), "rollback");
         system.ActorOf(MemberDialer.Props(ports, net, consensus), "member-dialer");
-        var shards = system.ActorOf(ShardRegion.Props(Shards(ports, net, consensus)), "shards");
+        var shardSettings = Shards(ports, net, consensus);
+        var shards = system.ActorOf(ShardRegion.Props(shardSettings), "shards");
         var files = OsSupervisor.Start(system, new FilesSettings
         {
             Shards = shards,
             Placement = ports.Genesis.Placement,
             Author = ports.Identity.PublicKey,
-            Members = ports.Genesis.MemberKeys,
+            ReadMembers = () => shardSettings.CurrentMembers.PublicKeys,
             GarbageGrace = ports.GarbageGrace,
             Frames = (Instant.FromUnixMilliseconds(ports.Genesis.TimeMs),
                 TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
@@ -106,7 +107,10 @@ public static class NodeSupervisor
         if (ports.Vault is { } vault)
             actors = actors with { Comms = system.ActorOf(CommsSupervisor.Props(ports, vault, actors), "comms") };
         if (ports.SharedFiles is not null)
+        {
             system.ActorOf(JoinActor.Props(ports, actors), "joins");
+            system.ActorOf(DirectoryKeeper.Props(ports, actors), "member-directory");
+        }
         var probes = new ProbeSettings(ports.Genesis.MemberKeys, ports.Genesis.Placement, ports.HasServices)
         {
             RunsApps = ports.HasServices && ports.Apps is not null,
@@ -148,6 +152,7 @@ public static class NodeSupervisor
         ServicesPath = ports.HasServices ? "/user/os/services" : null,
         ClusterKey = ports.ClusterKey,
         Keys = ports.Keys,
+        Directory = () => ports.SharedFiles?.Members,
         RandomBytes = ports.RandomBytes,
         Rewards = new ScoreUnitReward(
             ports.Genesis.Profile.SlotMilliseconds, ports.Genesis.Profile.EmissionDifficulty),

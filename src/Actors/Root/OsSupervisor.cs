@@ -24,7 +24,8 @@ public sealed class OsSupervisor : ReceiveActor
             Context.ActorOf(ServicesActor.Props(services), "services");
         ReceiveAny(message =>
         {
-            if (message is MakeCall or WithdrawCall or FindHub or GetTableHealth or ReadTable or LeaveTable)
+            if (message is MakeCall or WithdrawCall or FindHub or GetTableHealth or ReadTable or LeaveTable
+                or GetServerRows)
                 Context.Child("services").Forward(message);
             else if (apps?.Handle(message) != true)
                 Context.Child("files").Forward(message);

@@ -97,6 +97,7 @@ sealed class ServicesActor : Keeper
             if (Find("table") is { } table) table.Forward(get);
             else Sender.Tell(new TableHealth(LacksLeader: _hasTable));
         });
+        Receive<GetServerRows>(get => Find("table")?.Forward(get));
         Receive<LeaveTable>(leave =>
         {
             if (Find("table") is { } table) table.Forward(leave);

@@ -16,6 +16,7 @@ using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
+using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -103,6 +104,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Command<GetTableHealth>(_ => Sender.Tell(
             new TableHealth(_router.Leader is null, _router.SpaceProblem, BackupPlan.Of(_log.Rows))
             { Voters = RaftReplica.VotersOf(_log.Rows) ?? [], LongLivedTokens = TokenExpiry.LongLivedIn(_log.Rows) }));
+        Command<GetServerRows>(_ => Sender.Tell(JoinService.ServersIn(_router.LocalRows)));
         Command<FlushDue>(_ => Flush());
     }
 

@@ -17,3 +17,7 @@ sealed record TableHealth(bool LacksLeader, string? SpaceProblem = null, BackupP
 
     public IReadOnlyList<AdminToken> LongLivedTokens { get; init; } = [];
 }
+
+/// <summary>Asks for the servers that invitations have registered, as far as this replica knows without a quorum.
+/// </summary>
+sealed record GetServerRows;

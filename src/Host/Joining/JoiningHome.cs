@@ -99,6 +99,7 @@ sealed class JoiningHome
             File.Move(KeyFile, node.KeyFile);
             SecretFile.SyncName(node.KeyFile);
         }
+        MemberDirectoryFile.Write(node.KeyFile, grant.DirectoryOf(GenesisFile.Parse(files.Genesis).Filter));
         Write(ClaimFileOf(node), _token.Hash);
         return [.. WarningsOf(files, node)];
     }

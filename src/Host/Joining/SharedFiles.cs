@@ -18,6 +18,9 @@ sealed class SharedFiles(
 {
     readonly Lock _gate = new();
 
+    public MemberDirectory? Members { get; private set; }
+        = MemberDirectoryFile.Find(node.KeyFile, Path.GetDirectoryName(node.GenesisFile)!, genesis.Filter);
+
     string Home => Path.GetDirectoryName(node.GenesisFile)!;
 
     public byte[] Export() => Use(() =>
@@ -40,6 +43,9 @@ sealed class SharedFiles(
         => Use(() => Roster.Read(Home).WithKeysOf(HomeKeys.Widest(Home)).Nodes);
 
     public void AddNames(IReadOnlyList<ServerRow> servers) => Use(() => AddNames(Home, servers));
+
+    public void StoreMembers(MemberDirectory directory)
+        => Use(() => MemberDirectoryFile.Write(node.KeyFile, Members = directory));
 
     public void Adopt(Recovery recovery, ulong head) => Use(() => watcher.Adopt(recovery, head));
 

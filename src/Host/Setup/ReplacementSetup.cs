@@ -52,6 +52,11 @@ static class ReplacementSetup
         // The marker of the lost key would make the new node look rolled back.
         File.Delete(Path.Combine(node.Folder, StateMarkerFile.MarkerName));
         File.Delete(Path.Combine(node.Folder, PendingRestore.FileName));
+        File.Delete(Path.Combine(node.Folder, MemberDirectoryFile.Name));
+        // The folder may move to another machine, where the founders are all that the genesis tells.
+        var filter = GenesisSetup.Read(layout.GenesisFile).Filter;
+        if (MemberDirectoryFile.Find(node.KeyFile, layout.Home, filter) is { } members)
+            MemberDirectoryFile.Write(node.KeyFile, members.Without(lostKey));
         var identity = NodeKeys.ReadOrCreate(node.Name, node.KeyFile);
         roster.Set(node.Name, identity.PublicKey);
         roster.Write(layout.Home);

@@ -42,7 +42,6 @@ public sealed class FileGarbage
     static readonly TimeSpan LookAgain = TimeSpan.FromMinutes(1);
 
     readonly Bytes32 _self;
-    readonly Bytes32[] _members;
     readonly TimeSpan _grace;
     readonly Func<AtomKey, AtomFact?> _known;
     readonly TrackedFiles _files;
@@ -64,10 +63,14 @@ public sealed class FileGarbage
     internal FileGarbage(Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace, Func<AtomKey, AtomFact?> known,
         IndexDatabase database)
     {
-        (_self, _members, _grace, _known) = (self, [.. members.Order()], grace, known);
+        (_self, _grace, _known) = (self, grace, known);
+        CurrentMembers = () => members;
         (_files, _suspects) = (new TrackedFiles(database), database.Table("suspects"));
         _run = ++database.Counter("runs").Value;
     }
+
+    /// <summary>For a network whose members change.</summary>
+    internal Func<IReadOnlyList<Bytes32>> CurrentMembers { get; init; }
 
     /// <summary>Files that may have garbage.</summary>
     public int SuspectCount => (int)_suspects.Count;
@@ -210,8 +213,10 @@ public sealed class FileGarbage
 
     int TurnsAfter(Bytes32 author)
     {
-        var (own, first) = (Array.BinarySearch(_members, _self), Array.BinarySearch(_members, author));
-        return own < 0 || first < 0 ? 0 : (own - first + _members.Length) % _members.Length;
+        var members = CurrentMembers();
+        // An author that has left passes its turn to the next member.
+        var (own, first) = (members.Count(member => member < _self), members.Count(member => member < author));
+        return members.Contains(_self) ? (own - first + members.Count) % members.Count : 0;
     }
 
     IEnumerable<GarbageAtom> GarbageOf(Bytes32 address, TrackedFile file) => file switch

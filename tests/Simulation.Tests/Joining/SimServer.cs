@@ -33,6 +33,10 @@ sealed class SimServer : ISharedFiles
 
     public Removals Removals => new(Node.System!, View.Ports!, View.Actors);
 
+    public MemberDirectory? Members { get; set; }
+
+    public void StoreMembers(MemberDirectory directory) => Members = directory;
+
     public byte[] Export() => Encoding.UTF8.GetBytes(Genesis!.Recovery?.ToJson() ?? "");
 
     public IReadOnlyDictionary<string, Bytes32> ReadNames() => _names;
@@ -66,6 +70,7 @@ sealed class SimServer : ISharedFiles
         var recovery = grant.Files is [] ? null : Recovery.Parse(Encoding.UTF8.GetString(grant.Files), genesis);
         Genesis = genesis with { Recovery = recovery };
         AddNames(grant.Servers);
+        Members = grant.DirectoryOf(genesis.Filter);
         Restart();
     }
 

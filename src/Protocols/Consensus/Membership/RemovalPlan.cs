@@ -98,6 +98,16 @@ sealed record RemovalPlan(
     public bool Allows(Recovery offered) => LostVoters.Any() && offered.MemberKeys.SequenceEqual(Survivors)
         && offered.Previous?.From == Recovery?.From && offered.From <= Head + (2 * SharedFrames);
 
+    /// <summary>Whether a node that has missed a recovery may follow it now. Most of the remaining members must have
+    /// sent it, as they would have to for a snapshot.</summary>
+    public bool IsConfirmedBy(Bytes32 self, IEnumerable<Bytes32> senders)
+        => Survivors.Except([self]).ToArray() is var others && others.Intersect(senders).Count() > others.Length / 2;
+
+    /// <summary>Whether the head already shows the result of a recovery, because it came from a later snapshot.
+    /// </summary>
+    public bool Reflects(Recovery recovery) => recovery.From <= Head && !Members.Any(
+        one => one.State == MemberState.Active && one.Since < recovery.From && !recovery.MemberKeys.Contains(one.Key));
+
     bool IsGone(Bytes32 key) => Lost.Contains(key) || Revoked.Contains(key);
 
     bool IsEvicted(Bytes32 key) => Recovery is { } last && !last.MemberKeys.Contains(key)

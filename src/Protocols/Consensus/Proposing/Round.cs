@@ -123,6 +123,11 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         }
     }
 
+    /// <summary>Pulses are pruned only with frames, so they must not pile up while a member waits for its peers.
+    /// </summary>
+    internal bool HasEnoughPulses => Head is { State.Market.IsOpen: false }
+        && _pulses!.Newest.Number >= Head.Header.MasterNumber + ConsensusLimits.ReelFrames;
+
     /// <summary>On an open chain, anyone could stop the leaders by announcing a head that does not exist.</summary>
     bool BelievesPeers => !Head!.State.Validators.IsOpen || Now - Head.Header.Timestamp > _slot * RecentSlots;
 
@@ -192,9 +197,6 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// <summary>How many other members are expected to run.</summary>
     internal void OnMembers(int others)
     {
-        // The number of founders no longer limits it.
-        if (Head is { State.Validators.IsOpen: true })
-            _around.PeersMin = rules.Profile.PeersToLeadMin;
         if (others != _around.OtherMembers)
             OnAround(around => around.OtherMembers = others);
     }

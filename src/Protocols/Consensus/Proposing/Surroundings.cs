@@ -13,8 +13,6 @@ public sealed class Surroundings(int peersMin)
     /// <summary>The number of connected peers.</summary>
     public int Peers => _peers.Count;
 
-    internal int PeersMin { get; set; } = peersMin;
-
     /// <summary>Other members that are expected to run. No more peers than these are required.</summary>
     internal int OtherMembers { get; set; } = int.MaxValue;
 
@@ -23,7 +21,7 @@ public sealed class Surroundings(int peersMin)
     {
         get
         {
-            var needed = Math.Min(PeersMin, OtherMembers);
+            var needed = Math.Min(peersMin, OtherMembers);
             if (_peers.Count < needed)
                 return $"NoPeers: {_peers.Count} connected, at least {needed} needed to lead";
             if (_peers.Count - _silent.Count < needed)

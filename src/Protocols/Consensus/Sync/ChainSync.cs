@@ -20,6 +20,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// <summary>How many selectors of local frames are remembered.</summary>
     const int KnownMax = 256;
 
+    /// <summary>How long a new node looks for a snapshot before it replays the frames instead.</summary>
+    static readonly TimeSpan SnapshotPatience = TimeSpan.FromSeconds(40);
+
     readonly Bytes32 _genesis = genesis.FirstSelector();
     readonly SortedDictionary<PeerId, SyncPeer> _peers = [];
     readonly RecentHashes _known = new(KnownMax);
@@ -27,7 +30,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     FrameNode? _head;
     SyncRun? _run;
     StartSought? _snapshotSearch;
-    IReadOnlyList<Bytes32>? _polledSeats;
+    SeekStart? _poll;
+    Instant _soughtSince;
+    bool _replaysAll;
 
     /// <summary>No peer still has the frames that this node needs next.</summary>
     bool _isStuck;
@@ -44,6 +49,11 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     /// <summary>What a validator's light client has verified; null at a member.</summary>
     internal TrustedCheckpoint? Trusted { get; set; }
+
+    /// <summary>Null applies the rules of an open market everywhere.</summary>
+    internal SnapshotTrust? Trust { get; init; }
+
+    internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
     /// <summary>When <see cref="OnDeadline"/> is due.</summary>
     public Instant? Deadline => _run?.Deadline;
@@ -64,7 +74,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
             var behind = _head is null || best <= _head.Number ? 0 : best - _head.Number;
             var hasAnswer = asked.Any(peer => peer.Status is not null);
             var settled = _head is not null && (asked.Length == 0 || hasAnswer);
-            var state = _snapshotSearch is { } sought && _run is null
+            var state = _snapshotSearch is { } sought && _run is null && !SkipsHistory
                 ? new SyncState(settled, behind, sought.Text(_head!.Number + 1), _isStuck)
                 : new SyncState(settled, behind, !settled ? "asking peers for their heads"
                     : _run?.Text ?? (behind > AheadMin ? $"{behind} frames behind" : ""));
@@ -95,6 +105,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         foreach (var node in held.TakeLast(KnownMax))
             _known.Add(node.Selector);
         (_head, Oldest) = (head, held[0].Number);
+        Trust?.OnRecovered(head);
         Report();
     }
 
@@ -200,15 +211,32 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         var ahead = Credible.Where(peer => peer.HeadToReach > _head!.Number + AheadMin).ToArray();
         _isStuck = ahead.Length > 0 && !ahead.Any(HasNeededHistory);
         var isSought = _isStuck || Credible.Any(peer => peer.IsOnUnverifiableFork);
-        var seats = isSought ? Seats : null;
-        if (isSought == _snapshotSearch is not null && (seats ?? []).SequenceEqual(_polledSeats ?? []))
+        if (_snapshotSearch is null)
+            _soughtSince = Now;
+        _replaysAll |= Now - _soughtSince >= SnapshotPatience;
+        var poll = isSought ? NewPoll() : null;
+        if (poll?.AsksSameAs(_poll) ?? _poll is null)
             return;
-        _polledSeats = seats;
+        _poll = poll;
         _snapshotSearch = isSought ? new StartSought(0, 0) : null;
-        Emit(new SeekStart(isSought ? _head!.State.Ring : null) { Seats = seats });
+        Emit(poll ?? new SeekStart(null));
         if (_isStuck && !PrefersSnapshot)
             Emit(new FramesGone(_head!.Number + 1, ahead.Min(peer => peer.FramesFrom)));
     }
+
+    SeekStart NewPoll()
+    {
+        var poll = new SeekStart(Head.State.Ring) { Seats = Seats };
+        if (poll.Seats is not null || Trust?.MembersAt(Head) is not { } members)
+            return poll;
+        var polled = !_isStuck || Now - _soughtSince < SnapshotTrust.Grace ? members : SnapshotTrust.Narrow(
+            members, key => StatusOf(key) is not null, key => StatusOf(key)?.HeadNumber > Head.Number + AheadMin);
+        // The votes of the last checkpoints may be missing from a branch that continues them.
+        var slack = Math.Min(Head.State.Final, 2 * (ulong)Profile.CheckpointFrames);
+        return poll with { Trusted = polled, FinalMin = polled.Length < members.Length ? Head.State.Final - slack : 0 };
+    }
+
+    SyncStatus? StatusOf(Bytes32 member) => Find(PeerId.FromEd25519(member.ToArray()))?.Status;
 
     /// <summary>Whether the peer has what gossip will not bring: more frames or pulses, or a branch of its own, which
     /// may be heavier without being longer.</summary>
@@ -231,8 +259,14 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     /// <summary>The seats have a snapshot well ahead of this validator. Unlike old frames, it cannot have been made up
     /// by former validators.</summary>
-    bool PrefersSnapshot
-        => Trusted?.At.Number > _head!.Number + (ulong)(reelFrames + (2 * ConsensusLimits.SnapshotFrames));
+    bool PrefersSnapshot => SkipsHistory
+        || Trusted?.At.Number > _head!.Number + (ulong)(reelFrames + (2 * ConsensusLimits.SnapshotFrames));
+
+    /// <summary>A node with an empty journal takes the members' snapshot, so that the time of a join does not depend on
+    /// how many frames they retain.</summary>
+    bool SkipsHistory => _head is { Number: 0 } && !_replaysAll && Trust is { IsArchive: false }
+        && Trust.MembersAt(_head) is { } members
+        && members.Any(key => StatusOf(key)?.HeadNumber > (ulong)(reelFrames + (2 * SnapshotFrames)));
 
     void Start(PeerId peer, SyncStatus target)
     {

@@ -119,6 +119,15 @@ public sealed record SeekStart(ProverRing? Members) : SyncEffect
 {
     /// <summary>The key of each seat, if these vouch for the snapshot instead of the members.</summary>
     internal IReadOnlyList<Bytes32>? Seats { get; init; }
+
+    /// <summary>The members to poll instead, by <see cref="SnapshotTrust"/>. They cannot vouch for a market.</summary>
+    internal IReadOnlyList<Bytes32>? Trusted { get; init; }
+
+    /// <summary>A snapshot with less finality is of a branch that has left this node's final frames.</summary>
+    internal ulong FinalMin { get; init; }
+
+    internal bool AsksSameAs(SeekStart? other) => other is not null && (Seats ?? []).SequenceEqual(other.Seats ?? [])
+        && (Trusted is null ? other.Trusted is null : other.Trusted?.SequenceEqual(Trusted) == true);
 }
 
 /// <summary>The progress of the search for a snapshot.</summary>
@@ -128,7 +137,7 @@ public sealed record StartSought(int Alike, int Needed)
 {
     /// <summary>The problem and its remedy, for the operator.</summary>
     public string Text(ulong frame) => $"NoHistory: no peer has frame {frame} any more; {Alike} of {Needed} members "
-        + "offer the same snapshot; start more members, or a node with quil.journal.keep = all";
+        + "offer the same snapshot; start more members, or if they have been replaced, see docs/operations/journal.md";
 }
 
 /// <summary>This node's sync status relative to its peers.</summary>

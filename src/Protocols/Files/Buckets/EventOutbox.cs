@@ -18,10 +18,14 @@ public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
 
     internal static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
-    readonly TimeSpan _wait = Turn * (1 + members.Count(member => member.CompareTo(self) < 0));
     readonly Dictionary<AtomKey, (Instant Due, AtomContent Content)> _events = [];
     readonly SortedSet<(Instant Due, AtomKey Key)> _order = [], _postponed = [];
     Instant _retryAt;
+
+    /// <summary>For a network whose members change.</summary>
+    internal Func<IReadOnlyList<Bytes32>> CurrentMembers { get; init; } = () => members;
+
+    TimeSpan Wait => Turn * (1 + CurrentMembers().Count(member => member < self));
 
     public int Count => _events.Count;
 
@@ -42,7 +46,7 @@ public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
 
     public void Apply(AtomFact fact, Instant now)
     {
-        var (key, due) = (fact.Content.Key, fact.Author == self ? now : now + _wait);
+        var (key, due) = (fact.Content.Key, fact.Author == self ? now : now + Wait);
         if (!fact.Alive)
             Remove(key);
         else if (BucketEvent.TryRead(fact.Content.Body.Span, out _) && _events.TryAdd(key, (due, fact.Content)))

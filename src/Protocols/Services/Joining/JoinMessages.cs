@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
@@ -39,7 +40,12 @@ sealed record JoinRequest(byte[] Token, bool IsClaim, IReadOnlyList<Multiaddr> A
 /// <param name="Now">The agreed time, in milliseconds since 1970.</param>
 /// <param name="Servers">Including the new one.</param>
 /// <param name="Files">The settings and secrets that all servers share.</param>
-sealed record JoinGrant(long Now, IReadOnlyList<ServerRow> Servers, byte[] Files);
+sealed record JoinGrant(long Now, IReadOnlyList<ServerRow> Servers, byte[] Files)
+{
+    /// <summary>It is newer than whatever the server's own journal says.</summary>
+    public MemberDirectory DirectoryOf(Bytes32 filter) => new(filter, ulong.MaxValue, IsMarketOpen: false,
+        [.. Servers.Select(static one => new DirectoryEntry(one.PublicKey(), IsActive: true, one.Addresses))]);
+}
 
 /// <summary>The addresses of one server.</summary>
 static class AddressList

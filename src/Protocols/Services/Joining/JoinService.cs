@@ -19,6 +19,8 @@ sealed class JoinService(TableTransaction tx, Input input)
     public static Refusal NotValid(string cause)
         => new(Refusal.Denied, $"the token {cause}; get a new one with `quil server invite`");
 
+    public static ServerRow[] ServersIn(TableTransaction rows) => [.. rows.All<ServerRow>(Servers)];
+
     public JsonObject Run(string action)
     {
         InvitationRow[] concerned = action switch
