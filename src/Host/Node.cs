@@ -199,6 +199,7 @@ public sealed class Node : IAsyncDisposable
             ReplacedKeys = () => home.ReplacedKeys,
             SharedFiles = new SharedFiles(settings.Node, genesis, home, keys, credentials),
             Keep = settings.Journal.Keep,
+            SlowsWhenIdle = ServerHome.Is(Path.GetDirectoryName(settings.Node.GenesisFile)!),
             Vault = await ChatStreams.HideAsync(
                 await OpenVaultAsync(settings, identity, store), store.Actors.Database, genesis.Level, output.Info),
             Comms = settings.Comms,

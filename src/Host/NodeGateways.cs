@@ -263,10 +263,10 @@ sealed class NodeGateways(
         return port;
     }
 
-    /// <summary>The newest frame is over two slots old.</summary>
+    /// <summary>The next frame is over a slot late.</summary>
     bool IsLagging(TimeProvider time)
         => ports.Feed.Status?.Head is not { } head || time.GetUtcNow().UtcTicks - head.Timestamp.Ticks
-            > 2 * ports.Genesis.Profile.SlotMilliseconds * TimeSpan.TicksPerMillisecond;
+            > (ports.Feed.SlotsPerFrame + 1) * ports.Genesis.Profile.SlotMilliseconds * TimeSpan.TicksPerMillisecond;
 
     T Own<T>(T part)
         where T : IDisposable

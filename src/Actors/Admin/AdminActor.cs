@@ -3,6 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
@@ -10,6 +11,7 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Admin;
@@ -139,6 +141,9 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     void OnTick()
     {
         _turn++;
+        // An idle server that nobody watches only asks and then publishes, once a second.
+        if (_chain is { IsIdle: true } && _feed.Events.Readers == 0 && _turn % TicksPerSecond > 1)
+            return;
         // Capture the tree first, or this tick's requests would show up in mailbox depths.
         if (_turn % TicksPerSecond == 1 && _feed.Events.Readers > 0
             && Inspector.Of(Context.System).Tree("/user", TreeDepthMax, TreeActorsMax) is { } tree)
@@ -170,6 +175,11 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     {
         _asked.Remove(nameof(GetChainStatus));
         _chain = chain;
+        _feed.SlotsPerFrame = chain.IsIdle ? FramePace.IdleSlots : 1;
+        // Deleted blocks are freed, and replicas compared, frame by frame.
+        if (chain.IsIdle && _feed.Status?.Health?.Issues.Any(static issue
+            => issue.Check is HealthModel.Disk or HealthModel.Shards or HealthModel.Learner) == true)
+            Context.System.EventStream.Publish(new FramesWanted());
         _headSeen = Math.Max(_headSeen, chain.Head?.Number ?? 0);
     }
 

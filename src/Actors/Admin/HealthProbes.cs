@@ -133,7 +133,7 @@ sealed class HealthProbes(
             TokenExpires = TokenExpiry.Next(_tokens, Clock.Now(system).UnixMilliseconds),
             LastBackupMs = _backups?.State.Last?.Time ?? 0,
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
-            ProofInterval = TimeSpan.FromMilliseconds(node.SlotMilliseconds) * active.Length,
+            ProofInterval = TimeSpan.FromMilliseconds(node.SlotMilliseconds) * feed.SlotsPerFrame * active.Length,
             RecentProofs =
                 (_accepted.Growth((long)status.ProofsAccepted, Now), _missed.Growth((long)status.ProofsMissed, Now)),
         }, _blocks, _space, shards, unreachable);

@@ -68,6 +68,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
                 _sync.OnPeer(peer.Id);
         });
         On<AskStatus>(_ => _sync.AskAll());
+        Receive<PaceChanged>(pace => PollEvery(pace.IsIdle ? FramePace.IdleSlots : StatusSlots));
         On<StepLate>(_ => _sync.OnDeadline());
         On<RequestReceived>(request =>
         {
@@ -117,10 +118,12 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         Context.System.EventStream.Subscribe(Self, typeof(PeerDisconnected));
         _settings.Net.Tell(PeerProtocols.Sync.ServedBy(Self));
         _settings.Net.Tell(new GetPeers());
-        Timers.StartPeriodicTimer(nameof(AskStatus), AskStatus.Instance,
-            TimeSpan.FromMilliseconds(StatusSlots * _settings.Genesis.Profile.SlotMilliseconds));
+        PollEvery(StatusSlots);
         _sync.OnReady(ready.Head, ready.Nodes.Values);
     }
+
+    void PollEvery(int slots) => Timers.StartPeriodicTimer(nameof(AskStatus), AskStatus.Instance,
+        TimeSpan.FromMilliseconds(slots * _settings.Genesis.Profile.SlotMilliseconds));
 
     // There is no Context when the actor is stopped while a restart waits for its children.
     protected override void PostStop() => _system.EventStream.Unsubscribe(Self);

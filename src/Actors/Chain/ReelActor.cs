@@ -117,7 +117,9 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         ApplyFinality();
         _settings.Topics.Tell(new JoinTopic(TopicNames.Frames(_settings.Genesis), Self)
         {
-            MessagesPerSecond = 1_000.0 / _rules.Profile.SlotMilliseconds,
+            // Peers must not be penalised for the frames that an idle chain does not make.
+            MessagesPerSecond = _settings.SlowsWhenIdle && !_reel.Head.State.Market.IsOpen ? null
+                : 1_000.0 / _rules.Profile.SlotMilliseconds,
             ValidatesSlowly = true,
         });
     }

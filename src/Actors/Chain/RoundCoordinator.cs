@@ -51,7 +51,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         _coins = new CoinIndex(_profile);
         _first = settings.Genesis.FirstSelector();
         _vdf = VdfLink.Profile(_profile);
-        _round = new Round(_rules, settings.Identity.Address, _profile.PeersToLeadMin);
+        _round = new Round(_rules, settings.Identity.Address, _profile.PeersToLeadMin)
+        { Pace = settings.SlowsWhenIdle ? new FramePace(settings.Genesis) : null };
         Facts();
         Leading();
         Requests();
@@ -87,6 +88,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         Context.System.EventStream.Subscribe(Self, typeof(PeerSilent));
         Context.System.EventStream.Subscribe(Self, typeof(PeerHeard));
         Context.System.EventStream.Subscribe(Self, typeof(ClockCompared));
+        if (_settings.SlowsWhenIdle)
+            Context.System.EventStream.Subscribe(Self, typeof(FramesWanted));
         _settings.Net.Tell(new GetPeers());
     }
 
@@ -155,7 +158,13 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                     around.OnSilent(peer.Id);
             }
         }));
-        On<PeerConnected>(fact => _round.OnAround(around => around.OnConnected(fact.Peer)));
+        On<FramesWanted>(_ => _round.Wake());
+        On<PeerConnected>(fact =>
+        {
+            // It may be a learner, which cannot make the frames that it waits for.
+            _round.Wake();
+            _round.OnAround(around => around.OnConnected(fact.Peer));
+        });
         On<PeerDisconnected>(fact => _round.OnAround(around => around.OnGone(fact.Peer)));
         On<PeerSilent>(fact => _round.OnAround(around => around.OnSilent(fact.Peer)));
         On<PeerHeard>(fact => _round.OnAround(around => around.OnHeard(fact.Peer)));
@@ -286,7 +295,10 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     void On<T>(Action<T> input) => Receive<T>(message =>
     {
         var now = _round.Now = Clock.Now(Context.System);
+        var wasIdle = _round.IsIdle;
         input(message);
+        if (wasIdle != _round.IsIdle)
+            _children!.Sync.Tell(new PaceChanged(_round.IsIdle));
         while (_round.TryTake(out var effect))
             CarryOut(effect);
         Timers.SetDeadline(TurnDue.Instance, ref _timer, _round.Deadline, now);
@@ -326,7 +338,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
 
     void Requests()
     {
-        Receive<Candidate>(candidate =>
+        On<Candidate>(candidate =>
         {
             var valid = Canonical.TryRead<Request>(candidate.Data.Span, out var request);
             var verdict = !valid ? Verdict.Reject
@@ -336,10 +348,10 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 // At an old head, an honest peer's request expires too late.
                 : _rules.CheckRequest(request, head) != FrameReject.None
                     ? _round.Phase.Phase == ChainPhase.Syncing ? Verdict.Ignore : Verdict.Reject
-                : _rules.IsPaidFor(request, head) && _round.Requests.Add(request) ? Verdict.Accept : Verdict.Ignore;
+                : _rules.IsPaidFor(request, head) && _round.TryAdd(request) ? Verdict.Accept : Verdict.Ignore;
             Sender.Tell(new Validated(candidate.Ticket, verdict));
         });
-        Receive<SubmitRequest>(submit =>
+        On<SubmitRequest>(submit =>
         {
             var hash = submit.Request.RequestHash();
             if (_round.Head is not { } head)
@@ -353,7 +365,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 Sender.Tell(new RequestAccepted(hash));
             else if (!_rules.IsPaidFor(submit.Request, head))
                 Sender.Tell(new RequestRefused(hash, _rules.ExplainUnpaid(submit.Request, head)));
-            else if (!_round.Requests.Add(submit.Request))
+            else if (!_round.TryAdd(submit.Request))
                 Sender.Tell(new RequestRefused(hash, "too many requests are waiting for a frame; try again later"));
             else
             {
@@ -385,16 +397,22 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         Receive<GetRound>(query => Route(_children?.Reel, query, ChainRound.None));
         Receive<GetFinalProof>(query => Route(_children?.Finality, query, new FinalProof(null)));
         Receive<GetMembers>(Members);
-        Receive<SetAim>(Members);
-        Receive<VoteForLevel>(Members);
+        On<SetAim>(ChangeMembers);
+        On<VoteForLevel>(ChangeMembers);
         Receive<GetLevelStanding>(query => Route(_level, query, LevelStanding.Unknown));
-        Receive<ExpelMember>(Members);
-        Receive<AdmitMember>(Members);
+        On<ExpelMember>(ChangeMembers);
+        On<AdmitMember>(ChangeMembers);
         Receive<GetLight>(query => Route(_children?.Voters, query, new LightRead(null)));
         Receive<GetShardEntries>(_ => Sender.Tell(_round.Head is not { } head ? new ShardEntryList(0, [])
             : new ShardEntryList(head.Number, [.. head.State.Shards.Values.Select(shard => new ShardEntryState(
                 ChainViews.Committed(shard),
                 [.. head.State.Ring.Signers(shard.Entry.ShardId).Select(member => member.Address)]))])));
+    }
+
+    void ChangeMembers(object request)
+    {
+        _round.Wake();
+        Members(request);
     }
 
     void Members(object query) => Route(_children?.Members, query, MemberStanding.None);
@@ -431,7 +449,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             isLeading, _round.Made, _round.Followed,
             head is null ? [] : [.. head.State.Ring.Active(Bytes32.Zero).Select(member => member.Address)],
             _round.Requests.Count)
-        { Finality = _finality };
+        { Finality = _finality, IsIdle = _round.IsIdle };
     }
 
     sealed record TurnDue

@@ -30,6 +30,13 @@ sealed record ProvePulses(ChainState State);
 /// <summary>To the master clock: whether to stop proving pulses, because the chain has enough.</summary>
 sealed record PausePulses(bool IsPaused);
 
+/// <summary>On the event stream: work that advances with each frame is waiting, so the chain must not be idle.
+/// </summary>
+sealed record FramesWanted;
+
+/// <summary>To the sync actor: the chain has begun or ended the slow pace of <see cref="FramePace"/>.</summary>
+sealed record PaceChanged(bool IsIdle);
+
 /// <summary>To the round: a verified step of a seed, for this node's next frame.</summary>
 sealed record SeedStepKnown(Request Step);
 

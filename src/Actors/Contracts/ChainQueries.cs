@@ -34,6 +34,9 @@ public sealed record ChainStatus(
 {
     /// <summary>Null until the votes are read.</summary>
     public FinalityState? Finality { get; init; }
+
+    /// <inheritdoc cref="Round.IsIdle"/>
+    internal bool IsIdle { get; init; }
 }
 
 /// <param name="Profile">VDF profile, e.g. "devnet-512".</param>

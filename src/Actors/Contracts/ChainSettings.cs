@@ -76,6 +76,9 @@ public sealed record ChainSettings
     /// <summary>The members that the node has stored outside its journal; null if it has none.</summary>
     internal Func<MemberDirectory?> Directory { get; init; } = static () => null;
 
+    /// <summary>Whether the node follows a <see cref="FramePace"/>.</summary>
+    internal bool SlowsWhenIdle { get; init; }
+
     /// <summary>What frames pay.</summary>
     public required IRewardPolicy Rewards { get; init; }
 }

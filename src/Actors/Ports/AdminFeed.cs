@@ -59,6 +59,9 @@ public sealed class AdminFeed
         internal set => _areShardsRead = value;
     }
 
+    /// <summary>The slots from one frame to the next, which are several while a server is idle.</summary>
+    internal int SlotsPerFrame { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = 1;
+
     /// <summary>Null until the ledger answered.</summary>
     public EarningsView? Earnings
     {

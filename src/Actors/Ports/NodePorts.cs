@@ -120,6 +120,9 @@ public sealed record NodePorts
     /// <inheritdoc cref="Chain.ChainSettings.SnapshotFrames"/>
     internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
+    /// <inheritdoc cref="Chain.ChainSettings.SlowsWhenIdle"/>
+    internal bool SlowsWhenIdle { get; init; }
+
     /// <summary>Returns the given number of cryptographically secure random bytes.</summary>
     public required Func<int, byte[]> RandomBytes { get; init; }
 

@@ -152,6 +152,7 @@ public static class NodeSupervisor
         ServicesPath = ports.HasServices ? "/user/os/services" : null,
         ClusterKey = ports.ClusterKey,
         Keys = ports.Keys,
+        SlowsWhenIdle = ports.SlowsWhenIdle,
         Directory = () => ports.SharedFiles?.Members,
         RandomBytes = ports.RandomBytes,
         Rewards = new ScoreUnitReward(

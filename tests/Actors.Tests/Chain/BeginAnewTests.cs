@@ -132,10 +132,13 @@ public class BeginAnewTests
     [Fact]
     public void Without_enough_members_it_says_what_is_missing_and_waits()
     {
-        using var world = World(3);
+        // Its empty journal cannot tell whether a market has opened, so one member is not enough.
+        using var world = World(3, isNew: true);
         world.Nodes[1].Kill();
         world.Start(2);
-        Assert.True(world.Run(30, () => world.Nodes[2].Status().Reason.Contains("1 of 2", StringComparison.Ordinal)));
+        world.Run(60);
+
+        Assert.Contains("1 of 2", world.Nodes[2].Status().Reason, StringComparison.Ordinal);
         var status = world.Nodes[2].Status();
         Assert.Equal(ChainPhase.Degraded, status.Phase);
         Assert.StartsWith($"NoHistory: no peer has frame {status.Head!.Number + 1} any more", status.Reason,
@@ -144,6 +147,20 @@ public class BeginAnewTests
         Assert.True(world.Run(60, () => IsInStep(world)), world.Nodes[2].Status().ToString());
         world.Run(5);
         AssertSameBooks(world);
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(4, false)]
+    public void One_member_suffices_if_the_absent_ones_cannot_have_revoked_it(int members, bool suffices)
+    {
+        using var world = World(members);
+        foreach (var absent in world.Nodes.Skip(1).SkipLast(1))
+            absent.Kill();
+
+        world.Start(members - 1);
+
+        Assert.Equal(suffices, world.Run(60, () => IsInStep(world)));
     }
 
     [Fact]

@@ -28,18 +28,19 @@ sealed class JoinWorld : IDisposable
     readonly SimOwner _owner;
     int _written;
 
-    public JoinWorld(ulong seed = 1)
+    public JoinWorld(ulong seed = 1, Func<HouseSettings, HouseSettings>? adjust = null)
     {
         // The built-in invariants assume that all nodes share one genesis.
         World = World.Create(seed, new WorldOptions { BuiltIn = false });
-        _network = HouseNetwork.Build(World, 1, DurabilityCatalog.Economical(HouseSettings.FastAging) with
+        var settings = DurabilityCatalog.Economical(HouseSettings.FastAging) with
         {
             Dials = 4,
             ShardBits = 0,
             HasServices = true,
             AdminTurn = TimeSpan.FromSeconds(2),
             SharedFiles = node => _servers[node.Index],
-        });
+        };
+        _network = HouseNetwork.Build(World, 1, adjust?.Invoke(settings) ?? settings);
         (First.Node, First.Key, First.Genesis) = (World.Nodes[0], _network.Identities[0].PublicKey, _network.Genesis);
         First.AddNames([new("n1", $"{First.Key}", [])]);
         _owner = new SimOwner(_network, World.Stream("owner"));

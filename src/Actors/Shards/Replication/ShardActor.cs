@@ -20,6 +20,9 @@ namespace QuilActors.Actors.Shards;
 /// replica that lost its journal fetches a snapshot and the later batches from another one.</summary>
 sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 {
+    /// <summary>So many purged atoms in one frame suggest that more are waiting.</summary>
+    const int BulkPurgeMin = 512;
+
     const string Wake = "wake";
 
     /// <summary>After a start, log compaction waits for subscribers that need the batches since their marks.</summary>
@@ -628,6 +631,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         // Purging takes at most half of the time, so that no requests queue up behind the frames.
         if (forgotten.Count > 0)
             _purgesFrom = Now + (Now - began);
+        if (forgotten.Count >= BulkPurgeMin || _entries.IsTrieBehind)
+            Context.System.EventStream.Publish(new FramesWanted());
         CompactJournal(forgotten.Count);
     }
 

@@ -45,6 +45,8 @@ public sealed class Successions : ICanonical<Successions>
     /// <summary>Null while its clique is not spent.</summary>
     public Succession? Of(IdentityAddress old) => _spent.Find(old.Hash);
 
+    internal bool HasTimelockAt(ulong frame) => _spent.Any(one => one.IsOpenAt(frame));
+
     /// <summary>The frame that included the commit; null if there is none or it was pruned.</summary>
     public ulong? FrameOf(PcasCommit commit) => _commits.Find(KeyOf(commit))?.Frame;
 

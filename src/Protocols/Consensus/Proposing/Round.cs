@@ -95,6 +95,12 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
 
     internal StateVerdict Verdict { get; private set; } = StateVerdict.Intact;
 
+    /// <summary>Null for a node that always keeps the full pace.</summary>
+    internal FramePace? Pace { get; init; }
+
+    /// <summary>Whether this node spaces its frames by <see cref="FramePace.IdleSlots"/>.</summary>
+    internal bool IsIdle { get; private set; }
+
     public int Peers => _around.Peers;
 
     /// <summary>Count of this node's frames applied to the head's branch.</summary>
@@ -123,10 +129,10 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         }
     }
 
-    /// <summary>Pulses are pruned only with frames, so they must not pile up while a member waits for its peers.
-    /// </summary>
+    /// <summary>Pulses are pruned only with frames, so they must not pile up while a member waits for its peers. An
+    /// idle chain needs one for each frame.</summary>
     internal bool HasEnoughPulses => Head is { State.Market.IsOpen: false }
-        && _pulses!.Newest.Number >= Head.Header.MasterNumber + ConsensusLimits.ReelFrames;
+        && _pulses!.Newest.Number >= Head.Header.MasterNumber + (IsIdle ? 1 : (ulong)ConsensusLimits.ReelFrames);
 
     /// <summary>On an open chain, anyone could stop the leaders by announcing a head that does not exist.</summary>
     bool BelievesPeers => !Head!.State.Validators.IsOpen || Now - Head.Header.Timestamp > _slot * RecentSlots;
@@ -145,6 +151,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     public void OnReady(FrameNode head, Frame? unsent)
     {
         Head = head;
+        Pace?.Wake(head);
         if (unsent is not null)
             OnStored(unsent);
     }
@@ -156,6 +163,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         {
             if (node.Header.Prover == self) Made++;
             else Followed++;
+            Pace?.OnFrame(node);
             foreach (var request in node.Frame.Body.Requests)
                 Requests.Remove(request.RequestHash());
         }
@@ -174,7 +182,32 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         => (_votes, _evidence) = (votes, breaches);
 
     /// <summary>Replaces the membership requests available for inclusion.</summary>
-    public void OnWishes(IReadOnlyList<MemberOp> wishes) => _memberRequests = wishes;
+    public void OnWishes(IReadOnlyList<MemberOp> wishes)
+    {
+        _memberRequests = wishes;
+        if (wishes.Count > 0)
+            Wake();
+    }
+
+    /// <summary>Pools a request for a later frame.</summary>
+    /// <returns>False if the pool refuses it.</returns>
+    internal bool TryAdd(Request request)
+    {
+        var isAdded = Requests.Add(request);
+        if (isAdded && FramePace.IsUrgent(request))
+            Wake();
+        return isAdded;
+    }
+
+    /// <summary>Something waits for frames.</summary>
+    internal void Wake()
+    {
+        if (Pace is null || Head is null)
+            return;
+        Pace.Wake(Head);
+        if (IsIdle)
+            Schedule();
+    }
 
     /// <summary>Replaces the verified step of a seed that is available for inclusion.</summary>
     internal void OnSeedStep(Request step) => _seedStep = step;
@@ -238,6 +271,10 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// position, so that nodes which were waiting do not all lead at once.</summary>
     void Schedule()
     {
+        // All turns have opened during an idle wait, so the leaders need a new stagger.
+        (var wasIdle, IsIdle) = (IsIdle, Head is not null && _around.HasAllMembers && Pace?.IsIdle(Head) == true);
+        if (wasIdle && !IsIdle)
+            _readySince = null;
         if (!MaySign && _draft is not null)
         {
             _draft = null;
@@ -261,6 +298,8 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         if (_draft is not null)
             return;
         var staggered = _readySince.Value + _slot * Math.Min(turn.Position, StaggerSlotsMax);
+        if (IsIdle)
+            opens += _slot * (FramePace.IdleSlots - 1);
         Deadline = new[] { opens, staggered, _collectedAt }.Max();
     }
 

@@ -16,6 +16,8 @@ public sealed class Surroundings(int peersMin)
     /// <summary>Other members that are expected to run. No more peers than these are required.</summary>
     internal int OtherMembers { get; set; } = int.MaxValue;
 
+    internal bool HasAllMembers => _peers.Count - _silent.Count >= OtherMembers;
+
     /// <summary>Why the node cannot lead, in one line; null if it can.</summary>
     public string? Fault
     {

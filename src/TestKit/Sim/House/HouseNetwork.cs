@@ -273,6 +273,7 @@ public sealed class HouseNetwork
             Keep = _settings.Keep,
             ReelFrames = _settings.ReelFrames,
             SnapshotFrames = _settings.SnapshotFrames,
+            SlowsWhenIdle = _settings.SlowsWhenIdle,
             Mix = _settings.Mix,
             Audit = _settings.Audit,
             Storage = _settings.Storage,

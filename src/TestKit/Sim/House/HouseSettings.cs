@@ -114,6 +114,8 @@ public sealed record HouseSettings
 
     internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
+    internal bool SlowsWhenIdle { get; init; }
+
     /// <summary>Null for nodes without a mix. With one, each node dials all others.</summary>
     public MixSettings? Mix { get; init; }
 
