@@ -13,6 +13,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services.Joining;
+using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Joining;
@@ -55,9 +56,12 @@ sealed class DirectoryKeeper : ReceiveActor, IWithTimers
     }
 
     /// <summary>Loopback addresses are left out, so that the copy of a home does not dial its original.</summary>
-    static string[] AddressesOf(IEnumerable<PeerInfo> peers) => ServerRow.TextsOf(AddressList.Best(peers
-        .SelectMany(static peer => peer.DialAddresses).Where(static address => !address.IsLoopback)
+    string[] AddressesOf(IEnumerable<PeerInfo> peers) => ServerRow.TextsOf(AddressList.Best(peers
+        .SelectMany(peer => peer.DialAddresses.Concat(AdvertisedBy(peer))).Where(static address => !address.IsLoopback)
         .Select(static address => address.WithPeer(null))));
+
+    IReadOnlyList<Multiaddr> AdvertisedBy(PeerInfo peer)
+        => SignedPeerRecord.TryOpen(peer.SignedRecord.Span, out var record, _ports.Signatures) ? record.Addresses : [];
 
     void OnPeers(PeerList list)
     {
