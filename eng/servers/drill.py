@@ -189,7 +189,9 @@ class Drill:
         self.laptop.run("quil backup now")
         self.start_over(RESTORE[0])
         self.first.run(RESTORE[1].replace("/backups", f"/backups{prefix}"), typed=self.words)
-        find("has its owner", self.first.run(f"{self.with_ca(RESTORE[2])} --yes"))
+        printed = self.first.run(f"{self.with_ca(RESTORE[2])} --yes")
+        find("has its owner", printed)
+        self.log_in(printed)
         self.customers.verify(self.first)
 
     def age(self) -> None:
