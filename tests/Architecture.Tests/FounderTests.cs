@@ -16,7 +16,9 @@ public sealed class FounderTests
         // It asks whether the members have changed.
         "TableActor",
         // They only add the founders to other keys, or count them for a report.
-        "BackupCreation", "HolderNode", "RewardLedger",
+        "BackupCreation", "RewardLedger",
+        // A founder may tell a new holder its account. Without one, the operator does.
+        "HolderNode",
     ];
 
     [Fact]

@@ -159,9 +159,12 @@ public sealed class BucketRulesTests
         foreach (var (self, turns) in ((int, int)[])[(1, 0), (0, 1), (2, 3)])
         {
             var outbox = new EventOutbox(nodes[self], nodes);
+            var grown = new EventOutbox(nodes[self], [default]) { CurrentMembers = () => nodes };
+            grown.Apply(fact with { Author = nodes[1] }, _world.Now);
             outbox.Apply(fact with { Author = nodes[1] }, _world.Now);
             outbox.Apply(fact with { Author = nodes[1] }, _world.Now + Day);
             Assert.Equal(_world.Now + EventOutbox.Turn * turns, outbox.Due);
+            Assert.Equal(outbox.Due, grown.Due);
             var sent = Assert.Single(outbox.Take(outbox.Due!.Value, 9)).Event;
             Assert.False(EventOutbox.IsOver(sent, Answer.Unavailable(""), _world.Now + Day * 9));
             Assert.False(EventOutbox.IsOver(sent, new Answer([], Refusal.OverLimit), _world.Now));
