@@ -48,7 +48,8 @@ sealed class JoinWorld : IDisposable
         Ask<object>(First.View.Actors.Files, new CreateBucket(Bucket));
         Rotate(First);
         Write();
-        RunUntilPruned(1);
+        if (_network.Keep.Frames is not null)
+            RunUntilPruned(1);
     }
 
     public World World { get; }
