@@ -3,18 +3,26 @@
 #   (no option), --fast   every rule and one real network: no tests with the trait speed=slow, and fewer seeds
 #   --all                 all tests but the longest
 #   --soak                all tests, with many more seeds, rounds and inputs
+#   --projects "A B"      only these test projects
 # Other arguments go to `dotnet test`. A --filter without a tier selects from all tests.
 # With QUIL_LISTED_SKIPS_ONLY=1, a skipped test that tests/allowed-skips.txt does not list counts as failed.
 # With QUIL_PRECOMPILE=1, eng/precompile.sh runs before the tests with real nodes.
-# QUIL_PHASES lists the earlier phases of the run as NAME=SECONDS, for the report.
+# QUIL_PHASES lists the earlier phases of the run for the report; see eng/phases.sh.
+# QUIL_SKIPPED_CHECK is "NAME: REASON" of an earlier check that could not run, and counts as skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-tier='' filter='' arguments=()
+source eng/phases.sh
+skipped_check=${QUIL_SKIPPED_CHECK:-}
+unset QUIL_SKIPPED_CHECK
+
+tier='' filter='' projects='' arguments=()
 while [ $# -gt 0 ]; do
   case $1 in
     --fast | --all | --soak) tier=$1 ;;
     --filter) filter=${2:?--filter needs an expression, such as a part of a test name}; shift ;;
+    --projects) projects=${2:?--projects needs names, such as Cli}; shift ;;
+    --changed) echo '--changed must be the first option, and has no tiers' >&2; exit 2 ;;
     --filter=*) filter=${1#*=} ;;
     *) arguments+=("$1") ;;
   esac
@@ -48,29 +56,34 @@ for project in tests/*.Tests; do
   esac
 done
 
-run_job() { # job, arguments of `dotnet test`...
-  local niceness projects project status=0
-  read -r niceness projects <<<"$1"
-  for project in $projects; do
+timed() { # name, command...; jobs overlap, so this counts the processor time of the command and its children
+  local TIMEFORMAT="$1=%0R=%0U=%0S"
+  { time "${@:2}" 2>&1; } 2>>"$QUIL_PROJECT_TIMES"
+}
+
+run_job() { # job, the wanted projects or nothing, arguments of `dotnet test`...
+  local niceness names project status=0
+  read -r niceness names <<<"$1"
+  for project in $names; do
+    [[ " ${2:-$project} " = *" $project "* ]] || continue
     if [ "$project" = Cli ] && [ -n "${QUIL_PRECOMPILE:-}" ]; then
-      eng/precompile.sh || echo 'eng/precompile.sh failed, so the tests with real nodes will take longer'
-      printf '%s ' "precompilation=$SECONDS" >>"$QUIL_PROJECT_TIMES"
+      timed precompilation eng/precompile.sh ||
+        echo 'eng/precompile.sh failed, so the tests with real nodes will take longer'
     fi
-    SECONDS=0
-    QUIL_PRECOMPILE='' nice -n "$niceness" dotnet test "tests/$project.Tests" -c Release --no-build --nologo -v m \
-      --logger "trx;LogFileName=$project.trx" "${@:2}" 2>&1 || status=1
-    printf '%s ' "tests/$project=$SECONDS" >>"$QUIL_PROJECT_TIMES"
+    timed "tests/$project" env QUIL_PRECOMPILE= nice -n "$niceness" dotnet test "tests/$project.Tests" -c Release \
+      --no-build --nologo -v m --logger "trx;LogFileName=$project.trx" "${@:3}" || status=1
   done
   return $status
 }
 
 export QUIL_PROJECT_TIMES=$results/times.txt
 status=0
-printf '%s\n' "${queue[@]}" | xargs -P 2 -I JOB bash -c "$(declare -f run_job); run_job \"\$@\"" lane \
-  JOB --results-directory "$results" "${arguments[@]}" | tee "$results/output.txt" || status=$?
+printf '%s\n' "${queue[@]}" | xargs -P 2 -I JOB bash -c "$(declare -f timed run_job); run_job \"\$@\"" lane \
+  JOB "$projects" --results-directory "$results" "${arguments[@]}" | tee "$results/output.txt" || status=$?
 
 [ -z "$QUIL_FAST" ] || printf '\nAnalyzers, slow tests and further seeds were left out; ./quil test --all runs them.\n'
+end_phase tests
 shopt -s nullglob
 awk -v status="$status" -v strict="${QUIL_LISTED_SKIPS_ONLY:-}" -v allowed=tests/allowed-skips.txt \
-  -v phases="${QUIL_PHASES:-} tests=$SECONDS $(<"$QUIL_PROJECT_TIMES")" \
+  -v skipped_check="$skipped_check" -v phases="$QUIL_PHASES $(tr '\n' ' ' <"$QUIL_PROJECT_TIMES")" \
   -v skip_file="${results#"$PWD"/}/skipped.txt" -f eng/test-report.awk "$results"/*.trx "$results/output.txt"

@@ -1,6 +1,7 @@
 # Reads the TRX files and the console output of a test run. Prints the slowest tests, the reasons for skips and the totals.
 # Variables: status (exit code of the run), allowed (path of the list of accepted skips), strict (enforce that list),
-# skip_file (where to list each skipped test), phases (NAME=SECONDS, separated by spaces).
+# skip_file (where to list each skipped test), phases (NAME=WALL[=PROCESSOR[=SYSTEM]] in seconds, separated by spaces),
+# skipped_check (NAME: REASON).
 
 function unescape(text) {
   gsub(/&quot;/, "\"", text); gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text); gsub(/&amp;/, "\\&", text)
@@ -24,6 +25,9 @@ function is_listed(skip,   entry) {
 
 BEGIN {
   while ((getline line < allowed) > 0) if (line !~ /^(#|[ \t]*$)/) listed[line]
+  if (split(skipped_check, part, ": ") == 2) {
+    skips[++skip_count] = part[1]; reason[part[1]] = part[2]; rows[part[1]] = skipped = 1
+  }
 }
 
 FILENAME ~ /\.trx$/ && /<UnitTestResult / {
@@ -49,9 +53,12 @@ FILENAME !~ /\.trx$/ && /Failed: *[0-9]+, Passed: *[0-9]+, Skipped: *[0-9]+/ {
 }
 
 END {
-  print "\nTime by phase (two test projects run at once):"
+  print "\nTime by phase (two test projects run at once):\n    wall processor"
   phase_count = split(phases, phase, " ")
-  for (i = 1; i <= phase_count; i++) if (split(phase[i], pair, "=") == 2) printf "%6d s  %s\n", pair[2], pair[1]
+  for (i = 1; i <= phase_count; i++) {
+    fields = split(phase[i], part, "=")
+    if (fields > 1) printf "%6d s %9s  %s\n", part[2], (fields > 2 ? (part[3] + part[4]) " s" : ""), part[1]
+  }
   for (rank = 1; rank <= 20; rank++) {
     slowest = ""
     for (name in seconds) if (seconds[name] >= 1 && (slowest == "" || seconds[name] > seconds[slowest])) slowest = name

@@ -33,7 +33,7 @@ public sealed class LauncherTests : IDisposable
             Directory.CreateDirectory(At(folder));
         foreach (var file in (string[])["Directory.Build.props", "Directory.Build.targets", "global.json", "src/A.cs"])
             Write(file, DateTime.UnixEpoch);
-        foreach (var file in (string[])["quil", "eng/run-tests.sh", "eng/test-report.awk"])
+        foreach (var file in (string[])["quil", "eng/phases.sh", "eng/run-tests.sh", "eng/test-report.awk"])
             File.Copy(Path.Combine(Repository.Root, file), At(file));
         File.WriteAllText(At("tools/dotnet"), Dotnet);
         File.SetUnixFileMode(At("tools/dotnet"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
@@ -101,6 +101,16 @@ public sealed class LauncherTests : IDisposable
     }
 
     [Fact]
+    public void Only_the_named_projects_run()
+        => Assert.EndsWith("\n4 passed, 0 failed, 2 skipped\n", Run("test --projects 'Host Crypto'").Said,
+            StringComparison.Ordinal);
+
+    [Fact]
+    public void A_check_that_could_not_run_counts_as_skipped() => Assert.EndsWith(
+        "1    no engine\n\n12 passed, 0 failed, 7 skipped\n", Run("test", skippedCheck: "containers: no engine").Said,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void Slow_tests_are_named_skips_are_grouped_and_a_skip_that_is_not_listed_can_fail_the_run()
     {
         File.WriteAllText(At("results.trx"), """
@@ -115,7 +125,7 @@ public sealed class LauncherTests : IDisposable
             """);
         var (exit, said) = Run("test");
         Assert.Equal(0, exit);
-        Assert.All(["build", "tests", "tests/Cli"], phase => Assert.Matches($@"\d s  {phase}\n", said));
+        Assert.All(["build", "tests", "tests/Cli"], phase => Assert.Matches($@"\d s +\d+ s  {phase}\n", said));
         Assert.Contains("63 s  A.Rows\n", said, StringComparison.Ordinal);
         Assert.Contains("names them):\n     2    install \"x\"\n\n", said, StringComparison.Ordinal);
         var list = Assert.Single(Directory.GetFiles(At("artifacts"), "skipped.txt", SearchOption.AllDirectories));
@@ -135,7 +145,7 @@ public sealed class LauncherTests : IDisposable
         File.SetLastWriteTimeUtc(At(path), changed);
     }
 
-    (int Exit, string Said) Run(string command, bool listedSkipsOnly = false)
+    (int Exit, string Said) Run(string command, bool listedSkipsOnly = false, string skippedCheck = "")
     {
         using var launcher = Process.Start(new ProcessStartInfo("bash", ["-c", $"bash quil {command} 2>&1"])
         {
@@ -145,6 +155,7 @@ public sealed class LauncherTests : IDisposable
             {
                 ["PATH"] = $"{At("tools")}:{Environment.GetEnvironmentVariable("PATH")}",
                 ["QUIL_LISTED_SKIPS_ONLY"] = listedSkipsOnly ? "1" : "",
+                ["QUIL_SKIPPED_CHECK"] = skippedCheck,
                 ["QUIL_SOAK"] = "",
                 ["QUIL_NIGHTLY"] = "",
                 ["QUIL_SEEDS"] = "",
