@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Rollback;

@@ -194,7 +194,7 @@ public sealed class DatabaseRetentionTests
         UploadSnapshot();
         Expire();
 
-        Assert.Equal(repeated.Snapshot.Objects.Keys(), _objects);
+        Assert.Equal(repeated.Snapshot.Objects.Keys().Order(), _objects.Order());
 
         CommitSnapshotRequest UploadSnapshot()
         {
