@@ -27,6 +27,7 @@ public sealed class World : IDisposable
     MessageType? _lastType;
     SimFailureException? _failure;
     IReadOnlyList<SimNode>? _core;
+    TimeSpan _skipped;
 
     World(ulong seed, WorldOptions options)
     {
@@ -131,6 +132,7 @@ public sealed class World : IDisposable
     {
         _nodes.Add(node);
         _core = null;
+        node.ClockState.Jump(_skipped.Ticks);
         node.Start();
         return node;
     }
@@ -311,6 +313,13 @@ public sealed class World : IDisposable
         else
             type.Tell(process.Node, message);
         BeforeMessage?.Invoke(process.Node, receiver.Path.ToStringWithoutAddress(), message);
+    }
+
+    /// <summary>Moves all wall clocks, also those of later nodes, since simulating days would take too long.</summary>
+    internal void LetPass(TimeSpan time)
+    {
+        _skipped += time;
+        _nodes.ForEach(node => node.ClockState.Jump(time.Ticks));
     }
 
     internal void Remove(SimNode node)

@@ -74,6 +74,31 @@ public sealed class VolumeReplicationTests : ProcessTest
     }
 
     [Fact]
+    public void A_standby_that_was_away_for_longer_than_the_history_restores_its_copy_and_takes_over()
+    {
+        Start(WithVolume);
+        var (primary, standby) = (Primary.Node, Standby);
+        Volumes.WithoutFuse.UnionWith(World.Nodes.Except([primary, standby]));
+        World.After(TimeSpan.Zero, () => standby.Stop(null));
+        Via = primary.Index;
+        foreach (var record in (string[])["b", "c", "d", "e"])
+        {
+            Net.Run(15);
+            Write(record);
+            World.LetPass(TimeSpan.FromDays(8));
+            Net.Run(55);
+        }
+        Assert.Equal(DatabaseCalls.TooEarly, Net.Call(DatabaseCalls.Locate(App, new(2)), Via).Code);
+
+        World.After(TimeSpan.Zero, standby.Start);
+        World.After(TimeSpan.FromSeconds(20), () => primary.Crash(CrashMode.KeepJournal));
+        Net.Run(60);
+
+        Assert.Equal("a b c d e", Get(standby.Index).Text);
+        Assert.Equal([standby], Volumes.Restores);
+    }
+
+    [Fact]
     public void After_a_stall_the_copy_continues_with_its_unconfirmed_round()
     {
         Start(WithVolume);

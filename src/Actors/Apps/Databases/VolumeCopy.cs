@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
@@ -117,7 +118,8 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
                 await file.ReplayAsync(writer => DatabaseRestore.ContinueAsync(store, log, from, isFuzzy, writer));
             }
         }
-        catch (DatabaseException failure) when (failure.Fault == DatabaseFault.Damaged)
+        catch (Exception failure) when (
+            failure is DatabaseException { Fault: DatabaseFault.Damaged } or Refusal { Code: DatabaseCalls.TooEarly })
         {
             // The content was replaced since, or that part of the log has expired.
             NeedsRestore = true;
