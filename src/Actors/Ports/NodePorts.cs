@@ -10,6 +10,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Backups;
@@ -49,6 +50,9 @@ public sealed record NodePorts
     /// <summary>Makes a shard take a snapshot after this many ops even if it saves no space, as short simulations
     /// need.</summary>
     internal int? SnapshotEveryOps { get; init; }
+
+    /// <inheritdoc cref="TableLog.SlackBytes"/>
+    internal int TableSlackBytes { get; init; } = TableLog.DefaultSlackBytes;
 
     /// <summary>Null: only peers can tell the node that its data is missing or rolled back.</summary>
     internal IStateMarkerStore? StateMarker { get; init; }

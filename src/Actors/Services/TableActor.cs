@@ -59,7 +59,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         {
             BufferBytes = ports.FlushBytes / 2,
         };
-        _log = new TableLog(key, ports.RandomBytes.Invoke, pager);
+        _log = new TableLog(key, ports.RandomBytes.Invoke, pager) { SlackBytes = ports.TableSlackBytes };
         _router = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
             new Random(unchecked((int)chance.Next())), this);
         _reads = new TableReads(_log, settings.Account, Self);

@@ -21,9 +21,10 @@ public sealed record TableEvent(byte[] Box) : ICanonical<TableEvent>
 /// in chunks between other events, and all earlier events can then be deleted.</summary>
 public sealed class TableLog
 {
+    internal const int DefaultSlackBytes = 2 << 20;
+
     const byte Version = 1;
     const int EventOverheadBytes = 256;
-    const int SlackBytes = 2 << 20;
 
     readonly RotatingKey _key;
     readonly Entropy _entropy;
@@ -70,6 +71,9 @@ public sealed class TableLog
 
     /// <summary>The compaction point: events up to this sequence number can be deleted.</summary>
     public long Needless { get; private set; }
+
+    /// <summary>How far the journal may exceed twice the size of the rows.</summary>
+    internal int SlackBytes { get; init; } = DefaultSlackBytes;
 
     internal Bytes32 VotedFor { get; private set; }
 

@@ -19,6 +19,9 @@ public sealed class SimSnapshots : ISnapshots
         disk.OnWipe += () => _stored = new MemorySnapshots();
     }
 
+    /// <summary>Lists them without simulated I/O.</summary>
+    internal ISnapshotCatalog Catalog => _stored;
+
     /// <returns>Puts the current snapshots on the wiped disk.</returns>
     internal Action<SimNode> Backup()
     {

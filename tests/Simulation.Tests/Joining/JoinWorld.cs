@@ -34,7 +34,6 @@ sealed class JoinWorld : IDisposable
         World = World.Create(seed, new WorldOptions { BuiltIn = false });
         var settings = DurabilityCatalog.Economical(HouseSettings.FastAging) with
         {
-            Dials = 4,
             ShardBits = 0,
             HasServices = true,
             AdminTurn = TimeSpan.FromSeconds(2),
@@ -98,7 +97,7 @@ sealed class JoinWorld : IDisposable
     public SimServer BeginJoin()
     {
         var server = NewMachine();
-        server.Install(Claim(server, Invite()), _network.Genesis);
+        server.Install(Claim(server, Invite()), _network);
         Until(() => Ask<MemberStanding>(server.View.Actors.Consensus, new SetAim(MemberAim.Member)).Head > 0);
         return server;
     }

@@ -65,12 +65,14 @@ sealed class SimServer : ISharedFiles
     public Task<JoinGrant> PresentAsync(byte[] token, IReadOnlyList<JoinToken.Contact> members, bool isClaim = true)
         => _client!.PresentAsync(new(token, isClaim, [SimNetwork.AddressOf(Node)]), members);
 
-    public void Install(JoinGrant grant, Genesis genesis)
+    public void Install(JoinGrant grant, HouseNetwork network)
     {
+        var genesis = network.Genesis;
         var recovery = grant.Files is [] ? null : Recovery.Parse(Encoding.UTF8.GetString(grant.Files), genesis);
         Genesis = genesis with { Recovery = recovery };
         AddNames(grant.Servers);
         Members = grant.DirectoryOf(genesis.Filter);
+        network.SetBootstrap(Node, grant.Servers.Select(static server => server.PublicKey()));
         Restart();
     }
 

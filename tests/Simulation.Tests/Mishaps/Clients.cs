@@ -4,7 +4,7 @@ using QuilActors.TestKit.Sim.Durability;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
 
-/// <summary>A write that was acknowledged.</summary>
+/// <summary>A write, and when it was acknowledged or refused.</summary>
 sealed record Written(Part Part, SimNode Node, string Record, TimeSpan At);
 
 /// <summary>Writes to the parts, and requires that each keeps what it has acknowledged.</summary>
@@ -14,7 +14,7 @@ sealed class Clients(Cluster cluster)
 
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
 
-    readonly List<Written> _written = [];
+    readonly List<Written> _written = [], _refused = [];
 
     TimeSpan Now => cluster.World.Now;
 
@@ -40,17 +40,27 @@ sealed class Clients(Cluster cluster)
         }));
 
     /// <summary>Each part must take a write through the first node, and then have all records at every node.</summary>
-    public async Task RequireAsync(string when, IEnumerable<Part> parts, IReadOnlyList<SimNode> nodes)
+    public Task RequireAsync(string when, IEnumerable<Part> parts, IReadOnlyList<SimNode> nodes)
+        => RequireAllAsync(when,
+            parts.Select(async part => await RetryWriteAsync(part, nodes[0]) ?? await FindLossAsync(part, nodes)));
+
+    public Task RequireWritesAsync(string when, IEnumerable<Part> parts, SimNode node)
+        => RequireAllAsync(when, parts.Select(part => RetryWriteAsync(part, node)));
+
+    public Task RequireRecordsAsync(string when, IEnumerable<Part> parts, IReadOnlyList<SimNode> nodes)
+        => RequireAllAsync(when, parts.Select(part => FindLossAsync(part, nodes)));
+
+    /// <summary>Deletes records, including those that a refused write may have left.</summary>
+    public Task DeleteAsync(Predicate<Written> isOld)
     {
-        var failures = await Task.WhenAll(parts.Select(async part =>
+        var old = _written.FindAll(isOld).Concat(_refused.FindAll(isOld));
+        _written.RemoveAll(isOld);
+        _refused.RemoveAll(isOld);
+        return Task.WhenAll(old.GroupBy(static one => one.Part, static one => one.Record).Select(async records =>
         {
-            var failure = await RetryAsync($"{part.Name}: a write at {nodes[0]}", () => WriteAsync(part, nodes[0]));
-            foreach (var node in nodes)
-                failure ??= await RetryAsync($"{part.Name}: a read at {node}", () => ReadAsync(part, node));
-            return failure;
+            foreach (var record in records)
+                await InsistAsync($"deleting {record}", () => records.Key.DeleteAsync(cluster.Nodes[^1], record));
         }));
-        if (failures.Any(static failure => failure is not null))
-            throw new MishapFailure($"{when}:\n{string.Join('\n', failures.OfType<string>())}");
     }
 
     /// <summary>Repeats a step while it is refused.</summary>
@@ -62,6 +72,24 @@ sealed class Clients(Cluster cluster)
 
     public Task UntilAsync(string what, Func<bool> holds)
         => InsistAsync(what, () => holds() ? Task.CompletedTask : throw Part.Failure("it has not happened"));
+
+    static async Task RequireAllAsync(string when, IEnumerable<Task<string?>> steps)
+    {
+        var failures = await Task.WhenAll(steps);
+        if (failures.Any(static failure => failure is not null))
+            throw new MishapFailure($"{when}:\n{string.Join('\n', failures.OfType<string>())}");
+    }
+
+    Task<string?> RetryWriteAsync(Part part, SimNode node)
+        => RetryAsync($"{part.Name}: a write at {node}", () => WriteAsync(part, node));
+
+    async Task<string?> FindLossAsync(Part part, IReadOnlyList<SimNode> nodes)
+    {
+        string? failure = null;
+        foreach (var node in nodes)
+            failure ??= await RetryAsync($"{part.Name}: a read at {node}", () => ReadAsync(part, node));
+        return failure;
+    }
 
     async Task<string?> RetryAsync(string what, Func<Task> step)
     {
@@ -89,8 +117,10 @@ sealed class Clients(Cluster cluster)
     async Task WriteAsync(Part part, SimNode node)
     {
         var record = cluster.NewName("r");
-        await part.WriteAsync(node, record);
-        _written.Add(new(part, node, record, Now));
+        var failure = await FailureOfAsync(() => part.WriteAsync(node, record));
+        (failure is null ? _written : _refused).Add(new(part, node, record, Now));
+        if (failure is not null)
+            throw Part.Failure(failure);
     }
 
     async Task ReadAsync(Part part, SimNode node)

@@ -4,10 +4,11 @@ using QuilActors.Cli.Tests.Reference;
 namespace QuilActors.Simulation.Tests.Mishaps;
 
 /// <summary>What the manual promises for one mishap of one role.</summary>
+/// <param name="Nodes">How many it strikes: one, two or all.</param>
 /// <param name="Stops">The parts that need not work before the remedy.</param>
 /// <param name="Remedies">In order: what the health must say, and the command that it must name with it.</param>
 sealed record Promise(
-    string Mishap, bool IsOnAll, string Outcome, string[] Stops, (string Cause, string Command)[] Remedies)
+    string Mishap, string Nodes, string Outcome, string[] Stops, (string Cause, string Command)[] Remedies)
 {
     public bool Applies => !Outcome.StartsWith("Does not apply: ", StringComparison.Ordinal);
 
@@ -30,8 +31,8 @@ static partial class MishapPage
            from scope in row[1].Split(", ")
            let causes = Quoted(row[4])
            let commands = Quoted(row[5])
-           select causes.Length == commands.Length && scope is "one" or "all"
-               ? new Promise(row[0], scope == "all", row[2], row[3].Split(", "), [.. causes.Zip(commands)])
+           select causes.Length == commands.Length && scope is "one" or "two" or "all"
+               ? new Promise(row[0], scope, row[2], row[3].Split(", "), [.. causes.Zip(commands)])
                : throw new InvalidDataException($"{role}, {row[0]}: name the nodes, and one command for each cause");
 
     /// <summary>The cells of the first table after a heading, without its header.</summary>

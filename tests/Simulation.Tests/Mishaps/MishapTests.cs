@@ -1,5 +1,4 @@
 using QuilActors.Actors.Validating;
-using QuilActors.TestKit.Sim;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
@@ -23,11 +22,10 @@ public sealed class MishapTests
     public static IEnumerable<object[]> Columns
         => from role in Roles.Keys.Except([Validators])
            from promise in Applicable(role)
-           select new object[] { role, promise.Mishap, promise.IsOnAll };
+           select new object[] { role, promise.Mishap, promise.Nodes };
 
-    /// <summary>Whether all validators are struck. Only that can take a last copy, so CI runs that.</summary>
-    public static TheoryData<bool> ValidatorScopes
-        => Tier.Count(fast: 1, all: 1, soak: 2) == 1 ? [true] : [true, false];
+    /// <summary>How many validators are struck. Only all can lose a last copy, so CI runs that.</summary>
+    public static TheoryData<string> ValidatorScopes => Tier.IsSoak ? ["all", "one"] : ["all"];
 
     [Fact]
     public void Every_stored_format_belongs_to_a_part()
@@ -52,19 +50,19 @@ public sealed class MishapTests
     [Fact]
     public void Every_role_meets_every_mishap_on_one_node_and_on_all()
         => Assert.All(Roles.Keys.Append(DrilledRole), static role => Assert.Equal(
-            Trial.Mishaps.Keys.SelectMany(static mishap => new[] { (mishap, false), (mishap, true) }),
-            MishapPage.Promises(role).Select(static promise => (promise.Mishap, promise.IsOnAll))));
+            Trial.Mishaps.Keys.SelectMany(static mishap => new[] { (mishap, "one"), (mishap, "all") }),
+            MishapPage.Promises(role).Select(static one => (one.Mishap, one.Nodes)).Where(one => one.Nodes != "two")));
 
     [Theory]
     [MemberData(nameof(Columns))]
     [Trait("speed", "slow")]
-    public void The_parts_survive(string role, string mishap, bool isOnAll)
+    public void The_parts_survive(string role, string mishap, string nodes)
     {
         for (var seed = 1; seed <= Tier.Count(fast: 1, all: 1, soak: 3); seed++)
         {
             using var network = Roles[role]((ulong)seed);
-            var failure = FailureOf(network, network.SetUpAsync)
-                ?? FailureOf(network, new Trial(network, PromiseOf(role, mishap, isOnAll)).RunAsync);
+            var failure = network.FailureOf(network.SetUpAsync)
+                ?? network.FailureOf(new Trial(network, PromiseOf(role, mishap, nodes)).RunAsync);
             Assert.True(failure is null, $"seed {seed}: {failure}");
         }
     }
@@ -73,17 +71,17 @@ public sealed class MishapTests
     [Theory]
     [MemberData(nameof(ValidatorScopes))]
     [Trait("speed", "slow")]
-    public void The_validators_survive(bool isOnAll)
+    public void The_validators_survive(string nodes)
     {
-        var promises = Applicable(Validators).Where(one => one.IsOnAll == isOnAll);
+        var promises = Applicable(Validators).Where(one => one.Nodes == nodes);
         var (left, failures) = (new Queue<Promise>(promises), "");
         while (left.Count > 0)
         {
             using var market = new ValidatorRole(seed: 1);
-            Assert.Null(FailureOf(market, market.SetUpAsync));
+            Assert.Null(market.FailureOf(market.SetUpAsync));
             string? failure = null;
             while (failure is null && left.TryDequeue(out var promise))
-                failure = FailureOf(market, new Trial(market, promise).RunAsync)?.Insert(0, $"\n{promise.Mishap}: ");
+                failure = market.FailureOf(new Trial(market, promise).RunAsync)?.Insert(0, $"\n{promise.Mishap}: ");
             failures += failure;
         }
         Assert.True(failures is "", failures);
@@ -95,7 +93,7 @@ public sealed class MishapTests
     public void Deleting_a_key_in_doubt_is_detected()
     {
         using var market = new ValidatorRole(seed: 1);
-        Assert.Null(FailureOf(market, market.SetUpAsync));
+        Assert.Null(market.FailureOf(market.SetUpAsync));
         market.World.Every(TimeSpan.FromSeconds(1), () =>
         {
             foreach (var folder in market.Validators.Where(one => one.Node.IsUp).Select(one => one.Ledger))
@@ -108,39 +106,13 @@ public sealed class MishapTests
             }
         });
 
-        var trial = new Trial(market, PromiseOf(Validators, "Folder moved or copied", isOnAll: true));
+        var trial = new Trial(market, PromiseOf(Validators, "Folder moved or copied", "all"));
 
-        Assert.StartsWith(ValidatorRole.KeysStay, FailureOf(market, trial.RunAsync), StringComparison.Ordinal);
+        Assert.StartsWith(ValidatorRole.KeysStay, market.FailureOf(trial.RunAsync), StringComparison.Ordinal);
     }
 
     static IEnumerable<Promise> Applicable(string role) => MishapPage.Promises(role).Where(static one => one.Applies);
 
-    static Promise PromiseOf(string role, string mishap, bool isOnAll)
-        => MishapPage.Promises(role).Single(one => one.Mishap == mishap && one.IsOnAll == isOnAll);
-
-    static string? FailureOf(Role role, Func<Task> work)
-    {
-        try
-        {
-            return role.World.Await(() => TryAsync(role, work), TimeSpan.FromHours(1));
-        }
-        catch (SimFailureException broken)
-        {
-            return string.Join('\n', [broken.Message, .. role.World.Explain!()]);
-        }
-    }
-
-    static async Task<string?> TryAsync(Role role, Func<Task> work)
-    {
-        try
-        {
-            await work();
-            return null;
-        }
-        catch (MishapFailure failure)
-        {
-            string[] report = [failure.Message, .. await role.HealthAsync(role.Machines), .. role.World.Explain!()];
-            return string.Join('\n', report);
-        }
-    }
+    static Promise PromiseOf(string role, string mishap, string nodes)
+        => MishapPage.Promises(role).Single(one => one.Mishap == mishap && one.Nodes == nodes);
 }

@@ -1,8 +1,6 @@
 using QuilActors.Actors.Shards;
 using QuilActors.Storage.Ports;
-using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;
-using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
 
@@ -35,9 +33,14 @@ sealed class Trial(Role role, Promise promise)
             ["Planned stop"] = static trial => trial.RestartAsync(static _ => { }),
         };
 
-    public bool IsOnAll => promise.IsOnAll;
+    public bool IsOnAll => promise.Nodes == "all";
 
-    public List<Machine> Victims => field ??= IsOnAll ? [.. role.Machines] : [role.Machines[0]];
+    public List<Machine> Victims => field ??= promise.Nodes switch
+    {
+        "one" => role.Machines[..1],
+        "two" => role.Machines[^2..],
+        _ => [.. role.Machines],
+    };
 
     public List<Machine> Copies { get; } = [];
 
@@ -61,7 +64,7 @@ sealed class Trial(Role role, Promise promise)
         foreach (var (cause, command) in promise.Remedies)
             await RemedyAsync(cause, command);
         await Clients.RequireAsync("after the mishap", role.Parts, Cluster.Nodes);
-        await Clients.UntilAsync("all members are ready", () => Cluster.Nodes.All(IsReady));
+        await Clients.UntilAsync("all members are ready", () => Cluster.Nodes.All(MemberMachine.IsReady));
         await role.DropCachesAsync();
         await Clients.RequireAsync("without caches", role.Parts, Cluster.Nodes);
     }
@@ -74,8 +77,6 @@ sealed class Trial(Role role, Promise promise)
         await Cluster.SleepAsync(3);
         Victims.ForEach(static machine => machine.Start());
     }
-
-    static bool IsReady(SimNode member) => member.View is HouseView { Feed.Status.Health.Ready: true };
 
     async Task PrepareAsync()
     {
@@ -144,9 +145,15 @@ sealed class Trial(Role role, Promise promise)
         processes.ForEach(static process => process.ClockState.Jump(-Day.Ticks));
     }
 
+    /// <summary>Members stay away until those that remain have pruned the next frames, or make no more.</summary>
     async Task SwitchOffAsync()
     {
-        Victims.ForEach(static machine => machine.Kill());
+        foreach (var machine in Victims)
+        {
+            machine.Kill();
+            if (machine is MemberMachine && !IsOnAll)
+                await role.Servers.AgeAsync(mayStop: machine != Victims[0]);
+        }
         await LetPass(Outage);
         await UseAsync();
         Victims.ForEach(static machine => machine.Start());
@@ -158,11 +165,9 @@ sealed class Trial(Role role, Promise promise)
         Victims.ForEach(static machine => machine.SetFull(false));
     }
 
-    /// <summary>Moves all wall clocks, since simulating days would take too long.</summary>
     public Task LetPass(TimeSpan time)
     {
-        foreach (var node in role.World.Nodes)
-            node.ClockState.Jump(time.Ticks);
+        role.World.LetPass(time);
         return Task.CompletedTask;
     }
 

@@ -39,7 +39,7 @@ public sealed class HouseNetwork
     readonly byte[] _clusterKey;
     readonly byte[] _vdfSecret;
     readonly SimSignatures _signatures = new();
-    readonly int[][] _dials;
+    readonly Dictionary<int, int[]> _dials;
     VdfArithmetics? _arithmetics;
 
     HouseNetwork(World world, int nodes, HouseSettings settings)
@@ -49,7 +49,8 @@ public sealed class HouseNetwork
         _vdfSecret = world.Stream("vdf").Bytes(KeyBytes);
         for (var i = 0; i < nodes; i++)
             AddIdentity();
-        _dials = Topology(world.Stream("topology"), nodes, settings.Mix is null ? settings.Dials : nodes);
+        _dials = Topology(world.Stream("topology"), nodes, settings.Mix is null ? settings.Dials : nodes)
+            .Index().ToDictionary();
         Genesis = new Genesis(
             settings.Crypto == CryptoMode.Real ? HouseSettings.RealProfile : settings.Chain,
             new Bytes32(world.Stream("filter").Bytes(KeyBytes)),
@@ -233,9 +234,16 @@ public sealed class HouseNetwork
         _signatures.Register(identity.PublicKey, seed);
     }
 
+    /// <summary>Makes a node dial these others from its next start on.</summary>
+    internal void SetBootstrap(SimNode node, IEnumerable<Bytes32> keys)
+    {
+        var others = keys.Select(key => _identities.FindIndex(one => one.PublicKey == key)).Except([node.Index]);
+        _dials[node.Index] = [.. others.Take(_settings.Dials)];
+    }
+
     /// <summary>A node added later starts as a follower and dials the earlier nodes of its chain.</summary>
     int[] DialsOf(int index)
-        => index < _dials.Length ? _dials[index]
+        => _dials.TryGetValue(index, out var dials) ? dials
             : [.. Enumerable.Range(1, index).Select(i => index - i)
                 .Where(other => _genesisByNode.GetValueOrDefault(other)?.Filter == _genesisByNode[index].Filter)
                 .Take(_settings.Dials)];
@@ -274,6 +282,7 @@ public sealed class HouseNetwork
             ReelFrames = _settings.ReelFrames,
             SnapshotFrames = _settings.SnapshotFrames,
             SlowsWhenIdle = _settings.SlowsWhenIdle,
+            TableSlackBytes = _settings.TableSlackBytes,
             Mix = _settings.Mix,
             Audit = _settings.Audit,
             Storage = _settings.Storage,

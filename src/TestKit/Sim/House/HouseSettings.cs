@@ -2,6 +2,7 @@ using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Vdf;
 using QuilActors.TestKit.Sim.Apps;
@@ -43,13 +44,14 @@ public sealed record HouseSettings
         Heartbeat = TimeSpan.FromSeconds(1),
     };
 
-    /// <summary>A devnet that prunes its chain after a minute instead of days.</summary>
+    /// <summary>A devnet that prunes its chain and compacts its table after a minute instead of days.</summary>
     internal static HouseSettings FastAging { get; } = Devnet with
     {
         Chain = Devnet.Chain with { IdleFramesMax = 120, ConfirmFramesMax = 240 },
         ReelFrames = 16,
         SnapshotFrames = 8,
-        Keep = new KeepRule(Frames: 40),
+        Keep = new KeepRule(Frames: 24),
+        TableSlackBytes = 32 << 10,
     };
 
     /// <summary>Constants of the chain.</summary>
@@ -115,6 +117,8 @@ public sealed record HouseSettings
     internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
     internal bool SlowsWhenIdle { get; init; }
+
+    internal int TableSlackBytes { get; init; } = TableLog.DefaultSlackBytes;
 
     /// <summary>Null for nodes without a mix. With one, each node dials all others.</summary>
     public MixSettings? Mix { get; init; }

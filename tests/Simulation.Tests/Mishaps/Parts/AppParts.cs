@@ -7,19 +7,33 @@ using QuilActors.TestKit.Sim.Durability;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
 
+abstract class AppPart(string name, Cluster cluster) : Part(name, cluster)
+{
+    /// <summary>Makes a new version live.</summary>
+    public abstract Task DeployAsync(SimNode node);
+}
+
 /// <summary>Each record is a stateful actor of a deployed app, which has counted to one.</summary>
-sealed class ActorPart(Cluster cluster, SimApps apps) : Part("apps", cluster)
+sealed class ActorPart(Cluster cluster, SimApps apps) : AppPart("apps", cluster)
 {
     public override Task SetUpAsync(SimNode node)
     {
         apps.Handlers[CounterApp.Name] = CounterApp.HandleAsync;
-        return CallAsync(node, AppCalls.Deploy(CounterApp.Manifest));
+        return DeployAsync(node);
     }
+
+    public override Task DeployAsync(SimNode node) => CallAsync(node, AppCalls.Deploy(CounterApp.Manifest));
 
     public override Task WriteAsync(SimNode node, string record) => InvokeAsync(node, record, "add");
 
     public override Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
         => WhereAsync(wanted, async id => await InvokeAsync(node, id, "total") == 1);
+
+    public override async Task DeleteAsync(SimNode node, string record)
+    {
+        foreach (var className in (string[])[CounterApp.Counter, CounterApp.Ledger])
+            await DeleteByAsync(node, ActorCalls.Remove(CounterApp.Name, new(className, record)));
+    }
 
     async Task<int> InvokeAsync(SimNode node, string id, string method)
     {
@@ -32,7 +46,7 @@ sealed class ActorPart(Cluster cluster, SimApps apps) : Part("apps", cluster)
 
 /// <summary>A process app that appends to a list. Its first commit is so large that it is stored as an object.
 /// </summary>
-sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess settings) : Part(name, cluster)
+sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess settings) : AppPart(name, cluster)
 {
     /// <summary>Where it was last started.</summary>
     public SimNode? Primary { get; private set; }
@@ -43,6 +57,11 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
     {
         apps.Processes.Programs[App] = ServeAsync;
         await Cluster.FilesAsync(node, new CreateBucket(AppNames.Bucket));
+        await DeployAsync(node);
+    }
+
+    public override async Task DeployAsync(SimNode node)
+    {
         var deploy = AppCalls.Deploy(new() { Name = App, Process = settings });
         if (Expect<RolloutProgress>(await ProcessWorkload.RollOutAsync(Cluster, node, deploy)).Error is { } error)
             throw Failure(error);

@@ -7,12 +7,14 @@ using QuilActors.TestKit.Sim.Durability;
 namespace QuilActors.Simulation.Tests.Mishaps;
 
 /// <summary>Each record is a backup in a bucket.</summary>
-sealed class BackupPart(Cluster cluster) : Part("scheduled backups", cluster)
+sealed class BackupPart(Cluster cluster, int keep) : Part("scheduled backups", cluster)
 {
     readonly Dictionary<string, string> _ids = [];
 
+    public override bool Expires => true;
+
     public override Task SetUpAsync(SimNode node)
-        => AskAsync<BackupStatusView>(node, new ScheduleBackups(ScheduledBackupTests.Daily with { Keep = 500 }));
+        => AskAsync<BackupStatusView>(node, new ScheduleBackups(ScheduledBackupTests.Daily with { Keep = keep }));
 
     public override async Task WriteAsync(SimNode node, string record)
         => _ids[record] = (await AskAsync<BackupStatusView>(node, new MakeBackup())).Last!.Id;

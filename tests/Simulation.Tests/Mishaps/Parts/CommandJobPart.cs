@@ -30,6 +30,14 @@ sealed class CommandJobPart(Cluster cluster) : Part("jobs", cluster)
         => (await OnNodeAsync(node, objects => objects.ListAsync(IAppObjects.Root, Bucket, "out/", null, default)))
             .Where(TaskKeys.IsInput).Select(static output => output.Key.Split('/')[1]);
 
+    public override Task DeleteAsync(SimNode node, string record) => OnNodeAsync(node, async objects =>
+    {
+        var outputs = await objects.ListAsync(IAppObjects.Root, Bucket, $"out/{record}/", null, default);
+        foreach (var output in outputs)
+            await objects.DeleteAsync(IAppObjects.Root, Bucket, output.Key, default);
+        return outputs;
+    });
+
     async Task<T> OnNodeAsync<T>(SimNode node, Func<IAppObjects, Task<T>> work)
         => Expect<T>(await Cluster.RunAsync(node, async actors =>
         {

@@ -13,12 +13,17 @@ using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
 
-/// <summary>Each record is a frame that became final. Coins and membership follow from those.</summary>
+/// <summary>Each record is a frame that became final, and stays until it is pruned. Coins and membership follow from
+/// those.</summary>
 sealed class ChainPart(Cluster cluster) : Part("chain", cluster)
 {
     const int WaitSeconds = 12;
 
     readonly Dictionary<string, Checkpoint> _frames = [];
+
+    public override bool IsRestored => false;
+
+    public override bool NeedsAll => true;
 
     public override async Task WriteAsync(SimNode node, string record)
     {
@@ -28,7 +33,11 @@ sealed class ChainPart(Cluster cluster) : Part("chain", cluster)
     }
 
     public override Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted) => WhereAsync(wanted, async one
-        => (await AskAsync<ChainFrame>(node, new GetFrame(_frames[one].Number))).Selector == _frames[one].Selector);
+        => await AskAsync<object>(node, new GetFrame(_frames[one].Number)) switch
+        {
+            ChainFrame frame => frame.Selector == _frames[one].Selector,
+            var other => Expect<ChainFrameMissing>(other).KeptFrom > _frames[one].Number,
+        });
 
     async Task<Checkpoint> FinalAsync(SimNode node)
         => Expect<FinalityState>((await AskAsync<ChainStatus>(node, GetChainStatus.Instance)).Finality).Final;
@@ -38,15 +47,14 @@ sealed class ChainPart(Cluster cluster) : Part("chain", cluster)
 }
 
 /// <summary>Each record is a rotation, so the records of all other parts are encrypted under many epochs.</summary>
-sealed class KeyEpochPart(Cluster cluster, HouseNetwork network) : Part("key epochs", cluster)
+sealed class KeyEpochPart(Role role) : Part("key epochs", role.Cluster)
 {
-    readonly SimOwner _owner = new(network, cluster.World.Stream("owner"));
     readonly Dictionary<string, KeyHistory> _histories = [];
 
     public override async Task WriteAsync(SimNode node, string record)
     {
-        var rotation = _owner.Rotate(
-            HistoryOf(node).Epoch + 1, Cluster.Nodes.Select(member => network.IdentityOf(member).PublicKey));
+        var rotation = role.Owner.Rotate(
+            HistoryOf(node).Epoch + 1, Cluster.Nodes.Select(member => role.Network.IdentityOf(member).PublicKey));
         var answer = await Cluster.AskAsync(node, static actors => actors.Keys, new RotateKey(rotation));
         _histories[record] = answer is KeyOutcome { Result: KeyResult.Done } ? HistoryOf(node) : throw Failure(answer);
     }
@@ -60,6 +68,8 @@ sealed class KeyEpochPart(Cluster cluster, HouseNetwork network) : Part("key epo
 sealed class AuditPart(Cluster cluster) : Part("audit log", cluster)
 {
     public override bool IsLocal => true;
+
+    public override bool Expires => true;
 
     public override async Task WriteAsync(SimNode node, string record)
     {
@@ -83,10 +93,15 @@ sealed class AuditPart(Cluster cluster) : Part("audit log", cluster)
 /// <summary>Each record is a line that has reached another member, and stays in the history of its sender.</summary>
 sealed class ChatPart(Cluster cluster) : Part("chat", cluster)
 {
+    readonly Dictionary<string, SimNode> _partners = [];
+
     public override bool IsLocal => true;
+
+    public override bool NeedsAll => true;
 
     public override async Task WriteAsync(SimNode node, string record)
     {
+        _partners[record] = PartnerOf(node);
         await AskAsync(node, new Say(PartnerOf(node).Name, record, null));
         await Cluster.SleepAsync(1);
         if (!(await HistoryAsync(PartnerOf(node), node)).Contains(record))
@@ -94,7 +109,10 @@ sealed class ChatPart(Cluster cluster) : Part("chat", cluster)
     }
 
     public override async Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
-        => wanted is [] ? [] : await HistoryAsync(node, PartnerOf(node));
+    {
+        var partners = wanted.Select(record => _partners[record]).Distinct();
+        return (await Task.WhenAll(partners.Select(one => HistoryAsync(node, one)))).SelectMany(static lines => lines);
+    }
 
     /// <summary>The last two members talk to each other, so that a mishap of the first spares one conversation.
     /// </summary>

@@ -27,6 +27,9 @@ sealed class ObjectPart(string name, Cluster cluster) : Part(name, cluster)
         return block.Plaintext.Span.SequenceEqual(Body(id));
     });
 
+    public override async Task DeleteAsync(SimNode node, string record)
+        => Expect<ObjectDeleted>(await Cluster.FilesAsync(node, new DeleteObject(Bucket, record)));
+
     static byte[] Body(string key) => Encoding.ASCII.GetBytes(key.PadRight(600));
 }
 
@@ -39,6 +42,9 @@ sealed class GraphPart(Cluster cluster, HouseNetwork network) : Part("graphs", c
 
     public override async Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
         => wanted.IntersectBy(Expect<List<Quad>>(await _client.ReadAsync(node)), StatementOf);
+
+    public override async Task DeleteAsync(SimNode node, string record)
+        => Expect<Quad[]>(await _client.UpdateAsync(node, all => ([.. all.Intersect([StatementOf(record)])], [])));
 
     static Quad StatementOf(string record) => new(Term.Iri($"urn:{record}"), Term.Iri("urn:exists"), Term.True);
 }

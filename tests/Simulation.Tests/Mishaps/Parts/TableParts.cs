@@ -11,43 +11,72 @@ using QuilActors.TestKit.Sim.Durability;
 namespace QuilActors.Simulation.Tests.Mishaps;
 
 /// <summary>Records in the service table that one call writes and another finds.</summary>
-sealed class TablePart(string name, Cluster cluster, Func<string, Call> write, Func<string, Call> find)
+/// <param name="delete">Null if they expire.</param>
+sealed class TablePart(
+    string name, Cluster cluster, Func<string, Call> write, Func<string, Call> find, Func<string, Call>? delete = null)
     : Part(name, cluster)
 {
-    const long LifetimeDays = 90;
+    const string Tokens = "admin tokens";
+    const long TokenDays = 400, CertificateDays = 6;
+
+    public override bool Expires => delete is null;
+
+    public override bool IsRestored => Name != Tokens;
 
     public static IEnumerable<Part> All(Cluster cluster) =>
     [
-        new TablePart("MQTT", cluster,
-            topic => Call.Of("ipc", "Publish", new() { ["Topic"] = topic, ["Text"] = topic, ["Retain"] = true }),
-            topic => Call.Of("ipc", "GetRetained", new() { ["Topic"] = topic })),
-        new TablePart("shared settings", cluster,
-            path => SettingsCalls.Change(
-                new(new Dictionary<string, string>(), new Dictionary<string, string?> { [path] = "on" })),
-            _ => SettingsCalls.Get()),
-        new TablePart("users", cluster,
-            user => Call.Of("iam", "CreateUser", new() { ["UserName"] = user }),
-            user => Call.Of("iam", "GetUser", new() { ["UserName"] = user })),
-        new TablePart("admin tokens", cluster,
-            token => AdminTokenCalls.Create(token, token, "all", LifetimeDays * TimeSpan.SecondsPerDay, "root"),
-            AdminTokenCalls.Find),
+        new TablePart("MQTT", cluster, topic => Retain(topic, topic),
+            topic => Call.Of("ipc", "GetRetained", new() { ["Topic"] = topic }), topic => Retain(topic, "")),
+        new TablePart("users", cluster, OnUser("CreateUser"), OnUser("GetUser"), OnUser("DeleteUser")),
+        new TablePart(Tokens, cluster,
+            token => AdminTokenCalls.Create(token, token, "all", TokenDays * TimeSpan.SecondsPerDay, "root"),
+            AdminTokenCalls.Find, AdminTokenCalls.Revoke),
         new TablePart("certificates", cluster,
-            host => CertificateCalls.Complete(new(host, "order"), Certificate), _ => CertificateCalls.Watch(null)),
+            host => CertificateCalls.Complete(new(host, "order"), Issue(cluster)), _ => CertificateCalls.Watch(null)),
     ];
-
-    static IssuedCertificate Certificate
-    {
-        get
-        {
-            var start = new Instant(NodeClock.StartUtcTicks).UnixMilliseconds;
-            return new("chain", [1], "ca", start, start + (LifetimeDays * TimeSpan.MillisecondsPerDay));
-        }
-    }
 
     public override Task WriteAsync(SimNode node, string record) => CallAsync(node, write(record));
 
     public override Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted) => WhereAsync(wanted, async one
         => (await CallAsync(node, find(one))).ToJsonString().Contains($"\"{one}\"", StringComparison.Ordinal));
+
+    public override Task DeleteAsync(SimNode node, string record)
+        => delete is null ? Task.CompletedTask : DeleteByAsync(node, delete(record));
+
+    static Call Retain(string topic, string text)
+        => Call.Of("ipc", "Publish", new() { ["Topic"] = topic, ["Text"] = text, ["Retain"] = true });
+
+    static Func<string, Call> OnUser(string action) => user => Call.Of("iam", action, new() { ["UserName"] = user });
+
+    static IssuedCertificate Issue(Cluster cluster)
+    {
+        var now = new Instant(cluster.Nodes[^1].ClockState.Utc(cluster.World.Ticks)).UnixMilliseconds;
+        return new("chain", [1], "ca", now, now + (CertificateDays * TimeSpan.MillisecondsPerDay));
+    }
+}
+
+/// <summary>Each record is the value of a setting. There are few settings, so that of a deleted record is reused.
+/// </summary>
+sealed class SettingsPart(Cluster cluster) : Part("shared settings", cluster)
+{
+    readonly Dictionary<string, int> _paths = [];
+
+    public override int Level => SettingsService.Level;
+
+    public override Task WriteAsync(SimNode node, string record)
+        => SetAsync(node, _paths[record] = Enumerable.Range(0, int.MaxValue).Except(_paths.Values).First(), record);
+
+    public override async Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
+        => (await CallAsync(node, SettingsCalls.Get())).ToJsonString().Split('"');
+
+    public override async Task DeleteAsync(SimNode node, string record)
+    {
+        await SetAsync(node, _paths[record], null);
+        _paths.Remove(record);
+    }
+
+    Task<JsonObject> SetAsync(SimNode node, int path, string? value) => CallAsync(node, SettingsCalls.Change(
+        new(new Dictionary<string, string>(), new Dictionary<string, string?> { [$"path{path}"] = value })));
 }
 
 sealed class KmsPart(Cluster cluster) : Part("KMS keys", cluster)
@@ -67,6 +96,11 @@ sealed class KmsPart(Cluster cluster) : Part("KMS keys", cluster)
             new() { ["KeyId"] = _keys[id].Id, ["For"] = "Encrypt", ["Context"] = new JsonObject() }));
         return $"{lent["Material"]}" == _keys[id].Material;
     });
+
+    public override Task DeleteAsync(SimNode node, string record) => !_keys.TryGetValue(record, out var key)
+        ? Task.CompletedTask
+        : DeleteByAsync(
+            node, Call.Of("kms", "ScheduleKeyDeletion", new() { ["KeyId"] = key.Id, ["PendingWindowInDays"] = 7 }));
 }
 
 /// <summary>No message is ever deleted, so each read also needs the visibility timeouts of the last one to end.
@@ -74,6 +108,8 @@ sealed class KmsPart(Cluster cluster) : Part("KMS keys", cluster)
 sealed class QueuePart(Cluster cluster) : Part("queues", cluster)
 {
     const string Queue = "jobs";
+
+    public override bool Expires => true;
 
     public override Task SetUpAsync(SimNode node) => SqsAsync(node, "CreateQueue", new()
     {

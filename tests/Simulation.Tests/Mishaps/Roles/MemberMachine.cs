@@ -13,6 +13,8 @@ sealed class MemberMachine(Role role, SimNode node) : Machine(node)
                 .Select(line => $"{member}: {line}")
             : [];
 
+    public static bool IsReady(SimNode member) => member.View is HouseView { Feed.Status.Health.Ready: true };
+
     public override Action Backup()
     {
         var backup = Node.Backup();
@@ -28,7 +30,12 @@ sealed class MemberMachine(Role role, SimNode node) : Machine(node)
 
     public override void Wipe() => Node.ReplaceDisk(null);
 
-    public override Machine Copy() => new MemberMachine(role, role.Network.AddCopy(Node));
+    public override Machine Copy()
+    {
+        var copy = role.Network.AddCopy(Node);
+        role.Servers.At(copy).Members = role.Servers.At(Node).Members;
+        return new MemberMachine(role, copy);
+    }
 
     public override void SetFull(bool isFull) => Node.Blobs.IsAtReserve = isFull;
 

@@ -1,3 +1,4 @@
+using QuilActors.Actors;
 using QuilActors.Protocols.Admin;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.House;
@@ -10,21 +11,27 @@ sealed class MemberRole : Role
     readonly SimApps _apps;
     readonly ObjectPart _objects;
 
-    public MemberRole(ulong seed, SimApps apps)
-        : base(seed, 3, HouseSettings.Devnet with { Apps = apps, Talks = true, Audit = new() })
+    public MemberRole(
+        ulong seed, SimApps apps, Func<HouseSettings, HouseSettings>? adjust = null, int backupsKept = 500)
+        : base(seed, 3, HouseSettings.FastAging with { Apps = apps, Talks = true, Audit = new() }, adjust)
     {
         (_apps, _objects) = (apps, new ObjectPart("objects", Cluster));
-        Machines.AddRange(Cluster.Nodes.Select(node => new MemberMachine(this, node)));
         Parts.AddRange([
             _objects, new GraphPart(Cluster, Network), new QueuePart(Cluster), new KmsPart(Cluster),
             .. TablePart.All(Cluster), new ActorPart(Cluster, apps), new CommandJobPart(Cluster),
             new ProcessPart("app databases", Cluster, apps, new() { Web = "journal", HasDatabase = true }),
             new ProcessPart("volumes", Cluster, apps, new() { Web = "gallery", Volumes = ["/files"] }),
             new ProcessPart("stacks", Cluster, apps, SimServices.Stack(SimServices.Of("blog", "blog"))),
-            new ChainPart(Cluster), new KeyEpochPart(Cluster, Network), new AuditPart(Cluster), new ChatPart(Cluster),
-            new BackupPart(Cluster),
+            new ChainPart(Cluster), new KeyEpochPart(this), new AuditPart(Cluster), new ChatPart(Cluster),
+            new BackupPart(Cluster, backupsKept), new SettingsPart(Cluster),
         ]);
         Commands["quil fs check"] = _ => UploadLostObjectsAsync();
+    }
+
+    public override async Task RestoreAsync()
+    {
+        await CommandAsync<BackupStatusView>(new MakeBackup());
+        await Servers.RestoreAsync((machine, key) => machine.RunAsync(new(Network.Backups, key), id: null));
     }
 
     public override void OnDisksLost(Trial trial, TimeSpan since)

@@ -9,8 +9,8 @@ namespace QuilActors.Simulation.Tests.Mishaps;
 /// </summary>
 abstract class StripedRole : Role
 {
-    protected StripedRole(ulong seed, int members, string part)
-        : base(seed, members, HouseSettings.Devnet with { Holders = 4 })
+    protected StripedRole(ulong seed, int members, string part, Func<HouseSettings, HouseSettings>? adjust = null)
+        : base(seed, members, HouseSettings.FastAging with { Holders = 4 }, adjust)
         => Parts.Add(new ObjectPart(part, Cluster));
 
     public override async Task SetUpAsync()
@@ -27,7 +27,9 @@ abstract class StripedRole : Role
             "the members release their blocks", () => Cluster.Nodes.All(static node => node.Blobs.Count == 0));
     }
 
-    public override async Task DropCachesAsync()
+    public override Task DropCachesAsync() => RestoreAsync();
+
+    public override async Task RestoreAsync()
     {
         await MakeRecoveryPointAsync();
         await RestoreAccountAsync();
@@ -39,16 +41,8 @@ abstract class StripedRole : Role
             await CommandAsync<StorageStatusView>(holder.Addition);
     }
 
-    protected async Task RestoreAccountAsync()
-    {
-        foreach (var member in Cluster.Nodes)
-            World.Remove(member);
-        var machine = new SimRestore(World, Network);
-        var holder = Network.Holders[^1];
-        await machine.RunAsync(new(Network.ClusterKey, [RestoreRequest.HolderAt(holder.Addition.Address)!]));
-        await Cluster.SleepAsync(0);
-        machine.StartMember();
-    }
+    protected Task RestoreAccountAsync() => Servers.RestoreAsync((machine, key)
+        => machine.RunAsync(new(key, [RestoreRequest.HolderAt(Network.Holders[^1].Addition.Address)!])));
 
     async Task MakeRecoveryPointAsync()
     {
@@ -63,9 +57,9 @@ sealed class AccountRole : StripedRole
 {
     TimeSpan _staleSince;
 
-    public AccountRole(ulong seed) : base(seed, 3, "stripes and recovery points")
+    public AccountRole(ulong seed, Func<HouseSettings, HouseSettings>? adjust = null)
+        : base(seed, 3, "stripes and recovery points", adjust)
     {
-        Machines.AddRange(Cluster.Nodes.Select(node => new MemberMachine(this, node)));
         Commands["quil account restore"] = _ =>
         {
             // Writes that were accepted before a holder answered stay on the stale members.
