@@ -1,0 +1,70 @@
+using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Ports;
+using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Services.Graphs;
+using QuilActors.Protocols.Services.Joining;
+
+namespace QuilActors.Simulation.Tests.Years;
+
+/// <summary>The weekly sizes of each kind of stored data. Compaction makes a size rise and fall, so it counts as
+/// growing if its lowest value in the last weeks exceeds its highest in the first ones. With too few weeks for that,
+/// it must rise in each.</summary>
+sealed class StoredSizes
+{
+    public const string InBytes = ", bytes";
+
+    /// <summary>The chain, the scores and the contacts remember each former server and chat identity.</summary>
+    const int BytesPerLostDisk = 2 << 10;
+
+    const int WindowWeeks = 11, SlackCount = 3, SlackBytes = 1 << 10;
+
+    /// <summary>Histories that the product cuts at a limit which takes a test long to reach.</summary>
+    static readonly Dictionary<string, long> Limits = new()
+    {
+        ["rows app-data/*/job"] = 50,
+        ["rows graph/log/*"] = GraphLogService.RetainedMax,
+        ["rows join/invitation/*"] = JoinService.InvitationsMax,
+        ["rows user-deleted/*"] = 10_000,
+        ["events finality/*"] = 140,
+        ["events rollback/*"] = 17,
+        ["events keys"] = 9,
+        ["events keys" + InBytes] = 9 * KeyHistory.BytesMax,
+        ["events audit/change" + InBytes] = new AuditSettings().BytesMax,
+        ["events audit/change/*" + InBytes] = new AuditSettings().BytesMax,
+        ["snapshots ledger/*"] = 3,
+        ["snapshots ledger/*" + InBytes] = 2 * RewardLedger.HistoryMax * 160,
+    };
+
+    /// <summary>Nobody deletes the lines of the chat, so they are live data that grows.</summary>
+    static readonly string[] Conversations = ["events comms/hidden/*", "events comms/shelf/*"];
+
+    readonly List<Dictionary<string, long>> _weeks = [];
+
+    /// <summary>By the other servers, during these weeks.</summary>
+    public int LostDisks { get; set; }
+
+    IEnumerable<string> Kinds => _weeks.SelectMany(static week => week.Keys).Distinct().Order(StringComparer.Ordinal);
+
+    public void Add(Dictionary<string, long> week) => _weeks.Add(week);
+
+    public string[] Growing() => [.. Kinds.Where(Grows).Select(Describe)];
+
+    public override string ToString() => string.Join('\n', Kinds.Select(Describe));
+
+    bool Grows(string kind)
+    {
+        var (sizes, things) = (SizesOf(kind), kind.Replace(InBytes, "", StringComparison.Ordinal));
+        if (Limits.TryGetValue(kind, out var limit))
+            return sizes.Max() > limit;
+        if (Limits.ContainsKey(things) || Limits.ContainsKey(things + InBytes) || Conversations.Contains(things))
+            return false;
+        var slack = kind == things ? SlackCount : SlackBytes + (LostDisks * BytesPerLostDisk);
+        return sizes.Length >= 2 * WindowWeeks
+            ? sizes[^WindowWeeks..].Min() > sizes[..WindowWeeks].Max() + slack
+            : sizes[^1] > sizes[0] + slack && sizes.Zip(sizes[1..]).All(static pair => pair.First < pair.Second);
+    }
+
+    long[] SizesOf(string kind) => [.. _weeks.Select(week => week.GetValueOrDefault(kind))];
+
+    string Describe(string kind) => $"{kind}: {string.Join(' ', SizesOf(kind))}";
+}

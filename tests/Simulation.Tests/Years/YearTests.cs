@@ -1,0 +1,98 @@
+using System.Globalization;
+using QuilActors.Simulation.Tests.Mishaps;
+using QuilActors.Tests.Shared;
+using Xunit.Abstractions;
+
+namespace QuilActors.Simulation.Tests.Years;
+
+/// <summary>The soak tier runs whole years: QUIL_SEEDS of them, but at most 20, beginning with the seed QUIL_SEED.
+/// </summary>
+public sealed class YearTests(ITestOutputHelper output)
+{
+    const int SeedsMax = 20, BackupsKept = 6;
+
+    /// <summary>Only the validators of an open market store these, and servers have no market.</summary>
+    static readonly string[] MarketFormats = ["validators", "level-vote", "vouchers", "checkpoints", "signing-binding"];
+
+    /// <summary>Files for which the simulator has a model in memory. The drill of three servers ages them.</summary>
+    static readonly string[] FileFormats =
+    [
+        "blob-log", "encryption", "index", "shelves", "object-index", "genesis", "server", "locked-key", "backup",
+        "restore",
+    ];
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(Number("QUIL_SEED", 1), SeedCount)];
+
+    public static TheoryData<int> HolderSeeds => [.. Enumerable.Range(Number("QUIL_SEED", 1), (SeedCount + 4) / 5)];
+
+    static int SeedCount => Math.Min(SeedsMax, Number("QUIL_SEEDS", Tier.Count(fast: 1, all: 1, soak: SeedsMax)));
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    [Trait("speed", "slow")]
+    public void Three_servers_live_through_a_year(int seed)
+    {
+        using var role = ServersOf(seed);
+        Live(role, quietWeeks: 8);
+    }
+
+    [Theory]
+    [MemberData(nameof(HolderSeeds))]
+    [Trait("speed", "slow")]
+    public void Servers_with_holders_live_through_a_year(int seed)
+    {
+        using var role = AccountOf(seed);
+        role.Parts.Add(new ChainPart(role.Cluster));
+        Live(role, quietWeeks: 0);
+    }
+
+    [Fact]
+    public void Every_stored_format_takes_part()
+    {
+        using Role servers = ServersOf(1), account = AccountOf(1);
+        var written = servers.Parts.Concat(account.Parts).Select(static part => part.Name);
+
+        var formats = MishapPage.Parts.IntersectBy(written, static part => part.Name).SelectMany(part => part.Formats);
+
+        Assert.Empty(MishapPage.StoredFormats.Except([.. formats, .. MarketFormats, .. FileFormats]));
+    }
+
+    [Theory]
+    [InlineData(8, "rows join/invitation/*", "weekly")]
+    [InlineData(33, "monthly", "rows join/invitation/*", "weekly")]
+    public void Growth_is_told_from_a_log_between_compactions(int weeks, params string[] growing)
+    {
+        var sizes = new StoredSizes();
+        foreach (var week in Enumerable.Range(0, weeks))
+        {
+            sizes.Add(new()
+            {
+                ["weekly"] = 1_000 + week,
+                ["monthly"] = 2 * (week / 4),
+                ["log"] = 100 * (week % 5),
+                ["rows graph/log/*"] = week,
+                ["rows join/invitation/*"] = 101,
+            });
+        }
+
+        Assert.Equal(growing, sizes.Growing().Select(static line => line.Split(':')[0]));
+    }
+
+    static MemberRole ServersOf(int seed) => new((ulong)seed, new(), Year.Adjust, BackupsKept);
+
+    static AccountRole AccountOf(int seed) => new((ulong)seed, Year.Adjust);
+
+    static int Number(string variable, int otherwise) => int.TryParse(
+        Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var value) ? value : otherwise;
+
+    void Live(Role role, int quietWeeks)
+    {
+        var random = role.World.Stream("plan");
+        var year = new Year(role, Tier.IsSoak ? YearPlan.Whole(random) : YearPlan.Short(random, quietWeeks));
+
+        var failure = role.FailureOf(year.RunAsync);
+
+        output.WriteLine($"{year.Sizes}");
+        Assert.True(failure is null, failure);
+    }
+}
