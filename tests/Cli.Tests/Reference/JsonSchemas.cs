@@ -48,13 +48,12 @@ sealed class JsonSchemas
             AddRequest(info.Options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type));
     }
 
-    /// <summary>A computed field is not read. A flag or number has a default, unless the constructor needs it.
-    /// </summary>
+    /// <summary>A computed field is not read. A flag is off by default, unless the constructor needs it.</summary>
     static bool ClientMayOmit(JsonPropertyInfo property) => property switch
     {
         { IsRequired: true } => false,
         { AssociatedParameter: { IsMemberInitializer: false } parameter } => parameter.HasDefaultValue,
-        _ => property.Set is null || property.PropertyType.IsValueType,
+        _ => property.Set is null || property.PropertyType == typeof(bool),
     };
 
     JsonObject Reference(JsonTypeInfo info)
