@@ -27,7 +27,7 @@ public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
 
     readonly RecoveryWorld _sim = new(intervalSeconds: 120, holders: 0);
 
-    SimMarket Market => field ??= new SimMarket(_sim.World, _sim.Network, ChainLevel.Highest - 1);
+    SimMarket Market => field ??= new SimMarket(_sim.World, _sim.Network, ChainLevel.Safety);
 
     ValidatorState State => Market.Final!.State.Validators;
 
@@ -236,8 +236,8 @@ public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
         foreach (var holder in _sim.Holders.SkipLast(1))
             Vote(holder);
         Until("the notice has begun", () => Market.Final!.Level.RisesAt > 0);
-        Assert.Equal(ChainLevel.Highest - 1, Market.Final!.State.Level);
-        Until("the level has risen", () => Market.Final!.State.Level == ChainLevel.Highest);
+        Assert.Equal(ChainLevel.Safety, Market.Final!.State.Level);
+        Until("the level has risen, one at a time", () => Market.Final!.State.Level == ChainLevel.Highest);
 
         void Vote(SimHolder holder, int level = ChainLevel.Highest)
             => Ask<ValidatorStatusRead>(holder, "validator", new GetValidatorStatus(Level: level));
