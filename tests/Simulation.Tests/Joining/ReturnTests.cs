@@ -1,5 +1,4 @@
 using QuilActors.Actors.Chain;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Protocols.Consensus;
 
