@@ -38,13 +38,16 @@ public sealed class IdlePaceTests
         AwaitIdle(sim);
     }
 
-    [Fact]
-    public void The_pace_stays_full_until_the_upgrade_is_finished()
+    [Theory]
+    [InlineData(ChainLevel.Resilience, 50)]
+    [InlineData(ChainLevel.Longevity, 5)]
+    public void The_pace_is_full_after_a_start_and_until_the_upgrade_is_finished(int level, int later)
     {
-        using var sim = new JoinWorld(
-            adjust: settings => settings with { SlowsWhenIdle = true, Level = ChainLevel.Resilience });
+        using var sim = new JoinWorld(adjust: settings => settings with { SlowsWhenIdle = true, Level = level });
 
         Assert.InRange(FramesIn(sim, seconds: 100), 45, 51);
+        sim.Run(100);
+        Assert.InRange(FramesIn(sim, seconds: 100), later * 9 / 10, later + 1);
     }
 
     static void AwaitIdle(JoinWorld sim) => sim.Until(() => FramesIn(sim, seconds: 40) <= 2);

@@ -10,14 +10,17 @@ sealed class FramePace(Genesis genesis)
     public const int IdleSlots = 10;
 
     /// <summary>How long the full pace outlasts its cause, so that the result becomes final.</summary>
-    public const ulong BusyFrames = 48;
+    const ulong BusyFrames = 48;
 
     ulong _busyUntil;
 
     /// <summary>Apps write all the time, and no client waits for the entries of shards.</summary>
     public static bool IsUrgent(Request request) => request.Kind != (byte)RequestKind.ShardUpdate;
 
-    public void Wake(FrameNode head) => _busyUntil = head.Number + BusyFrames;
+    /// <summary>Pruning resumes, and a changed retention takes effect, at the first snapshot after a start.</summary>
+    public void OnStart(FrameNode head) => _busyUntil = head.Number + ConsensusLimits.SnapshotFrames;
+
+    public void Wake(FrameNode head) => _busyUntil = Math.Max(_busyUntil, head.Number + BusyFrames);
 
     public bool IsIdle(FrameNode head) => head.Number >= _busyUntil && !IsBusy(head);
 

@@ -151,7 +151,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     public void OnReady(FrameNode head, Frame? unsent)
     {
         Head = head;
-        Pace?.Wake(head);
+        Pace?.OnStart(head);
         if (unsent is not null)
             OnStored(unsent);
     }
