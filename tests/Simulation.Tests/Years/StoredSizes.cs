@@ -25,8 +25,6 @@ sealed class StoredSizes
         ["rows graph/log/*"] = GraphLogService.RetainedMax,
         ["rows join/invitation/*"] = JoinService.InvitationsMax,
         ["rows user-deleted/*"] = 10_000,
-        ["events finality/*"] = 140,
-        ["events rollback/*"] = 17,
         ["events keys"] = 9,
         ["events keys" + InBytes] = 9 * KeyHistory.BytesMax,
         ["events audit/change" + InBytes] = new AuditSettings().BytesMax,
@@ -37,6 +35,9 @@ sealed class StoredSizes
 
     /// <summary>Nobody deletes the lines of the chat, so they are live data that grows.</summary>
     static readonly string[] Conversations = ["events comms/hidden/*", "events comms/shelf/*"];
+
+    /// <summary>These are compacted so seldom that they may rise throughout a few weeks.</summary>
+    static readonly string[] SlowCycles = ["events finality/*", "events rollback/*"];
 
     readonly List<Dictionary<string, long>> _weeks = [];
 
@@ -59,9 +60,10 @@ sealed class StoredSizes
         if (Limits.ContainsKey(things) || Limits.ContainsKey(things + InBytes) || Conversations.Contains(things))
             return false;
         var slack = kind == things ? SlackCount : SlackBytes + (LostDisks * BytesPerLostDisk);
-        return sizes.Length >= 2 * WindowWeeks
-            ? sizes[^WindowWeeks..].Min() > sizes[..WindowWeeks].Max() + slack
-            : sizes[^1] > sizes[0] + slack && sizes.Zip(sizes[1..]).All(static pair => pair.First < pair.Second);
+        if (sizes.Length >= 2 * WindowWeeks)
+            return sizes[^WindowWeeks..].Min() > sizes[..WindowWeeks].Max() + slack;
+        return !SlowCycles.Contains(things) && sizes[^1] > sizes[0] + slack
+            && sizes.Zip(sizes[1..]).All(static pair => pair.First < pair.Second);
     }
 
     long[] SizesOf(string kind) => [.. _weeks.Select(week => week.GetValueOrDefault(kind))];

@@ -42,7 +42,7 @@ public sealed class YearTests(ITestOutputHelper output)
     public void Servers_with_holders_live_through_a_year(int seed)
     {
         using var role = AccountOf(seed);
-        role.Parts.Add(new ChainPart(role.Cluster));
+        role.Parts.AddRange([new ChainPart(role.Cluster), new KmsPart(role.Cluster)]);
         Live(role, quietWeeks: 0);
     }
 
@@ -80,7 +80,9 @@ public sealed class YearTests(ITestOutputHelper output)
 
     static MemberRole ServersOf(int seed) => new((ulong)seed, new(), Year.Adjust, BackupsKept);
 
-    static AccountRole AccountOf(int seed) => new((ulong)seed, Year.Adjust);
+    /// <summary>Its table changes so little that any slack would last for most of the year.</summary>
+    static AccountRole AccountOf(int seed)
+        => new((ulong)seed, static settings => Year.Adjust(settings) with { TableSlackBytes = 0 });
 
     static int Number(string variable, int otherwise) => int.TryParse(
         Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var value) ? value : otherwise;
