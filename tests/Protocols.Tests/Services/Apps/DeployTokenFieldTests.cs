@@ -43,6 +43,7 @@ public sealed class DeployTokenFieldTests
         ("AppTrigger.Source", Live with { Triggers = [Uploads with { Source = "pay" }] }),
         ("AppTrigger.Prefix", Live with { Triggers = [Uploads with { Prefix = "" }] }),
         ("AppLimits.VolumeBytes", Live with { Limits = Live.Limits with { VolumeBytes = 1L << 40 } }),
+        ("AppLimits.VersionsBytes", Live with { Limits = Live.Limits with { VersionsBytes = 1 } }),
         ("AppManifest.Limits AppLimits.HistoryBytes", Live with { Limits = Live.Limits with { HistoryBytes = 1 } }),
         ("AppManifest.Function FunctionSettings.Role", Live with { Function = new("", "", "a", "", new("", "", 0)) }),
         ("AppManifest.Process AppProcess.HasDatabase", With(Process with { HasDatabase = true })),
