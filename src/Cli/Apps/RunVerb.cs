@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Apps;
 
@@ -21,6 +22,10 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
         { Description = "after --: a program with its arguments, or one shell line", Arity = ArgumentArity.OneOrMore };
         var exclusive = new Option<bool>("--exclusive") { Description = "stop the app, to lock its database" };
         var service = ServiceVerbs.Option("run it inside this service of a stack; by default its web service");
+        // No short forms, which would take the -u or -t of a command that does not follow --.
+        var user = new Option<string?>("--user")
+        { Description = "in a container: run it as this user", HelpName = "user[:group]" };
+        var terminal = new Option<bool>("--tty") { Description = "in a container: give it a terminal" };
         return Verb.Plain("run", "Run a command with a process app's files and settings", async (parsed, cancel) =>
         {
             var words = parsed.GetValue(command)!;
@@ -31,10 +36,19 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
             if (words is [var line] && ShellWord.Quote(line) != line)
                 words = AppProcess.Shell(line);
             using var admin = context.Admin(parsed);
+            AppRunRequest request = new(words, parsed.GetValue(exclusive), HasInput: true, parsed.GetValue(service))
+            {
+                User = parsed.GetValue(user),
+            };
             return await new RunVerb(context, admin, parsed.GetValue(app)!)
-                .RunAsync(new(words, parsed.GetValue(exclusive), HasInput: true, parsed.GetValue(service)), cancel);
-        }, app, command, exclusive, service);
+                .RunAsync(parsed.GetValue(terminal) ? WithTerminal(request) : request, cancel);
+        }, app, command, exclusive, service, user, terminal);
     }
+
+    static AppRunRequest WithTerminal(AppRunRequest request)
+        => !Console.IsOutputRedirected && Console.WindowWidth > 0 && Console.WindowHeight > 0
+            ? request with { Columns = Console.WindowWidth, Rows = Console.WindowHeight }
+            : request with { Columns = 80, Rows = 24 };
 
     async Task<int> RunAsync(AppRunRequest request, CancellationToken cancel)
     {
@@ -43,12 +57,16 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
         await using var stdout = _isConsole ? StandardOutput.Open() : null;
         await using var stderr = _isConsole ? Console.OpenStandardError() : null;
         var input = Task.CompletedTask;
+        using var keys = _isConsole && request.Columns is not null ? new Keyboard() : null;
         try
         {
             await foreach (var item in admin.LinesAsync(AppProcessRoutes.Run.With(AppRoutes.App, app), body, cancel))
             {
+                if (item is { Run: not null, HasOptions: null } && request is not { User: null, Columns: null })
+                    throw new CliException(ExitCode.Failed, "RunFailed", "this node's version has no --user or --tty",
+                        "upgrade all members, then run `quil upgrade finish`");
                 if (item.Run is { } id)
-                    input = SendInputAsync(id, ended.Token);
+                    input = SendInputAsync(id, keys is null ? Console.OpenStandardInput : keys.Open, ended.Token);
                 Write(item.Stdout, stdout, context.Output);
                 Write(item.Stderr, stderr, context.Error);
                 if (item.Error is { } error)
@@ -70,9 +88,9 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
         }
     }
 
-    async Task SendInputAsync(string id, CancellationToken cancel)
+    async Task SendInputAsync(string id, Func<Stream> open, CancellationToken cancel)
     {
-        using HttpContent input = _isConsole ? new PushContent(Console.OpenStandardInput)
+        using HttpContent input = _isConsole ? new PushContent(open)
             : new StringContent(await context.Input.ReadToEndAsync(cancel));
         await admin.DoAsync(
             AppProcessRoutes.SendInput.With(AppRoutes.App, app).With(AppProcessRoutes.RunId, id), input, cancel);

@@ -43,7 +43,8 @@ static class MachineChecks
             if (support.Problem is not null)
                 return [Processes(support)];
             var stacks = Stacks(support.ContainerProblem ?? await sandbox.FindNetworkProblemAsync(cancel));
-            return [Processes(support), Volumes(await volumes.FindProblemAsync(cancel)), stacks];
+            Finding[] runtime = support.ContainerProblem is null ? [Runc(await sandbox.FindRuncAsync(cancel))] : [];
+            return [Processes(support), Volumes(await volumes.FindProblemAsync(cancel)), stacks, .. runtime];
         }
         finally
         {
@@ -67,6 +68,10 @@ static class MachineChecks
     static Finding Stacks(string? problem) => problem?.Split("; ", 2) is [var cause, .. var remedy]
         ? Finding.Warning("stacks", cause, remedy.FirstOrDefault("fix this, or deploy no services"))
         : Finding.Good("stacks", "subordinate ids and networks of services work");
+
+    static Finding Runc(RuncSupport runc) => runc.Problem is { } problem
+        ? Finding.Warning("runc", $"{problem}, so {RuncSupport.Loss}", RuncSupport.Remedy)
+        : Finding.Good("runc", "starts containers");
 
     static Finding Sodium()
     {

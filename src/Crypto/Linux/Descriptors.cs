@@ -35,6 +35,12 @@ static unsafe partial class Descriptors
         return file;
     }
 
+    public static SafeFileHandle Duplicate(SafeHandle handle)
+    {
+        const int duplicateCloseOnExec = 1030;
+        return Own(Check(fcntl((int)handle.DangerousGetHandle(), duplicateCloseOnExec, 0), "copy a descriptor"));
+    }
+
     /// <summary>Keeps children from inheriting what this process has inherited, apart from its standard streams.
     /// </summary>
     public static void StopInheritance()
@@ -107,7 +113,7 @@ static unsafe partial class Descriptors
     [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int memfd_create(string name, int flags);
 
-    [LibraryImport(Library)]
+    [LibraryImport(Library, SetLastError = true)]
     private static partial int fcntl(int descriptor, int command, int argument);
 
     [LibraryImport(Library, SetLastError = true)]

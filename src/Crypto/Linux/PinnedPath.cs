@@ -71,12 +71,13 @@ sealed partial class PinnedPath(SafeFileHandle handle) : IDisposable
             throw Failure(Marshal.GetLastPInvokeError(), "attach a mount");
     }
 
-    /// <summary>For the root of a mount. The mounts inside it stay as they are.</summary>
-    public void MakeReadOnly()
+    /// <summary>For the root of a mount.</summary>
+    public void MakeReadOnly(bool withInnerMounts = false)
     {
-        const long mountSetAttributes = 442, readOnly = 1;
+        const long mountSetAttributes = 442, readOnly = 1, recursive = 0x8000;
+        var flags = withInnerMounts ? EmptyPath | recursive : EmptyPath;
         ReadOnlySpan<long> change = [readOnly, 0, 0, 0];
-        Check(syscall(mountSetAttributes, Descriptor, "", EmptyPath, change, change.Length * sizeof(long)),
+        Check(syscall(mountSetAttributes, Descriptor, "", flags, change, change.Length * sizeof(long)),
             "make a mount read-only");
     }
 

@@ -15,6 +15,9 @@ static partial class ThreadNamespaces
     const uint NoSetUser = 2, NoDevices = 4, BindMount = 0x1000, Recursive = 0x4000, Private = 0x40000;
     const uint SetInterfaceFlags = 0x8914, SetInterfaceAddress = 0x8916, SetInterfaceMask = 0x891C;
 
+    /// <summary>The calling thread's name in <c>/proc</c>.</summary>
+    public static string CurrentThread => new FileInfo("/proc/thread-self").LinkTarget!;
+
     /// <summary>The new network has only a loopback interface, on which anyone may bind any port.</summary>
     public static void Enter()
     {
@@ -23,14 +26,15 @@ static partial class ThreadNamespaces
         SetUpNetwork();
     }
 
-    /// <summary>Enters the namespaces that a process has inherited from <see cref="Enter"/>. The thread gets a copy
-    /// of the mounts.</summary>
-    public static void Join(int process)
+    /// <summary>Enters the namespaces that another thread has from <see cref="Enter"/>. The caller gets a copy of the
+    /// mounts.</summary>
+    /// <param name="thread">Its <see cref="CurrentThread"/>.</param>
+    public static void Join(string thread)
     {
         Check(unshare(OwnDirectories), "leave the working directory");
         foreach (var kind in (string[])["net", "ipc", "mnt"])
         {
-            using var other = Open($"{process}", kind);
+            using var other = Open(thread, kind);
             Join(other);
         }
         Check(unshare(NewMounts), "copy the mounts");
@@ -81,10 +85,11 @@ static partial class ThreadNamespaces
         Bind($"/proc/self/fd/{pinned.DangerousGetHandle()}", target);
     }
 
-    public static void Mount(string type, string target, string options, bool keepsAccessTimes = true)
+    public static void Mount(
+        string type, string target, string options, bool keepsAccessTimes = true, bool allowsSetId = false)
     {
         const uint noAccessTimes = 0x400;
-        var flags = NoSetUser | NoDevices | (keepsAccessTimes ? 0 : noAccessTimes);
+        var flags = (allowsSetId ? 0 : NoSetUser) | NoDevices | (keepsAccessTimes ? 0 : noAccessTimes);
         Check(mount(type, target, type, flags, options), $"mount {type} at {target}");
     }
 

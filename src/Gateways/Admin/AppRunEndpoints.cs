@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -27,6 +28,15 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
 
     static Task WriteAsync(HttpContext http, AppRunEvent item)
         => JsonLines.WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(item, AppProcessRoutes.Run.Line));
+
+    static RunOptions? OptionsOf(AppRunRequest request) => request switch
+    {
+        { User.Length: 0 or > 256 } => throw AdminException.BadRequest("the user must have 1 to 256 characters"),
+        { Columns: null, Rows: null } => request.User is null ? null : new(request.User),
+        { Columns: > 0 and <= ushort.MaxValue, Rows: > 0 and <= ushort.MaxValue }
+            => new(request.User, new(request.Columns.Value, request.Rows.Value)),
+        _ => throw AdminException.BadRequest($"a terminal needs columns and rows from 1 to {ushort.MaxValue}"),
+    };
 
     /// <summary>Sends the command's output, and returns the last event.</summary>
     static async Task<AppRunEvent> RelayAsync(
@@ -85,6 +95,9 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
         var app = await AppRequests.FindProcessAppAsync(context, http, apps);
         var service = request.Service is { } name
             ? ServiceTargets.Require(name, ServiceTargets.NamesOf(app.Manifest.Process!)) : null;
+        var options = OptionsOf(request);
+        if (options is not null)
+            await context.Services!.RequireLevelAsync(ChainLevel.Longevity, "--user or --tty", http.RequestAborted);
         var processes = await apps.Client.ProcessesAsync();
         var (id, input) = (RandomNumberGenerator.GetHexString(32, lowercase: true), new Pipe());
         if (request.HasInput)
@@ -92,10 +105,10 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
         try
         {
             await JsonLines.BeginAsync(http);
-            await WriteAsync(http, new() { Run = id });
+            await WriteAsync(http, new() { Run = id, HasOptions = options is null ? null : true });
             await WriteAsync(http, await RelayAsync(http, request.HasInput ? input.Reader.AsStream() : Stream.Null,
-                console => processes.RunAsync(
-                    app.Name, command, request.IsExclusive, console, http.RequestAborted, service)));
+                console => processes.RunAsync(app.Name, command, request.IsExclusive,
+                    console with { Options = options }, http.RequestAborted, service)));
         }
         finally
         {

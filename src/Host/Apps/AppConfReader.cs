@@ -126,6 +126,7 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
         Change(root, "volume", process => process with { Volumes = ReadVolumes() });
         Change(root, "tcp", process => process with { Tcp = ReadPublishedPorts() });
         Change(root, "with", ReadAddOns);
+        Change(root, "strict-isolation", process => process with { IsStrict = root.Bool("strict-isolation") });
     }
 
     AppProcess ReadAddOns(AppProcess process)

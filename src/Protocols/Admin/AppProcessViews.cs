@@ -96,13 +96,26 @@ sealed record AppScaleRequest(IReadOnlyDictionary<string, int> Counts);
 /// <param name="HasInput">Whether the client will send standard input.</param>
 /// <param name="Service">Runs it inside this service of a stack.</param>
 sealed record AppRunRequest(
-    IReadOnlyList<string> Command, bool IsExclusive = false, bool HasInput = false, string? Service = null);
+    IReadOnlyList<string> Command, bool IsExclusive = false, bool HasInput = false, string? Service = null)
+{
+    /// <summary>In a container: runs it as this USER or USER:GROUP, each a name or a number.</summary>
+    public string? User { get; init; }
+
+    /// <summary>In a container: gives it a terminal of this width. All its output is then standard output.</summary>
+    public int? Columns { get; init; }
+
+    /// <summary>The height of that terminal.</summary>
+    public int? Rows { get; init; }
+}
 
 /// <summary>An event of a one-off command.</summary>
 sealed record AppRunEvent
 {
     /// <summary>In the first event: the id for sending standard input.</summary>
     public string? Run { get; init; }
+
+    /// <summary>In the first event: true if the node has accepted a user or a terminal.</summary>
+    public bool? HasOptions { get; init; }
 
     /// <summary>Bytes of standard output.</summary>
     public byte[]? Stdout { get; init; }

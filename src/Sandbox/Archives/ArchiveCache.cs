@@ -43,9 +43,10 @@ sealed class ArchiveCache : IDisposable
 
     public Func<string, (long Free, long Total)> DiskOf { get; init; } = FileTree.DiskOf;
 
-    /// <summary>Stands for an archive's hash where it is unpacked with its owners.</summary>
+    /// <summary>Stands for an archive's hash where it is unpacked with its owners. The number changes with the
+    /// way that ids and modes are given.</summary>
     public static string KeyWithOwners(string hash) => Convert.ToHexStringLower(
-        SHA256.HashData(Encoding.UTF8.GetBytes($"{hash} {SubordinateIds.OfThisProcess.First}")));
+        SHA256.HashData(Encoding.UTF8.GetBytes($"{hash} 2 {SubordinateIds.OfThisProcess.First}")));
 
     public string PathOf(string hash) => IsHash(hash) ? Path.Join(_folder, hash)
         : throw new Refusal(IProcessSandbox.InvalidArchive, $"'{hash}' is not a SHA-256 hash");

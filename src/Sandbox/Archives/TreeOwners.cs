@@ -9,14 +9,14 @@ sealed record TreeOwners(string Folder, IdRange Ids, Dictionary<string, FileRigh
 {
     const int Nobody = 65_534;
 
-    /// <summary>The folder itself stays the node's. No program gets a set-id bit, which sandboxes ignore.</summary>
+    /// <summary>The folder itself stays the node's.</summary>
     public void Add(ArchiveEntry entry)
     {
         var implied = Ids.Rights(0, 0, (int)ArchiveEntry.Executable);
         var parent = Path.GetDirectoryName(entry.Path);
         while (parent is [_, ..] && Rights.TryAdd(parent, implied))
             parent = Path.GetDirectoryName(parent);
-        var mode = entry.Kind == EntryKind.Directory ? entry.Mode | entry.SpecialMode : entry.Mode;
+        var mode = entry.Mode | entry.SpecialMode;
         if (entry.Path != "")
         {
             Rights[entry.Path] = entry.Kind == EntryKind.HardLink ? Rights[entry.LinkTarget]

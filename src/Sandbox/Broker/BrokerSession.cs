@@ -7,7 +7,8 @@ namespace QuilActors.Sandbox;
 /// <summary>The broker's side of one sandbox. Its thread is inside the sandbox's network namespace.</summary>
 /// <remarks>The command leads a process group that includes the first process of bubblewrap's PID namespace. Killing
 /// that group therefore kills all descendants, and the group is empty only after they are gone. In a container, that
-/// first process leaves the group, and <see cref="ContainerProcess"/> tracks it.</remarks>
+/// first process leaves the group, and <see cref="ContainerProcess"/> tracks it. With runc, it leads the group.
+/// </remarks>
 [SupportedOSPlatform("linux")]
 sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[] streams)
 {
@@ -96,6 +97,8 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
             Report(new(ExitCause.Stopped, 1, "was stopped before its start"));
         if (_group is not (> 0 and var group))
             return;
+        if (isGraceful)
+            _container?.PrepareStop();
         var all = ProcessTable.Read().Of(group);
         // Shells and npm do not pass signals on. Bubblewrap's two processes are not the app's.
         var members = _container?.Recipients(all).ToList()
@@ -142,7 +145,10 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
     void Watch(int group, LimitWatch limits, ManualResetEventSlim ended)
     {
         while (limits.Violation is null && !ended.Wait(WatchInterval))
+        {
+            _container?.ResumeInitIfAlone();
             limits.CheckIfDue(group);
+        }
         Kill();
     }
 

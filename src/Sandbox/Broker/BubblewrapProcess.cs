@@ -19,6 +19,9 @@ sealed record BubblewrapProcess(int Monitor, int Child)
     /// <summary>The descriptors of the namespaces that <see cref="Start"/> passes.</summary>
     public const string FirstNamespace = "6", SecondNamespace = "7";
 
+    public const string NullCharacter
+        = "a setting, or the home folder in the image's /etc/passwd, contains a null character";
+
     const string Proc = "/proc";
 
     /// <summary>The child copies descriptor 5 to a file that later mounts cover, and so waits until we close it.
@@ -30,6 +33,13 @@ sealed record BubblewrapProcess(int Monitor, int Child)
     public static BubblewrapProcess Start(
         LaunchPlan plan, SafeHandle[] streams, string[] options, params SafeHandle[] namespaces)
     {
+        const int firstNamespace = 6;
+        using var filter = plan.IsStrict ? Descriptors.MemoryFile(SystemCallFilter.Compile()) : null;
+        if (filter is not null)
+        {
+            options = [.. options, "--seccomp", $"{firstNamespace + namespaces.Length}"];
+            namespaces = [.. namespaces, filter];
+        }
         using var hidden = Descriptors.MemoryFile(Join([.. Handshake, .. options, .. plan.HiddenArguments]));
         ThreadNamespaces.Mount("proc", Proc, "hidepid=ptraceable");
         var (ours, theirs) = Descriptors.SocketPair(isStream: true);
@@ -58,7 +68,7 @@ sealed record BubblewrapProcess(int Monitor, int Child)
 
     /// <summary>A null character would end a value early, and turn its rest into options.</summary>
     static byte[] Join(string[] options) => options.Any(option => option.Contains('\0'))
-        ? throw new IOException("a setting, or the home folder in the image's /etc/passwd, contains a null character")
+        ? throw new IOException(NullCharacter)
         : Encoding.UTF8.GetBytes(string.Concat(options.Select(option => option + '\0')));
 
     static int ReadChild(Stream info)

@@ -3,10 +3,10 @@ using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>Completes a container's file tree, which bubblewrap then takes whole. Mount points are resolved inside
+/// <summary>Completes a container's file tree, which its runtime takes whole. Mount points are resolved inside
 /// that tree, so they may lie behind the image's links, or in each other.</summary>
-/// <remarks>Bubblewrap follows links on the machine, and uses the root, /proc, /dev and the entries of /dev by path.
-/// Neither the image nor a mount may therefore decide what those are.</remarks>
+/// <remarks>Bubblewrap and runc use the root, /proc, /sys, /dev and the entries of /dev by path, while they still see
+/// the machine. Neither the image nor a mount may therefore decide what those are.</remarks>
 [SupportedOSPlatform("linux")]
 sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposable
 {
@@ -42,16 +42,14 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
     public void MountAll()
     {
         _root.Rights = _ofRoot;
-        using (var devices = PinnedPath.Of($"{LaunchPlan.Merged}/dev"))
-            ThreadNamespaces.Mount("tmpfs", devices.Path, "size=64k,mode=755");
-        if (Directory.Exists(ProcessorsPath))
-            Attach(PinnedPath.Of(ProcessorsPath), ProcessorsPath, isReadOnly: true);
+        MountSystem();
         foreach (var mount in plan.Mounts)
             Attach(SourceOf(mount), mount.Path, mount.IsReadOnly || mount.Kind == MountKind.Project);
         foreach (var file in plan.SystemFiles)
             Attach(Write(file), file.Path, plan.IsReadOnly);
         foreach (var file in plan.Files)
             Attach(Write(file), file.Path, isReadOnly: true);
+        LinkMountTable();
         Tree.Ensure(plan.WorkingDirectory, _ofRoot).Dispose();
         foreach (var (mount, _) in _mounted.Where(one => one.IsReadOnly))
             mount.MakeReadOnly();
@@ -64,6 +62,57 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
         _mounted.ForEach(one => one.Mount.Dispose());
         _volume?.Dispose();
         _root.Dispose();
+    }
+
+    void MountSystem()
+    {
+        // The node has created these for an image that lacks them.
+        foreach (var name in (string[])["tmp", "data"])
+        {
+            using var folder = Tree.Find(name);
+            if (folder is { IsDirectory: true } && folder.Rights.User == plan.Ids.App)
+                folder.Rights = _ofRoot with { Mode = TmpfsMode };
+        }
+        foreach (var name in (string[])["dev", "sys"])
+        {
+            using (var folder = PinnedPath.Of($"{LaunchPlan.Merged}/{name}"))
+                ThreadNamespaces.Mount("tmpfs", folder.Path, "size=1m,nr_inodes=1k");
+            _mounted.Add((Tree.Require(name), IsReadOnly: name == "sys"));
+            _mounted[^1].Mount.Rights = _ofRoot;
+        }
+        if (Directory.Exists(ProcessorsPath))
+            Share(ProcessorsPath, ProcessorsPath);
+        if (plan.Runc?.Init is { } init)
+            Share(init, RuncPlan.InitPath);
+        if (!launch.IsStrict)
+            return;
+        var hasCgroup = launch.Binds.ContainsKey(LaunchPlan.Cgroup);
+        if (!hasCgroup)
+            LimitFiles.Write(launch);
+        Share(hasCgroup ? LaunchPlan.Cgroup : LimitFiles.Folder, LimitFiles.Path);
+    }
+
+    void Share(string ofMachine, string path)
+    {
+        using var source = PinnedPath.Of(ofMachine);
+        using var target = Tree.Ensure(path, _ofRoot, source.IsDirectory);
+        var mount = source.MountAt(target);
+        _mounted.Add((mount, IsReadOnly: true));
+        // At once, since a link of the image could lead a later mount point there.
+        mount.MakeReadOnly();
+    }
+
+    /// <summary>Docker adds this link, which programs such as <c>df</c> read.</summary>
+    void LinkMountTable()
+    {
+        if (plan.Mounts.Any(mount => mount.Path == "/etc") || new FileInfo($"{_root.Path}/etc").LinkTarget is not null)
+            return;
+        using var folder = Tree.Require("etc");
+        var path = $"{folder.Path}/mtab";
+        if (Path.Exists(path))
+            return;
+        File.CreateSymbolicLink(path, "/proc/mounts");
+        Inodes.SetOwner(path, _ofRoot.User);
     }
 
     PinnedPath SourceOf(ServiceMount mount)
@@ -95,8 +144,9 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
     {
         using var owned = source;
         using var target = Tree.Ensure(path, _ofRoot, source.IsDirectory);
-        if (Path.GetRelativePath(_root.Location, target.Location) is "." or "dev" or "proc")
-            throw new IOException($"cannot mount at {path}, which leads to the root, /dev or /proc");
+        if (Path.GetRelativePath(_root.Location, target.Location).Split('/')
+            is ["." or "dev" or "proc"] or ["sys", ..])
+            throw new IOException($"cannot mount at {path}, which leads to the root, /dev, /proc or /sys");
         if (target.IsDirectory != source.IsDirectory)
             throw new IOException($"cannot mount a {KindOf(source)} at {path}, which is a {KindOf(target)}");
         _mounted.Add((source.MountAt(target), isReadOnly));

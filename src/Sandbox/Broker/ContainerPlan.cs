@@ -19,9 +19,20 @@ sealed record ContainerPlan(IdRange Ids, ImageUser User, string[] Unshare, Conta
 
     public required bool IsReadOnly { get; init; }
 
+    /// <summary>Null if bubblewrap starts it.</summary>
+    public RuncPlan? Runc { get; init; }
+
     /// <summary>Whether it is a further command in the running container that has the same folder.</summary>
     public bool IsExec { get; init; }
 }
 
+/// <param name="Config">The JSON of the container, or of a further process in it. It contains secrets.</param>
+/// <param name="Init">The program of the machine that appears at <see cref="InitPath"/>; null for none.</param>
+sealed record RuncPlan(string Config, string? Init, bool HasTerminal)
+{
+    public const string InitPath = "/dev/init";
+}
+
+/// <param name="Networks">As in <see cref="ProcessSpec.Networks"/>.</param>
 /// <param name="Ip">The path of that program.</param>
-sealed record NetworkPlan(StackHost Host, string Ip);
+sealed record NetworkPlan(StackHost Host, string Ip, IReadOnlyList<string>? Networks, bool IsInternal);

@@ -6,16 +6,19 @@ using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>The user and PID namespaces of a container, or of a further command in one. Bubblewrap enters the user
-/// namespace as its owner, which lets any user mount there and still see the owners of all files.</summary>
+/// <summary>The first process of a container, or of a further command in one.</summary>
 [SupportedOSPlatform("linux")]
 sealed class ContainerProcess(string folder, ContainerPlan plan)
 {
     static readonly ConcurrentDictionary<string, ContainerProcess> Running = [];
 
-    // Bubblewrap outside the container, and its child inside. That has its own session, and is zero once it has ended.
+    // Bubblewrap outside the container; zero with runc, which does not stay.
     int _monitor;
+
+    // It has its own session, and is zero once it has ended.
     volatile int _first;
+    volatile bool _isInitPaused;
+    string _thread = "";
 
     string[] Options => ["--userns", BubblewrapProcess.FirstNamespace, "--new-session", .. PidOptions];
 
@@ -28,16 +31,33 @@ sealed class ContainerProcess(string folder, ContainerPlan plan)
         var host = !plan.IsExec ? null
             : Running.GetValueOrDefault(folder) ?? throw new IOException("its container has ended");
         if (host is not null)
-            ThreadNamespaces.Join(host._monitor);
-        // From namespaces of its own, a container could replace the mount points that a further command uses.
-        using var users = host?.Open("user")
-            ?? SystemTool.CreateUserNamespace(plan.Unshare, MapIds, allowsNesting: false);
-        using var processes = host?.Open("pid");
-        SafeHandle[] namespaces = processes is null ? [users] : [users, processes];
-        (_monitor, _first) = BubblewrapProcess.Start(launch, streams, Options, namespaces);
+            ThreadNamespaces.Join(host._thread);
+        _thread = ThreadNamespaces.CurrentThread;
+        var group = plan.Runc is null ? StartBubblewrap(launch, streams, host)
+            : _first = RuncProcess.Start(launch, streams);
         if (host is null)
             Running[folder] = this;
-        return _monitor;
+        return group;
+    }
+
+    /// <summary>Tini would end the container with its command, which may be a shell whose server is still shutting
+    /// down. It is therefore paused until <see cref="ResumeInitIfAlone"/>.</summary>
+    public void PrepareStop()
+    {
+        const int stop = 19;
+        if (plan is not { Runc: not null, IsExec: false, Init: ContainerInit.SignalsAll }
+            || _first is not (> 0 and var init))
+            return;
+        NativeProcesses.Signal(init, stop);
+        _isInitPaused = true;
+    }
+
+    public void ResumeInitIfAlone()
+    {
+        const int resume = 18;
+        if (_isInitPaused && _first is > 0 and var init
+            && ProcessTable.Read().Of(init).TrueForAll(one => one.Id == init || one.IsZombie))
+            NativeProcesses.Signal(init, resume);
     }
 
     /// <summary>Chooses the processes that receive the stop signal.</summary>
@@ -57,13 +77,26 @@ sealed class ContainerProcess(string folder, ContainerPlan plan)
         NativeProcesses.Kill(-first);
     }
 
-    /// <summary>Call this once bubblewrap has ended, which leaves its child to the broker.</summary>
+    /// <summary>Call this once the group's leader has ended. Bubblewrap leaves its child to the broker.</summary>
     public void WaitForEnd()
     {
         Running.TryRemove(new(folder, this));
-        if (_first > 0)
+        if (_first > 0 && plan.Runc is null)
             NativeProcesses.Wait(_first);
         _first = 0;
+    }
+
+    /// <summary>Bubblewrap enters the user namespace as its owner, which lets any user mount there and still see the
+    /// owners of all files.</summary>
+    int StartBubblewrap(LaunchPlan launch, SafeHandle[] streams, ContainerProcess? host)
+    {
+        // From namespaces of its own, a container could replace the mount points that a further command uses.
+        using var users = host?.Open("user")
+            ?? SystemTool.CreateUserNamespace(plan.Unshare, MapIds, allowsNesting: false);
+        using var processes = host?.Open("pid");
+        SafeHandle[] namespaces = processes is null ? [users] : [users, processes];
+        (_monitor, _first) = BubblewrapProcess.Start(launch, streams, Options, namespaces);
+        return _monitor;
     }
 
     SafeFileHandle Open(string kind) => ThreadNamespaces.Open($"{(kind == "pid" ? _first : _monitor)}", kind);
@@ -71,6 +104,6 @@ sealed class ContainerProcess(string folder, ContainerPlan plan)
     void MapIds(int process)
     {
         File.WriteAllText($"/proc/{process}/uid_map", plan.Ids.ToMap());
-        File.WriteAllText($"/proc/{process}/gid_map", plan.Ids.ToMap());
+        File.WriteAllText($"/proc/{process}/gid_map", plan.Ids.ToMap(without: plan.User.SpareGroup()));
     }
 }

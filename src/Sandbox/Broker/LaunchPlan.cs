@@ -13,6 +13,9 @@ sealed record LaunchPlan
     /// <summary>The subfolder for the app's <c>/dev/shm</c>.</summary>
     public const string SharedMemory = "shm";
 
+    /// <summary>The subfolder at which a container's cgroup is mounted, if it has one.</summary>
+    public const string Cgroup = "cgroup";
+
     /// <summary>The sandbox's own folder, to which other paths may be relative.</summary>
     public required string Folder { get; init; }
 
@@ -38,6 +41,9 @@ sealed record LaunchPlan
     public ContainerPlan? Container { get; init; }
 
     public NetworkPlan? Network { get; init; }
+
+    /// <inheritdoc cref="ProcessSpec.IsStrict"/>
+    public bool IsStrict { get; init; }
 
     public int StopSignal { get; init; } = ProcessSpec.DefaultStopSignal;
 

@@ -52,9 +52,7 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
         var earlierBytes = _diskBytes;
         if (includesDisk)
             MeasureDisk(members);
-        var memory = members.Sum(one => one.ResidentBytes());
-        if (memory > plan.MemoryBytes)
-            memory = members.Sum(one => one.ProportionalBytes());
+        var memory = MeasureMemory(members);
         var threads = members.Sum(one => one.Threads);
         report(new(memory, _diskBytes, threads, new(members.Sum(one => one.ProcessorTime.Ticks)))
         {
@@ -68,6 +66,33 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
                 ? new(ExitCause.DiskLimit, 1, "kept writing while the node's disk had less than "
                     + $"{_reserveBytes >> 20} MiB free; free some space there")
             : null;
+    }
+
+    long MeasureMemory(List<ProcessTable.Entry> members)
+    {
+        var files = TmpfsBytes();
+        var rough = files + members.Sum(one => one.ResidentBytes());
+        return rough <= plan.MemoryBytes ? rough : members.Sum(one => one.ProportionalBytes())
+            + Math.Max(0, files - members.Sum(one => one.SharedBytes()));
+    }
+
+    /// <summary>Each tmpfs of a container is also mounted at a numbered folder.</summary>
+    long TmpfsBytes()
+    {
+        const string folder = $"{LaunchPlan.Stage}/{LaunchPlan.SharedMemory}";
+        if (plan is not { IsStrict: true, IsIsolated: true, Container: not { IsExec: true } })
+            return 0;
+        try
+        {
+            var mounts = plan.Container is null ? [folder]
+                : Directory.GetDirectories(folder).Where(path => Path.GetFileName(path).All(char.IsAsciiDigit));
+            return mounts.Select(FileTree.DiskOf).Sum(disk => disk.Total - disk.Free);
+        }
+        catch (Exception fault) when (FileTree.IsFileError(fault))
+        {
+            // The sandbox has ended, and the node has deleted its folder.
+            return 0;
+        }
     }
 
     void MeasureDisk(List<ProcessTable.Entry> members)

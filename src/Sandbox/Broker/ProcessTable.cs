@@ -42,7 +42,7 @@ sealed class ProcessTable
         var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
         return new(id, Parent: (int)Field(4), Group: (int)Field(5), Threads: (int)Field(20),
             TimeSpan.FromMilliseconds((Field(14) + Field(15) + Field(16) + Field(17)) * millisecondsPerTick),
-            Started: Field(22));
+            Started: Field(22), IsZombie: fields[0] == "Z" && Field(20) <= 1);
 
         // Numbered as in proc_pid_stat(5).
         long Field(int number) => long.Parse(fields[number - 3], CultureInfo.InvariantCulture);
@@ -62,7 +62,8 @@ sealed class ProcessTable
         }
     }
 
-    public sealed record Entry(int Id, int Parent, int Group, int Threads, TimeSpan ProcessorTime, long Started)
+    public sealed record Entry(
+        int Id, int Parent, int Group, int Threads, TimeSpan ProcessorTime, long Started, bool IsZombie)
     {
         /// <summary>The memory that no file backs. Pages that forked processes share count for each of them.</summary>
         public long ResidentBytes() => SumBytes("status", "RssAnon:", "RssShmem:", "VmSwap:");
@@ -71,6 +72,9 @@ sealed class ProcessTable
         public long ProportionalBytes()
             => SumBytes("smaps_rollup", "Pss_Anon:", "Pss_Shmem:", "SwapPss:") is > 0 and var bytes
                 ? bytes : ResidentBytes();
+
+        /// <summary>The part of <see cref="ProportionalBytes"/> that may be mapped from a tmpfs.</summary>
+        public long SharedBytes() => SumBytes("smaps_rollup", "Pss_Shmem:");
 
         /// <summary>The files that still take space only because they are open.</summary>
         public IEnumerable<(long Inode, long Bytes)> DeletedFiles(Func<string, bool> isIgnored) =>

@@ -7,7 +7,7 @@ using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>Sets up the namespaces from which bubblewrap starts. Their mounts are invisible to the rest of the machine,
+/// <summary>Sets up the namespaces from which a sandbox starts. Their mounts are invisible to the rest of the machine,
 /// and end with the sandbox.</summary>
 [SupportedOSPlatform("linux")]
 static class SandboxMounts
@@ -42,8 +42,7 @@ static class SandboxMounts
             ThreadNamespaces.BindWithoutLinks(Path.Combine(plan.VolumeRoot!, mount.Folder), target);
         if (plan.Container is { } container)
         {
-            ThreadNamespaces.AllowPing(
-                Math.Min(container.Ids.App, container.Ids.First), container.Ids.Outside(ServiceRules.IdCount - 1));
+            ThreadNamespaces.AllowPing(container.Ids.First, container.Ids.Outside(ServiceRules.IdCount - 1));
             using var mounts = new ContainerMounts(plan, container);
             lock (hub?.VolumeTurn ?? new())
                 mounts.FillVolume(line => WriteLine(streams[^1], line));
@@ -67,7 +66,8 @@ static class SandboxMounts
         {
             // Without "volatile", each unmount would sync the node's whole disk.
             ThreadNamespaces.Mount("overlay", LaunchPlan.Merged, $"lowerdir={string.Join(':', plan.Layers.Reverse())},"
-                + $"upperdir={LaunchPlan.Changes},workdir={LaunchPlan.Work},userxattr,volatile");
+                + $"upperdir={LaunchPlan.Changes},workdir={LaunchPlan.Work},userxattr,volatile",
+                allowsSetId: plan.Container?.Runc is not null);
         }
         catch (IOException)
         {

@@ -8,7 +8,7 @@ namespace QuilActors.Sandbox;
 static class ChildProcess
 {
     /// <summary>The number is the version of the protocol, since quil may be upgraded under a running node.</summary>
-    public const string RunVerb = "run/2", CompileVerb = "compile/1", BrokerVerb = "broker/3", SqlVerb = "sql/1",
+    public const string RunVerb = "run/2", CompileVerb = "compile/1", BrokerVerb = "broker/4", SqlVerb = "sql/1",
         VolumeVerb = "volume/2";
 
     public const string WalVerb = "wal/1", WorkVerb = "isolated-" + RunVerb;

@@ -8,7 +8,7 @@ namespace QuilActors.Sandbox;
 sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, MachineRuntimes runtimes)
 {
     // The kernel's limits are a little above ours, so that a measurement sees the excess and can name it.
-    const int SpareThreads = 32, SpareBytes = 1 << 20;
+    public const int SpareThreads = 32, SpareBytes = 1 << 20;
 
     readonly Dictionary<string, string> _binds = [];
     readonly Dictionary<string, VolumeMount> _volumeBinds = [];
@@ -22,12 +22,17 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
     ProcessSpec Spec => folder.Spec;
 
     /// <summary>Put before a command, it sets the kernel's limits.</summary>
-    public static string[] Limits(SandboxSettings settings, ProcessSpec spec) =>
-    [
-        settings.RequireProgram("prlimit"), "--core=0", $"--nproc={spec.Limits.Threads + SpareThreads}",
+    public static string[] Limits(SandboxSettings settings, ProcessSpec spec)
+        => [settings.RequireProgram("prlimit"), .. KernelLimits(settings, spec).Select(x => $"--{x.Name}={x.Value}")];
+
+    public static IEnumerable<(string Name, long Value)> KernelLimits(SandboxSettings settings, ProcessSpec spec)
+    {
+        yield return ("core", 0);
+        yield return ("nproc", spec.Limits.Threads + SpareThreads);
         // A full volume must give an error and not a signal, and its files may be sparse.
-        .. spec.Volume is null ? [$"--fsize={settings.DiskBytesFor(spec) + SpareBytes}"] : (string[])[],
-    ];
+        if (spec.Volume is null)
+            yield return ("fsize", settings.DiskBytesFor(spec) + SpareBytes);
+    }
 
     public LaunchPlan Build()
     {

@@ -1,16 +1,21 @@
+using System.Runtime.Versioning;
+
 namespace QuilActors.Sandbox;
 
-/// <summary>One sandbox's child of the operator's cgroup (v2). The kernel then enforces the memory limit, and shares
-/// the processors equally between sandboxes.</summary>
+/// <summary>One sandbox's child of the operator's cgroup (v2). The kernel then enforces the limits on memory and
+/// threads, and shares the processors equally between sandboxes.</summary>
 sealed class Cgroup(string parent, string sandboxId)
 {
     readonly string _folder = Path.Join(parent, $"quil-{sandboxId}");
 
-    public bool RanOutOfMemory => File.Exists($"{_folder}/memory.events")
-        && File.ReadLines($"{_folder}/memory.events").Any(line => line.Split(' ') is ["oom_kill", not "0"]);
+    public bool RanOutOfMemory => HasEvent("oom_kill");
+
+    /// <summary>False if the kernel has killed it for the limit of all apps, or of the machine.</summary>
+    public bool ReachedOwnLimit => HasEvent("oom");
 
     /// <summary>Creates the cgroup, and returns a plan whose command joins it first.</summary>
     /// <exception cref="Refusal">The parent is not usable.</exception>
+    [SupportedOSPlatform("linux")]
     public LaunchPlan Apply(LaunchPlan plan, bool isBackground = false)
     {
         try
@@ -19,9 +24,11 @@ sealed class Cgroup(string parent, string sandboxId)
             if (!available.Contains("memory"))
                 throw new IOException("it has no memory controller");
             File.WriteAllText($"{parent}/cgroup.subtree_control",
-                available.Contains("cpu") ? "+memory +cpu" : "+memory");
+                string.Join(' ', available.Intersect(["cpu", "memory", "pids"]).Select(name => $"+{name}")));
             Directory.CreateDirectory(_folder);
-            File.WriteAllText($"{_folder}/memory.max", $"{plan.MemoryBytes}");
+            File.WriteAllText($"{_folder}/memory.max", $"{plan.MemoryBytes + UncountedBytes(plan)}");
+            if (available.Contains("pids"))
+                File.WriteAllText($"{_folder}/pids.max", $"{plan.Threads + BubblewrapPlan.SpareThreads}");
             File.WriteAllText($"{_folder}/memory.oom.group", "1");
             if (isBackground && available.Contains("cpu"))
                 File.WriteAllText($"{_folder}/cpu.weight", "1");
@@ -34,7 +41,16 @@ sealed class Cgroup(string parent, string sandboxId)
                 + "name a cgroup (v2) that is delegated to the node's user and has no processes of its own");
         }
         var join = AppProcess.Shell("""echo 0 > "$0/cgroup.procs" && exec "$@" """);
-        return plan with { Command = [.. join, _folder, .. plan.Command] };
+        if (plan.Container is null)
+            return plan with { Command = [.. join, _folder, .. plan.Command] };
+        // A container reads its limits there. While runc runs, the usual path is read-only.
+        Directory.CreateDirectory(Path.Join(plan.Folder, LaunchPlan.Cgroup));
+        File.SetUnixFileMode(_folder, ArchiveEntry.Executable);
+        return plan with
+        {
+            Binds = new(plan.Binds) { [LaunchPlan.Cgroup] = _folder },
+            Command = [.. join, $"{LaunchPlan.Stage}/{LaunchPlan.Cgroup}", .. plan.Command],
+        };
     }
 
     public void Delete()
@@ -48,4 +64,12 @@ sealed class Cgroup(string parent, string sandboxId)
             // It was never created, or went with its parent.
         }
     }
+
+    /// <summary>The kernel counts every tmpfs, which an app of 0.5.0 does not expect.</summary>
+    static long UncountedBytes(LaunchPlan plan) => plan.IsStrict ? 0 : plan.Container?.Mounts
+        .Where(mount => mount.Kind == MountKind.Tmpfs).Sum(mount => mount.SizeBytes ?? plan.MemoryBytes)
+        ?? ContainerSpec.DefaultSharedMemoryBytes;
+
+    bool HasEvent(string kind) => File.Exists($"{_folder}/memory.events") && File.ReadLines($"{_folder}/memory.events")
+        .Any(line => line.Split(' ') is [var name, not "0"] && name == kind);
 }

@@ -18,6 +18,8 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
 
     string WorkingDirectory => _spec.WorkingDirectory ?? ProcessSpec.ImageRoot;
 
+    RuncConfig Config => new(settings, folder, _ids);
+
     IEnumerable<ServiceMount> Mounts => _container.Mounts.UnionBy(
         [new(MountKind.Tmpfs, "/dev/shm") { SizeBytes = _container.SharedMemoryBytes }], mount => mount.Path);
 
@@ -25,25 +27,34 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
 
     /// <summary>The plan of a further command in a running container, which measures the files that it writes.
     /// </summary>
-    public static LaunchPlan Exec(LaunchPlan running, IEnumerable<string> command) => running with
+    public LaunchPlan Exec(LaunchPlan running, ProcessSpec further)
     {
-        Command = [.. running.Command.TakeWhile(word => word != EndOfOptions), EndOfOptions, .. command],
-        Container = running.Container! with { IsExec = true },
-        Network = null,
-        Writable = [Path.Join(running.Folder, SandboxFolder.Temporary)],
-    };
+        var (command, options) = (folder.CommandOf(further), further.Console?.Options);
+        var runc = running.Container!.Runc is null ? null
+            : new RuncPlan(Config.OfProcess(command, options).ToJsonString(), null, options?.Terminal is not null);
+        return running with
+        {
+            Command = runc is not null ? running.Command
+                : [.. running.Command.TakeWhile(word => word != EndOfOptions), EndOfOptions, .. command],
+            Container = running.Container with { IsExec = true, Runc = runc },
+            Network = null,
+            Writable = [Path.Join(running.Folder, SandboxFolder.Temporary)],
+            StopSignal = further.StopSignal,
+        };
+    }
 
-    public LaunchPlan Build() => new()
+    /// <param name="runc">Null for bubblewrap.</param>
+    public LaunchPlan Build(RuncSupport? runc) => new()
     {
         Folder = folder.Root,
         IsIsolated = true,
         Layers = folder.Layers,
-        Command =
+        Command = runc is not null ? [runc.Program!] :
         [
             .. BecomeUser(), .. BubblewrapPlan.Limits(settings, _spec),
             settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", EndOfOptions, .. folder.CommandOf(_spec),
         ],
-        HiddenArguments = [.. Options()],
+        HiddenArguments = runc is null ? [.. Options()] : [],
         Writable = [$"{LaunchPlan.Stage}/{LaunchPlan.Changes}"],
         WritablePaths = ["/"],
         MemoryBytes = _spec.Limits.MemoryBytes,
@@ -57,6 +68,9 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
             SystemFiles = [.. SystemFiles().ExceptBy(MountPoints, file => file.Path)],
             WorkingDirectory = WorkingDirectory,
             IsReadOnly = _spec.IsReadOnly,
+            Runc = runc is null ? null : new(Config.OfContainer().ToJsonString(),
+                _container.Init == ContainerInit.None ? null : Inodes.RealPath(runc.Init!),
+                HasTerminal: _spec.Console?.Options?.Terminal is not null),
         },
     };
 
@@ -64,7 +78,8 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
     /// group that the container cannot take, and therefore cannot be traced from there.</summary>
     string[] BecomeUser() =>
     [
-        settings.RequireProgram("setpriv"), $"--reuid={_ids.Outside(_user.Id)}", $"--regid={_ids.Unmapped}",
+        settings.RequireProgram("setpriv"), $"--reuid={_ids.Outside(_user.Id)}",
+        $"--regid={_ids.Outside(_user.SpareGroup())}",
         $"--groups={string.Join(',', _user.Groups.Select(_ids.Outside))}",
     ];
 
@@ -95,6 +110,7 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
         return
         [
             Text("hosts", ["127.0.0.1 localhost", .. extra, $"{address} {_container.HostName}"]),
+            new("/.dockerenv", [], Mode: 0b111_101_101),
             Text("hostname", [_container.HostName]),
             Text("resolv.conf", [$"nameserver {OutboundNames.ResolverOf(_spec.Host)}", "options ndots:0"]),
         ];

@@ -33,7 +33,13 @@ sealed class SandboxFolder
             Tree.AddFile(FilesFolder + path, content);
         if (spec.Container is { } container)
         {
-            User = ImageUser.Resolve(container.User, ReadText("etc/passwd") ?? "", ReadText("etc/group") ?? "");
+            User = ResolveUser(spec.Console?.Options?.User ?? container.User);
+            if (!container.TrustsUserNames && !ServiceRules.IsRoot(container.User)
+                && ResolveUser(container.User).Id == 0)
+            {
+                throw new Refusal(Refusal.Denied, $"the image makes its user '{container.User}' root, which a deploy "
+                    + "token cannot; deploy this version with the scope 'all'");
+            }
             AddContainerFolders(container);
             return;
         }
@@ -70,6 +76,10 @@ sealed class SandboxFolder
         spec.OnOutput("the image has no /bin/sh, so a command can only have words, quotes and $VARIABLES");
         return spec.Command;
     }
+
+    /// <inheritdoc cref="ImageUser.Resolve"/>
+    public ImageUser ResolveUser(string? setting) => ImageUser.Resolve(
+        setting, ReadText(FollowLinks("etc/passwd")) ?? "", ReadText(FollowLinks("etc/group")) ?? "");
 
     /// <summary>The spec's variables and the sandbox's defaults.</summary>
     public Dictionary<string, string> Variables()
@@ -130,7 +140,8 @@ sealed class SandboxFolder
 
         void Add(string name, string text) => Tree.AddFile($"{FilesFolder}/etc/{name}", text + '\n');
 
-        string Existing(string name) => Spec.IsImage && ReadText($"etc/{name}") is { } old ? old.TrimEnd() + '\n' : "";
+        string Existing(string name)
+            => Spec.IsImage && ReadText(FollowLinks($"etc/{name}")) is { } old ? old.TrimEnd() + '\n' : "";
     }
 
     /// <summary>They cover any links of these names, which bubblewrap would follow.</summary>
@@ -145,7 +156,7 @@ sealed class SandboxFolder
     {
         const UnixFileMode forAll = (UnixFileMode)0b1_111_111_111;
         // Bubblewrap passes through these as the image's user, whatever the node's umask.
-        foreach (var path in (string[])["", $"{TopLayer}/proc", $"{TopLayer}/dev"])
+        foreach (var path in (string[])["", $"{TopLayer}/proc", $"{TopLayer}/dev", $"{TopLayer}/sys"])
             Tree.Add(new(path, EntryKind.Directory, ArchiveEntry.Executable, default));
         string[] promised = container.IsService ? [] : ["tmp", "data"];
         foreach (var name in promised.Where(name => !_archives.Any(root => Path.Exists($"{root}/{name}"))))
@@ -166,13 +177,31 @@ sealed class SandboxFolder
             Tree.AddLink($"{TopLayer}/.venv/bin/{name}", python.Program);
     }
 
+    /// <summary>Resolves a path as the image would, in which a link and its target may be in different archives.
+    /// </summary>
+    string FollowLinks(string path)
+    {
+        const int linksMax = 40;
+        var (reached, rest, links) = ("", path.Split('/'), 0);
+        while (rest is [var name, .. var after] && links <= linksMax)
+        {
+            var next = Path.GetFullPath($"/{reached}/{name}").Trim('/');
+            var entry = _archives.Select(Inodes.RealPath)
+                .Where(root => Inodes.RealPath($"{root}/{reached}") == Path.Join(root, reached))
+                .Select(root => new FileInfo($"{root}/{next}")).LastOrDefault(one => Path.Exists(one.FullName));
+            (reached, rest, links) = entry?.LinkTarget is not { } target ? (next, after, links)
+                : (target.StartsWith('/') ? "" : reached, target.Split('/').Concat(after).ToArray(), links + 1);
+        }
+        return reached;
+    }
+
     /// <summary>A small file of the archives; null if there is none, or its path has a link.</summary>
     string? ReadText(string path)
     {
         return _archives.LastOrDefault(IsPlainIn) is { } found ? File.ReadAllText($"{found}/{path}") : null;
 
         bool IsPlainIn(string archive)
-            => new FileInfo($"{archive}/{path}") is { Exists: true, Length: <= TextBytesMax }
+            => new FileInfo($"{archive}/{path}") is { Exists: true, Length: > 0 and <= TextBytesMax }
                 && Inodes.RealPath($"{archive}/{path}") == $"{Inodes.RealPath(archive)}/{path}";
     }
 }

@@ -13,6 +13,9 @@ sealed record SandboxSettings(string Folder)
     /// <summary>The folder of a delegated cgroup (v2), if any.</summary>
     public string? Cgroup { get; init; }
 
+    /// <summary>If false, containers start with bubblewrap, as on a machine without runc.</summary>
+    public bool LooksForRunc { get; init; } = true;
+
     /// <summary>The default of <see cref="ProcessLimits.DiskBytes"/>.</summary>
     public long DiskBytes { get; init; } = 1 << 30;
 

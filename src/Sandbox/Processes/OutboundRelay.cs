@@ -100,6 +100,8 @@ sealed class OutboundRelay(
 
     async Task<byte[]> AnswerAsync(DnsQuery query)
     {
+        if (query.AnswerReverse(spec.FindName) is { } reverse)
+            return reverse;
         if (spec.FindService(query.Name) is { } service)
             return query.Answer(service);
         if (names.Resolve(query.Name, out var forgotten) is not { } route)

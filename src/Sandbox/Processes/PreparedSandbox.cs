@@ -14,17 +14,20 @@ sealed class PreparedSandbox : IDisposable
 
     [SupportedOSPlatform("linux")]
     public PreparedSandbox(
-        SandboxSettings settings, ProcessSpec spec, ArchiveCache cache, MachineRuntimes runtimes, OutboundRules rules)
+        SandboxSettings settings, ProcessSpec spec, ArchiveCache cache, MachineRuntimes runtimes, OutboundRules rules,
+        RuncSupport? runc)
     {
         RequireValid(spec);
         (_settings, Spec, Ports) = (settings, spec, new(settings.IsIsolated));
         Names = new(rules, spec.Outbound, spec.Host);
         if (spec.Inside is SandboxedProcess { Sandbox: var running })
         {
+            RequireOptions(spec, isContainer: true, hasRunc: running.Plan.Container!.Runc is not null);
             _folder = running._folder;
-            Plan = ContainerLaunch.Exec(running.Plan, _folder.CommandOf(spec)) with { StopSignal = spec.StopSignal };
+            Plan = new ContainerLaunch(settings, _folder, cache.PathOf).Exec(running.Plan, spec);
             return;
         }
+        RequireOptions(spec, isContainer: spec.Container is not null, hasRunc: runc is not null);
         try
         {
             var layers = spec.Container is null ? spec.Archives : [.. spec.Archives.Select(ArchiveCache.KeyWithOwners)];
@@ -34,11 +37,13 @@ sealed class PreparedSandbox : IDisposable
             Seeds = VolumePaths.Prepare(_folder, runtimes);
             var plan = !settings.IsIsolated ? new UnsandboxedPlan(settings, _folder, port => Ports[port].Port).Build()
                 : spec.Container is null ? new BubblewrapPlan(settings, _folder, runtimes).Build()
-                : new ContainerLaunch(settings, _folder, cache.PathOf).Build();
+                : new ContainerLaunch(settings, _folder, cache.PathOf).Build(runc);
             plan = plan with
             {
                 Addresses = [.. Names.InterfaceAddresses.Select(address => address.ToString())],
-                Network = spec.Host is { } host ? new(host, settings.RequireIp()) : null,
+                Network = spec.Host is { } host
+                    ? new(host, settings.RequireIp(), spec.Networks, spec.IsInternal) : null,
+                IsStrict = spec.IsStrict,
                 StopSignal = spec.StopSignal,
             };
             Plan = CgroupOf(settings, _id)?.Apply(plan, spec.IsBackground) ?? plan;
@@ -63,6 +68,9 @@ sealed class PreparedSandbox : IDisposable
     public int? Owner => _settings.Owner;
 
     public bool RanOutOfMemory => CgroupOf(_settings, _id) is { RanOutOfMemory: true };
+
+    /// <summary>Whether the kernel has killed it although it was within its own limit.</summary>
+    public bool WasCrowdedOut => CgroupOf(_settings, _id) is { RanOutOfMemory: true, ReachedOwnLimit: false };
 
     public static string ParentFolder(SandboxSettings settings)
         => Path.GetFullPath(Path.Join(settings.Folder, "running"));
@@ -92,6 +100,15 @@ sealed class PreparedSandbox : IDisposable
         }
 
         static bool HasNull(string text) => text.Contains('\0');
+    }
+
+    static void RequireOptions(ProcessSpec spec, bool isContainer, bool hasRunc)
+    {
+        if (spec.Console?.Options is null || hasRunc)
+            return;
+        throw new Refusal(Refusal.Invalid, "--user and --tty need " + (isContainer
+            ? $"a container that runc has started; on the app's node, {RuncSupport.Remedy}, and restart the app"
+            : "a container, and this command runs as a plain process; leave them out"));
     }
 
     static Cgroup? CgroupOf(SandboxSettings settings, string id)

@@ -21,7 +21,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     readonly List<SandboxedProcess> _processes = [];
     Task<ArchiveCache>? _cache;
     Task<MachineRuntimes>? _finding;
-    Task? _trial, _networkTrial;
+    Task? _trial, _networkTrial, _runcTrial;
     MachineRuntimes? _runtimes;
     BrokerProcess? _broker;
     Timer? _evictions;
@@ -65,9 +65,28 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         }
     }
 
+    /// <summary>Tries runc until it has worked once, so that installing it needs no restart.</summary>
+    public async Task<RuncSupport> FindRuncAsync(CancellationToken cancel)
+    {
+        var runc = RuncSupport.Find(settings);
+        try
+        {
+            if (runc.Problem is null)
+                await Shared(ref _runcTrial, () => TryRuncAsync(runc)).WaitAsync(cancel);
+            return runc;
+        }
+        catch (Refusal refusal)
+        {
+            return runc with { Problem = refusal.Message };
+        }
+    }
+
     public async Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel)
     {
-        var process = await LaunchAsync(spec, cancel);
+        var runc = spec is { Container: not null, Inside: null } ? await FindRuncAsync(cancel) : null;
+        if (runc is { Program: not null, Init: not null, Problem: { } problem })
+            spec.OnOutput($"{problem}, so {RuncSupport.Loss}");
+        var process = await LaunchAsync(spec, runc is { Problem: null } ? runc : null, cancel);
         try
         {
             await process.Started.WaitAsync(cancel);
@@ -160,7 +179,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     {
         string? said = null;
         var spec = new ProcessSpec([], AppProcess.Shell(":")) { OnOutput = line => said ??= line };
-        await using var process = await LaunchAsync(spec, CancellationToken.None);
+        await using var process = await LaunchAsync(spec, runc: null, CancellationToken.None);
         if (await process.Exited is { IsSuccess: false } exit)
         {
             throw new Refusal(Refusal.Unavailable, $"the sandbox does not work: {said ?? $"a trial {exit.Message}"}"
@@ -171,7 +190,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     async Task TryNetworkAsync()
     {
         var spec = new ProcessSpec([], AppProcess.Shell(":")) { Host = new("trial", StackHost.NumberMax) };
-        await using var process = await LaunchAsync(spec, CancellationToken.None);
+        await using var process = await LaunchAsync(spec, runc: null, CancellationToken.None);
         if (await process.Exited is { IsSuccess: false } exit)
         {
             throw new Refusal(Refusal.Unavailable,
@@ -179,11 +198,26 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         }
     }
 
-    async Task<SandboxedProcess> LaunchAsync(ProcessSpec spec, CancellationToken cancel)
+    async Task TryRuncAsync(RuncSupport runc)
+    {
+        string? said = null;
+        var spec = new ProcessSpec([], [RuncPlan.InitPath, "--version"])
+        {
+            MountPoint = ProcessSpec.ImageRoot,
+            Container = new() { Init = ContainerInit.Reaper },
+            IsStrict = true,
+            OnOutput = line => said ??= line,
+        };
+        await using var process = await LaunchAsync(spec, runc, CancellationToken.None);
+        if (await process.Exited is { IsSuccess: false } exit)
+            throw new Refusal(Refusal.Unavailable, $"runc does not work ({said ?? $"a trial {exit.Message}"})");
+    }
+
+    async Task<SandboxedProcess> LaunchAsync(ProcessSpec spec, RuncSupport? runc, CancellationToken cancel)
     {
         var (cache, runtimes) = (await CacheAsync().WaitAsync(cancel), await RuntimesAsync().WaitAsync(cancel));
         var sandbox = await SetUpAsync(
-            () => new PreparedSandbox(settings, spec, cache, runtimes, outbound?.Rules ?? new([])));
+            () => new PreparedSandbox(settings, spec, cache, runtimes, outbound?.Rules ?? new([]), runc));
         try
         {
             await VolumeMounter.ProvideAsync(sandbox, cancel);

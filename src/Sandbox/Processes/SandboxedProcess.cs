@@ -132,6 +132,11 @@ sealed class SandboxedProcess : ISandboxedProcess
         _streams.Dispose();
         foreach (var listener in _listeners.Values)
             listener.Dispose();
+        if (Sandbox.WasCrowdedOut)
+        {
+            return new(ExitCause.MemoryLimit, exit.Code, "was killed because the apps of its node together ran out of "
+                + "memory; lower their limits, or add memory");
+        }
         return Sandbox.RanOutOfMemory || (_streams.ReportedFullHeap && exit is { Cause: ExitCause.Exited, Code: > 0 })
             ? Sandbox.Plan.Exceeded(ExitCause.MemoryLimit, exit.Code) : exit;
     }

@@ -53,8 +53,9 @@ static class VolumeMounter
             return;
         var volume = (VolumeFile)wanted.Volume;
         var isInStack = sandbox.Spec.Host is not null;
+        var hasPlainProcesses = sandbox.Spec.Container is not { SharesVolume: false };
         var ids = isInStack || sandbox.Spec.Container is not null
-            ? IdMap.Of(SubordinateIds.OfThisProcess.RangeFor(sandbox.Owner)) : null;
+            ? IdMap.Of(SubordinateIds.OfThisProcess.RangeFor(sandbox.Owner), hasPlainProcesses) : null;
         // Not cancelled, since the helper reads the sandbox's folders.
         var hidden = await volume.SeedAsync(new(sandbox.Seeds, wanted.OnHidden is null ? 0 : HiddenMax, isInStack));
         wanted.OnHidden?.Invoke(hidden);

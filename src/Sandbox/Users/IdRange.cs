@@ -3,20 +3,19 @@ using QuilActors.Crypto.Linux;
 namespace QuilActors.Sandbox;
 
 /// <summary>The ids that a container's users and groups have in the broker's user namespace.</summary>
-/// <param name="App">The id that every process app runs as. It is 1000 in containers too, so that an app's files keep
-/// their owner when the app gets services.</param>
+/// <param name="App">The id of the processes outside containers, which is the node's own unless that is root. No
+/// container has it.</param>
 sealed record IdRange(int First, int App)
 {
     public const int AppId = 1_000;
 
-    /// <summary>The id of the range that no container has, since <see cref="App"/> takes its place.</summary>
-    public int Unmapped => First + AppId;
-
-    public int Outside(int id) => id == AppId ? App : First + id;
+    public int Outside(int id) => First + id;
 
     public FileRights Rights(int user, int group, int mode) => new(Outside(user), Outside(group), mode);
 
     /// <summary>The content of <c>uid_map</c> and <c>gid_map</c>.</summary>
-    public string ToMap() => $"0 {First} {AppId}\n{AppId} {App} 1\n"
-        + $"{AppId + 1} {Outside(AppId + 1)} {ServiceRules.IdCount - AppId - 1}\n";
+    /// <param name="without">An id that stays unmapped.</param>
+    public string ToMap(int without = ServiceRules.IdCount) => string.Concat(
+        new[] { (From: 0, To: without), (From: without + 1, To: ServiceRules.IdCount) }.Where(one => one.From < one.To)
+            .Select(one => $"{one.From} {Outside(one.From)} {one.To - one.From}\n"));
 }

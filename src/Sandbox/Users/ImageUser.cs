@@ -5,6 +5,10 @@ namespace QuilActors.Sandbox;
 /// <summary>The user that a container starts as.</summary>
 sealed record ImageUser(int Id, int Group, int[] Groups, string Home)
 {
+    /// <summary>The highest group that it is not in.</summary>
+    public int SpareGroup()
+        => Enumerable.Range(1, ServiceRules.IdCount).Select(step => ServiceRules.IdCount - step).Except(Groups).First();
+
     /// <summary>Resolves <c>USER[:GROUP]</c> as Docker does. A number needs no entry in the image's files.</summary>
     /// <exception cref="Refusal">The image has no such name.</exception>
     public static ImageUser Resolve(string? setting, string passwd, string groups)
@@ -20,7 +24,7 @@ sealed record ImageUser(int Id, int Group, int[] Groups, string Home)
         return new(id, primary, [.. others.Select(row => IdOf("group", row[idField])).Union([primary])], home);
 
         static string[]? Find(string table, string key)
-            => Rows(table).FirstOrDefault(row => row[0] == key || row[idField] == key);
+            => Rows(table).FirstOrDefault(row => row[key.All(char.IsAsciiDigit) ? idField : 0] == key);
     }
 
     static IEnumerable<string[]> Rows(string table)

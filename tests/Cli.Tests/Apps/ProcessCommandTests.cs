@@ -66,6 +66,7 @@ public sealed class ProcessCommandTests(RunningNetwork network)
             await network.RunAsync(input, "app", "run", app.Name, "cat; echo $KEY >&2; exit 7"));
         Assert.Equal((0, "$KEY a  b\n", ""),
             await network.RunAsync(input, "app", "run", app.Name, "echo", "$KEY", "a  b"));
+        Assert.Contains("need a container", (await network.RunAsync("", "app", "run", app.Name, "id", "--tty")).Error);
         Assert.Equal("y\n", await Tool.RunAsync("sh", "-c", """dotnet "$@" </dev/null | head -1""", "sh",
             Path.Combine(AppContext.BaseDirectory, "quil.dll"), "app", "run", app.Name, "yes", "--home", network.Home));
         await Eventually.ReadAsync(() => network.MustAsync("app", "ps", app.Name), list => !list.Contains("run."));

@@ -15,6 +15,7 @@ public sealed class ConfinementTests : IClassFixture<TestVolumes>, IDisposable
     public ConfinementTests(TestVolumes volumes)
     {
         _volumes = volumes;
+        volumes.Host.Configure = settings => settings with { LooksForRunc = false };
         File.WriteAllText(MarkerPath, Marker + '\n');
         File.SetUnixFileMode(MarkerPath, ArchiveEntry.Executable);
         File.SetUnixFileMode(_folder, ArchiveEntry.Executable);

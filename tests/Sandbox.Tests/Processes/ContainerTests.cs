@@ -2,8 +2,9 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Sandbox.Tests;
 
+/// <summary>What holds with runc, and in <see cref="BubblewrapContainerTests"/> without it.</summary>
 [Trait("speed", "slow")]
-public sealed class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolumes>
+public class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolumes>
 {
     const string Capabilities = "grep -o 'CapEff.*' /proc/self/status", Forever = "echo up; while :; do sleep .1; done";
 
@@ -18,7 +19,7 @@ public sealed class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolu
         var process = (SandboxedProcess)app.Process;
         await process.Removed;
 
-        Assert.Equal(["1 /root", "CapEff:\t00000000000405fb", "0:755", "0:1777", "33:600", "33"], app.TakeLines());
+        Assert.Equal(["1 /root", "CapEff:\t00000000a80425fb", "0:755", "0:1777", "33:600", "33"], app.TakeLines());
         Assert.False(Directory.Exists(process.Sandbox.Plan.Folder));
     }
 
@@ -37,8 +38,8 @@ public sealed class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolu
     [ContainerFact]
     public async Task Only_the_command_receives_the_stop_signal()
     {
-        const string script = $"trap 'sleep .3; echo got $$; exit' USR1; (trap 'echo child' USR1; {Forever}) & wait";
-        foreach (var (init, line) in new[] { (ContainerInit.None, "got 1"), (ContainerInit.Reaper, "got 2") })
+        const string script = $"trap 'sleep .3; echo $(($$>1)); exit' USR1; (trap 'echo child' USR1; {Forever}) & wait";
+        foreach (var (init, line) in new[] { (ContainerInit.None, "0"), (ContainerInit.Reaper, "1") })
         {
             var app = await StartAsync(Spec(script, new() { Init = init }) with { StopSignal = 10 });
             await app.ExpectAsync("up");
@@ -144,6 +145,56 @@ public sealed class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolu
                 Spec(":", new() { Mounts = [new(MountKind.Tmpfs, path)] }), await TestImage.BusyBox, links));
             Assert.Contains("leads to the root, /dev", refusal.Message);
         }
+    }
+
+    [ContainerFact]
+    public async Task A_server_finishes_its_shutdown_after_its_shell_has_ended()
+    {
+        const string script = $"(set +e; trap 'sleep .5; echo done; exit' TERM; {Forever}) 2> /dev/null & wait";
+        var app = await StartAsync(Spec(script, new() { Init = ContainerInit.SignalsAll }));
+        await app.ExpectAsync("up");
+
+        app.Process.Terminate();
+
+        Assert.Equal(ExitCause.Stopped, (await app.Exited).Cause);
+        Assert.Equal(["done"], app.TakeLines());
+    }
+
+    [ContainerFact]
+    public async Task It_has_only_subordinate_ids_a_filter_and_the_files_that_programs_look_for()
+    {
+        var first = SubordinateIds.OfThisProcess.RangeFor(null).First;
+        var spec = Spec("echo $(cat /proc/self/uid_map); grep Seccomp: /proc/self/status; "
+            + "cat /.dockerenv /sys/fs/cgroup/memory.max; grep -q proc /etc/mtab", new() { User = "65535:65535" });
+
+        Assert.Equal([$"0 {first} 65536", "Seccomp:\t2", "536870912"], await RunAsync(spec with { IsStrict = true }));
+    }
+
+    [ContainerFact]
+    public async Task Users_are_found_through_links_and_a_token_cannot_make_one_root()
+    {
+        TestArchive[] layers =
+        [
+            await TestImage.BusyBox, TestArchive.Tar("store/users=app:x:0:0::/:\n7:x:0:0::/:\n"),
+            TestArchive.Tar("etc/passwd -> ../current/users", "current -> /store"),
+        ];
+
+        Assert.Equal(["0"], await volumes.Host.RunAsync(Spec("id -u", new() { User = "app" }), layers));
+        Assert.Equal(["7"], await volumes.Host.RunAsync(Spec("id -u", new() { User = "7" }), layers));
+        var refusal = await Assert.ThrowsAsync<Refusal>(
+            () => volumes.Host.RunAsync(Spec(":", new() { User = "app", TrustsUserNames = false }), layers));
+        Assert.Equal(Refusal.Denied, refusal.Code);
+    }
+
+    [ContainerFact]
+    public async Task A_tmpfs_counts_as_memory_unless_the_app_keeps_its_earlier_limits()
+    {
+        var container = new ContainerSpec { Mounts = [new(MountKind.Tmpfs, "/cache") { SizeBytes = 64 << 20 }] };
+        // A failure is always followed by a measurement.
+        var spec = Spec("busybox fallocate -l 40000000 /cache/f; exit 3", container) with { Limits = new(32 << 20) };
+
+        Assert.True(await (await StartAsync(spec)).Exited is { Cause: ExitCause.Exited, Code: 3 });
+        Assert.Equal(ExitCause.MemoryLimit, (await (await StartAsync(spec with { IsStrict = true })).Exited).Cause);
     }
 
     internal static ProcessSpec Spec(string script, ContainerSpec? container = null, IVolumeFile? volume = null)

@@ -127,7 +127,7 @@ public sealed class ProcessLifeTests(TestSandbox box) : IClassFixture<TestSandbo
         own.Configure = settings => settings with { Cgroup = own.Folder };
         Assert.Contains("quil.apps.cgroup", (await own.Sandbox.SupportAsync(default)).Problem);
         File.WriteAllText($"{own.Folder}/cgroup.controllers", "cpu memory\n");
-        var app = await own.StartAsync(Shell("echo up; sleep inf"));
+        var app = await own.StartAsync(Shell("echo up; sleep inf") with { IsStrict = true });
         await app.ExpectAsync("up");
         var child = Assert.Single(Directory.GetDirectories(own.Folder, "quil-*"));
         Assert.Equal($"{512 << 20}", File.ReadAllText($"{child}/memory.max"));

@@ -11,6 +11,11 @@ sealed class ContainerFactAttribute : FactAttribute
         ?? ClientFactAttribute.SkipReason("test -x /bin/busybox") ?? SubordinateIds.OfThisProcess.Problem;
 }
 
+sealed class RuncFactAttribute : FactAttribute
+{
+    public RuncFactAttribute() => Skip = new ContainerFactAttribute().Skip ?? RuncSupport.Find(new("")).Problem;
+}
+
 /// <summary>The machine's BusyBox, and a user <c>web</c> with a private folder.</summary>
 static class TestImage
 {
@@ -18,6 +23,19 @@ static class TestImage
         = "sh cat chown grep hostname id ln ls mkdir nc sleep stat start-stop-daemon touch unshare wget httpd";
 
     public static Task<TestArchive> BusyBox => field ??= BuildAsync();
+
+    /// <summary>A layer with the machine's <c>id</c> as a set-user-id program. BusyBox would drop that id.</summary>
+    public static async Task<TestArchive> SetUserIdAsync()
+    {
+        var libraries = await Programs.QueryAsync("/usr/bin/ldd", ["/usr/bin/id"], default) ?? [];
+        var tar = new MemoryStream();
+        await using (var writer = new TarWriter(tar))
+        {
+            foreach (var path in libraries.SelectMany(x => x.Split()).Where(Path.IsPathRooted).Append("/usr/bin/id"))
+                await writer.WriteEntryAsync(Entry(path, "4755", 0, await File.ReadAllBytesAsync(path)));
+        }
+        return new(tar.ToArray());
+    }
 
     static async Task<TestArchive> BuildAsync()
     {

@@ -171,7 +171,7 @@ sealed class InstanceRun(
         };
         var ports = scope.Ports.Processes!.Value;
         if (await ports.RunsContainerAsync(_settings))
-            return stack.Place(InstanceSpecs.AsContainer(spec, _settings.Image!));
+            return stack.Place(InstanceSpecs.AsContainer(spec, _settings.Image!, _settings.Grant));
         if (_settings.Image?.HasOwners == true)
         {
             var cause = (await ports.Sandbox.SupportAsync(Background.Stopping)).ContainerProblem ?? "it has a database";

@@ -15,7 +15,8 @@ sealed class OneOffClient(long id, Func<InstanceRequest, Task<InstanceResponse?>
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var ended = ending.Token;
-        await AskAsync(new(id, InstanceOperation.Begin) { Command = command, Service = service }, ended);
+        var begin = new InstanceRequest(id, InstanceOperation.Begin) { Command = command, Service = service };
+        await AskAsync(begin with { Options = console.Options }, ended);
         // A read of the input may not be cancellable, so nothing waits for it.
         Background.Run(() => CopyAsync(() => SendAsync(console.Input, ended)));
         var exits = await Task.WhenAll(

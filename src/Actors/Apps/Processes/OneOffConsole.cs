@@ -15,6 +15,7 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
 
     readonly Pipe _input = NewPipe(system), _output = NewPipe(system), _error = NewPipe(system);
     Func<Task>? _gate;
+    RunOptions? _options;
     int _requests;
 
     /// <summary>Null until the client has sent it. It is never stored, since it may contain secrets.</summary>
@@ -33,7 +34,10 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
     public ProcessConsole Open(Func<Task>? gate)
     {
         _gate = gate;
-        return new(_input.Reader.AsStream(), _output.Writer.AsStream(), _error.Writer.AsStream());
+        return new(_input.Reader.AsStream(), _output.Writer.AsStream(), _error.Writer.AsStream())
+        {
+            Options = _options,
+        };
     }
 
     public void Fail(string reason) => Exit ??= new(ExitCause.Stopped, FailureCode, $"was stopped: {reason}");
@@ -62,6 +66,7 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
         switch (request.Operation)
         {
             case InstanceOperation.Begin:
+                _options ??= request.Options;
                 Service ??= request.Service;
                 Command ??= request.Command;
                 changes.Notify();

@@ -59,7 +59,8 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
     {
         Volume = spec.Volume ?? new(volume, []),
         Host = new(network, NumberOf(name)),
-        FindService = Resolve,
+        FindService = host => Resolve(host, spec.Networks),
+        FindName = address => NameOf(address, spec.Networks),
     };
 
     public void Release(string name)
@@ -165,6 +166,20 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         }
     }
 
-    IPAddress? Resolve(string host) => ServiceRules.FindByHost(_services.Select(one => one.Settings), host) is { } found
-        ? StackHost.AddressOf(NumberOf(found.Name)) : null;
+    IPAddress? Resolve(string host, IReadOnlyList<string>? from)
+    {
+        // A service that the next version lacks keeps its name until it has stopped.
+        var leaving = _services.Select(one => one.Settings).Where(one => Specs.Stack.Find(one.Name) is null);
+        return (Specs.Networks.Find(host, from) ?? ServiceRules.FindByHost(leaving, host)) is { } found
+            ? StackHost.AddressOf(NumberOf(found.Name)) : null;
+    }
+
+    string? NameOf(IPAddress address, IReadOnlyList<string>? from)
+    {
+        lock (_numbers)
+        {
+            return _numbers.FirstOrDefault(one => StackHost.AddressOf(one.Value).Equals(address)).Key is { } service
+                ? Specs.Networks.FullNameOf(service, from) : null;
+        }
+    }
 }

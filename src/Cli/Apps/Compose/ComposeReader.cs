@@ -70,9 +70,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         // The loader has used the name, and Compose itself ignores the version.
         root["name"].Text();
         root["version"].Text();
-        root.Ignore(NetworkReader.OneNetwork, "networks");
-        foreach (var (_, network) in root["networks"].Entries().Where(static one => !one.Value["internal"].IsOff))
-            network["internal"].Warn("its services are not isolated; `outbound` in app.conf limits the whole stack");
+        NetworkReader.ReadDeclared(root["networks"]);
         foreach (var section in (string[])["volumes", "secrets", "configs"])
             root[section].Ignore("no service uses it", root[section].UnreadKeys());
         root.Done();

@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
 
-/// <summary>Reads the ports and host names of a service.</summary>
+/// <summary>Reads the ports, networks and host names of a service.</summary>
 static partial class NetworkReader
 {
-    public const string OneNetwork = "all services reach each other by name";
+    const string OneAddress = "the node gives each service one address";
 
     /// <summary>Declared ports are only shown, so a wide range need not be listed in full.</summary>
     const int PortsMax = 1_024;
@@ -22,15 +23,40 @@ static partial class NetworkReader
     public static IEnumerable<(string Service, string Alias)> LinksOf(Field service)
         => service["links"].Texts().Select(static link => link.Split(':', 2)).Select(static one => (one[0], one[^1]));
 
+    /// <returns>Null for only the default network.</returns>
+    public static List<string>? ReadNetworks(Field service, Field declared)
+    {
+        var names = KeysOf(service).Select(key => SameAs(key, declared)).Distinct().Order(StringComparer.Ordinal);
+        return names.ToList() is not [StackNetworks.Default] and var list ? list : null;
+    }
+
+    public static bool? IsInternal(Field service, Field declared)
+        => KeysOf(service).All(key => declared[key]["internal"].Bool() == true) ? true : null;
+
+    /// <summary>Reads the top-level section.</summary>
+    public static void ReadDeclared(Field declared)
+    {
+        foreach (var (_, network) in declared.Entries())
+        {
+            network["name"].Text();
+            network["internal"].Bool();
+            if (network["driver"].Text() != "bridge")
+                network.Ignore(OneAddress, "driver");
+            network.Ignore("a network has only the services of this stack", "external", "attachable");
+            network.Ignore(UnsupportedKeys.NoLabels, "labels");
+            network.Ignore(OneAddress, network.UnreadKeys());
+        }
+    }
+
     public static List<string> ReadAliases(Field service)
     {
         List<string> names = service["container_name"].NonEmpty() is { } container ? [container] : [];
-        service.Ignore(OneNetwork, "networks");
         foreach (var (_, network) in service["networks"].Entries())
         {
             names.AddRange(network["aliases"].Texts().Where(static alias => alias != ""));
             if (Array.Find([network["ipv4_address"], network["ipv6_address"]], static one => one.IsSet) is { } address)
                 address.Warn("the service gets another address, so others must use its name");
+            network.Ignore(OneAddress, network.UnreadKeys());
         }
         return names;
     }
@@ -55,6 +81,13 @@ static partial class NetworkReader
 
     [GeneratedRegex(@"^(127\.|\[?::1\]?:)")]
     private static partial Regex Loopback();
+
+    static IEnumerable<string> KeysOf(Field service)
+        => service["networks"].Entries().Select(static one => one.Key).DefaultIfEmpty(StackNetworks.Default);
+
+    /// <summary>Entries with the same <c>name</c> are one network.</summary>
+    static string SameAs(string key, Field declared) => declared[key]["name"].NonEmpty() is not { } name ? key
+        : declared.Entries().Find(one => one.Value["name"].Text() == name).Key;
 
     static IEnumerable<DeclaredPort> PortsOf(Field item, bool isPublished)
     {

@@ -5,8 +5,8 @@ namespace QuilActors.Cli.Apps;
 /// <summary>Reads one service of a merged Compose project.</summary>
 sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loader)
 {
-    /// <summary>Docker grants these by default, but a sandbox does not.</summary>
-    static readonly string[] WithheldCapabilities = ["AUDIT_WRITE", "MKNOD", "NET_RAW", "SETFCAP"];
+    /// <summary>In a user namespace, the kernel allows none of what they are for.</summary>
+    static readonly string[] PowerlessCapabilities = ["AUDIT_WRITE", "MKNOD", "NET_RAW"];
 
     readonly MountReader _mounts = new(root, folder, loader);
 
@@ -37,6 +37,9 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             HostName = service["hostname"].NonEmpty(),
             Aliases = [.. NetworkReader.ReadAliases(service).Concat(links).Except([name])],
             ExtraHosts = NetworkReader.ReadExtraHosts(service),
+            Networks = NetworkReader.ReadNetworks(service, root["networks"]),
+            IsInternal = NetworkReader.IsInternal(service, root["networks"]),
+            NoNewPrivileges = ReadSecurityOptions(service),
             DroppedCapabilities = ReadCapabilities(service),
             MemoryBytes = service["deploy"]["resources"]["limits"]["memory"].Bytes() ?? memory,
         };
@@ -66,14 +69,27 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
         return split?.Words;
     }
 
+    static bool? ReadSecurityOptions(Field service)
+    {
+        bool? forbids = null;
+        foreach (var item in service["security_opt"].Items())
+        {
+            if ($"{item.Text()}".ToLowerInvariant().Split(':', '=') is ["no-new-privileges", .. var value])
+                forbids = value is not ["false" or "f" or "0"];
+            else
+                item.Note("security_opt is ignored, except for no-new-privileges: the node configures the sandbox");
+        }
+        return forbids;
+    }
+
     static List<string> ReadCapabilities(Field service)
     {
         var added = service["cap_add"].Items();
-        foreach (var item in added.Where(static item => !ServiceRules.Capabilities.Contains(NameOf(item))))
+        foreach (var item in added)
         {
-            if (WithheldCapabilities.Contains(NameOf(item)))
-                item.Note($"the capability {NameOf(item)} is ignored: no service gets it");
-            else
+            if (PowerlessCapabilities.Contains(NameOf(item)))
+                item.Note($"the capability {NameOf(item)} is ignored by the kernel in a service");
+            else if (!ServiceRules.Capabilities.Contains(NameOf(item)))
                 item.Refuse($"{NameOf(item)} is beyond Docker's default capabilities; remove it if it is optional");
         }
         var dropped = service["cap_drop"].Items().ConvertAll(NameOf);

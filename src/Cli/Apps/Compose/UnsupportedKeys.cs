@@ -12,7 +12,7 @@ static class UnsupportedKeys
     {
         service.Ignore(NoLabels, "labels", "label_file", "annotations");
         service.Ignore("`quil app logs` has the output", "logging", "attach");
-        service.Ignore("the node configures the sandbox", "ulimits", "sysctls", "security_opt");
+        service.Ignore("the node configures the sandbox", "ulimits", "sysctls");
         service.Ignore("the node resolves names", "dns", "dns_search", "dns_opt");
         service.Ignore("a service has no terminal or input", "tty", "stdin_open");
         if (service["pull_policy"].Text() is not ("always" or "missing" or "if_not_present"))

@@ -7,7 +7,8 @@ sealed record IdMap(uint Stored, uint Mounted, uint Count)
     /// <summary>If set, <see cref="Owner.App"/> has this id instead of its place in the range.</summary>
     public uint? App { get; init; }
 
-    public static IdMap Of(IdRange ids) => new(0, (uint)ids.First, ServiceRules.IdCount) { App = (uint)ids.App };
+    public static IdMap Of(IdRange ids, bool hasPlainProcesses)
+        => new(0, (uint)ids.First, ServiceRules.IdCount) { App = hasPlainProcesses ? (uint)ids.App : null };
 
     public Owner ToStored(Owner ids) => new(ToStored(ids.User), ToStored(ids.Group));
 

@@ -27,7 +27,7 @@ public sealed class ComposeKeyTests : ComposeTest
 
     [Theory]
     [InlineData("labels: [a=b]", "labels")]
-    [InlineData("networks: [back]", "networks")]
+    [InlineData("security_opt: [seccomp=unconfined]", "security_opt")]
     [InlineData("ulimits: { nofile: 9 }", "ulimits")]
     [InlineData("deploy: { resources: { limits: { cpus: 1 } } }", "cpus")]
     [InlineData("ports: ['53:53/udp']", "UDP")]
@@ -35,6 +35,17 @@ public sealed class ComposeKeyTests : ComposeTest
     [InlineData("cap_add: [NET_RAW]", "NET_RAW")]
     public void What_is_ignored_gets_a_note(string line, string subject)
         => Assert.Matches($"^compose.yaml:4: .*{subject}.* ignored", Assert.Single(Plan(App(line)).Notes()));
+
+    [Fact]
+    public void Networks_and_privileges_reach_the_manifest()
+    {
+        var stack = Stack(App("networks: [front, back]", "security_opt: [no-new-privileges]")
+            + "  db: { image: db, networks: [back], security_opt: ['no-new-privileges:false'] }\n"
+            + "  job: { image: job }\nnetworks: { front: , back: { internal: true } }");
+        Assert.True(stack.Find("app") is { Networks: ["back", "front"], IsInternal: null, NoNewPrivileges: true });
+        Assert.True(stack.Find("db") is { Networks: ["back"], IsInternal: true, NoNewPrivileges: false });
+        Assert.True(stack.Find("job") is { Networks: null, IsInternal: null, NoNewPrivileges: null });
+    }
 
     [Fact]
     public void Settings_reach_the_manifest()

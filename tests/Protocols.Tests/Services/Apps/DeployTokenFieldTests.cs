@@ -7,16 +7,18 @@ namespace QuilActors.Protocols.Tests.Services.Apps;
 /// refuse, or is declared free because it grants nothing.</summary>
 public sealed class DeployTokenFieldTests
 {
-    static readonly ImageConfig Image = new([], ["run"], new Dictionary<string, string>(), "/", null, "linux-x64");
+    static readonly ImageConfig Image = new([], ["run"], new Dictionary<string, string>(), "/", null, "linux-x64")
+    { User = "app" };
+
     static readonly ServiceMount Data = new(MountKind.Volume, "/data") { Source = "volumes/data", IsReadOnly = true };
     static readonly AppBinding Photos = new("PHOTOS", BindingKind.Bucket, "photos", "shop/");
     static readonly AppTrigger Uploads = new(TriggerKind.Bucket, "photos", "shop/");
 
     static readonly StackService App = new("app", "shop:1")
-    { Image = Image, Mounts = [Data], DroppedCapabilities = ["KILL"] };
+    { Image = Image, Mounts = [Data], DroppedCapabilities = ["KILL"], IsReadOnly = true, IsInternal = true };
 
     static readonly AppStack Stack = new([App, new("proxy", "nginx")]) { Web = new("app", 80) };
-    static readonly AppProcess Process = new() { Stack = Stack, Tcp = [new(2222, new("app", 22))] };
+    static readonly AppProcess Process = new() { Stack = Stack, Tcp = [new(2222, new("app", 22))], IsStrict = true };
 
     static readonly AppManifest Live = new()
     {
@@ -58,6 +60,13 @@ public sealed class DeployTokenFieldTests
         ("StackService.Mounts", With(App, App with { Name = "proxy" })),
         ("StackService.IsApp", With(App with { IsApp = true })),
         ("StackService.DroppedCapabilities", With(App with { DroppedCapabilities = [] })),
+        ("StackService.User", With(App with { User = "0" })),
+        ("ImageConfig.User", With(App with { Image = Image with { User = null } })),
+        ("StackService.IsReadOnly", With(App with { IsReadOnly = false })),
+        ("StackService.NoNewPrivileges", With(App with { NoNewPrivileges = false })),
+        ("StackService.Networks", With(App with { Networks = ["back"] })),
+        ("StackService.IsInternal", With(App with { IsInternal = null })),
+        ("AppProcess.IsStrict", With(Process with { IsStrict = false })),
         ("ServiceMount.Source", With(App with { Mounts = [Data with { Source = "volumes" }] })),
         ("ServiceMount.IsReadOnly", With(App with { Mounts = [Data with { IsReadOnly = false }] })),
         ("ServiceMount.Kind ServiceMount.Path", With(App with { Mounts = [new(MountKind.Volume, "/more")] })),
@@ -77,15 +86,18 @@ public sealed class DeployTokenFieldTests
         (nameof(FunctionSettings), "Runtime Handler Description Archive Name UrlCreatedAt Architecture Engine"),
         (nameof(AppProcess), "Release Archives Runtimes Platform Defaults Health Instances Idle PublicFlag"),
         (nameof(InstalledRuntime), "Name Version Packages"),
-        (nameof(ImageConfig), "Entrypoint Cmd Environment WorkingDirectory Port Platform HasOwners User Ports Health"),
+        (nameof(ImageConfig), "Entrypoint Cmd Environment WorkingDirectory Port Platform HasOwners Ports Health"),
         (nameof(ImageConfig), "StopSignal"),
         (nameof(HealthCheck), "Command Interval Timeout StartPeriod StartInterval Retries"),
-        (nameof(StackService), "Reference Digest Archives Entrypoint Command Environment Exports User Files Ports"),
-        (nameof(StackService), "WorkingDirectory SharedMemoryBytes IsReadOnly HostName Aliases ExtraHosts DependsOn"),
+        (nameof(StackService), "Reference Digest Archives Entrypoint Command Environment Exports Files Ports"),
+        (nameof(StackService), "WorkingDirectory SharedMemoryBytes HostName Aliases ExtraHosts DependsOn"),
         (nameof(StackService), "Health Restart RestartsMax HasInit StopSignal StopGrace MemoryBytes"),
         (nameof(ServiceMount), "Archive SizeBytes Mode"),
         (nameof(ServiceFile), "Path Content Mode User Group"),
         (nameof(ServiceDependency), "Service Condition IsOptional Restarts"),
+        // The registry replaces what a token sends.
+        (nameof(AppProcess), "Grant"),
+        (nameof(StackService), "Grant"),
     ];
 
     [Fact]

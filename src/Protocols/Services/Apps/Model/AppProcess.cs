@@ -63,6 +63,13 @@ sealed record AppProcess
     /// <summary>Null for none.</summary>
     public IReadOnlyList<PublishedPort>? Tcp { get; init; }
 
+    /// <summary>Whether networks separate its services, all of the system call filter applies, and files in memory
+    /// count. False if app.conf declines that, and null for an app of 0.5.0. Later deploys keep it.</summary>
+    public bool? IsStrict { get; init; }
+
+    /// <summary>For its own <see cref="Image"/>.</summary>
+    public ContainerGrant? Grant { get; init; }
+
     /// <summary>False if it consists only of services.</summary>
     public bool HasOwnCode => Stack is null || Web is not null || Image is not null || Workers.Count > 0;
 

@@ -87,6 +87,12 @@ sealed record StackService(string Name, string Reference)
     /// <summary>Further names by which all services reach it.</summary>
     public IReadOnlyList<string> Aliases { get => field ?? []; init; }
 
+    /// <summary>It reaches the services that share one of these; null for only the default network.</summary>
+    public IReadOnlyList<string>? Networks { get; init; }
+
+    /// <summary>True if all its networks are internal, so that it reaches nothing outside; otherwise null.</summary>
+    public bool? IsInternal { get; init; }
+
     /// <summary>IP addresses by name, for its own <c>/etc/hosts</c>.</summary>
     public IReadOnlyDictionary<string, string> ExtraHosts { get => field ?? new Dictionary<string, string>(); init; }
 
@@ -113,6 +119,13 @@ sealed record StackService(string Name, string Reference)
     /// <summary>Those of <see cref="ServiceRules.Capabilities"/> that it does not get.</summary>
     public IReadOnlyList<string> DroppedCapabilities { get => field ?? []; init; }
 
+    /// <summary>True makes set-id bits and file capabilities powerless. False honours them even in what a deploy token
+    /// ships. Null leaves it to <see cref="Grant"/>.</summary>
+    public bool? NoNewPrivileges { get; init; }
+
+    /// <inheritdoc cref="ContainerGrant"/>
+    public ContainerGrant? Grant { get; init; }
+
     /// <summary>Null for the app's <c>limits.memory</c>.</summary>
     public long? MemoryBytes { get; init; }
 
@@ -128,6 +141,18 @@ sealed record StackService(string Name, string Reference)
         Exports = Exports.ToDictionary(one => one.Key, _ => ""),
         Files = [.. Files.Select(file => file with { Content = [] })],
     };
+}
+
+/// <summary>What a container's files may give it, as the registry has decided. Null, as 0.5.0 left it, means no new
+/// privileges, and that release's capabilities.</summary>
+enum ContainerGrant
+{
+    /// <summary>Set-id bits and file capabilities work as under Docker.</summary>
+    Full,
+
+    /// <summary>A deploy token chose the files. They give no new privileges, and cannot turn its user into root.
+    /// </summary>
+    Token,
 }
 
 enum MountKind

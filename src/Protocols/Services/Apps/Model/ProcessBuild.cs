@@ -40,6 +40,8 @@ sealed record ProcessBuild(string Name, AppProcess Process)
             Outbound = Process.IsCompose ? ["*"] : [],
             Process = (Process.IsCompose ? Process : Inheriting(live?.Process)) with { PublicFlag = flag },
         });
+        var isStrict = manifest.Process!.IsStrict ?? (live?.Process is { } earlier ? earlier.IsStrict : true);
+        manifest = manifest with { Process = manifest.Process with { IsStrict = isStrict } };
         if (!Process.IsCompose)
         {
             var process = AddOns.Complete(manifest.Process!, manifest.Limits);
@@ -61,6 +63,7 @@ sealed record ProcessBuild(string Name, AppProcess Process)
         && HasNoNull([service.Name, service.Reference, .. service.Aliases, .. service.DroppedCapabilities])
         && HasNoNull([.. service.Entrypoint ?? [], .. service.Command ?? [], .. service.Health?.Command ?? []])
         && HasNoNull([.. service.Environment.Values, .. service.Exports.Values, .. service.ExtraHosts.Values])
+        && HasNoNull([.. service.Networks ?? []])
         && service.Mounts.All(static one => one is { Path: not null })
         && service.Files.All(static one => one is { Path: not null, Content: not null })
         && service.DependsOn.All(static one => one is { Service: not null });

@@ -11,12 +11,16 @@ static class ServiceRules
     /// <summary>The folder of the volume that belongs to the node.</summary>
     public const string NodeFolder = ".quil";
 
-    /// <summary>What root has in a container.</summary>
-    public static readonly IReadOnlyList<string> Capabilities =
+    /// <summary>What root had in a container of 0.5.0.</summary>
+    public static readonly IReadOnlyList<string> FirstCapabilities =
     [
         "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID", "SETPCAP", "NET_BIND_SERVICE",
         "SYS_CHROOT",
     ];
+
+    /// <summary>What root has in a container: Docker's defaults.</summary>
+    public static readonly IReadOnlyList<string> Capabilities
+        = [.. FirstCapabilities, "AUDIT_WRITE", "MKNOD", "NET_RAW", "SETFCAP"];
 
     static readonly string[] Signals =
     [
@@ -26,8 +30,18 @@ static class ServiceRules
     ];
 
     public static IReadOnlyList<string> CommandOf(StackService service) => service.Entrypoint is { } entrypoint
-        ? [.. entrypoint, .. service.Command ?? []]
-        : [.. service.Image?.Entrypoint ?? [], .. service.Command ?? service.Image?.Cmd ?? []];
+        ? [.. EntrypointOf(entrypoint), .. service.Command ?? []]
+        : [.. EntrypointOf(service.Image?.Entrypoint), .. service.Command ?? service.Image?.Cmd ?? []];
+
+    /// <summary>One empty word clears the entry point.</summary>
+    public static IReadOnlyList<string> EntrypointOf(IReadOnlyList<string>? words)
+        => words is null or [""] ? [] : words;
+
+    /// <summary>Whether <c>USER[:GROUP]</c> asks for root, whatever the image's files say.</summary>
+    public static bool IsRoot(string? user) => $"{user}".Split(':')[0].Trim().TrimStart('0') is "" or "root";
+
+    /// <summary>Whether the runtime provides a path. Images with systemd declare one as a VOLUME.</summary>
+    public static bool IsKernelPath(string path) => VolumeFolders.Covers(["/proc", "/sys"], path);
 
     /// <returns>Null if it has no check.</returns>
     public static HealthCheck? HealthOf(StackService service)
@@ -47,7 +61,8 @@ static class ServiceRules
     public static IReadOnlyList<ServiceMount> MountsOf(StackService service)
     {
         var declared = (service.Image?.Volumes ?? []).Select(path => AppPaths.Normalize(path.Trim('/')))
-            .Where(path => path is not (null or "")).Select(path => new ServiceMount(MountKind.Volume, $"/{path}"));
+            .Where(path => path is not (null or "") && !IsKernelPath($"/{path}"))
+            .Select(path => new ServiceMount(MountKind.Volume, $"/{path}"));
         return [.. service.Mounts.UnionBy(declared, one => one.Path).OrderBy(one => one.Path, StringComparer.Ordinal)
             .Select(one => one is { Kind: MountKind.Volume, Source: null }
                 ? one with { Source = $"services/{service.Name}{one.Path}" } : one)];

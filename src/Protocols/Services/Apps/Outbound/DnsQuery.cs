@@ -52,6 +52,25 @@ sealed class DnsQuery
         ]);
     }
 
+    /// <summary>Answers a reverse lookup of an IPv4 address.</summary>
+    /// <returns>Null for another query, or if the address has no name that fits in a record.</returns>
+    public byte[]? AnswerReverse(Func<IPAddress, string?> nameOf)
+    {
+        const byte pointer = 0xC0, typePointer = 12;
+        if (_packet is not [.., 0, typePointer, 0, ClassInternet]
+            || Name.Split('.') is not [var d, var c, var b, var a, "in-addr", "arpa"]
+            || !IPAddress.TryParse($"{a}.{b}.{c}.{d}", out var address)
+            || nameOf(address) is not { Length: < NameBytesMax - 1 } name
+            || name.Split('.').Any(label => label.Length is 0 or > LabelBytesMax))
+            return null;
+        byte[] data = [.. name.Split('.').SelectMany(one => Encoding.ASCII.GetBytes($"{(char)one.Length}{one}")), 0];
+        return Response(0,
+        [
+            pointer, HeaderBytes, 0, typePointer, 0, ClassInternet, 0, 0, 0, LifetimeSeconds,
+            0, (byte)data.Length, .. data,
+        ]);
+    }
+
     public byte[] NoSuchName() => Response(NameError, []);
 
     byte[] Response(byte code, byte[] record)

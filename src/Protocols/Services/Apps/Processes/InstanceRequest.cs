@@ -15,6 +15,8 @@ sealed record InstanceRequest(long Id, InstanceOperation Operation)
     /// the web service.</summary>
     public string? Service { get; init; }
 
+    public RunOptions? Options { get; init; }
+
     public byte[]? Data { get; init; }
 }
 

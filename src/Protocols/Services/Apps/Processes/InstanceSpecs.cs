@@ -10,7 +10,8 @@ static class InstanceSpecs
     /// <param name="type">Any process type but that of one-off commands.</param>
     public static IReadOnlyList<string> CommandOf(AppProcess process, string type) => type switch
     {
-        AppProcess.WebType when process is { Web: null, Image: { } image } => [.. image.Entrypoint, .. image.Cmd],
+        AppProcess.WebType when process is { Web: null, Image: { } image }
+            => [.. ServiceRules.EntrypointOf(image.Entrypoint), .. image.Cmd],
         AppProcess.WebType => AppProcess.Shell(process.Web!),
         AppProcess.ReleaseType => AppProcess.Shell(process.Release!),
         _ => AppProcess.Shell(process.Workers[type]),
@@ -31,14 +32,15 @@ static class InstanceSpecs
             StopSignal = SignalOf(process.Image?.StopSignal),
             Limits = new() { MemoryBytes = app.Manifest.Limits.MemoryBytes },
             Outbound = app.Manifest.Outbound,
+            IsStrict = process.IsStrict == true,
         };
     }
 
     /// <summary>Runs the app's own image as under Docker.</summary>
-    public static ProcessSpec AsContainer(ProcessSpec spec, ImageConfig image) => spec with
+    public static ProcessSpec AsContainer(ProcessSpec spec, ImageConfig image, ContainerGrant? grant) => spec with
     {
         Volume = spec.Volume is { } kept ? new(kept.Volume, []) : null,
-        Container = new()
+        Container = ContainerSpec.For(grant) with
         {
             User = image.User,
             Init = InitOf(spec.Command, image),

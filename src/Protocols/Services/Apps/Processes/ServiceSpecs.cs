@@ -17,12 +17,18 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
 
     public AppStack Stack => app.Manifest.Process!.Stack!;
 
+    public StackNetworks Networks => field ??= new(app.Name, app.Manifest.Process!);
+
+    bool IsStrict => app.Manifest.Process!.IsStrict == true;
+
+    bool SharesVolume => app.Manifest.Process is { HasOwnCode: true, WantsContainer: false };
+
     /// <summary>The variables that the services give to the app's own processes.</summary>
     public Dictionary<string, string> Exports => Stack.Services.SelectMany(service => service.Exports)
         .DistinctBy(one => one.Key).ToDictionary(one => one.Key, one => Fill(one.Value));
 
     /// <summary>A service with all that it takes from its app.</summary>
-    public StackService Resolve(StackService service) => service with
+    public StackService Resolve(StackService service) => Networks.Apply(service) with
     {
         Entrypoint = service.Entrypoint?.Select(Fill).ToList(),
         Command = service.Command?.Select(Fill).ToList(),
@@ -36,7 +42,7 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
     /// <summary>Changes with anything for which a resolved service must restart. It contains secrets.</summary>
     public string FingerprintOf(StackService resolved)
         => JsonSerializer.Serialize(resolved with { Reference = "", Digest = null }, AppJson.Default.StackService)
-            + string.Join(' ', app.Manifest.Outbound);
+            + $"{IsStrict} {SharesVolume} " + string.Join(' ', app.Manifest.Outbound);
 
     public ProcessSpec SpecOf(StackService resolved)
         => new([.. resolved.Archives.Select(archive => archive.Sha256)], ServiceRules.CommandOf(resolved))
@@ -46,9 +52,12 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
             WorkingDirectory = resolved.WorkingDirectory ?? resolved.Image?.WorkingDirectory,
             Environment = resolved.Environment,
             Limits = new(resolved.MemoryBytes!.Value, Threads: ThreadsMax),
-            Outbound = app.Manifest.Outbound,
+            Outbound = resolved.IsInternal == true ? [] : app.Manifest.Outbound,
+            IsInternal = resolved.IsInternal == true,
+            Networks = resolved.Networks,
+            IsStrict = IsStrict,
             StopSignal = InstanceSpecs.SignalOf(resolved.StopSignal ?? resolved.Image?.StopSignal),
-            Container = new()
+            Container = ContainerSpec.For(resolved.Grant, resolved) with
             {
                 IsService = true,
                 User = resolved.User ?? resolved.Image?.User,
@@ -57,7 +66,7 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
                 Mounts = ServiceRules.MountsOf(resolved),
                 Files = resolved.Files,
                 SharedMemoryBytes = resolved.SharedMemoryBytes ?? ContainerSpec.DefaultSharedMemoryBytes,
-                Capabilities = [.. ServiceRules.Capabilities.Except(resolved.DroppedCapabilities)],
+                SharesVolume = SharesVolume,
                 Init = resolved.IsApp && ServiceRules.CommandOf(resolved) is ["/bin/sh", "-c", _]
                     ? ContainerInit.SignalsAll
                     : resolved.HasInit ? ContainerInit.Reaper : ContainerInit.None,

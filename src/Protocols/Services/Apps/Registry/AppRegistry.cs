@@ -81,6 +81,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             options.Mapping);
         ManifestRules.Check(manifest);
         DeployTokenRules.Check(input.Text("OnlyApp"), old is null ? null : AppRows.Manifest(tx, old), manifest);
+        manifest = WithGrants(old, manifest);
         if (VolumeRules.IsUsedBy(manifest))
             VolumeRules.RequireLevel(tx);
         if (StackRules.NewFeatureOf(manifest) is { } feature)
@@ -104,6 +105,16 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
         return new ProcessRollouts(tx, app.Serial)
             .Activate(app with { LastVersion = version.Number }, version, manifest, options);
+    }
+
+    AppManifest WithGrants(AppRow? old, AppManifest manifest)
+    {
+        if (manifest.Process is not { } process)
+            return manifest;
+        if (process.IsStrict == true && StackNetworks.Restricts(process.Stack))
+            tx.RequireLevel(ChainLevel.Longevity, "separating networks, which `strict-isolation = off` declines,");
+        var live = old is null ? null : AppRows.WholeManifest(tx, old).Process;
+        return manifest with { Process = ContainerGrants.Apply(live, process, input.Text("OnlyApp") is not null) };
     }
 
     /// <summary>Answers a deploy whose lease is gone, because an earlier attempt succeeded or because it expired.

@@ -35,6 +35,8 @@ static class DeployTokenRules
                 "triggers"),
             (RunsProcesses(next) && !RunsProcesses(live), "process"),
             (next.Process is { HasOwnCode: true } && live.Process is { HasOwnCode: false }, "process"),
+            (next.Process is { IsStrict: not true } && live.Process is { IsStrict: true }, "strict-isolation"),
+            (live.Process is { } before && next.Process is { } after && GainsUser(before, after), "the image's USER"),
             (next.Process?.Tcp?.Except(live.Process?.Tcp ?? []).Any() == true, "tcp"),
             (next.Process?.HasDatabase == true && live.Process?.HasDatabase != true, "database"),
             (next.Process?.Volumes?.Any(path => !VolumeFolders.Covers(live.Process?.Volumes, path)) == true, "volume"),
@@ -46,7 +48,12 @@ static class DeployTokenRules
         return next.Bindings.Where(one => one.Kind != BindingKind.Actor && !live.Bindings.Any(had => Covers(had, one)))
             .Select(static one => $"bindings.{one.Name}")
             .Concat(settings.Where(static one => one.IsGained).Select(static one => one.Setting))
-            .Concat(next.Process?.Stack is { } stack ? Gains(live.Process?.Stack ?? new([]), stack) : []);
+            .Concat(next.Process?.Stack is { } stack ? Gains(live.Process?.Stack ?? new([]), stack) : [])
+            .Concat(
+                from service in next.Process?.Stack?.Services ?? []
+                join had in live.Process?.Stack?.Services ?? [] on service.Name equals had.Name
+                from key in Loosened(had, service, live.Process!.IsStrict == true)
+                select $"services.{service.Name}.{key}");
     }
 
     static IEnumerable<string> Gains(AppStack live, AppStack next)
@@ -65,6 +72,27 @@ static class DeployTokenRules
         if (next.Web is not null && next.Web != live.Web && !isOwnImage)
             yield return "the web service";
     }
+
+    static IEnumerable<string> Loosened(StackService had, StackService next, bool hasNetworks)
+    {
+        // A draft has no image yet.
+        if (next is not { User: null, Image: null } && !ContainerGrants.IsAnyUser(had)
+            && (next.User ?? next.Image?.User) != (had.User ?? had.Image?.User))
+            yield return "user";
+        if (had.IsReadOnly && !next.IsReadOnly)
+            yield return "read_only";
+        if ((had.NoNewPrivileges, next.NoNewPrivileges) is (true, not true) or (null, false))
+            yield return "security_opt";
+        if (hasNetworks && (StackNetworks.Of(next).Except(StackNetworks.Of(had)).Any()
+            || (had.IsInternal == true && next.IsInternal != true)))
+            yield return "networks";
+    }
+
+    /// <summary>Outside a container, the app's code has no capabilities, but owns all its files.</summary>
+    static bool GainsUser(AppProcess live, AppProcess next) => !live.WantsContainer
+        ? next.WantsContainer && ServiceRules.IsRoot(next.Image!.User)
+        : !ServiceRules.IsRoot(live.Image!.User)
+            && (next.WantsContainer ? next.Image!.User != live.Image.User : next.Archives is [_, ..]);
 
     static bool RunsProcesses(AppManifest manifest) => manifest.Process is not null || manifest.IsProcessFunction;
 

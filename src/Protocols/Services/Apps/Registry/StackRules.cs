@@ -27,6 +27,8 @@ static class StackRules
         if (process.Stack is { } stack)
             CheckStack(stack, process);
         CheckHealth("the image's HEALTHCHECK", process.Image?.Health);
+        if (process is { WantsContainer: true, IsStrict: true })
+            CheckUser("the image's USER", process.Image!.User);
         var published = process.Tcp ?? [];
         CheckCount("tcp", published.Count);
         foreach (var (port, target) in published)
@@ -49,6 +51,7 @@ static class StackRules
         Require(IsHostName(service.Name, 63), "a service's name", service.Name, $"up to 63 {NameRule}");
         var key = $"services.{service.Name}";
         CheckCommand(key, service);
+        CheckUser($"the user of {key}", service.User ?? service.Image?.User);
         CheckNetwork(key, service);
         CheckFiles(key, service);
         CheckHealth($"{key}.healthcheck", ServiceRules.HealthOf(service));
@@ -130,8 +133,15 @@ static class StackRules
             $"{key}.working_dir", $"{service.WorkingDirectory}", "an absolute path");
     }
 
+    static void CheckUser(string key, string? user) => Require(
+        !$"{user}".Split(':').Any(part => long.TryParse(part, out var id) && id is < 0 or >= ServiceRules.IdCount),
+        key, $"{user}", $"a name, or a number below {ServiceRules.IdCount}; choose another with `user` or USER");
+
     static void CheckNetwork(string key, StackService service)
     {
+        CheckCount($"{key}.networks", StackNetworks.Of(service).Count);
+        foreach (var name in StackNetworks.Of(service))
+            Require(name.Length is > 0 and <= 253, $"a network of {key}", name, "a name of 1 to 253 characters");
         CheckCount($"the host names of {key}", service.Aliases.Count + service.ExtraHosts.Count);
         Require(IsHostName(service.HostName ?? service.Name, 64),
             $"{key}.hostname", $"{service.HostName}", $"up to 64 {NameRule}");
@@ -149,7 +159,7 @@ static class StackRules
         var paths = new HashSet<string>();
         foreach (var path in service.Mounts.Select(one => one.Path).Concat(service.Files.Select(one => one.Path)))
         {
-            Require(path is ['/', .. var rest] && IsRelative(rest) && !VolumeFolders.Covers(["/proc", "/sys"], path),
+            Require(path is ['/', .. var rest] && IsRelative(rest) && !ServiceRules.IsKernelPath(path),
                 $"a mount point of {key}", path, "an absolute path without .., outside /proc and /sys");
             Require(paths.Add(path), $"a mount point of {key}", path, "used only once");
         }

@@ -21,13 +21,31 @@ sealed record ContainerSpec
 
     public long SharedMemoryBytes { get; init; } = DefaultSharedMemoryBytes;
 
-    /// <summary>They apply only if the user is root.</summary>
+    /// <summary>Root has these, and no program can gain others.</summary>
     public IReadOnlyList<string> Capabilities { get; init; } = ServiceRules.Capabilities;
+
+    /// <summary>Whether set-id bits and file capabilities count.</summary>
+    public bool AllowsNewPrivileges { get; init; }
+
+    /// <summary>Whether the image's files may give the id 0 to a <see cref="User"/> other than root.</summary>
+    public bool TrustsUserNames { get; init; } = true;
+
+    /// <summary>Whether processes outside containers use its volume too. The files of user 1000 are then theirs.
+    /// </summary>
+    public bool SharesVolume { get; init; }
 
     public ContainerInit Init { get; init; }
 
     /// <summary>A service gets only Docker's default variables, and those that announce its memory limit.</summary>
     public bool IsService { get; init; }
+
+    public static ContainerSpec For(ContainerGrant? grant, StackService? service = null) => new()
+    {
+        Capabilities = [.. (grant is null ? ServiceRules.FirstCapabilities : ServiceRules.Capabilities)
+            .Except(service?.DroppedCapabilities ?? [])],
+        AllowsNewPrivileges = grant == ContainerGrant.Full && service?.NoNewPrivileges != true,
+        TrustsUserNames = grant != ContainerGrant.Token,
+    };
 }
 
 enum ContainerInit

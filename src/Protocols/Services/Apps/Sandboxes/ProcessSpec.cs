@@ -44,6 +44,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
 
     public ProcessLimits Limits { get; init; } = new();
 
+    /// <inheritdoc cref="AppProcess.IsStrict"/>
+    public bool IsStrict { get; init; }
+
     /// <summary>The ports of the sandbox's 127.0.0.1 on which the node listens before the command starts.</summary>
     public IReadOnlyList<int> Listeners { get; init; } = [];
 
@@ -74,6 +77,16 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>Resolves the names of the stack's services, on any thread.</summary>
     public Func<string, IPAddress?> FindService { get; init; } = _ => null;
 
+    /// <summary>The reverse of <see cref="FindService"/>.</summary>
+    public Func<IPAddress, string?> FindName { get; init; } = _ => null;
+
+    /// <summary>It reaches the sandboxes of its stack that share one of these; null if the stack separates none.
+    /// </summary>
+    public IReadOnlyList<string>? Networks { get; init; }
+
+    /// <summary>Whether it must not use the way out of the stack's other sandboxes.</summary>
+    public bool IsInternal { get; init; }
+
     /// <summary>A running container, in which the command runs with that one's user, files and variables. Only the
     /// command and the streams of this spec count then.</summary>
     public ISandboxedProcess? Inside { get; init; }
@@ -86,7 +99,17 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
 }
 
 /// <summary>The standard streams of a one-off command. The sandbox does not dispose them.</summary>
-sealed record ProcessConsole(Stream Input, Stream Output, Stream Error);
+sealed record ProcessConsole(Stream Input, Stream Output, Stream Error)
+{
+    public RunOptions? Options { get; init; }
+}
+
+/// <summary>How a one-off command runs in a container.</summary>
+/// <param name="User">Replaces that of the container.</param>
+/// <param name="Terminal">Null for pipes.</param>
+sealed record RunOptions(string? User = null, TerminalSize? Terminal = null);
+
+sealed record TerminalSize(int Columns, int Rows);
 
 /// <summary>A sandbox that exceeds one of these is killed.</summary>
 /// <param name="DiskBytes">For all files that it writes; null for the node's setting. <see cref="DatabaseBytes"/> is

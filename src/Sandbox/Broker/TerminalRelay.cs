@@ -1,0 +1,54 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Receives the terminal that runc creates inside a container, and connects it to the sandbox's pipes.
+/// </summary>
+sealed class TerminalRelay : IDisposable
+{
+    const byte EndOfInput = 4;
+
+    readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+
+    public TerminalRelay(string socketPath)
+    {
+        _listener.Bind(new UnixDomainSocketEndPoint(socketPath));
+        _listener.Listen();
+    }
+
+    /// <summary>Call this after runc has succeeded. The caller may then close its pipes.</summary>
+    public void Begin(SafeHandle input, SafeHandle output)
+    {
+        using var runc = _listener.Accept();
+        Descriptors.Receive(runc.SafeHandle, new byte[256], out var passed);
+        using var terminal = passed.Single();
+        Copy(input, terminal, [EndOfInput]);
+        Copy(terminal, output, []);
+    }
+
+    public void Dispose() => _listener.Dispose();
+
+    static void Copy(SafeHandle from, SafeHandle to, byte[] last)
+    {
+        SafeFileHandle source = Descriptors.Duplicate(from), target = Descriptors.Duplicate(to);
+        new Thread(Run) { Name = "terminal", IsBackground = true }.Start();
+
+        void Run()
+        {
+            try
+            {
+                using var reader = new FileStream(source, FileAccess.Read, bufferSize: 0);
+                using var writer = new FileStream(target, FileAccess.Write, bufferSize: 0);
+                reader.CopyTo(writer);
+                writer.Write(last);
+            }
+            catch (Exception fault) when (FileTree.IsFileError(fault))
+            {
+                // This is how a terminal reports that its last process has closed it.
+            }
+        }
+    }
+}
