@@ -17,6 +17,8 @@ install -m 644 LICENSE "$root/usr/share/doc/quil/copyright"
 install -D -m 644 -t "$root/lib/systemd/system" eng/release/quil@.service
 install -D eng/release/enable-stacks.sh "$root/usr/sbin/quil-enable-stacks"
 install -D eng/release/wait-for-clock.sh "$root/usr/libexec/quil-wait-for-clock"
+install -D eng/release/with-cgroup.sh "$root/usr/libexec/quil-with-cgroup"
+install -D -m 644 eng/release/apparmor "$root/usr/share/quil/apparmor"
 install -D -m 644 -t "$root/etc/quil" eng/release/site.conf
 install -t "$root/DEBIAN" eng/release/{postinst,prerm,postrm}
 echo /etc/quil/site.conf >"$root/DEBIAN/conffiles"

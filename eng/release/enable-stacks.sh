@@ -22,6 +22,13 @@ add_range() { # file, option of usermod
 for program in bwrap ip newuidmap; do
   command -v $program >/dev/null || { apt-get update && apt-get install -y bubblewrap iproute2 uidmap; } || exit
 done
+# Only what is missing, since Debian's runc would replace the packages of Docker.
+missing=
+command -v runc >/dev/null || missing=runc
+command -v tini-static >/dev/null || missing="$missing tini"
+# shellcheck disable=SC2086
+[ -z "$missing" ] || { apt-get update && apt-get install -y $missing; } ||
+  echo "warning: cannot install $missing, so containers start with bubblewrap" >&2
 add_range /etc/subuid --add-subuids
 add_range /etc/subgid --add-subgids
 
@@ -29,7 +36,7 @@ install -d /etc/systemd/system/quil@.service.d
 cat >/etc/systemd/system/quil@.service.d/stacks.conf <<'END'
 [Service]
 Environment=QUIL_PROCESSES=on
-# newuidmap and newgidmap are set-user-id programs. Apps still run without new privileges.
+# newuidmap and newgidmap are set-user-id programs. Apps gain no privileges on the machine.
 NoNewPrivileges=no
 END
 if [ -d /run/systemd/system ]; then

@@ -114,6 +114,30 @@ public sealed partial class ScriptTests : IDisposable
         Assert.Equal(seconds, (await Tool.RunAsync(start)).Split('\n').Count(line => line == "waited"));
     }
 
+    [Theory]
+    [InlineData("quil@n1.service", "max", 7L << 30)]
+    [InlineData("quil@n1.service/node", "2147483648", 1_280L << 20)]
+    [InlineData("ssh.service", "max", null)]
+    public async Task The_unit_limits_all_apps_together_but_divides_only_its_own_cgroup(
+        string cgroup, string memory, long? ofApps)
+    {
+        var service = $"sys/fs/cgroup/{cgroup.Split('/')[0]}";
+        Write("proc/self/cgroup", $"0::/{cgroup}");
+        Write("proc/meminfo", $"MemTotal: {8 << 20} kB");
+        Write("proc/sys/kernel/pid_max", "4194304");
+        Write("proc/sys/kernel/threads-max", "60000");
+        Write($"{service}/cgroup.controllers", "cpuset cpu io memory pids");
+        Write($"{service}/memory.max", memory);
+        Write($"{service}/pids.max", "max");
+        const string node = """[ -z "$QUIL_CGROUP" ] || { cd "$QUIL_CGROUP"; grep -qx $$ ../node/cgroup.procs && """
+            + "cat memory.max pids.max ../cgroup.subtree_control; }";
+
+        var (exit, output, _) = await Tool.CaptureAsync(
+            new("env", [$"QUIL_SYSTEM_ROOT={_folder}", PathOf("eng/release/with-cgroup.sh"), "sh", "-c", node]));
+
+        Assert.Equal((0, ofApps is null ? "" : $"{ofApps}\n30000\n+cpu +memory +pids"), (exit, output.Trim()));
+    }
+
     static string PathOf(string relative) => Path.Combine(Repository.Root, relative);
 
     string Write(string name, string text)

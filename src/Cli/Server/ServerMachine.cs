@@ -9,12 +9,17 @@ static class ServerMachine
 
     const string StacksFile = "/etc/systemd/system/quil@.service.d/stacks.conf";
 
+    static readonly KernelSetting UserNamespaces
+        = new("kernel.apparmor_restrict_unprivileged_userns", 0, "create user namespaces");
+
     /// <summary>A capability for the ports would be narrower, but bubblewrap refuses to inherit one.</summary>
     static IEnumerable<KernelSetting> KernelSettings => new KernelSetting[]
     {
         new("net.ipv4.ip_unprivileged_port_start", ServerHome.HttpPort, "listen on ports from 80"),
-        new("kernel.apparmor_restrict_unprivileged_userns", 0, "create user namespaces"),
-    }.Where(static one => File.Exists(one.Path));
+        UserNamespaces,
+    }.Where(static one => File.Exists(one.Path) && !(one == UserNamespaces && File.Exists(AppArmorProfile.Path)));
+
+    static bool RestrictsNamespaces => File.Exists(UserNamespaces.Path) && UserNamespaces.Current > UserNamespaces.Max;
 
     /// <exception cref="CliException">This process cannot set up the machine.</exception>
     public static void RequireReady()
@@ -33,18 +38,24 @@ static class ServerMachine
     {
         if (!File.Exists(StacksFile))
         {
-            yield return "install bubblewrap, iproute2 and uidmap, if they are missing";
+            yield return "install bubblewrap, iproute2, runc, tini and uidmap, if they are missing";
             yield return $"give the user {ServerHome.User} a range of ids in /etc/subuid and /etc/subgid";
             yield return $"let the service run process apps and stacks, in {StacksFile}";
         }
         foreach (var setting in KernelSettings.Where(static one => one.Current > one.Max || !File.Exists(KernelFile)))
-            yield return $"let all users {setting.Purpose}: {setting.Line} in {KernelFile}";
+        {
+            var first = setting == UserNamespaces && RestrictsNamespaces
+                ? $"install the profile {AppArmorProfile.Path}, and only if a sandbox fails with it, " : "";
+            yield return $"{first}let all users {setting.Purpose}: {setting.Line} in {KernelFile}";
+        }
     }
 
     public static async Task ChangeAsync(CancellationToken cancel)
     {
         if (!File.Exists(StacksFile))
             await SystemTool.RunAsync([EnableStacks], cancel);
+        if (RestrictsNamespaces)
+            await AppArmorProfile.TryInstallAsync(words => SystemTool.RunAsync(words, cancel));
         // It may be a disk that was mounted after the package was installed.
         OwnerOnly.MakeFolder(ServerHome.Folder);
         OwnerOnly.TryClose(ServerHome.Folder);
