@@ -9,7 +9,7 @@ sealed class ImagePull(ImageName name, RegistryClient registry, ImageCache cache
 {
     public const string Failed = "PullFailed";
 
-    const int IndexDepthMax = 4, DownloadsMax = 2;
+    const int IndexDepthMax = 4, DownloadsMax = 2, ParallelMax = 3;
 
     /// <summary>The digest that the name stands for now. It is never cached: an earlier one could start an old
     /// program on data that a newer one has migrated.</summary>
@@ -39,16 +39,30 @@ sealed class ImagePull(ImageName name, RegistryClient registry, ImageCache cache
     /// <param name="show">Gets the bytes so far, and the total.</param>
     public async Task FetchLayersAsync(Descriptor[] layers, Action<long, long> show, CancellationToken cancel)
     {
-        var (done, total) = (0L, layers.Sum(static one => Math.Clamp(one.Size, 0, ImageFiles.ExpandedBytesMax)));
-        if (total >= ImageFiles.ExpandedBytesMax)
-            throw new InvalidDataException($"its layers have more than {Units.Bytes(ImageFiles.ExpandedBytesMax)}");
+        layers = [.. layers.DistinctBy(static one => one.Digest)];
+        var (done, total) = (new long[layers.Length], SizeOf(layers));
+        var missing = SizeOf(layers.Where(one => !File.Exists(cache.PathOf(one.Digest))));
+        if (missing > FileTree.FreeBytes(cache.Root))
+            throw new IOException($"the disk has no room for the {Units.Bytes(missing)} of {name}");
         say($"pulling {name}, {Units.Bytes(total)}");
-        foreach (var layer in layers)
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
+        await Parallel.ForAsync(0, layers.Length, options, async (at, token) =>
         {
-            await FetchAsync("blobs", layer.Digest, layer.Size, bytes => show(done + bytes, total), cancel);
-            done += Math.Max(layer.Size, 0);
+            await FetchAsync("blobs", layers[at].Digest, layers[at].Size, bytes => Show(at, bytes), token);
+            Show(at, SizeOf([layers[at]]));
+        });
+
+        void Show(int layer, long bytes)
+        {
+            lock (done)
+            {
+                done[layer] = bytes;
+                show(done.Sum(), total);
+            }
         }
     }
+
+    static long SizeOf(IEnumerable<Descriptor> layers) => layers.Sum(static one => Math.Clamp(one.Size, 0, 1L << 44));
 
     /// <summary>Of several variants of a processor, the oldest runs everywhere.</summary>
     static Descriptor Choose(Descriptor[] listed, string platform)

@@ -1,31 +1,26 @@
 using System.Net;
-using System.Security.Authentication;
 using System.Text.Json;
 using OrasProject.Oras.Registry.Remote.Exceptions;
-using AuthClient = OrasProject.Oras.Registry.Remote.Auth.Client;
 
 namespace QuilActors.Cli.Apps;
 
-/// <summary>Reads one repository by the OCI distribution protocol. ORAS answers the challenges for passwords and
-/// tokens. Redirects are followed without the login, and never from HTTPS to HTTP.</summary>
+/// <summary>Reads one repository by the OCI distribution protocol. Thread-safe.</summary>
 sealed class RegistryClient : IDisposable
 {
-    const int AttemptsMax = 4, AnswerBytesMax = 64 << 10;
+    const int AttemptsMax = 4;
+    const string RetryAfter = "Retry-After";
     const string ManifestTypes = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, "
         + "application/vnd.docker.distribution.manifest.list.v2+json, "
         + "application/vnd.docker.distribution.manifest.v2+json";
 
     static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
 
-    /// <summary>The library's cache of tokens is shared by the process.</summary>
-    readonly string _tokenPartition = Guid.NewGuid().ToString();
     readonly ImageName _name;
     readonly RegistryLogins _logins;
     readonly RegistryTrust _trust;
     readonly HttpClient _http;
-    readonly AuthClient _client;
+    readonly RegistrySession _session;
     RegistryAddress _address;
-    TimeSpan? _retryAfter;
     bool _isUntrusted;
 
     public RegistryClient(ImageName name, RegistryAddress address, RegistryLogins logins)
@@ -33,13 +28,15 @@ sealed class RegistryClient : IDisposable
         (_name, _address, _logins) = (name, address, logins);
         _trust = new(Host, logins.DockerFolder);
         var handler = new SocketsHttpHandler { UseProxy = !address.Url.IsLoopback, ConnectTimeout = SilenceMax / 4 };
+        handler.AllowAutoRedirect = false;
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
             _isUntrusted = !_trust.Accepts(certificate, chain, errors);
             return !_isUntrusted;
         };
         _http = new(handler) { Timeout = Timeout.InfiniteTimeSpan };
-        _client = new(_http, logins) { RealmValidator = _trust };
+        _http.DefaultRequestHeaders.UserAgent.ParseAdd("quil");
+        _session = new(_http, logins);
     }
 
     /// <summary>The wait before the first retry. It doubles with each further one.</summary>
@@ -82,7 +79,11 @@ sealed class RegistryClient : IDisposable
             }
         }, () => target.Length, cancel);
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _session.Dispose();
+        _http.Dispose();
+    }
 
     /// <summary>Keeps a broken connection apart from a full disk, which is an <see cref="IOException"/> too.</summary>
     static async Task<int> ReceiveAsync(Stream body, byte[] buffer, CancellationTokenSource silence)
@@ -102,19 +103,19 @@ sealed class RegistryClient : IDisposable
 
     async Task<HttpResponseMessage> SendAsync(HttpMethod method, string resource, long offset, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(method, _address.Resolve(_name.Repository, resource));
-        request.Headers.Accept.ParseAdd($"{ManifestTypes}, */*");
-        request.Headers.Range = offset > 0 ? new(offset, null) : null;
-        var response = await _client.SendAsync(request, _tokenPartition, cancellationToken: cancel);
+        var response = await _session.SendAsync(method, _address.Resolve(_name.Repository, resource), headers =>
+        {
+            headers.Accept.ParseAdd($"{ManifestTypes}, */*");
+            headers.Range = offset > 0 ? new(offset, null) : null;
+        }, cancel);
         // The GET that follows a refused HEAD gets the reason.
         if (response.IsSuccessStatusCode || (method == HttpMethod.Head && !IsTransient(response.StatusCode)))
             return response;
         using (response)
         {
-            _retryAfter = response.Headers.RetryAfter?.Delta;
-            using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
-            var text = new char[AnswerBytesMax];
-            throw new ResponseException(response, new string(text, 0, await reader.ReadBlockAsync(text, cancel)));
+            var failure = await RegistrySession.FailureOfAsync(response, cancel);
+            failure.Data[RetryAfter] = response.Headers.RetryAfter?.Delta;
+            throw failure;
         }
     }
 
@@ -126,25 +127,25 @@ sealed class RegistryClient : IDisposable
         {
             using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             silence.CancelAfter(SilenceMax);
-            _retryAfter = null;
+            var address = _address;
             try
             {
                 await attempt(silence);
                 return;
             }
             catch (HttpRequestException e) when (
-                e.HttpRequestError == HttpRequestError.SecureConnectionError && _address.MayBePlain && !_isUntrusted)
+                e.HttpRequestError == HttpRequestError.SecureConnectionError && address.MayBePlain && !_isUntrusted)
             {
-                _address = _address.Plain();
+                _address = address.Plain();
             }
             catch (Exception e) when (!cancel.IsCancellationRequested && e is HttpRequestException or HttpIOException
-                or OperationCanceledException or AuthenticationException or JsonException or KeyNotFoundException)
+                or OperationCanceledException or ProtocolViolationException or JsonException)
             {
                 (failures, furthest) = progress() > furthest ? (0, progress()) : (failures + 1, furthest);
-                var failure = Explain(e);
-                if (failure.ExitCode != ExitCode.Unavailable || failures == AttemptsMax || _retryAfter > SilenceMax)
+                var (failure, wait) = (Explain(e), e.Data[RetryAfter] as TimeSpan?);
+                if (failure.ExitCode != ExitCode.Unavailable || failures == AttemptsMax || wait > SilenceMax)
                     throw failure;
-                await Task.Delay(_retryAfter ?? Backoff * Math.Pow(2, failures - 1), cancel);
+                await Task.Delay(wait ?? Backoff * Math.Pow(2, failures - 1), cancel);
             }
         }
     }
@@ -152,7 +153,9 @@ sealed class RegistryClient : IDisposable
     CliException Explain(Exception fault)
     {
         const string Mirror = RegistryAddress.MirrorVariable;
-        var login = Host == ImageName.DockerHubApi ? "`docker login`" : $"`docker login {Host}`";
+        var host = fault is ResponseException { StatusCode: HttpStatusCode.Unauthorized }
+            ? _session.Challenger ?? Host : Host;
+        var login = host == ImageName.DockerHubApi ? "`docker login`" : $"`docker login {host}`";
         // The library's own message has the URL, which after a redirect can hold a signature.
         var said = fault is ResponseException { Errors: [{ Message: var first }, ..] } ? $" ({first})" : "";
         var (exit, cause, hint) = fault switch
@@ -163,22 +166,21 @@ sealed class RegistryClient : IDisposable
                 => (ExitCode.NotFound, $"does not have it{said}", "check the name and the tag"),
             ResponseException { StatusCode: HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden }
                 => (ExitCode.Denied,
-                    $"lacks it, or refuses it {(_logins.WasUsedFor(Host) ? "to your login" : "without a login")}{said}",
+                    $"lacks it, or refuses it {(_logins.WasUsedFor(host) ? "to your login" : "without a login")}{said}",
                     $"check the name, and run {login}; an image that only your engine has needs `docker save`"),
-            AuthenticationException => (ExitCode.Denied, $"needs a login ({fault.Message})", $"run {login}"),
+            ProtocolViolationException => (ExitCode.Failed, fault.Message, $"tell its operator, or set {Mirror}"),
             ResponseException { StatusCode: HttpStatusCode.TooManyRequests } => (ExitCode.Unavailable,
                 $"limits the rate of pulls{said}", $"try later, run {login} for a higher limit, or set {Mirror}"),
             ResponseException { StatusCode: var status } => (
                 IsTransient(status) ? ExitCode.Unavailable : ExitCode.Failed,
                 $"answers with status {(int?)status}{said}", "check that it is a registry, or try later"),
-            JsonException or KeyNotFoundException
-                => (ExitCode.Failed, "gives no valid token", "check that it is a registry"),
+            JsonException => (ExitCode.Failed, "gives no valid token", "check that it is a registry"),
             HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => (ExitCode.Unavailable,
                 "completes no TLS handshake", $"if it has no TLS, set {Mirror}={_name.Registry}=http://{Host}"),
             OperationCanceledException => (ExitCode.Unavailable, "does not answer", "check your connection"),
             _ => (ExitCode.Unavailable, $"cannot be reached ({fault.GetBaseException().Message})",
                 $"check your connection, or set HTTPS_PROXY or {Mirror}"),
         };
-        return new(exit, ImagePull.Failed, $"cannot pull {_name}: {Host} {cause}", hint);
+        return new(exit, ImagePull.Failed, $"cannot pull {_name}: {host} {cause}", hint);
     }
 }

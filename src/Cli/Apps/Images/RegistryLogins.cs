@@ -8,7 +8,6 @@ namespace QuilActors.Cli.Apps;
 /// <summary>The logins that <c>docker login</c> and <c>podman login</c> have stored. One that cannot be read gets only
 /// a warning, because most images are public.</summary>
 sealed class RegistryLogins(Func<string, string?> environment, string repository, Action<string> say)
-    : ICredentialProvider
 {
     const string DockerHubKey = "https://index.docker.io/v1/", TokenUser = "<token>";
 

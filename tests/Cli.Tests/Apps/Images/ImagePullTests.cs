@@ -124,6 +124,48 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
         Assert.Equal(["GET /token", $"GET /{_layer}"], other.Requests);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_login_answers_only_the_challenges_of_its_own_origin(bool isOfFirst)
+    {
+        await using var other = new FakeRegistry();
+        await other.StartAsync();
+        List<string> atFirst = [], atOther = [];
+        _user.LogIn(isOfFirst ? _registry.Host : other.Host, "secret");
+        other.Intercept = WithTokens("b", "moved", atOther, _registry.ServeAsync);
+        _registry.Intercept = WithTokens("a", "library/shop", atFirst, http => Results.Redirect(
+            $"http://{other.Host}{http.Request.Path.Value!.Replace("library/shop", "moved")}").ExecuteAsync(http));
+
+        await AssertPullsAsync("first");
+
+        var login = $"Basic {ImageDeveloper.Basic("secret")}";
+        Assert.Equal(["", isOfFirst ? login : "", .. Enumerable.Repeat("Bearer a", 5)], atFirst);
+        Assert.Equal(["", isOfFirst ? "" : login, .. Enumerable.Repeat("Bearer b", 5)], atOther);
+    }
+
+    [Theory, InlineData("password", "GET"), InlineData("identitytoken", "POST")]
+    public async Task A_realm_cannot_pass_a_login_on(string kind, string method)
+    {
+        await using var other = new FakeRegistry();
+        await other.StartAsync();
+        _user.Write(".docker/config.json", $$"""{ "auths": { "{{_registry.Host}}": { "{{kind}}": "secret" } } }""");
+        other.Intercept = http => http.Response.WriteAsJsonAsync(
+            new { access_token = $"a{http.Request.Headers.Authorization}{http.Request.ContentLength}" });
+        var guarded = WithTokens("a", "", [], _registry.ServeAsync);
+        _registry.Intercept = http => http.Request.Path.Value != "/token" ? guarded(http)
+            : Results.Redirect($"http://{other.Host}", preserveMethod: true).ExecuteAsync(http);
+
+        await AssertPullsAsync("first");
+
+        Assert.Contains($"{method} /token", _registry.Requests);
+    }
+
+    [Theory, InlineData("/again", "more than 10 times"), InlineData("ftp://127.0.0.1/", "lacks TLS")]
+    public async Task A_bad_redirect_is_not_blamed_on_the_login(string target, string reason)
+    {
+        _registry.Intercept = Results.Redirect(target).ExecuteAsync;
+        await _user.AssertRefusedAsync("shop", ExitCode.Failed, reason);
+    }
+
     [Fact]
     public async Task The_login_of_Docker_Hub_is_for_its_API_and_not_for_a_mirror()
     {
@@ -165,6 +207,17 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
 
         Assert.Equal([false, true, true, false], files.Select(File.Exists));
     }
+
+    /// <summary>Its challenge names no scope, but its realm needs one.</summary>
+    static RequestDelegate WithTokens(string token, string repository, List<string> seen, RequestDelegate serve)
+        => http =>
+        {
+            seen.Add($"{http.Request.Headers.Authorization}");
+            http.Response.Headers.WWWAuthenticate = $"Bearer realm=\"http://{http.Request.Host}/token\"";
+            return http.Request.Query["scope"] == $"repository:{repository}:pull"
+                ? http.Response.WriteAsJsonAsync(new { token })
+                : seen[^1] == $"Bearer {token}" ? serve(http) : Results.Unauthorized().ExecuteAsync(http);
+        };
 
     bool IsLayer(HttpContext http) => Path.GetFileName(http.Request.Path.Value) == _layer;
 
