@@ -42,7 +42,8 @@ sealed class InitVerb(CliContext context)
         _setup.RequireMachine(parsed);
         var stored = ServerSettings.Read(Home);
         var settings = await _settings.ReadAsync(
-            parsed, stored ?? ServerSettings.Read(Home, ServerSettings.RestoredName), cancel);
+            parsed, stored ?? ServerSettings.Read(Home, ServerSettings.RestoredName),
+            isNewNetwork: !File.Exists(HomeKeys.Widest(Home).GenesisFile), cancel);
         var phrase = await ReadPhraseAsync(parsed, cancel);
         var node = FindNode(isServer: stored is not null);
         await PrepareAsync(parsed, node, settings, stored, cancel);

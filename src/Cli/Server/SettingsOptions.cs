@@ -31,15 +31,18 @@ sealed class SettingsOptions
 
     public Symbol[] All => [_domain, _email, _directory, _roots, _sets];
 
-    public async Task<ServerSettings> ReadAsync(ParseResult parsed, ServerSettings? stored, CancellationToken cancel)
+    /// <param name="isNewNetwork">An existing network keeps its outbound list, also an empty one.</param>
+    public async Task<ServerSettings> ReadAsync(
+        ParseResult parsed, ServerSettings? stored, bool isNewNetwork, CancellationToken cancel)
     {
         var directory = DirectoryOf(parsed.GetValue(_directory) ?? stored?.AcmeDirectory.AbsoluteUri ?? LetsEncrypt);
         var roots = parsed.GetValue(_roots) is { } file ? await ReadRootsAsync(file, cancel)
             : directory == stored?.AcmeDirectory ? stored.AcmeRoots : null;
+        string[] defaults = isNewNetwork ? [$"{OutboundRules.Setting}=[\"{OutboundOrigin.Public}\"]"] : [];
         var settings = new ServerSettings(
             DomainOf(parsed.GetValue(_domain) ?? stored?.Domain ?? throw Missing(_domain)),
             EmailOf(parsed.GetValue(_email) ?? stored?.Email ?? throw Missing(_email)),
-            directory, roots, Merge((stored?.Sets ?? []).Concat(parsed.GetValue(_sets)!)));
+            directory, roots, Merge((stored?.Sets ?? defaults).Concat(parsed.GetValue(_sets)!)));
         (Option<string> Option, string Path)[] options =
         [
             (_domain, SharedPaths.Domain), (_email, SharedPaths.Email), (_directory, SharedPaths.Directory),

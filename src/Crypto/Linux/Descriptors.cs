@@ -26,6 +26,12 @@ static unsafe partial class Descriptors
     public static SafeFileHandle IpSocket(bool isIpv6, bool isDatagram) => Own(Check(
         socket(isIpv6 ? Ipv6 : Ipv4, (isDatagram ? Datagram : Stream) | CloseOnExec, 0), "create a socket"));
 
+    public static SafeFileHandle NetlinkSocket(int protocol)
+    {
+        const int netlink = 16;
+        return Own(Check(socket(netlink, Datagram | CloseOnExec, protocol), "create a netlink socket"));
+    }
+
     /// <summary>A file without a name that never reaches a disk.</summary>
     public static SafeFileHandle MemoryFile(ReadOnlySpan<byte> content)
     {

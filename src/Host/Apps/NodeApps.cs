@@ -1,4 +1,7 @@
 using System.Diagnostics.Metrics;
+using System.Net;
+using QuilActors.Actors.Apps;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Apps;
 using QuilActors.Host.Net;
@@ -26,6 +29,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly Func<long> _spareBytes;
     readonly BackgroundWork _deletions = new();
     readonly EncryptedCopies _encrypted;
+    readonly MemberAddresses _members;
     readonly bool _isEncrypted;
     volatile MemberStreams? _streams;
 
@@ -47,7 +51,9 @@ sealed class NodeApps : IAsyncDisposable
             warn($"{kept} is kept in plain text, as its log was unreadable; delete it once the app runs elsewhere");
         _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
             async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn));
-        _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes")));
+        _members = new(
+            settings, () => Ports!.Directory.All(), FetchMembersAsync, Dns.GetHostAddressesAsync, TimeProvider.System);
+        _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes"), _members));
         _volumes = new(
             () => NodeSandbox.Volumes(_sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData)));
         if (settings.Apps.Processes is { IsIsolated: false })
@@ -98,7 +104,7 @@ sealed class NodeApps : IAsyncDisposable
             StartSql = static (path, prefix) => ChildProcess.StartUnder(prefix ?? [], ChildProcess.SqlVerb, path),
             SpareBytes = SpareBytes,
             IsBackingUp = () => DeletionHold.IsHeld(DataFolder.BlobsOf(_settings.Node.Data)),
-            Network = new OutboundSockets(),
+            Network = new OutboundSockets(_members),
             RequireTcpPorts = TcpPorts.RequireUsable,
             OpenMemberStream = (member, cancel) => _streams!.OpenAsync(member, cancel),
         };
@@ -124,6 +130,10 @@ sealed class NodeApps : IAsyncDisposable
         DeletePlainCopies("volumes", "uploads", "processes/archives");
         _meter.Dispose();
     }
+
+    async Task<IReadOnlyList<AppMember>> FetchMembersAsync()
+        => await (await _platform.Task).Client.FindMembersAsync() is { } directory
+            ? await directory.FetchAsync() : throw new IOException("the node is starting or stopping");
 
     /// <summary>Only a running app needs them. Those of databases are kept in encrypted form.</summary>
     void DeletePlainCopies(params string[] purposes)

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -11,7 +10,7 @@ namespace QuilActors.Host.Apps;
 /// <summary>Configures the sandbox of process apps, and tells it what of the node they must not reach.</summary>
 static class NodeSandbox
 {
-    public static IProcessSandbox Create(NodeSettings node, string folder)
+    public static IProcessSandbox Create(NodeSettings node, string folder, MemberAddresses? members = null)
     {
         if (!OperatingSystem.IsLinux())
             return NoSandbox.NeedsLinux;
@@ -29,7 +28,7 @@ static class NodeSandbox
             IsAdminPort = (address, port)
                 => (port == node.Admin.Listen.Port || port == node.Admin.TlsListen?.Port) && IsThisMachine(address),
         };
-        return new ProcessSandbox(settings, new(rules, new OutboundSockets()));
+        return new ProcessSandbox(settings, new(rules, new OutboundSockets(members)));
     }
 
     /// <summary>Deletes the files of the sandboxes that ran when the node was killed. Their apps have moved, so the
@@ -72,6 +71,5 @@ static class NodeSandbox
 
     static bool IsThisMachine(IPAddress address)
         => IPAddress.IsLoopback(address) || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)
-            || NetworkInterface.GetAllNetworkInterfaces()
-                .SelectMany(one => one.GetIPProperties().UnicastAddresses).Any(own => own.Address.Equals(address));
+            || MemberAddresses.OfThisMachine().Contains(address);
 }

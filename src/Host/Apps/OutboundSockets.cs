@@ -6,12 +6,18 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Host.Apps;
 
 /// <inheritdoc cref="IOutboundNetwork"/>
-sealed class OutboundSockets : IOutboundNetwork
+sealed class OutboundSockets(MemberAddresses? members = null) : IOutboundNetwork
 {
     const int AddressesMax = 8, KeepAliveSeconds = 60;
 
     public Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel)
         => Dns.GetHostAddressesAsync(host, cancel);
+
+    public Task<byte[]?> QueryAsync(DnsQuery query, CancellationToken cancel)
+        => NameServers.AskAsync(NameServers.OfMachine(), query, TimeSpan.FromSeconds(3), cancel);
+
+    public Task<MemberPorts> FindMembersAsync(CancellationToken cancel)
+        => members?.FindAsync(cancel) ?? throw new IOException("the members are not known");
 
     public async Task<Stream> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancel)
     {

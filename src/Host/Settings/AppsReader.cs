@@ -83,10 +83,10 @@ static class AppsReader
         var origins = new List<OutboundOrigin>();
         foreach (var text in c.TextList("outbound"))
         {
-            if (OutboundOrigin.Parse(text) is { } origin)
+            if (OutboundOrigin.ParseOfOperator(text) is { } origin)
                 origins.Add(origin);
             else
-                problems.Add($"{c.FullPath}.outbound", $"'{text}' must be {OutboundOrigin.Forms}");
+                problems.Add($"{c.FullPath}.outbound", $"'{text}' must be {OutboundOrigin.Forms}, or public");
         }
         return origins;
     }

@@ -27,6 +27,9 @@ enum BrokerVerb : byte
     HubSocket,
     Start,
 
+    /// <summary>Sends outbound connections to the relay. A reply with a body is the kernel's complaint.</summary>
+    Redirect,
+
     // From the node, without a reply.
     Terminate,
     Kill,

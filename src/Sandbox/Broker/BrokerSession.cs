@@ -58,9 +58,28 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
             case BrokerVerb.Terminate or BrokerVerb.Kill:
                 Stop(isGraceful: verb == BrokerVerb.Terminate);
                 break;
+            case BrokerVerb.Redirect:
+                Redirect();
+                break;
             default:
                 SendSocket(verb);
                 break;
+        }
+    }
+
+    void Redirect()
+    {
+        try
+        {
+            var host = plan.Network?.Host;
+            TcpRedirect.Install(OutboundAddresses.RelayOf(host), OutboundAddresses.Inside(host is not null));
+            if (host is null)
+                TcpRedirect.RouteToLoopback();
+            node.Send(BrokerVerb.Reply);
+        }
+        catch (IOException fault)
+        {
+            node.Send(BrokerVerb.Reply, BrokerChannel.Encode(fault.Message));
         }
     }
 

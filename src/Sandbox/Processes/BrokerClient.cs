@@ -26,6 +26,10 @@ sealed class BrokerClient
     /// <summary>False if the sandbox has ended instead.</summary>
     public async Task<bool> TryStartAsync() => (_group = (await AskAsync(BrokerVerb.Start))?.Read<int>()) is not null;
 
+    /// <returns>Why the kernel refuses, or null.</returns>
+    public async Task<string?> TryRedirectAsync(CancellationToken cancel)
+        => await AskAsync(BrokerVerb.Redirect).WaitAsync(cancel) is { Body: [_, ..] } no ? no.Read<string>() : null;
+
     public void Tell(BrokerVerb verb) => _channel.Send(verb);
 
     /// <summary>A new socket in the sandbox's network.</summary>

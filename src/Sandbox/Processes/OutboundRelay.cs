@@ -1,40 +1,57 @@
 using System.Net;
 using System.Net.Sockets;
+using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
 
 /// <summary>What a node allows its apps to reach, and how it connects.</summary>
-sealed record OutboundAccess(OutboundRules Rules, IOutboundNetwork Network);
+sealed record OutboundAccess(OutboundRules Rules, IOutboundNetwork Network)
+{
+    /// <summary>If false, it behaves as on a kernel without nftables.</summary>
+    public bool Redirects { get; init; } = true;
+}
 
-/// <summary>A sandbox's only way out. It answers DNS with a loopback address for each allowed name, listens there
-/// on the allowed ports, and relays each connection to the real host. TLS passes through unchanged. In a stack,
-/// those addresses are in the hub, so that a service can listen on the same ports.</summary>
+/// <summary>A sandbox's only way out. The kernel redirects its connections here, and those that the lists allow are
+/// relayed. TLS passes through unchanged.</summary>
+/// <remarks>Without nftables, each allowed name gets an address inside, with a listener for each allowed port. In a
+/// stack, those addresses are in the hub, so that a service can listen on the same ports.</remarks>
 sealed class OutboundRelay(
     BrokerClient broker, OutboundNames names, OutboundAccess access, ProcessSpec spec, Action<string> note)
     : IAsyncDisposable
 {
-    const int DnsPort = 53, ConnectionsMax = 1_024;
+    const int ConnectionsMax = 1_024;
 
     static readonly TimeSpan ConnectTimeMax = TimeSpan.FromSeconds(30), AcceptPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How long the last bytes of a process that has ended may take to leave.</summary>
     static readonly TimeSpan Linger = TimeSpan.FromSeconds(2);
 
-    // Only one task uses it at a time: the start, and then the resolver.
+    readonly OutboundAddresses _addresses = new(names, access.Rules, isInStack: spec.Host is not null);
+
+    // After the start, it guards the listeners, the assigned names and the kernel's complaint.
+    readonly SemaphoreSlim _assigning = new(1);
     readonly Dictionary<string, List<Socket>> _listeners = [];
     readonly List<Task> _tasks = [];
     readonly CancellationTokenSource _stop = new(), _abort = new();
     int _connections;
+    bool _isRedirected;
+    string? _complaint;
+
+    SandboxResolver Resolver => field ??= new(spec, names, access.Network, LookUpAsync, note);
 
     public async Task StartAsync(CancellationToken cancel)
     {
         // A stack asks for everything by default, so a service hears only of what it tries to reach.
         foreach (var refusal in spec.Container is { IsService: true } ? [] : names.Refusals)
             Refuse(refusal);
-        foreach (var route in names.Fixed)
+        _isRedirected = access.Redirects && spec.Outbound.Count > 0
+            && (_complaint = await broker.TryRedirectAsync(cancel)) is null;
+        if (_isRedirected)
+            Own(AcceptAsync(await broker.ListenAsync(OutboundAddresses.RelayOf(spec.Host), cancel), target: null));
+        foreach (var route in names.Fixed.Where(one => !_isRedirected || !_addresses.IsRedirected(one.Address)))
             await OpenAsync(route, isInHub: false, cancel);
-        var resolver = new IPEndPoint(OutboundNames.ResolverOf(spec.Host), DnsPort);
-        Own(ResolveAsync(await broker.BindAsync(BrokerVerb.UdpSocket, resolver, cancel)));
+        var resolver = new IPEndPoint(OutboundNames.ResolverOf(spec.Host), DnsStream.Port);
+        Own(Resolver.ServeAsync(await broker.BindAsync(BrokerVerb.UdpSocket, resolver, cancel), Own, _stop.Token));
     }
 
     public async ValueTask DisposeAsync()
@@ -45,6 +62,7 @@ sealed class OutboundRelay(
             await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
         _abort.Dispose();
+        _assigning.Dispose();
 
         Task? Running()
         {
@@ -79,43 +97,29 @@ sealed class OutboundRelay(
         }
     }
 
-    async Task ResolveAsync(Socket socket)
+    async Task<IPAddress[]> LookUpAsync(string name, CancellationToken cancel)
     {
-        using var owned = socket;
-        var (packet, sender) = (new byte[DnsQuery.BytesMax], new SocketAddress(AddressFamily.InterNetwork));
-        while (true)
+        if (_isRedirected)
+            return _addresses.Tell(name, await access.Network.ResolveAsync(name, cancel).WaitAsync(cancel));
+        await _assigning.WaitAsync(cancel);
+        try
         {
-            try
+            if (_complaint is not null)
             {
-                var length = await socket.ReceiveFromAsync(packet, SocketFlags.None, sender, _stop.Token);
-                if (DnsQuery.Parse(packet.AsSpan(0, length)) is { } query)
-                    await socket.SendToAsync(await AnswerAsync(query), SocketFlags.None, sender, _stop.Token);
+                note($"names get private addresses and only listed ports, because the node {_complaint}; "
+                    + "its operator must run `modprobe -a nft_chain_nat nft_nat` as root");
             }
-            catch (SocketException)
-            {
-                // As with any lost datagram, the client asks again.
-            }
+            _complaint = null;
+            var route = names.Resolve(name, out var forgotten)!;
+            if (forgotten is not null && _listeners.Remove(forgotten, out var unused))
+                unused.ForEach(listener => listener.Dispose());
+            await OpenAsync(route, isInHub: spec.Host is not null, cancel);
+            return [route.Address];
         }
-    }
-
-    async Task<byte[]> AnswerAsync(DnsQuery query)
-    {
-        if (query.AnswerReverse(spec.FindName) is { } reverse)
-            return reverse;
-        if (spec.FindService(query.Name) is { } service)
-            return query.Answer(service);
-        if (names.Resolve(query.Name, out var forgotten) is not { } route)
+        finally
         {
-            if (query.WantsIpv4 && names.MeansService(query.Name))
-                note($"the name {query.Name} was not found, because the stack has no such service");
-            else if (query.WantsIpv4)
-                Refuse(names.WhyNot(query.Name));
-            return query.NoSuchName();
+            _assigning.Release();
         }
-        if (forgotten is not null && _listeners.Remove(forgotten, out var unused))
-            unused.ForEach(listener => listener.Dispose());
-        await OpenAsync(route, isInHub: spec.Host is not null, _stop.Token);
-        return query.Answer(route.Address);
     }
 
     async Task OpenAsync(OutboundRoute route, bool isInHub, CancellationToken cancel)
@@ -133,7 +137,7 @@ sealed class OutboundRelay(
                 var listener = isInHub
                     ? await broker.BindAsync(BrokerVerb.HubSocket, at, cancel) : await broker.ListenAsync(at, cancel);
                 _listeners[route.Host].Add(listener);
-                Own(AcceptAsync(listener, route.Host, port));
+                Own(AcceptAsync(listener, new(route.Host, port)));
             }
             catch (SocketException fault) when (fault.SocketErrorCode == SocketError.AddressAlreadyInUse)
             {
@@ -143,14 +147,15 @@ sealed class OutboundRelay(
         }
     }
 
-    async Task AcceptAsync(Socket listener, string host, int port)
+    /// <param name="target">Null for redirected connections.</param>
+    async Task AcceptAsync(Socket listener, OutboundTarget? target)
     {
         using var owned = listener;
         while (!listener.SafeHandle.IsClosed)
         {
             try
             {
-                Own(RelayAsync(await listener.AcceptAsync(_stop.Token), host, port));
+                Own(RelayAsync(await listener.AcceptAsync(_stop.Token), target));
             }
             catch (SocketException)
             {
@@ -159,7 +164,7 @@ sealed class OutboundRelay(
         }
     }
 
-    async Task RelayAsync(Socket app, string host, int port)
+    async Task RelayAsync(Socket app, OutboundTarget? target)
     {
         using var both = CancellationTokenSource.CreateLinkedTokenSource(_abort.Token);
         try
@@ -167,7 +172,14 @@ sealed class OutboundRelay(
             if (Interlocked.Increment(ref _connections) > ConnectionsMax)
                 throw new Refusal(Refusal.OverLimit, $"the instance already has {ConnectionsMax} outbound connections");
             app.NoDelay = true;
-            await using var remote = await ConnectAsync(host, port);
+            target ??= TargetOf(TcpRedirect.DestinationOf(app));
+            if (target is null)
+            {
+                await using var queries = new NetworkStream(app);
+                await Resolver.ServeAsync(queries, _stop.Token);
+                return;
+            }
+            await using var remote = await ConnectAsync(target);
             await using var local = spec.WrapOutbound(new NetworkStream(app));
             await Task.WhenAll(
                 PumpAsync(local, remote, (remote as NetworkStream)?.Socket, both), PumpAsync(remote, local, app, both));
@@ -179,8 +191,11 @@ sealed class OutboundRelay(
         }
         catch (Exception fault) when (fault is SocketException or IOException or OperationCanceledException)
         {
-            note($"OutboundFailed: cannot connect to {host}:{port}: "
-                + (fault is OperationCanceledException ? "it did not answer" : fault.Message));
+            if (target is not null)
+            {
+                note($"OutboundFailed: cannot connect to {target.Host}:{target.Port}: "
+                    + (fault is OperationCanceledException ? "it did not answer" : fault.Message));
+            }
             app.Close(0);
         }
         finally
@@ -190,13 +205,35 @@ sealed class OutboundRelay(
         }
     }
 
+    /// <returns>Null for the resolver.</returns>
+    OutboundTarget? TargetOf(IPEndPoint destination)
+        => destination.Address.Equals(OutboundNames.ResolverOf(spec.Host)) ? null : _addresses.Require(destination);
+
     /// <summary>It connects to the addresses that it has checked, which prevents DNS rebinding.</summary>
-    async Task<Stream> ConnectAsync(string host, int port)
+    async Task<Stream> ConnectAsync(OutboundTarget target)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_abort.Token);
         limit.CancelAfter(ConnectTimeMax);
-        var found = IPAddress.TryParse(host, out var literal)
-            ? [literal] : await access.Network.ResolveAsync(host, limit.Token);
-        return await access.Network.ConnectAsync(access.Rules.RequireAddresses(host, port, found), port, limit.Token);
+        var (host, port, chosen) = target;
+        var members = names.OpensOnlyAsPublic(host, port) ? await access.Network.FindMembersAsync(limit.Token) : null;
+        if (IPAddress.TryParse(host, out var literal))
+            return await ConnectToAsync([literal]);
+        try
+        {
+            return await ConnectToAsync(
+                chosen is null ? await access.Network.ResolveAsync(host, limit.Token) : [chosen]);
+        }
+        catch (IOException) when (chosen is not null)
+        {
+            // A sandbox has only IPv4, but the node may have only IPv6.
+            var all = await access.Network.ResolveAsync(host, limit.Token);
+            var others = Array.FindAll(all, one => one.AddressFamily == AddressFamily.InterNetworkV6);
+            if (others is [] || !all.Contains(chosen))
+                throw;
+            return await ConnectToAsync(others);
+        }
+
+        Task<Stream> ConnectToAsync(IPAddress[] found) => access.Network.ConnectAsync(
+            access.Rules.RequireAddresses(host, port, found, members), port, limit.Token);
     }
 }

@@ -154,10 +154,22 @@ public sealed class ServerSetupTests : IDisposable
         Assert.Equal(ExitCode.Conflict, await CommandTree.RunAsync(context, ["init", "--home", _home]));
     }
 
-    static Task<ServerSettings> ReadAsync(params string[] arguments)
+    [Theory]
+    [InlineData(true, "", "quil.apps.outbound=[\"public\"]"), InlineData(false, "", null)]
+    [InlineData(true, " --set quil.apps.outbound=[]", "quil.apps.outbound=[]")]
+    public async Task Only_a_new_network_lets_apps_reach_public_addresses(bool isNew, string more, string? set)
+    {
+        var settings = await ReadAsync(null, isNew, $"--domain a.test --email a@a.test{more}".Split(' '));
+        Assert.Equal(set, settings.Sets.SingleOrDefault());
+        Assert.Equal(isNew, settings.Unsent!.Contains("quil.apps.outbound"));
+    }
+
+    static Task<ServerSettings> ReadAsync(params string[] arguments) => ReadAsync(Settings, false, arguments);
+
+    static Task<ServerSettings> ReadAsync(ServerSettings? stored, bool isNewNetwork, string[] arguments)
     {
         var options = new SettingsOptions();
         var verb = Verb.Plain("init", "", (_, _) => Task.FromResult(0), options.All);
-        return options.ReadAsync(verb.Parse(arguments), Settings, default);
+        return options.ReadAsync(verb.Parse(arguments), stored, isNewNetwork, default);
     }
 }

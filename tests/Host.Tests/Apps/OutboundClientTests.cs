@@ -20,6 +20,7 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
     readonly ConcurrentQueue<string> _dialed = new();
     AppsPort _server = null!;
     int _runtime = AppRuntimes.Latest;
+    string[] _allowed = ["*", "http://127.0.0.1:80"];
     string _method = "POST", _body = "body";
     string _headers = """[["Authorization","token"],["Host","other"],["Content-Length","1"]]""";
 
@@ -84,6 +85,17 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
         Assert.Equal("TimedOut", (await Assert.ThrowsAsync<Refusal>(() => FetchAsync("/silent", timeoutMs: 20))).Code);
     }
 
+    [Fact]
+    public async Task The_entry_public_leaves_out_the_ports_of_members()
+    {
+        _allowed = ["public"];
+        Assert.Contains("a member's port", (await Assert.ThrowsAsync<Refusal>(() => FetchAsync("/"))).Message);
+        Assert.Empty(_dialed);
+    }
+
+    Task<MemberPorts> IOutboundNetwork.FindMembersAsync(CancellationToken cancel)
+        => Task.FromResult(new MemberPorts([IPAddress.IPv6Loopback], []));
+
     Task<IPAddress[]> IOutboundNetwork.ResolveAsync(string host, CancellationToken cancel)
         => Task.FromResult<IPAddress[]>(
             host == "internal.test" ? [IPAddress.IPv6Loopback] : [IPAddress.IPv6Loopback, IPAddress.Loopback]);
@@ -128,7 +140,7 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
     async Task<GuestMessage> FetchAsync(string path, string? redirect = null, int? timeoutMs = null)
     {
         using var client = new OutboundClient(
-            new([OutboundOrigin.Parse("*")!, OutboundOrigin.Parse("http://127.0.0.1:80")!]), this);
+            new([.. _allowed.Select(one => OutboundOrigin.ParseOfOperator(one)!)]), this);
         var manifest = new AppManifest { Name = "shop", Outbound = ["http://*.test"], Runtime = _runtime };
         var app = new DeployedApp { Serial = 1, Version = 1, Manifest = manifest, User = IAppObjects.Root };
         return await client.FetchAsync(new HostCall(app, GuestMessage.Of(new()

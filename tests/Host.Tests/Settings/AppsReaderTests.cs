@@ -14,6 +14,10 @@ public sealed class AppsReaderTests
     }
 
     [Fact]
+    public void The_operator_can_allow_all_public_addresses()
+        => Assert.True(Assert.Single(Load("apps.outbound=[public]").Outbound).Opens("mail.test", 2_525));
+
+    [Fact]
     public void Processes_run_only_if_allowed_and_in_a_sandbox_unless_that_is_off()
     {
         Assert.Null(Load("apps.sandbox=off").Processes);

@@ -21,7 +21,12 @@ public sealed class OutboundRelayTests
         """;
 
     [SandboxFact]
-    public async Task Only_what_both_lists_allow_is_relayed_and_each_connection_is_wrapped()
+    public Task Only_what_both_lists_allow_is_relayed_and_each_connection_is_wrapped() => RelayAsync(redirects: true);
+
+    [SandboxFact]
+    public Task The_lists_also_work_without_nftables() => RelayAsync(redirects: false);
+
+    static async Task RelayAsync(bool redirects)
     {
         string[] both = ["https://*.example", "tcp://127.0.0.9:443", "tcp://localhost:5432", "tcp://127.0.0.1:5432",
             "tcp://private.test:1", "tcp://127.0.0.1:8601"];
@@ -30,7 +35,7 @@ public sealed class OutboundRelayTests
         {
             IsAdminPort = (_, port) => port == 8601,
         };
-        await using var box = new TestSandbox { Outbound = new(rules, network) };
+        await using var box = new TestSandbox { Outbound = new(rules, network) { Redirects = redirects } };
         var spec = Shell("python3 client.py api.example:443 localhost:5432 api.example:80 other.test:443 "
             + "wanted.test:443 private.test:1 127.0.0.1:8601");
 
@@ -45,6 +50,7 @@ public sealed class OutboundRelayTests
             + ".*private.test has no public address.*admin port", string.Concat(byRefusal[true]));
         Assert.Equal(["127.0.0.9:443", "127.0.0.1:5432"], network.Targets);
         Assert.Equal(2, wrapped);
+        Assert.Equal(redirects, byRefusal[true].Any(line => line.Contains("[\"tcp://api.example:80\"]")));
 
         Stream Count(Stream stream)
         {
@@ -54,17 +60,27 @@ public sealed class OutboundRelayTests
     }
 
     [SandboxFact]
-    public async Task An_allowed_address_exists_inside_the_sandbox()
+    public async Task Public_hosts_have_their_real_addresses_and_all_ports_but_members_do_not()
     {
-        const string entry = "tcp://192.0.2.5:5432";
-        var rules = new OutboundRules([OutboundOrigin.Parse(entry)!]);
-        await using var box = new TestSandbox { Outbound = new(rules, new EchoNetwork()) };
-        var spec = Shell("python3 -c 'import socket; socket.socket().bind((\"192.0.2.5\", 5432))' 2>&1 | tail -1");
-        Assert.Contains("already in use", Assert.Single(await box.RunAsync(spec with { Outbound = [entry] })));
+        // The sandbox has no link to the outside, and the network below connects only to loopback.
+        var network = new EchoNetwork { Address = "172.32.0.1", Members = new([IPAddress.Parse("172.32.0.3")], [80]) };
+        var rules = new OutboundRules([OutboundOrigin.Public, OutboundOrigin.Parse("tcp://192.0.2.5:5432")!]);
+        await using var box = new TestSandbox { Outbound = new(rules, network) };
+        var spec = Shell("getent hosts mail.example | cut -d' ' -f1; python3 client.py mail.example:587 "
+            + "172.32.0.2:7 172.32.0.3:80 192.0.2.5:5432 172.32.0.3:22 192.0.2.5:22 missing.example:80; node -e "
+            + "'dns.resolveTxt(\"mail.example\", (error, all) => console.log(error ?? all[0].join(\"\").length))'");
+
+        var lines = await box.RunAsync(spec with { Outbound = ["*"] }, TestArchive.Tar($"client.py={Client}"));
+
+        var byRefusal = lines.ToLookup(line => line.StartsWith("OutboundDenied: ", StringComparison.Ordinal));
+        Assert.Equal(["172.32.0.1", "MAIL.EXAMPLE", "172.32.0.2", "172.32.0.3", "192.0.2.5", "failed 172.32.0.3",
+            "failed 192.0.2.5", "failed missing.example", "756"], byRefusal[false]);
+        Assert.Matches(":22 is a member's port.*192.0.2.5 has no public address", string.Concat(byRefusal[true]));
+        Assert.Equal(["172.32.0.1:587", "172.32.0.2:7", "172.32.0.3:80", "192.0.2.5:5432"], network.Targets);
     }
 
     [ContainerFact]
-    public async Task Services_share_a_port_and_reach_each_other_by_name_and_the_outside_through_the_hub()
+    public async Task Services_share_a_port_and_reach_each_other_by_name_and_the_outside()
     {
         string[] allowed = ["tcp://api.example:80", "tcp://127.0.0.9:80"];
         var rules = new OutboundRules([.. allowed.Select(entry => OutboundOrigin.Parse(entry)!)]);
@@ -105,8 +121,24 @@ public sealed class OutboundRelayTests
     {
         public ConcurrentQueue<string> Targets { get; } = [];
 
-        public Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel)
-            => Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.9")]);
+        public string Address { get; init; } = "127.0.0.9";
+
+        public MemberPorts Members { get; init; } = MemberPorts.None;
+
+        public Task<MemberPorts> FindMembersAsync(CancellationToken cancel) => Task.FromResult(Members);
+
+        public Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel) => host == "missing.example"
+            ? throw new SocketException((int)SocketError.HostNotFound)
+            : Task.FromResult<IPAddress[]>([IPAddress.Parse(Address)]);
+
+        /// <summary>A TXT record of 12 strings of 63 bytes, which is too long for UDP.</summary>
+        public Task<byte[]?> QueryAsync(DnsQuery query, CancellationToken cancel)
+        {
+            byte[] response =
+                [.. query.Answer(), 0xC0, 12, 0, 16, 0, 1, 0, 0, 0, 5, 3, 0, .. Enumerable.Repeat((byte)63, 768)];
+            response[7] = 1;
+            return Task.FromResult<byte[]?>(response);
+        }
 
         public async Task<Stream> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancel)
         {

@@ -29,6 +29,8 @@ sealed class AppPeerChannel(
     public AppMember? Find(Bytes32 key)
         => members.All.FirstOrDefault(one => one.Key == key && one.IsCurrent && node.Ports.Keys.Trusts(key));
 
+    public Task<IReadOnlyList<AppMember>> FetchAsync() => members.FetchAsync();
+
     public Task<ReportingMember[]> CollectReportsAsync() => Task.WhenAll(members.All
         .Where(static one => one.IsActive && one.IsConnected).OrderBy(static one => one.Name, StringComparer.Ordinal)
         .Select(ReportOfAsync));

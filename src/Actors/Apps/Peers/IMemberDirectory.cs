@@ -8,6 +8,9 @@ interface IMemberDirectory
     /// <summary>Null unless it is a current member that the key ring trusts.</summary>
     AppMember? Find(Bytes32 key);
 
+    /// <inheritdoc cref="AppMembers.FetchAsync"/>
+    Task<IReadOnlyList<AppMember>> FetchAsync();
+
     /// <summary>Asks a member to open a connection for streams to this node.</summary>
     /// <returns>Whether it has done so.</returns>
     Task<bool> AskToDialAsync(Bytes32 member, TimeSpan timeout);

@@ -55,7 +55,9 @@ sealed class OutboundClient(OutboundRules rules, IOutboundNetwork network) : IDi
                 var (host, port) = (context.DnsEndPoint.Host, context.DnsEndPoint.Port);
                 var found = IPAddress.TryParse(host, out var given)
                     ? [given] : await network.ResolveAsync(host, cancel);
-                return await network.ConnectAsync(rules.RequireAddresses(host, port, found), port, cancel);
+                var members = rules.WithoutPublic.Covers(OutboundOrigin.Of(context.InitialRequestMessage.RequestUri!)!)
+                    ? null : await network.FindMembersAsync(cancel);
+                return await network.ConnectAsync(rules.RequireAddresses(host, port, found, members), port, cancel);
             },
             // Otherwise a server's certificate could make the node download an issuer from an unchecked address.
             SslOptions =

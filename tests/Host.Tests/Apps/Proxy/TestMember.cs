@@ -34,6 +34,8 @@ sealed class TestMember : IMemberDirectory, IAsyncDisposable
 
     public bool IsSilent { get; set; }
 
+    public Task<IReadOnlyList<AppMember>> FetchAsync() => throw new NotSupportedException();
+
     public AppMember? Find(Bytes32 key) => Other is not { } other || key != other.Key ? null
         : new(key, "other", IsActive: true, IsCurrent: true, !other.IsSilent, RunsApps: true)
         {

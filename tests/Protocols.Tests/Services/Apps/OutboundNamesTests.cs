@@ -57,6 +57,24 @@ public sealed class OutboundNamesTests
         Assert.Null(DnsQuery.Parse([.. Query[..12], 0xC0, 12, .. new byte[300]]));
     }
 
+    [Theory]
+    [InlineData("db.example", true), InlineData("_a._tcp.db.example", true), InlineData("k._key.db.example", true)]
+    [InlineData("a.db.example", false), InlineData("_tcp.example", false), InlineData("_tcp", false)]
+    public void The_records_of_an_allowed_name_include_those_of_its_services(string name, bool isAllowed)
+        => Assert.Equal(isAllowed, Names("tcp://db.example:1", "*").AllowsRecordsOf(name));
+
+    [Fact]
+    public void A_relayed_response_has_only_whole_answers()
+    {
+        var query = DnsQuery.Parse(Query)!;
+        var answer = query.Answer(IPAddress.Loopback, IPAddress.Any);
+        byte[] response = [0, 7, .. answer[2..11], 1, .. answer[12..], .. answer[^16..]];
+        Assert.Equal((true, false), (query.IsAnsweredBy(response, 7), query.IsAnsweredBy(response, 8)));
+        Assert.Equal(answer, query.Relay(response));
+        for (var length = Query.Length; length < answer.Length; length++)
+            Assert.Equal(query.Failure(), query.Relay(response[..length]));
+    }
+
     static OutboundNames Names(string ofApp, string ofOperator)
         => new(new([OutboundOrigin.Parse(ofOperator)!]), [ofApp]);
 }

@@ -5,8 +5,8 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>A host that a sandbox may reach, and the address that stands for it inside.</summary>
 sealed record OutboundRoute(string Host, IPAddress Address, IReadOnlyList<int> Ports);
 
-/// <summary>Assigns addresses inside one sandbox to the hosts that both the app's and the operator's list allow.
-/// </summary>
+/// <summary>The hosts that both the app's and the operator's list allow one sandbox. Where its connections cannot be
+/// redirected, it also assigns them addresses inside; only that part is not thread-safe.</summary>
 sealed class OutboundNames
 {
     /// <summary>Beyond this many names, the least recently resolved one loses its address.</summary>
@@ -15,7 +15,7 @@ sealed class OutboundNames
     public static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.53");
 
     readonly OrderedDictionary<string, OutboundRoute> _routes = [];
-    readonly OutboundOrigin[] _wanted, _allowed;
+    readonly OutboundOrigin[] _wanted, _allowed, _listed;
     readonly StackHost? _host;
     int _assigned;
 
@@ -24,6 +24,7 @@ sealed class OutboundNames
         _host = host;
         _wanted = [.. ofApp.Select(OutboundOrigin.Parse).OfType<OutboundOrigin>()];
         _allowed = [.. _wanted.SelectMany(rules.Narrow)];
+        _listed = [.. _wanted.SelectMany(rules.WithoutPublic.Narrow)];
         Refusals = [.. _wanted.Where(entry => !rules.Narrow(entry).Any()).Select(NeedsOperator)];
     }
 
@@ -44,6 +45,20 @@ sealed class OutboundNames
         => Fixed.Select(route => route.Address).Where(address => !IPAddress.IsLoopback(address)).Prepend(Resolver);
 
     public static IPAddress ResolverOf(StackHost? host) => host is null ? Resolver : StackHost.Resolver;
+
+    public bool Allows(string name)
+        => !IPAddress.TryParse(name, out _) && _allowed.Any(entry => entry.PortsOf(name).Length > 0);
+
+    /// <summary>Records such as <c>_imap._tcp.example.org</c> belong to the name after their last underscore label.
+    /// </summary>
+    public bool AllowsRecordsOf(string name) => Allows(name)
+        || Allows(string.Join('.', name.Split('.').Reverse().TakeWhile(label => !label.StartsWith('_')).Reverse()));
+
+    /// <param name="host">A name or an address.</param>
+    public bool Opens(string host, int port) => _allowed.Any(entry => entry.Opens(host, port));
+
+    public bool OpensOnlyAsPublic(string host, int port)
+        => Opens(host, port) && !_listed.Any(entry => entry.Opens(host, port));
 
     /// <summary>Null if the name is not allowed.</summary>
     /// <param name="forgotten">A name whose address is no longer valid.</param>
@@ -72,11 +87,22 @@ sealed class OutboundNames
         : $"connections to {name} are not allowed; app.conf needs outbound = [\"https://{name}\"] or "
             + $"[\"tcp://{name}:PORT\"], which {OutboundRules.Setting} must allow too";
 
+    public string WhyNot(string host, int port)
+    {
+        var own = Array.Find(_wanted, entry => entry != OutboundOrigin.Any && entry.Opens(host, port));
+        var needed = new OutboundOrigin(own?.Scheme ?? "tcp", host, port);
+        return own is not null || _wanted.Contains(OutboundOrigin.Any) ? NeedsOperator(needed)
+            : $"connections to {needed} are not allowed; app.conf needs outbound = [\"{needed}\"], "
+                + $"which {OutboundRules.Setting} must allow too";
+    }
+
     /// <summary>Counting through the range keeps an address that a program has cached from leading to another host.
     /// Outside a stack, that is 127.64.0.0/10.</summary>
     IPAddress AddressOf(int number) => _host?.OutboundAddress(number)
         ?? new([127, (byte)(64 | ((number >> 16) & 63)), (byte)(number >> 8), (byte)number]);
 
     static string NeedsOperator(OutboundOrigin entry) => $"connections to {entry} are not allowed; "
-        + $"the node's operator must add \"{entry}\" to {OutboundRules.Setting}";
+        + $"the node's operator must add \"{entry}\" to {OutboundRules.Setting}"
+        + (entry.Address is { } address && !OutboundRules.IsPublic(address) ? ""
+            : $", or \"{OutboundOrigin.Public}\" for all public addresses");
 }

@@ -25,9 +25,17 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
     /// <summary>Recognizes the node's own admin API, which no list can allow.</summary>
     public Func<IPAddress, int, bool> IsAdminPort { get; init; } = (_, _) => false;
 
+    /// <summary>The rules of the other entries, which may open the ports of members.</summary>
+    public OutboundRules WithoutPublic => field ??= new([.. allowed.Where(entry => entry != OutboundOrigin.Public)]);
+
+    public bool Covers(OutboundOrigin origin) => allowed.Any(entry => entry.Covers(origin));
+
+    /// <summary>Whether an app may learn that a name has this address.</summary>
+    public bool Reveals(IPAddress address) => IsPublic(address) || allowed.Any(entry => address.Equals(entry.Address));
+
     /// <summary>The parts of an app's entry that the operator allows.</summary>
     public IEnumerable<OutboundOrigin> Narrow(OutboundOrigin ofApp)
-        => allowed.Where(ofApp.Covers).Concat(allowed.Any(entry => entry.Covers(ofApp)) ? [ofApp] : []);
+        => allowed.Where(ofApp.Covers).Concat(Covers(ofApp) ? [ofApp] : []);
 
     /// <param name="ofApp">The app's list.</param>
     /// <exception cref="Refusal">The URL is invalid, or one of the two lists lacks its origin.</exception>
@@ -35,8 +43,7 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
     {
         var origin = OutboundOrigin.Of(url)
             ?? throw Input.Wrong("the URL", "HTTP or HTTPS, with a valid host and without a user name or password");
-        var operatorNeeds = allowed.Any(entry => entry.Covers(origin))
-            ? "" : $"; the node's operator must add \"{origin}\" to {Setting}";
+        var operatorNeeds = Covers(origin) ? "" : $"; the node's operator must add \"{origin}\" to {Setting}";
         var appNeeds = ofApp.Any(entry => OutboundOrigin.Parse(entry)?.Covers(origin) == true)
             ? "" : $"; app.conf needs: outbound = [\"{origin}\"]";
         return appNeeds + operatorNeeds is { Length: > 0 } needs
@@ -45,23 +52,32 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
     }
 
     /// <summary>The addresses of a host to which the node may connect.</summary>
+    /// <param name="members">Null unless the host is allowed only as a public one.</param>
     /// <exception cref="Refusal">There is none. The message does not reveal what the name resolves to.</exception>
-    public IPAddress[] RequireAddresses(string host, int port, IEnumerable<IPAddress> found)
+    public IPAddress[] RequireAddresses(
+        string host, int port, IEnumerable<IPAddress> found, MemberPorts? members = null)
     {
         var plain = found.Select(IpReach.Plain).ToList();
         if (plain.Exists(address => IsAdminPort(address, port)))
             throw new Refusal(Refusal.Denied, $"{host}:{port} is the node's admin port, which no app may reach");
-        return plain.Where(address => Allows(address, port)).ToArray() is { Length: > 0 } usable
+        if (plain.Exists(address => members?.Contains(Translated(address), port) == true && !IsListed(address, port)))
+        {
+            throw new Refusal(Refusal.Denied, $"{host}:{port} is a member's port that serves no app; the node's "
+                + $"operator must add its IP address and port to {Setting}, as in \"tcp://ADDRESS:{port}\"");
+        }
+        return plain.Where(address => IsPublic(address) || IsListed(address, port)).ToArray() is [_, ..] usable
             ? usable
             : throw new Refusal(Refusal.Denied, $"{host} has no public address; the node's operator must add its IP "
                 + $"address and port to {Setting}, as in \"http://ADDRESS:{port}\"");
     }
 
-    bool Allows(IPAddress address, int port)
-        => IsPublic(address) || allowed.Any(entry => entry.Port == port && address.Equals(entry.Address));
+    bool IsListed(IPAddress address, int port)
+        => allowed.Any(entry => entry.Port == port && address.Equals(entry.Address));
 
-    static bool IsPublic(IPAddress address) => Nat64.Contains(address)
-        ? IsPublic(new IPAddress(address.GetAddressBytes().AsSpan(^4)))
+    static IPAddress Translated(IPAddress address)
+        => Nat64.Contains(address) ? new(address.GetAddressBytes().AsSpan(^4)) : address;
+
+    public static bool IsPublic(IPAddress address) => Nat64.Contains(address) ? IsPublic(Translated(address))
         : IpReach.Of(address) == Reach.Everywhere && !Special.Any(net => net.Contains(address))
             && (address.AddressFamily == AddressFamily.InterNetwork || GlobalIpv6.Contains(address));
 }
