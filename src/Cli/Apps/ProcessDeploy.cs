@@ -25,7 +25,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         var check = await CheckDraftAsync(cancel);
         if (check.Problem is { } problem)
             context.Say(parsed, $"the app needs another node than this one: {problem}");
-        using var stack = new StackBuilder(() => ImageImporter.For(context, parsed, check.Platform, Log), folder, Log);
+        using var stack = new StackBuilder(() => ImageImporter.For(context, parsed, check, Log), folder, Log);
         var build = await BuildAsync(folder, stack, check, cancel);
         check = await CheckAsync(build, cancel);
         Services = plan.Compose is null ? AddOnsOf(check) : build.Process.Stack!.Services;

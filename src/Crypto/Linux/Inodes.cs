@@ -18,6 +18,14 @@ static partial class Inodes
 
     public static void CreateHardLink(string path, string target) => Check(link(target, path), $"create {path}");
 
+    public static void CreatePipe(string path) => Check(mkfifo(path, 0b110_000_000), $"create {path}");
+
+    public static void CreateSymbolicLink(string path, byte[] target)
+        => Check(symlink([.. target, 0], path), $"create {path}");
+
+    /// <summary>The new path need not be UTF-8.</summary>
+    public static void Rename(string path, byte[] newPath) => Check(rename(path, [.. newPath, 0]), $"rename {path}");
+
     /// <summary>The path without links; null if it does not exist.</summary>
     public static string? RealPath(string path) => realpath(path, 0);
 
@@ -41,6 +49,15 @@ static partial class Inodes
 
     [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int link(string target, string path);
+
+    [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int mkfifo(string path, int mode);
+
+    [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int symlink(ReadOnlySpan<byte> target, string path);
+
+    [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int rename(string path, ReadOnlySpan<byte> newPath);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
     private static partial string? realpath(string path, nint buffer);

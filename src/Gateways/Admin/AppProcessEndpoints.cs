@@ -55,6 +55,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase, problem)
         {
             HasVolume = manifest.Process.HasVolumes,
+            TakesLayers = await apps.ProcessDeployer.TakesLayersAsync(http.RequestAborted),
             Platform = support?.Platform,
             Warnings = await AppProcessViews.WarningsAsync(apps, manifest),
             Digests = manifest.Process.IsCompose

@@ -193,6 +193,8 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             SetLimits("history", _app.Limits with { HistoryBytes = history });
         if (section.BytesOrNull("versions") is { } versions)
             SetLimits("versions", _app.Limits with { VersionsBytes = versions });
+        if (section.BytesOrNull("disk") is { } disk)
+            SetLimits("disk", _app.Limits with { DiskBytes = disk });
         if (section.DurationOrNull("time") is { } time)
             SetLimits("time", _app.Limits with { Time = time });
     }

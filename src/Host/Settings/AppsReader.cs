@@ -24,7 +24,7 @@ sealed record AppsSettings(IPEndPoint? Listen, string? Domain, IReadOnlyList<Out
     public AppTcpSettings Tcp { get; init; } = new(IPAddress.Loopback, []);
 }
 
-sealed record ProcessSettings(bool IsIsolated, string? Cgroup, long DiskBytes);
+sealed record ProcessSettings(bool IsIsolated, string? Cgroup, long? DiskBytes);
 
 /// <summary>Reads <c>quil.apps</c>.</summary>
 static class AppsReader
@@ -40,7 +40,7 @@ static class AppsReader
             RedirectsToHttps = c.Bool("redirect-to-https"),
         };
         var processes = new ProcessSettings(
-            c.Bool("sandbox"), c.PathOrNull("cgroup"), c.Bytes("disk", atLeast: 16 << 20, atMost: 1L << 50));
+            c.Bool("sandbox"), c.PathOrNull("cgroup"), c.BytesOrNull("disk", atLeast: 16 << 20, atMost: 1L << 50));
         settings = settings with
         {
             Processes = c.Bool("processes") ? processes : null,

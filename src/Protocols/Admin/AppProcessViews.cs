@@ -62,6 +62,9 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     /// <summary>Whether the new version would keep folders in a volume.</summary>
     public bool HasVolume { get; init; }
 
+    /// <summary>Whether an image may come as an archive for each layer, and exceed 2 GiB.</summary>
+    public bool TakesLayers { get; init; }
+
     /// <summary>This node's system and processor, as in <c>linux-x64</c>, for which images are pulled.</summary>
     public string? Platform { get; init; }
 

@@ -10,7 +10,7 @@ static class AppProcessRoutes
     /// <summary>The names of the parts of <see cref="Deploy"/>.</summary>
     public const string BuildPart = "build", SitePart = "site";
 
-    public const int RequestBytesMax = 512 << 10;
+    public const int RequestBytesMax = 2 << 20;
 
     public static readonly RouteParameter Rollout = new("rollout", "`rollout` of a change.");
     public static readonly RouteParameter Step = new("step", "Waits up to a second while the rollout is at this step.");

@@ -160,13 +160,12 @@ sealed class ArchiveCache : IDisposable
 
     void Extract(FileStream archive, string folder, Action<TreeOwners>? setOwners, CancellationToken cancel)
     {
-        var (tree, written) = (new TreeWriter(folder, _owner), archive.Length);
+        var (tree, written) = (new TreeWriter(folder, _owner) { IsContainer = setOwners is not null }, archive.Length);
         var owners = setOwners is null ? null
             : new TreeOwners(Path.GetFullPath(folder), SubordinateIds.OfThisProcess.RangeFor(_owner), []);
         foreach (var entry in ArchiveEntry.ReadAll(archive))
         {
             cancel.ThrowIfCancellationRequested();
-            ArchiveEntry.RequireWithinLimits(1, entry.Length);
             RequireSpace(entry.Length, written);
             tree.Add(entry);
             owners?.Add(entry);
@@ -175,7 +174,8 @@ sealed class ArchiveCache : IDisposable
         setOwners?.Invoke(owners!);
     }
 
-    /// <param name="written">Of this archive. The policy's allowance for a small app is for all its files.</param>
+    /// <param name="written">Of this archive. The policy's allowance for a small app is for all its files. A
+    /// large image must leave more, so that it stops no other app.</param>
     void RequireSpace(long bytes, long written)
     {
         if (Fits())
@@ -187,7 +187,9 @@ sealed class ArchiveCache : IDisposable
         bool Fits()
         {
             var (free, total) = DiskOf(_folder);
-            return written + bytes <= DiskPolicy.SpareBytes(DiskUse.ExistingData, (free + written, total));
+            return bytes <= IProcessSandbox.BytesMax - written
+                ? written + bytes <= DiskPolicy.SpareBytes(DiskUse.ExistingData, (free + written, total))
+                : bytes <= free - DiskPolicy.ReserveOf(DiskUse.Pieces, total);
         }
     }
 

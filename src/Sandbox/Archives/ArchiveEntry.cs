@@ -10,6 +10,7 @@ enum EntryKind
     Directory,
     SymbolicLink,
     HardLink,
+    Pipe,
 }
 
 /// <summary>An entry of a tar or zip archive.</summary>
@@ -56,7 +57,7 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
         return magic;
     }
 
-    /// <summary>Omits devices and named pipes. If the stream can seek, each content stays readable.</summary>
+    /// <summary>Omits devices. If the stream can seek, each content stays readable.</summary>
     public static IEnumerable<ArchiveEntry> ReadTar(Stream archive)
     {
         using var reader = new TarReader(archive, leaveOpen: true);
@@ -119,6 +120,7 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
         TarEntryType.Directory => EntryKind.Directory,
         TarEntryType.SymbolicLink => EntryKind.SymbolicLink,
         TarEntryType.HardLink => EntryKind.HardLink,
+        TarEntryType.Fifo => EntryKind.Pipe,
         _ => null,
     };
 
@@ -133,8 +135,11 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
     {
         const int symbolicLink = 0xA;
         using var zip = new ZipArchive(archive, ZipArchiveMode.Read, leaveOpen: true);
+        var bytes = 0L;
         foreach (var entry in zip.Entries)
         {
+            RequireWithinLimits(0, entry.Length);
+            RequireWithinLimits(0, bytes += entry.Length);
             using var content = entry.Open();
             // A zip from Windows may have backslashes. Many tools record no usable modes, so every file may run.
             var name = entry.FullName.Replace('\\', '/');

@@ -37,5 +37,6 @@ sealed record TreeOwners(string Folder, IdRange Ids, Dictionary<string, FileRigh
             if (new FileInfo(path).LinkTarget is null)
                 File.SetUnixFileMode(path, (UnixFileMode)mode);
         }
+        EscapedNames.Restore(Folder, Rights.Keys);
     }
 }

@@ -21,11 +21,15 @@ sealed class TreeWriter
         AddDirectory("");
     }
 
-    public long Bytes { get; private set; }
+    /// <summary>Only the root of a container has named pipes, on which the node's readers would block, and
+    /// <see cref="EscapedNames"/>.</summary>
+    public bool IsContainer { get; init; }
 
     /// <exception cref="InvalidDataException">It conflicts with an earlier entry, or exceeds a limit.</exception>
     public void Add(ArchiveEntry entry)
     {
+        if (entry.Kind == EntryKind.Pipe && !IsContainer)
+            return;
         var path = Path.Join(_root, entry.Path);
         if (entry.Kind == EntryKind.Directory)
         {
@@ -33,12 +37,16 @@ sealed class TreeWriter
             File.SetUnixFileMode(path, entry.Mode | FileTree.OwnerOnly);
             return;
         }
-        ArchiveEntry.RequireWithinLimits(++_entries, Bytes += entry.Length);
+        ArchiveEntry.RequireWithinLimits(++_entries, 0);
         AddDirectory(Path.GetDirectoryName(entry.Path) ?? "");
         if (_written.Remove(entry.Path, out var earlier))
             File.Delete(earlier == EntryKind.Directory ? throw Conflict(entry.Path) : path);
         if (entry.Kind == EntryKind.File)
             WriteFile(path, entry);
+        else if (entry.Kind == EntryKind.Pipe)
+            Inodes.CreatePipe(path);
+        else if (entry.Kind == EntryKind.SymbolicLink && IsContainer)
+            Inodes.CreateSymbolicLink(path, EscapedNames.ToBytes(entry.LinkTarget));
         else if (entry.Kind == EntryKind.SymbolicLink)
             File.CreateSymbolicLink(path, entry.LinkTarget);
         else if (_written.TryGetValue(entry.LinkTarget, out var kind) && kind is EntryKind.File or EntryKind.HardLink)
@@ -66,7 +74,7 @@ sealed class TreeWriter
         // The file system is asked, because it may ignore the case of names.
         if (Path.Exists(Path.Join(_root, path)))
             throw Conflict(path);
-        ArchiveEntry.RequireWithinLimits(_entries++, Bytes);
+        ArchiveEntry.RequireWithinLimits(_entries++, 0);
         Directory.CreateDirectory(Path.Join(_root, path));
         Record(path, EntryKind.Directory);
     }

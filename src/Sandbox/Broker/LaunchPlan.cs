@@ -70,8 +70,10 @@ sealed record LaunchPlan
     {
         ExitCause.MemoryLimit => $"exceeded its memory limit of {MemoryBytes >> 20} MiB; raise limits.memory"
             + (Network is null ? "" : ", or the service's mem_limit"),
+        ExitCause.DiskLimit when DiskBytes >= DiskLimits.Unlimited
+            => "nearly filled the node's disk with files outside volumes; write fewer, or free space there",
         ExitCause.DiskLimit => $"exceeded its disk limit of {DiskBytes >> 20} MiB; keep large files in a bucket, "
-            + "or raise quil.apps.disk",
+            + "or raise limits.disk or quil.apps.disk",
         _ => $"exceeded its limit of {Threads} processes and threads; start fewer of them",
     });
 }

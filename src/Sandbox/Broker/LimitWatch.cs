@@ -23,8 +23,9 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
     readonly Stopwatch _clock = Stopwatch.StartNew();
     readonly long _initialBytes = plan.Writable.Sum(FileTree.Size);
     readonly long _reserveBytes = DiskPolicy.ReserveOf(DiskUse.NewData, FileTree.DiskOf(plan.Writable[0]).Total);
+    readonly long _totalBytes = FileTree.DiskOf(plan.Writable[0]).Total;
     TimeSpan _due, _diskDue;
-    long _freeBytes, _diskBytes;
+    long _freeBytes, _diskBytes, _diskBytesMax;
     string? _diskWarning;
 
     /// <summary>The first limit that was exceeded.</summary>
@@ -61,7 +62,7 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
 
         return threads > plan.Threads ? plan.Exceeded(ExitCause.ProcessLimit, 1)
             : memory > plan.MemoryBytes ? plan.Exceeded(ExitCause.MemoryLimit, 1)
-            : _diskBytes > plan.DiskBytes ? plan.Exceeded(ExitCause.DiskLimit, 1)
+            : _diskBytes > _diskBytesMax ? plan.Exceeded(ExitCause.DiskLimit, 1)
             : _freeBytes < _reserveBytes && _diskBytes > Math.Max(earlierBytes, HarmlessBytes)
                 ? new(ExitCause.DiskLimit, 1, "kept writing while the node's disk had less than "
                     + $"{_reserveBytes >> 20} MiB free; free some space there")
@@ -110,11 +111,13 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
                     largest = (bytes, Path.GetFullPath(Path.GetRelativePath(root, folder), path));
             });
         }
-        _diskBytes = Math.Max(0, total - _initialBytes) + deleted;
-        _diskWarning = _diskBytes < plan.DiskBytes / 100 * WarningPercent ? null
-            : $"has written {_diskBytes >> 20} MiB outside volumes, and is killed at {plan.DiskBytes >> 20} MiB; "
+        var written = Math.Max(0, total - _initialBytes) + deleted;
+        _diskBytesMax = DiskLimits.Now(plan.DiskBytes, written, _diskBytes, (_freeBytes, _totalBytes));
+        _diskBytes = written;
+        _diskWarning = _diskBytes < _diskBytesMax / 100 * WarningPercent ? null
+            : $"has written {_diskBytes >> 20} MiB outside volumes, and is killed at {_diskBytesMax >> 20} MiB; "
                 + $"the largest part is in {FileTree.Printable(largest.Place)}; log to standard output, use a volume, "
-                + "or raise quil.apps.disk";
+                + (plan.DiskBytes < DiskLimits.Unlimited ? "or raise limits.disk or quil.apps.disk" : "or free space");
         _diskDue = began + (_clock.Elapsed - began) * RestFactor;
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text.Json;
+using QuilActors.Protocols.Files;
 
 namespace QuilActors.Sandbox;
 
@@ -9,12 +10,14 @@ namespace QuilActors.Sandbox;
 sealed class ImageFiles(string source) : IDisposable
 {
     public const int JsonBytesMax = 4 << 20;
-    public const long ExpandedBytesMax = 8 * IProcessSandbox.BytesMax;
 
-    const int LinksMax = 8;
+    const int LinksMax = 8, SpaceCheckBytes = 16 << 20;
 
     readonly List<Stream> _open = [];
-    long _expandedBytes;
+    long _uncheckedBytes;
+
+    /// <summary>For decompressed layers.</summary>
+    public string TempFolder { get; init; } = Path.GetTempPath();
 
     Dictionary<string, ArchiveEntry> Entries => field ??= ArchiveEntry.ReadTar(Expand(Own(File.OpenRead(source))))
         .GroupBy(entry => entry.Path).ToDictionary(same => same.Key, same => same.Last());
@@ -115,16 +118,29 @@ sealed class ImageFiles(string source) : IDisposable
         var (file, buffer) = (CreateTemporary(), new byte[1 << 16]);
         while (content.Read(buffer) is > 0 and var count)
         {
-            if ((_expandedBytes += count) > ExpandedBytesMax)
-                throw new InvalidDataException($"its layers have more than {ExpandedBytesMax >> 30} GiB");
+            if ((_uncheckedBytes += count) > SpaceCheckBytes)
+                RequireSpace();
             file.Write(buffer, 0, count);
         }
         file.Position = 0;
         return file;
     }
 
-    FileStream CreateTemporary() => Own(new FileStream(
-        Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Read, 0, FileOptions.DeleteOnClose));
+    void RequireSpace()
+    {
+        _uncheckedBytes = 0;
+        if (DiskPolicy.SpareBytes(DiskUse.NewData, FileTree.DiskOf(TempFolder)) < 0)
+            throw new IOException($"its unpacked layers do not fit into {TempFolder}; free some space there");
+    }
+
+    FileStream CreateTemporary()
+    {
+        var options = new FileStreamOptions
+        { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        return Own(new FileStream(Path.Join(TempFolder, $"{Guid.NewGuid():N}.part"), options));
+    }
 
     FileStream Own(FileStream stream)
     {

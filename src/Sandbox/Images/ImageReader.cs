@@ -14,6 +14,9 @@ sealed record ImageLocation(string Path)
 
     /// <summary>Chooses among several images.</summary>
     public string Platform { get; init; } = ImagePlatform.Native;
+
+    /// <inheritdoc cref="ImageFiles.TempFolder"/>
+    public string TempFolder { get; init; } = System.IO.Path.GetTempPath();
 }
 
 /// <summary>Reads an OCI image layout or the output of <c>docker save</c>, as a folder or a tar archive.</summary>
@@ -35,26 +38,49 @@ static class ImageReader
         => Flatten(new ImageLocation(source), tar,
             (image, tree) => ImageSettings.ForApp(image, tree, choosePort), cancel);
 
+    /// <summary>Verifies the image, and divides it into archives for an overlay.</summary>
+    /// <param name="store">Gets each part, the lowest first. A part can be written only during that call.</param>
+    public static ImageConfig Split(ImageLocation location, Action<ImagePart> store, CancellationToken cancel)
+        => Build(location, (image, _) => ImageSettings.Of(image),
+            (tree, layers) => ImageParts.Of(tree, layers, cancel).ForEach(store), cancel);
+
     /// <summary>A text that is equal for images with the same files and settings. It needs no layer.</summary>
     public static string Identify(ImageLocation location)
         => Read(location, (_, _, image) => JsonSerializer.Serialize(image));
 
     static ImageConfig Flatten(
         ImageLocation location, Stream tar, Func<Configuration, ImageTree, ImageConfig> configure,
-        CancellationToken cancel) => Read(location, (files, parts, image) =>
+        CancellationToken cancel) => Build(location, configure, (tree, layers) =>
+        {
+            var files = tree.List(0, layers.Count);
+            if (files.Count > IProcessSandbox.FilesMax || ImageParts.SizeOf(files) > IProcessSandbox.BytesMax)
+            {
+                throw new InvalidDataException($"it has more than {IProcessSandbox.BytesMax >> 30} GiB or "
+                    + $"{IProcessSandbox.FilesMax:N0} files, so it needs `quil upgrade finish`; "
+                    + "an app that 0.5.0 deployed from an archive also needs a new name");
+            }
+            tree.Write(files, tar, cancel);
+        }, cancel);
+
+    static ImageConfig Build(
+        ImageLocation location, Func<Configuration, ImageTree, ImageConfig> configure,
+        Action<ImageTree, List<(string Digest, long Bytes)>> write, CancellationToken cancel)
+        => Read(location, (files, parts, image) =>
         {
             var digests = image.RootFs?.Digests ?? [];
             if (digests.Length != parts.Layers.Length)
                 throw new InvalidDataException($"it has {parts.Layers.Length} layers, but {digests.Length} digests");
-            var tree = new ImageTree();
+            var (tree, layers) = (new ImageTree(), new List<(string, long)>());
             foreach (var (path, digest) in Items(parts.Layers).Zip(Items(digests)))
             {
                 cancel.ThrowIfCancellationRequested();
-                tree.Apply(files.OpenLayer(path, digest));
+                var layer = files.OpenLayer(path, digest);
+                tree.Apply(layer);
+                layers.Add((digest, layer.Length));
             }
             var config = configure(image, tree);
             tree.AddDirectory(config.WorkingDirectory);
-            tree.WriteTo(tar, cancel);
+            write(tree, layers);
             return config;
         });
 
@@ -62,7 +88,7 @@ static class ImageReader
     {
         try
         {
-            using var files = new ImageFiles(location.Path);
+            using var files = new ImageFiles(location.Path) { TempFolder = location.TempFolder };
             var (parts, image) = Choose(files, location);
             return read(files, parts, image);
         }

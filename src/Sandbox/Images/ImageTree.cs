@@ -2,17 +2,21 @@ using System.Formats.Tar;
 
 namespace QuilActors.Sandbox;
 
+/// <param name="Path">Without links, unlike that of the entry.</param>
+sealed record ImageFile(string Path, ArchiveEntry Entry, ImageFile? Parent);
+
 /// <summary>The file system that results from an image's layers. It is kept in memory, except for the files' content,
 /// so no link of the image is ever resolved on this machine.</summary>
 sealed class ImageTree
 {
     const string Whiteout = ".wh.", OpaqueWhiteout = ".wh..wh..opq";
-    const int LinksMax = 40, TextBytesMax = 1 << 20, Nobody = 65_534;
+    const int LinksMax = 40, TextBytesMax = 1 << 20, Nobody = 65_534, EntriesMax = 1_000_000;
 
     static readonly ArchiveEntry ImpliedDirectory
         = new("", EntryKind.Directory, ArchiveEntry.Executable, DateTimeOffset.UnixEpoch);
 
-    readonly Node _root = new(ImpliedDirectory, parent: null);
+    readonly Node _root = new(ImpliedDirectory, parent: null, layer: 0);
+    int _layer = -1, _entries;
 
     /// <summary>The user who gets root's files.</summary>
     public int OwnerForRoot { get; set; }
@@ -20,8 +24,10 @@ sealed class ImageTree
     /// <param name="layer">An uncompressed tar archive that can seek, and stays open.</param>
     public void Apply(Stream layer)
     {
-        var entries = LayerReader.Read(layer).Take((int)IProcessSandbox.FilesMax + 1).ToList();
-        ArchiveEntry.RequireWithinLimits(entries.Count, 0);
+        _layer++;
+        var entries = LayerReader.Read(layer).Take(EntriesMax + 1 - _entries).ToList();
+        if ((_entries += entries.Count) > EntriesMax)
+            throw new InvalidDataException($"its layers have more than {EntriesMax:N0} files; leave some out");
         var byWhiteout = entries.Where(entry => entry.Path != "")
             .ToLookup(entry => Split(entry.Path).Name.StartsWith(Whiteout, StringComparison.Ordinal));
         // A directory that replaces a link must do so before the whiteouts in it are resolved.
@@ -53,35 +59,53 @@ sealed class ImageTree
         return reader.ReadToEnd();
     }
 
-    /// <summary>The same tree always gives the same bytes.</summary>
-    public void WriteTo(Stream tar, CancellationToken cancel)
+    /// <summary>What a run of layers contributes, each file after its directories. Files that a later layer deletes
+    /// are left out, so an overlay of such lists needs no whiteouts. Those that it only replaces stay, so that images
+    /// share their base.</summary>
+    public List<ImageFile> List(int firstLayer, int lastLayer)
     {
-        using var writer = new TarWriter(tar, leaveOpen: true);
-        var firstPaths = new Dictionary<ArchiveEntry, string>(ReferenceEqualityComparer.Instance);
-        var (files, bytes) = (0L, 0L);
-        Write(_root, "");
+        var files = new List<ImageFile>();
+        Visit(_root, null);
+        return files;
 
-        void Write(Node folder, string prefix)
+        void Visit(Node folder, ImageFile? parent)
         {
             foreach (var (name, node) in folder.Children.OrderBy(child => child.Key, StringComparer.Ordinal))
             {
-                cancel.ThrowIfCancellationRequested();
-                var (path, entry) = (ArchiveEntry.Normalize(prefix + name), node.Entry);
-                entry.Content.Position = 0;
-                GnuTarEntry written = entry.Kind switch
-                {
-                    EntryKind.Directory => new(TarEntryType.Directory, path),
-                    EntryKind.SymbolicLink => new(TarEntryType.SymbolicLink, path) { LinkName = entry.LinkTarget },
-                    _ when firstPaths.TryAdd(entry, path)
-                        => new(TarEntryType.RegularFile, path) { DataStream = entry.Content },
-                    _ => new(TarEntryType.HardLink, path) { LinkName = firstPaths[entry] },
-                };
-                (written.Mode, written.ModificationTime) = (entry.Mode | entry.SpecialMode, entry.Modified);
-                (written.Uid, written.Gid) = (entry.Uid == 0 ? OwnerForRoot : Mapped(entry.Uid), Mapped(entry.Gid));
-                ArchiveEntry.RequireWithinLimits(++files, bytes += written.Length);
-                writer.WriteEntry(written);
-                Write(node, path + "/");
+                var (layer, entry) = node.Versions.FindLast(one => one.Layer <= lastLayer);
+                if (entry is null || (layer < firstLayer && !node.IsDirectory))
+                    continue;
+                var path = ArchiveEntry.RequireText(parent is null ? name : $"{parent.Path}/{name}");
+                files.Add(new(path, entry, parent));
+                var count = files.Count;
+                Visit(node, files[^1]);
+                if (layer < firstLayer && files.Count == count)
+                    files.RemoveAt(count - 1);
             }
+        }
+    }
+
+    /// <summary>The same files always give the same bytes.</summary>
+    public void Write(IEnumerable<ImageFile> files, Stream tar, CancellationToken cancel)
+    {
+        using var writer = new TarWriter(tar, leaveOpen: true);
+        var firstPaths = new Dictionary<ArchiveEntry, string>(ReferenceEqualityComparer.Instance);
+        foreach (var (path, entry, _) in files)
+        {
+            cancel.ThrowIfCancellationRequested();
+            entry.Content.Position = 0;
+            GnuTarEntry written = entry.Kind switch
+            {
+                EntryKind.Directory => new(TarEntryType.Directory, path),
+                EntryKind.Pipe => new(TarEntryType.Fifo, path),
+                EntryKind.SymbolicLink => new(TarEntryType.SymbolicLink, path) { LinkName = entry.LinkTarget },
+                _ when firstPaths.TryAdd(entry, path)
+                    => new(TarEntryType.RegularFile, path) { DataStream = entry.Content },
+                _ => new(TarEntryType.HardLink, path) { LinkName = firstPaths[entry] },
+            };
+            (written.Mode, written.ModificationTime) = (entry.Mode | entry.SpecialMode, entry.Modified);
+            (written.Uid, written.Gid) = (entry.Uid == 0 ? OwnerForRoot : Mapped(entry.Uid), Mapped(entry.Gid));
+            writer.WriteEntry(written);
         }
     }
 
@@ -100,10 +124,10 @@ sealed class ImageTree
             entry = Find(entry.LinkTarget) is { IsDirectory: false } target ? target.Entry
                 : throw new InvalidDataException($"the hard link '{entry.Path}' names no file of the image");
         }
-        if (entry.Kind == EntryKind.Directory && folder.Children.GetValueOrDefault(name) is { IsDirectory: true } same)
-            same.Entry = entry;
+        if (folder.Children.GetValueOrDefault(name) is { } same && same.Entry.Kind == entry.Kind)
+            same.Versions.Add((_layer, entry));
         else
-            folder.Children[name] = new(entry, folder);
+            folder.Children[name] = new(entry, folder, _layer);
     }
 
     Node? Find(string path) => Resolve(Split(path).Folder, create: false)?.Children.GetValueOrDefault(Split(path).Name);
@@ -124,7 +148,7 @@ sealed class ImageTree
         {
             ("" or ".", _) => folder,
             ("..", _) => folder.Parent ?? folder,
-            (_, null) when create => folder.Children[name] = new(ImpliedDirectory, folder),
+            (_, null) when create => folder.Children[name] = new(ImpliedDirectory, folder, Math.Max(_layer, 0)),
             (_, { IsDirectory: true } child) => child,
             (_, { Entry.Kind: EntryKind.SymbolicLink } link) when ++links <= LinksMax
                 => Walk(folder, link.Entry.LinkTarget),
@@ -132,10 +156,12 @@ sealed class ImageTree
         };
     }
 
-    sealed class Node(ArchiveEntry entry, Node? parent)
+    sealed class Node(ArchiveEntry entry, Node? parent, int layer)
     {
+        public List<(int Layer, ArchiveEntry Entry)> Versions { get; } = [(layer, entry)];
+
         /// <summary>Hard links share it.</summary>
-        public ArchiveEntry Entry { get; set; } = entry;
+        public ArchiveEntry Entry => Versions[^1].Entry;
 
         public Node? Parent => parent;
 

@@ -1,4 +1,3 @@
-using System.Text;
 using QuilActors.Sandbox.Volumes;
 
 namespace QuilActors.Sandbox;
@@ -7,7 +6,7 @@ namespace QuilActors.Sandbox;
 /// extended attribute, such as a file's signature, and an archive without its closing zeros.</summary>
 static class LayerReader
 {
-    /// <summary>Omits devices and named pipes. Each content stays readable.</summary>
+    /// <summary>Omits devices, which no user namespace can create. Each content stays readable.</summary>
     /// <param name="layer">An uncompressed tar archive that can seek.</param>
     public static IEnumerable<ArchiveEntry> Read(Stream layer)
     {
@@ -17,8 +16,7 @@ static class LayerReader
             if (size > layer.Length - start)
                 throw new InvalidDataException($"a layer ends within '{TextOf(member.Path)}'");
             position = start + size + TarHeaders.PaddingOf(size).Length;
-            if (member.Attributes.Kind != InodeKind.Pipe)
-                yield return EntryOf(member) with { Length = size, Content = new Slice(layer, start, size) };
+            yield return EntryOf(member) with { Length = size, Content = new Slice(layer, start, size) };
         }
     }
 
@@ -43,6 +41,7 @@ static class LayerReader
             _ when member.IsHardLink => (EntryKind.HardLink, ArchiveEntry.Normalize(TextOf(attributes.Target))),
             InodeKind.Link => (EntryKind.SymbolicLink, ArchiveEntry.RequireText(TextOf(attributes.Target))),
             InodeKind.Directory => (EntryKind.Directory, ""),
+            InodeKind.Pipe => (EntryKind.Pipe, ""),
             _ => (EntryKind.File, ""),
         };
         var (path, mode) = (ArchiveEntry.Normalize($"/{TextOf(member.Path)}"), (UnixFileMode)attributes.Mode);
@@ -56,7 +55,7 @@ static class LayerReader
         };
     }
 
-    static string TextOf(string name) => Encoding.UTF8.GetString(ByteNames.Encoding.GetBytes(name));
+    static string TextOf(string name) => EscapedNames.ToText(ByteNames.Encoding.GetBytes(name));
 
     sealed class Slice(Stream whole, long start, long length) : Stream
     {

@@ -16,8 +16,9 @@ sealed record SandboxSettings(string Folder)
     /// <summary>If false, containers start with bubblewrap, as on a machine without runc.</summary>
     public bool LooksForRunc { get; init; } = true;
 
-    /// <summary>The default of <see cref="ProcessLimits.DiskBytes"/>.</summary>
-    public long DiskBytes { get; init; } = 1 << 30;
+    /// <summary>The default of <see cref="ProcessLimits.DiskBytes"/>; null for that of <see cref="DiskLimits"/>.
+    /// </summary>
+    public long? DiskBytes { get; init; }
 
     /// <summary>Folders that apps must not see, even if they are inside <c>/usr</c> or a runtime's folder.</summary>
     public IReadOnlyList<string> PrivateFolders { get; init; } = [];
@@ -30,7 +31,9 @@ sealed record SandboxSettings(string Folder)
     public int? Owner => IsIsolated && Environment.IsPrivilegedProcess ? UnprivilegedId : null;
 
     public long DiskBytesFor(ProcessSpec spec)
-        => (spec.Limits.DiskBytes ?? DiskBytes) + (spec.DataFolder is null ? 0 : ProcessLimits.DatabaseBytes);
+        => Math.Min(spec.Limits.OwnDiskBytes ?? long.MaxValue, spec.Limits.DiskBytes ?? DiskBytes
+            ?? (spec.IsImage ? DiskLimits.Unlimited : DiskLimits.DefaultBytes))
+            + (spec.DataFolder is null ? 0 : ProcessLimits.DatabaseBytes);
 
     /// <summary>Many distributions keep <c>ip</c> off the path of an ordinary user.</summary>
     public string RequireIp() => (this with { SearchPath = $"{SearchPath}:{Programs.SystemPath}" })

@@ -21,7 +21,7 @@ public sealed class AppsReaderTests
     public void Processes_run_only_if_allowed_and_in_a_sandbox_unless_that_is_off()
     {
         Assert.Null(Load("apps.sandbox=off").Processes);
-        Assert.Equal(new(IsIsolated: true, null, 1 << 30), Load("apps.processes=on").Processes);
+        Assert.Equal(new(IsIsolated: true, null, null), Load("apps.processes=on").Processes);
         Assert.Equal(new(IsIsolated: false, "/apps", 32 << 20),
             Load("apps.processes=on", "apps.sandbox=off", "apps.cgroup=/apps", "apps.disk=32MiB").Processes);
     }

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using QuilActors.Sandbox.Volumes;
 
 namespace QuilActors.Sandbox.Tests;
 
@@ -112,6 +113,20 @@ public sealed class ArchiveCacheTests : IDisposable
         _clock.Now += ArchiveCache.IdleMinWhenFull;
         await cache.UnpackAsync(second.File, second, default);
         Assert.False(Directory.Exists(cache.PathOf(first.Hash)));
+    }
+
+    [LinuxFact]
+    public async Task Only_the_disk_limits_a_tar_archive_and_a_large_one_leaves_room()
+    {
+        var (header, free) = (new MemoryStream(), 5_500L << 20);
+        TarHeaders.Write(header, new("model", InodeAttributes.Of(InodeKind.File, 0) with { Size = 5L << 30 }));
+        var cut = new TestArchive(header.ToArray()).Gzip();
+        using var cache = new ArchiveCache($"{_folder}/cache", owner: null, _clock) { DiskOf = _ => (free, 1L << 40) };
+        Task<Refusal> RefusalAsync() => Assert.ThrowsAsync<Refusal>(() => cache.UnpackAsync(cut.File, cut, default));
+
+        Assert.Equal(IProcessSandbox.NoSpace, (await RefusalAsync()).Code);
+        free *= 2;
+        Assert.Contains("stated length", (await RefusalAsync()).Message);
     }
 
     ArchiveCache Open() => new($"{_folder}/cache", owner: null, _clock);

@@ -29,6 +29,54 @@ public sealed class ImageReaderTests : IDisposable
     }
 
     [Theory]
+    [InlineData("d/a=1,e/b=2|d/a=3", "d/,d/a=1,e/,e/b=2|d/,d/a=3")]
+    [InlineData("a=1,d/b=2|.wh.d=|d/c=3", "a=1|d/,d/c=3")]
+    [InlineData("a=1,b=2,d/c=3|a -> b,d=4", "b=2|a -> b,d=4")]
+    [InlineData("lib -> usr,usr/a=1|lib/b=2,c => lib/a", "lib -> usr,usr/,usr/a=1|c=1,usr/,usr/b=2")]
+    public void Each_layer_becomes_an_archive_without_the_files_that_are_deleted_later(string layers, string parts)
+        => Assert.Equal(parts.Split('|'), Split(layers.Split('|')).Select(one => string.Join(',', one.Files.List())));
+
+    [Fact]
+    public void A_part_keeps_its_key_until_its_files_change()
+    {
+        var key = Split("a=1,b=2", "c=3")[0].Key;
+        Assert.Equal(key, Split("a=1,b=2", "a=4")[0].Key);
+        Assert.Distinct([key, Split("a=1,b=2", ".wh.a=")[0].Key, Split("a=1,b=3")[0].Key]);
+    }
+
+    [Fact]
+    public void Small_layers_are_joined_and_large_ones_divided()
+    {
+        var parts = Split([$"a={new string('x', 50_000)}", .. Enumerable.Range(1, 40).Select(n => $"b={n}")]);
+        Assert.Equal((ImageParts.LayersMax, "b=40"), (parts.Count, parts[^1].Files.List().Single()));
+        Assert.Single(parts[0].Files.List());
+
+        var tree = new ImageTree();
+        tree.Apply(new MemoryStream(Tar("d/a=12", "d/b => d/a", "d/c=3", "e=", "f=", "g=").Bytes));
+        Assert.Equal(["d d/a d/b", "d d/c e f", "g"], ImageParts.Divide(tree.List(0, 0), bytesMax: 2, filesMax: 4)
+            .Select(files => string.Join(' ', files.Select(file => file.Path))));
+    }
+
+    [ContainerFact, Trait("speed", "slow")]
+    public async Task A_container_sees_all_layers_with_their_pipes_and_raw_names()
+    {
+        await Tool.RunAsync("sh", "-ec", $"""
+            mkdir -p {_folder}/in/srv; cd {_folder}/in; odd=$(printf 'caf\351\364\217\272\200')
+            mkfifo pipe; mkdir $odd; echo raw > $odd/$odd; ln -s $odd/$odd link; echo new > srv/page
+            tar -cf ../layer pipe $odd link srv/page
+            """);
+        var parts = Split([await TestImage.BusyBox, new(await File.ReadAllBytesAsync($"{_folder}/layer"))]);
+        var more = Enumerable.Range(parts.Count, IProcessSandbox.ArchivesMax - parts.Count).Select(n => Tar($"n={n}"));
+        await using var box = new TestSandbox();
+
+        var lines = await box.RunAsync(
+            ContainerTests.Spec("stat -c %F /pipe; stat -c %u:%a /srv; cat /link /caf$(printf '\\351')*/* /srv/page"),
+            [.. parts.Select(part => part.Files), .. more]);
+
+        Assert.Equal(["fifo", "33:700", "raw", "raw", "new"], lines);
+    }
+
+    [Theory]
     [InlineData("../a=1", "leaves its folder")]
     [InlineData("loop -> loop,loop/a=1", "not a directory")]
     [InlineData("a => missing", "names no file")]
@@ -145,6 +193,22 @@ public sealed class ImageReaderTests : IDisposable
         var tar = new MemoryStream();
         var config = ImageReader.Flatten(source, tar, ports => ports.SingleOrDefault(), default);
         return (new(tar.ToArray()), config);
+    }
+
+    List<(string Key, TestArchive Files)> Split(params string[] layers)
+        => Split(Array.ConvertAll(layers, layer => Tar(layer.Split(','))));
+
+    List<(string Key, TestArchive Files)> Split(TestArchive[] layers)
+    {
+        WriteIndex(Image("amd64", layers));
+        var parts = new List<(string, TestArchive)>();
+        ImageReader.Split(new(_folder), part =>
+        {
+            var tar = new MemoryStream();
+            part.Write(tar);
+            parts.Add((part.Key, new(tar.ToArray())));
+        }, default);
+        return parts;
     }
 
     void AssertRefused(string reason)

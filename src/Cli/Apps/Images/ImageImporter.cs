@@ -8,21 +8,21 @@ namespace QuilActors.Cli.Apps;
 
 /// <summary>An image that is ready for a manifest.</summary>
 /// <param name="Config">Without a choice of port.</param>
-/// <param name="File">The archive's path on this machine, until the importer is disposed.</param>
+/// <param name="Archives">The lowest comes first.</param>
+/// <param name="Files">Their paths on this machine, until the importer is disposed.</param>
 /// <param name="Pinned">The name with its digest; null unless it is from a registry.</param>
-sealed record ImportedImage(ImageConfig Config, AppFile Archive, string File, string? Pinned = null)
+sealed record ImportedImage(ImageConfig Config, AppFile[] Archives, string[] Files, string? Pinned = null)
 {
     /// <summary>The exposed TCP ports.</summary>
     public int[] Ports => [.. Config.Ports ?? []];
 }
 
-/// <summary>Pulls, builds or reads images, and merges the layers of each into one archive. It does that once for an
-/// unchanged image.</summary>
+/// <summary>Pulls, builds or reads images, and turns their layers into archives. It does that once for each.</summary>
 /// <param name="platform">The members', as in <see cref="ProcessSupport"/>; null for this processor's.</param>
 sealed class ImageImporter(Func<string, string?> environment, string? platform, Action<string> say) : IDisposable
 {
     /// <summary>Must change whenever <see cref="ImageReader"/> gives another result for the same image.</summary>
-    const int MergeVersion = 1;
+    const int MergeVersion = 2;
 
     readonly ImageCache _cache = new(ImageCache.FolderOf(environment));
     readonly Dictionary<string, ImportedImage> _imported = [];
@@ -31,8 +31,12 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
 
     public TimeSpan Backoff { get; init; } = TimeSpan.FromSeconds(1);
 
-    public static ImageImporter For(CliContext context, ParseResult parsed, string? platform, Action<string> say)
-        => new(context.Environment, platform, say) { Progress = new(context, parsed) };
+    /// <summary>If false, each image becomes one archive within the limits of 0.5.0.</summary>
+    public bool KeepsLayers { get; init; } = true;
+
+    public static ImageImporter For(CliContext context, ParseResult parsed, AppCheckView node, Action<string> say)
+        => new(context.Environment, node.Platform, say)
+        { Progress = new(context, parsed), KeepsLayers = node.TakesLayers };
 
     /// <exception cref="CliException">It is missing, damaged or too large, or its build failed.</exception>
     public async Task<ImportedImage> ImportAsync(ImageSource source, CancellationToken cancel)
@@ -63,7 +67,7 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
 
     public void Dispose() => _cache.Dispose();
 
-    static string KeyOf(ImageLocation image) => $"merged {MergeVersion} {ImageReader.Identify(image)}";
+    string KeyOf(ImageLocation image) => $"merged {MergeVersion} {KeepsLayers} {ImageReader.Identify(image)}";
 
     async Task<ImportedImage> PullAsync(string text, string wanted, CancellationToken cancel)
     {
@@ -80,12 +84,11 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
                 say($"{name} is {digest}");
             var (manifest, layers) = await pull.DescribeAsync(digest, wanted, cancel);
             var location = new ImageLocation(_cache.Root) { Name = $"{name}", Index = manifest.Path };
-            var key = KeyOf(location);
-            if (Cached(key) is not { } image)
+            if (Cached(KeyOf(location)) is not { } image)
             {
                 await pull.FetchLayersAsync(layers, Show, cancel);
                 Progress?.Clear();
-                image = Merge(location, key, cancel);
+                image = Read(location, cancel);
             }
             return image with { Pinned = $"{name with { Digest = digest }}" };
         }
@@ -111,24 +114,50 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
 
     ImportedImage Read(ImageLocation location, CancellationToken cancel)
     {
+        location = location with { TempFolder = _cache.Root };
         var key = KeyOf(location);
         return Cached(key) ?? Merge(location, key, cancel);
     }
 
     ImportedImage? Cached(string key)
-        => _cache.Recall<ImportedImage>(key) is { Archive.Sha256: { } hash } image && _cache.Has($"sha256:{hash}")
-            ? image with { File = _cache.PathOf($"sha256:{hash}") } : null;
+        => _cache.Recall<ImportedImage>(key) is { Archives: { } archives } image && archives.All(IsCached)
+            ? ImageOf(image.Config, archives) : null;
+
+    bool IsCached(AppFile? archive) => archive is not null && _cache.Has($"sha256:{archive.Sha256}");
+
+    string PathOf(AppFile archive) => _cache.PathOf($"sha256:{archive.Sha256}");
+
+    ImportedImage ImageOf(ImageConfig config, AppFile[] parts) => new(config, parts, [.. parts.Select(PathOf)]);
 
     ImportedImage Merge(ImageLocation location, string key, CancellationToken cancel)
     {
-        say($"merging the layers of {location.Name}");
-        using var scratch = _cache.NewFile();
+        say($"packing the layers of {location.Name}");
+        var archives = new List<AppFile>();
         ImageConfig? config = null;
-        var archive = TarPacker.Compress(scratch.Path, tar => config = ImageReader.Flatten(location, tar, cancel));
-        var image = new ImportedImage(config!,
-            archive with { Path = $"image-{archive.Sha256[..12]}.tar.gz" }, _cache.PathOf($"sha256:{archive.Sha256}"));
-        scratch.MoveTo(image.File);
+        if (KeepsLayers)
+            config = ImageReader.Split(location, Add, cancel);
+        else
+            archives.Add(Compress(tar => config = ImageReader.Flatten(location, tar, cancel)));
+        var image = ImageOf(config!, [.. archives]);
         _cache.Remember(key, image);
         return image;
+
+        void Add(ImagePart part)
+        {
+            var partKey = $"part {MergeVersion} {part.Key}";
+            var archive = _cache.Recall<AppFile>(partKey) is { } old && IsCached(old) ? old : Compress(part.Write);
+            _cache.Remember(partKey, archive);
+            // An overlay takes a folder only once, and its uppermost place decides.
+            archives.Remove(archive);
+            archives.Add(archive);
+        }
+    }
+
+    AppFile Compress(Action<Stream> write)
+    {
+        using var scratch = _cache.NewFile();
+        var archive = TarPacker.Compress(scratch.Path, write);
+        scratch.MoveTo(PathOf(archive));
+        return archive with { Path = $"image-{archive.Sha256[..12]}.tar.gz" };
     }
 }

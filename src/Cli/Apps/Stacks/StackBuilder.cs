@@ -22,7 +22,7 @@ sealed class StackBuilder(Func<ImageImporter> openImporter, BuildFolder folder, 
         return draft with
         {
             ImageReference = image.Pinned ?? draft.ImageReference,
-            Process = draft.Process with { Web = null, Image = config, Archives = [image.Archive] },
+            Process = draft.Process with { Web = null, Image = config, Archives = image.Archives },
         };
     }
 
@@ -38,7 +38,7 @@ sealed class StackBuilder(Func<ImageImporter> openImporter, BuildFolder folder, 
             {
                 Image = RedisRule.WithDataVolume(service.Settings, image.Config),
                 Digest = image.Pinned?.Split('@')[^1],
-                Archives = [image.Archive],
+                Archives = image.Archives,
                 Mounts = [.. service.Mounts.Select(mount => Pack(mount, cancel))],
             });
         }
@@ -51,7 +51,11 @@ sealed class StackBuilder(Func<ImageImporter> openImporter, BuildFolder folder, 
     async Task<ImportedImage> ImportAsync(ImageSource source, string service, CancellationToken cancel)
     {
         var image = await (_importer ??= openImporter()).ImportAsync(source, cancel);
-        _files.TryAdd(image.Archive.Sha256, ($"the image of {service}", image.File));
+        foreach (var (at, archive) in image.Archives.Index())
+        {
+            var part = image.Archives is [_] ? "" : $", layer {at + 1} of {image.Archives.Length}";
+            _files.TryAdd(archive.Sha256, ($"the image of {service}{part}", image.Files[at]));
+        }
         return image;
     }
 

@@ -74,8 +74,8 @@ sealed class AppDeployer(
             await services.RequireLevelAsync(ChainLevel.Safety, "a process app", cancel);
         if (manifest.Limits.HistoryBytes is not null)
             await services.RequireLevelAsync(ChainLevel.Resilience, "limits.history", cancel);
-        if (manifest.Limits.VersionsBytes is not null)
-            await services.RequireLevelAsync(ChainLevel.Longevity, "limits.versions", cancel);
+        if (EarlierLimits.ExceededBy(manifest) is { } excess)
+            await services.RequireLevelAsync(ChainLevel.Longevity, excess, cancel);
         if (StackRules.NewFeatureOf(manifest) is { } feature)
             await services.RequireLevelAsync(ChainLevel.Resilience, feature, cancel);
         AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));

@@ -1,4 +1,5 @@
 using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -15,7 +16,8 @@ sealed class ProcessDeployer(
     ServicesClient services, AppFiles files, AppDeployer deployer, Func<byte[], AppManifest, AppManifest> parseConf,
     string tempFolder)
 {
-    const int ArchivesMax = 8;
+    const int ArchivesMax = IProcessSandbox.ArchivesMax;
+    const long ArchiveBytesMax = (long)FilesLimits.ObjectBytesMax;
 
     /// <summary>The manifest that a deploy of this build would have now.</summary>
     public async Task<AppManifest> ResolveAsync(ProcessBuild build, CancellationToken cancel)
@@ -45,6 +47,9 @@ sealed class ProcessDeployer(
     public async Task<Dictionary<string, string>> LiveDigestsAsync(string name, CancellationToken cancel)
         => ((await FindLiveAsync(name, cancel))?.Process?.Stack?.Services ?? []).Where(one => one.Digest is not null)
             .DistinctBy(one => one.Reference).ToDictionary(one => one.Reference, one => one.Digest!);
+
+    public async Task<bool> TakesLayersAsync(CancellationToken cancel)
+        => await services.LevelAsync(cancel) >= ChainLevel.Longevity;
 
     /// <param name="next">Yields the site if the manifest has one, then archives by hash, and then null.</param>
     public async Task<AppUpdate> DeployAsync(
@@ -96,15 +101,14 @@ sealed class ProcessDeployer(
 
     static void CheckArchives(IReadOnlyList<AppFile> archives)
     {
-        if (archives.Count > ArchivesMax || !archives.All(IsValid)
-            || archives.Sum(static one => one.Size) > IProcessSandbox.BytesMax)
+        if (archives.Count > ArchivesMax || !archives.All(IsValid))
         {
-            throw Input.Wrong("process.archives", $"up to {ArchivesMax} files of {IProcessSandbox.BytesMax >> 30} GiB "
-                + "in total, each with a path, its size and its SHA-256 in lower-case hexadecimal");
+            throw Input.Wrong("process.archives", $"up to {ArchivesMax} files of at most {ArchiveBytesMax >> 30} GiB, "
+                + "each with a path, its size and its SHA-256 in lower-case hexadecimal");
         }
 
         static bool IsValid(AppFile file)
-            => file is { Path: not null, Sha256.Length: 64, Size: > 0 and <= IProcessSandbox.BytesMax }
+            => file is { Path: not null, Sha256.Length: 64, Size: > 0 and <= ArchiveBytesMax }
                 && file.Sha256.All(char.IsAsciiHexDigitLower);
     }
 }

@@ -45,28 +45,29 @@ sealed class FakeRegistry : IAsyncDisposable
 
     public Task StartAsync() => _server.StartAsync();
 
-    /// <summary>An image of one empty file.</summary>
-    public string Push(string file)
+    /// <summary>An image with one empty file in each layer.</summary>
+    public string Push(params string[] files) => Push(Array.ConvertAll(files, file =>
     {
         var tar = new MemoryStream();
+        var entry = new GnuTarEntry(TarEntryType.RegularFile, file) { ModificationTime = DateTimeOffset.UnixEpoch };
         using (var writer = new TarWriter(tar))
-            writer.WriteEntry(new GnuTarEntry(TarEntryType.RegularFile, file));
-        return Push(tar.ToArray());
-    }
+            writer.WriteEntry(entry);
+        return tar.ToArray();
+    }));
 
-    /// <summary>Sets the tag <c>latest</c> to an image of one layer, for two processors.</summary>
-    /// <returns>The layer's digest.</returns>
-    public string Push(byte[] tar)
+    /// <summary>Sets the tag <c>latest</c> to an image for two processors.</summary>
+    /// <returns>The last layer's digest.</returns>
+    public string Push(params byte[][] tars)
     {
-        var layer = Add(tar);
+        var digests = Array.ConvertAll(tars, Add);
         object[] manifests = [Manifest("arm64"), Manifest("amd64")];
         Content["latest"] = Content[Json(new { manifests })];
-        return layer;
+        return digests[^1];
 
         object Manifest(string architecture)
         {
-            var config = Json(new { os = "linux", architecture, rootfs = new { diff_ids = new[] { layer } } });
-            object[] layers = [new { digest = layer, size = Content[layer].Length }];
+            var config = Json(new { os = "linux", architecture, rootfs = new { diff_ids = digests } });
+            var layers = digests.Select(layer => new { digest = layer, size = Content[layer].Length });
             var digest = Json(new { config = new { digest = config }, layers });
             return new { digest, platform = new { os = "linux", architecture } };
         }

@@ -15,6 +15,8 @@ sealed class ImageDeveloper : IDisposable
 
     public Dictionary<string, string> Variables { get; }
 
+    public bool KeepsLayers { get; set; } = true;
+
     /// <summary>Of the last import.</summary>
     public string Log { get; private set; } = "";
 
@@ -22,7 +24,7 @@ sealed class ImageDeveloper : IDisposable
 
     public static List<ArchiveEntry> FilesOf(ImportedImage image)
     {
-        using var archive = File.OpenRead(image.File);
+        using var archive = File.OpenRead(image.Files[^1]);
         return [.. ArchiveEntry.ReadAll(archive)];
     }
 
@@ -30,7 +32,7 @@ sealed class ImageDeveloper : IDisposable
     {
         Log = "";
         using var importer = new ImageImporter(Variables.GetValueOrDefault, platform, line => Log += $"{line}\n")
-        { Backoff = TimeSpan.Zero };
+        { Backoff = TimeSpan.Zero, KeepsLayers = KeepsLayers };
         return await importer.ImportAsync(source, default);
     }
 

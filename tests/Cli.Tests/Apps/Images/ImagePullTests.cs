@@ -43,13 +43,26 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
         var first = await _user.PullAsync("shop");
         _registry.Requests.Clear();
 
-        Assert.Equal(first.Archive, (await _user.PullAsync("shop")).Archive);
-        Assert.DoesNotContain("merging", _user.Log);
+        Assert.Equal(first.Archives, (await _user.PullAsync("shop")).Archives);
+        Assert.DoesNotContain("packing", _user.Log);
         _registry.Push("second");
-        Assert.Equal(first.Archive, (await _user.PullAsync(first.Pinned!)).Archive);
+        Assert.Equal(first.Archives, (await _user.PullAsync(first.Pinned!)).Archives);
 
         Assert.Equal(["HEAD /v2/library/shop/manifests/latest"], _registry.Requests);
         await AssertPullsAsync("second");
+    }
+
+    [Fact]
+    public async Task A_changed_layer_changes_one_archive_unless_the_network_needs_them_merged()
+    {
+        _registry.Push("base", "old", "top");
+        var first = (await _user.PullAsync("shop")).Archives;
+        _registry.Push("base", "new", "top");
+        Assert.Equal([true, false, true], (await _user.PullAsync("shop")).Archives.Select(one => first.Contains(one)));
+        _registry.Push("base", "top", "base");
+        Assert.Equal([first[2], first[0]], (await _user.PullAsync("shop")).Archives);
+        _user.KeepsLayers = false;
+        Assert.Equal(["base", "top"], ImageDeveloper.FilesOf(await _user.PullAsync("shop")).Select(one => one.Path));
     }
 
     [Fact]

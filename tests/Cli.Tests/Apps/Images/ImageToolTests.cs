@@ -72,8 +72,8 @@ public sealed class ImageToolTests : IDisposable
         var first = await _user.ImportAsync(source, "linux-arm64");
         var image = await _user.ImportAsync(source, "linux-arm64");
 
-        Assert.Equal(first.Archive, image.Archive);
-        Assert.DoesNotMatch("merging|secret", _user.Log);
+        Assert.Equal(first.Archives, image.Archives);
+        Assert.DoesNotMatch("packing|secret", _user.Log);
         var config = image.Config;
         Assert.Equal(("linux-arm64", "70", "SIGINT", "/data", "it's secret"),
             (config.Platform, config.User, config.StopSignal, config.Volumes!.Single(), config.Environment["WORD"]));

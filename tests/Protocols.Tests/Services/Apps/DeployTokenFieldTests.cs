@@ -24,6 +24,7 @@ public sealed class DeployTokenFieldTests
     {
         Name = "shop",
         Process = Process,
+        Limits = AppLimits.Default with { DiskBytes = 1 << 30 },
         Site = new() { Bucket = "photos", Prefix = "shop/" },
         Bindings = [Photos],
         Triggers = [Uploads],
@@ -45,6 +46,7 @@ public sealed class DeployTokenFieldTests
         ("AppTrigger.Source", Live with { Triggers = [Uploads with { Source = "pay" }] }),
         ("AppTrigger.Prefix", Live with { Triggers = [Uploads with { Prefix = "" }] }),
         ("AppLimits.VolumeBytes", Live with { Limits = Live.Limits with { VolumeBytes = 1L << 40 } }),
+        ("AppLimits.DiskBytes", Live with { Limits = AppLimits.Default }),
         ("AppLimits.VersionsBytes", Live with { Limits = Live.Limits with { VersionsBytes = 1 } }),
         ("AppManifest.Limits AppLimits.HistoryBytes", Live with { Limits = Live.Limits with { HistoryBytes = 1 } }),
         ("AppManifest.Function FunctionSettings.Role", Live with { Function = new("", "", "a", "", new("", "", 0)) }),

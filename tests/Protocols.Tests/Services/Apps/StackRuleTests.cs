@@ -57,6 +57,20 @@ public sealed class StackRuleTests
     }
 
     [Fact]
+    public void A_hundred_services_with_their_layers_need_the_upgrade()
+    {
+        var layered = Db with { Archives = [.. Enumerable.Range(0, 28).Select(n => new AppFile("a", $"{n:x64}", 1))] };
+        StackService[] all = [.. Enumerable.Range(0, 100).Select(n => layered with { Name = $"s{n}" })];
+        _world.Level = ChainLevel.Resilience;
+        Assert.Contains("32 services", _world.Ask(Deploy(Stack(all))).Message);
+        Assert.Contains("8 archives", _world.Ask(Deploy(Stack(layered))).Message);
+        _world.Level = ChainLevel.Longevity;
+        Assert.Contains("1 to 100", _world.Ask(Deploy(Stack([.. all, Db]))).Message);
+        _world.Apply(Deploy(Stack(all)));
+        Assert.True(ManifestRules.SizeOf(_world.App.Manifest) > ManifestRules.BytesMax);
+    }
+
+    [Fact]
     public void A_secret_changes_only_the_web_service_and_those_that_name_it()
     {
         _world.Apply(Deploy(new() { Stack = new([Db, Site]) { Web = new("site", 80) } }));

@@ -162,6 +162,10 @@ sealed record AppLimits(long Fuel, long MemoryBytes, TimeSpan Time)
 
     /// <summary>For the archives and images that only its earlier versions use; null for the default.</summary>
     public long? VersionsBytes { get; init; }
+
+    /// <summary>For the files that each instance or service writes outside volumes; null for the node's limit.
+    /// </summary>
+    public long? DiskBytes { get; init; }
 }
 
 /// <summary>The settings of a Lambda function that have no counterpart in app.conf.</summary>

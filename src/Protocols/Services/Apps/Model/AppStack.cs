@@ -8,7 +8,7 @@ sealed record AppStack(IReadOnlyList<StackService> Services)
     /// digits. That is generated once and kept in the volume, so it stays with the data that it protects.</summary>
     public const string Password = "{{quil-password}}";
 
-    public const int ServicesMax = 32;
+    public const int ServicesMax = 100;
 
     /// <summary>The default <c>limits.memory</c> of a Compose file, which applies to each service.</summary>
     public const long DefaultMemoryBytes = 2L << 30;

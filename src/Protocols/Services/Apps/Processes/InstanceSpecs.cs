@@ -30,7 +30,7 @@ static class InstanceSpecs
             WorkingDirectory = process.Image?.WorkingDirectory,
             Environment = EnvironmentOf(app, process.Image, exports ?? [], account, node),
             StopSignal = SignalOf(process.Image?.StopSignal),
-            Limits = new() { MemoryBytes = app.Manifest.Limits.MemoryBytes },
+            Limits = new(app.Manifest.Limits.MemoryBytes) { OwnDiskBytes = app.Manifest.Limits.DiskBytes },
             Outbound = app.Manifest.Outbound,
             IsStrict = process.IsStrict == true,
         };

@@ -42,7 +42,7 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
     /// <summary>Changes with anything for which a resolved service must restart. It contains secrets.</summary>
     public string FingerprintOf(StackService resolved)
         => JsonSerializer.Serialize(resolved with { Reference = "", Digest = null }, AppJson.Default.StackService)
-            + $"{IsStrict} {SharesVolume} " + string.Join(' ', app.Manifest.Outbound);
+            + $"{IsStrict} {SharesVolume} {DiskBytes} " + string.Join(' ', app.Manifest.Outbound);
 
     public ProcessSpec SpecOf(StackService resolved)
         => new([.. resolved.Archives.Select(archive => archive.Sha256)], ServiceRules.CommandOf(resolved))
@@ -51,7 +51,7 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
             IsReadOnly = resolved.IsReadOnly,
             WorkingDirectory = resolved.WorkingDirectory ?? resolved.Image?.WorkingDirectory,
             Environment = resolved.Environment,
-            Limits = new(resolved.MemoryBytes!.Value, Threads: ThreadsMax),
+            Limits = new(resolved.MemoryBytes!.Value, Threads: ThreadsMax) { OwnDiskBytes = DiskBytes },
             Outbound = resolved.IsInternal == true ? [] : app.Manifest.Outbound,
             IsInternal = resolved.IsInternal == true,
             Networks = resolved.Networks,
@@ -72,6 +72,8 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
                     : resolved.HasInit ? ContainerInit.Reaper : ContainerInit.None,
             },
         };
+
+    long? DiskBytes => app.Manifest.Limits.DiskBytes;
 
     bool IsWeb(StackService service) => service.Name == Stack.Web?.Service;
 

@@ -86,8 +86,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             VolumeRules.RequireLevel(tx);
         if (StackRules.NewFeatureOf(manifest) is { } feature)
             tx.RequireLevel(ChainLevel.Resilience, feature);
-        if (manifest.Limits.VersionsBytes is not null)
-            tx.RequireLevel(ChainLevel.Longevity, "limits.versions");
+        if (EarlierLimits.ExceededBy(manifest) is { } excess)
+            tx.RequireLevel(ChainLevel.Longevity, excess);
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)

@@ -41,6 +41,7 @@ static class DeployTokenRules
             (next.Process?.HasDatabase == true && live.Process?.HasDatabase != true, "database"),
             (next.Process?.Volumes?.Any(path => !VolumeFolders.Covers(live.Process?.Volumes, path)) == true, "volume"),
             (VolumeRules.LimitOf(next) > VolumeRules.LimitOf(live), "limits.volume"),
+            ((next.Limits.DiskBytes ?? long.MaxValue) > live.Limits.DiskBytes, "limits.disk"),
             (next.Limits.HistoryBytes != live.Limits.HistoryBytes, "limits.history"),
             (next.Limits.VersionsBytes != live.Limits.VersionsBytes, "limits.versions"),
             (next.Function?.Role != live.Function?.Role, "the function's role"),

@@ -10,7 +10,9 @@ static class ManifestRules
 {
     public const string Identifier = "up to 128 letters, digits and underscores, not starting with a digit";
 
-    const int BytesMax = 256 << 10, ItemsMax = 100, PatternCharsMax = 512, MemoryBytesMin = 1 << 20;
+    public const int BytesMax = 256 << 10, StackBytesMax = 1 << 20;
+
+    const int ItemsMax = 100, PatternCharsMax = 512, MemoryBytesMin = 1 << 20;
 
     public static bool IsIdentifier(string text) => Input.IsName(text, 128, "_") && !char.IsAsciiDigit(text[0]);
 
@@ -67,6 +69,9 @@ static class ManifestRules
         }
     }
 
+    public static int SizeOf(AppManifest manifest)
+        => JsonSerializer.SerializeToUtf8Bytes(manifest, AppJson.Default.AppManifest).Length;
+
     static void CheckSize(AppManifest manifest)
     {
         (string Key, int Count)[] lists =
@@ -77,9 +82,10 @@ static class ManifestRules
         ];
         foreach (var (key, count) in lists)
             Require(count <= ItemsMax, $"the number of {key}", $"{count}", $"at most {ItemsMax}");
-        if (JsonSerializer.SerializeToUtf8Bytes(manifest, AppJson.Default.AppManifest).Length > BytesMax)
+        var most = manifest.Process?.Stack is null ? BytesMax : StackBytesMax;
+        if (SizeOf(manifest) > most)
         {
-            throw new Refusal(Refusal.OverLimit, $"the settings and the list of code files exceed {BytesMax >> 10} "
+            throw new Refusal(Refusal.OverLimit, $"the settings and the list of code files exceed {most >> 10} "
                 + "KiB; bundle the code, or move large vars into a file");
         }
     }
@@ -156,6 +162,8 @@ static class ManifestRules
             "limits.volume", $"{limit} bytes", "absent, because only process apps have a volume");
         Require(manifest.Limits.VersionsBytes is null || manifest is { Process: not null, Limits.VersionsBytes: > 0 },
             "limits.versions", $"{manifest.Limits.VersionsBytes} bytes", "positive, and set only for a process app");
+        Require(manifest.Limits.DiskBytes is null || manifest is { Process: not null, Limits.DiskBytes: >= 1 << 20 },
+            "limits.disk", $"{manifest.Limits.DiskBytes} bytes", "at least 1 MiB, and set only for a process app");
         Require(manifest.Limits.HistoryBytes is null || manifest is { Process: not null, Limits.HistoryBytes: > 0 },
             "limits.history", $"{manifest.Limits.HistoryBytes} bytes", "positive, and set only for a process app");
     }

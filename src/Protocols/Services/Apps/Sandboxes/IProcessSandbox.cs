@@ -12,8 +12,11 @@ interface IProcessSandbox
     /// <summary>The error code for an archive that does not fit on the disk.</summary>
     const string NoSpace = "NoSpace";
 
-    /// <summary>The limits of an archive's unpacked content.</summary>
+    /// <summary>The limits of an archive's unpacked content. Only the disk limits the bytes of an image.</summary>
     const long BytesMax = 2L << 30, FilesMax = 200_000;
+
+    /// <summary>For one sandbox. Their paths must fit into the 4 KiB of an overlay's options.</summary>
+    const int ArchivesMax = 28;
 
     /// <summary>What this machine can run. Finding out starts programs, so ask only when an app needs it.</summary>
     Task<ProcessSupport> SupportAsync(CancellationToken cancel);

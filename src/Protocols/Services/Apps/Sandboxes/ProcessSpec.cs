@@ -119,4 +119,7 @@ sealed record ProcessLimits(long MemoryBytes = 512 << 20, long? DiskBytes = null
 {
     /// <summary>Room for the largest database, its WAL and the copy that <c>VACUUM</c> makes.</summary>
     public const long DatabaseBytes = 6L << 30;
+
+    /// <summary>The app's own limit, which can only lower <see cref="DiskBytes"/>.</summary>
+    public long? OwnDiskBytes { get; init; }
 }
