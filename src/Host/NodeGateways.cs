@@ -53,7 +53,7 @@ sealed class NodeGateways(
         var node = OpenServices(meter);
         node.Services.Audit = actors.Audit;
         actors.Audit?.FlushOnShutdown();
-        var platform = apps.Connect(node, transport);
+        var platform = apps.Connect(node, transport, LevelStatus.Of(system));
         onStop(platform.DisposeAsync);
         onStop(apps.TcpPorts.DisposeAsync);
         var s3 = BuildS3(node, platform);

@@ -31,6 +31,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly EncryptedCopies _encrypted;
     readonly MemberAddresses _members;
     readonly bool _isEncrypted;
+    volatile LevelStatus? _level;
     volatile MemberStreams? _streams;
 
     public NodeApps(
@@ -54,8 +55,8 @@ sealed class NodeApps : IAsyncDisposable
         _members = new(
             settings, () => Ports!.Directory.All(), FetchMembersAsync, Dns.GetHostAddressesAsync, TimeProvider.System);
         _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes"), _members));
-        _volumes = new(
-            () => NodeSandbox.Volumes(_sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData)));
+        _volumes = new(() => NodeSandbox.Volumes(
+            _sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData), () => _level?.Level ?? 0));
         if (settings.Apps.Processes is { IsIsolated: false })
             warn("quil.apps.sandbox is off, so process apps can read this node's keys and reach any address");
         var deferred = new DeferredPorts(new(() => _runner.Value), _platform.Task);
@@ -93,8 +94,9 @@ sealed class NodeApps : IAsyncDisposable
     public (long Free, long Total) Disk() => DiskUsage.OfNearest(FolderOf("databases"));
 
     /// <summary>Creates the platform, which the caller disposes of.</summary>
-    public AppPlatform Connect(NodeServices node, TcpTransport transport)
+    public AppPlatform Connect(NodeServices node, TcpTransport transport, LevelStatus level)
     {
+        _level = level;
         var platform = new AppPlatform(node, Ports)
         {
             ParseConf = AppConf.Parse,

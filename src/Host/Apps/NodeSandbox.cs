@@ -1,5 +1,6 @@
 using System.Net;
 using QuilActors.Host.Settings;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
@@ -48,11 +49,14 @@ static class NodeSandbox
     }
 
     /// <summary>A node without process apps still makes temporary copies, for imports and exports.</summary>
-    public static IVolumeFiles Volumes(IProcessSandbox sandbox, string folder, Func<long> spareBytes)
+    public static IVolumeFiles Volumes(IProcessSandbox sandbox, string folder, Func<long> spareBytes, Func<int> level)
     {
         if (!OperatingSystem.IsLinux())
             return new NoVolumeFiles();
-        return new VolumeFiles(folder, sandbox is ProcessSandbox real ? real.MountAsync : RefuseAsync, spareBytes);
+        return new VolumeFiles(folder, sandbox is ProcessSandbox real ? real.MountAsync : RefuseAsync, spareBytes)
+        {
+            KeepsExtended = () => level() >= ChainLevel.Longevity,
+        };
 
         async Task<FuseMount> RefuseAsync()
             => throw new Refusal(IVolumeFiles.Unsupported, (await sandbox.SupportAsync(default)).Problem!);

@@ -45,7 +45,7 @@ sealed class MemoryVolume : IVolumeContent
         var (name, newName, file) = ($"{random.Next(4)}", $"{random.Next(4)}", Pick(InodeKind.File));
         var (offset, length) = (random.Next(random.Next(2) == 0 ? 9_000 : 700_000), random.Next(1, 20_000));
         var areFiles = Store.Find(folder, name)?.IsDirectory != true && Store.Find(other, newName)?.IsDirectory != true;
-        var choice = file is null ? 0 : random.Next(14);
+        var choice = file is null ? 0 : random.Next(16);
         if (choice == 13)
             Files.Zero(file!, offset, length, isHole: true);
         _ = choice switch
@@ -57,6 +57,8 @@ sealed class MemoryVolume : IVolumeContent
             7 => Files.Link(folder, name, file!),
             8 => Files.Truncate(file!, offset * random.Next(2)),
             9 => Files.Write(file!, offset, new byte[length]),
+            14 => Files.SetExtended(file!, $"user.{name}", new((char)(length & 0xFF), length / 20)),
+            15 => Files.SetExtended(file!, $"user.{name}", null),
             _ => Files.Write(file!, offset, random.GetItems<byte>([0, 0, 0, 0, 0, 0, 1], length)),
         };
 

@@ -122,6 +122,7 @@ public sealed class VolumeStoreTests
     [Theory]
     [InlineData("0902"), InlineData("0501"), InlineData("0500"), InlineData("06020101"), InlineData("0102000105")]
     [InlineData("010200FFFFFF7F"), InlineData("03010205"), InlineData("02FFFFFFFFFFFFFFFFFFFFFF")]
+    [InlineData("07020101"), InlineData("07020401000161")]
     public void Malformed_records_are_refused(string hex)
         => Assert.Throws<InvalidDataException>(() => Store.Replay(Convert.FromHexString(hex)));
 
@@ -144,6 +145,33 @@ public sealed class VolumeStoreTests
 
         Assert.Equal(records, written);
         Assert.Equal(new(Block, 2, 0x6E91645603E5CCE0), restored.Store.Settle());
+    }
+
+    /// <summary>The golden sample of the record that the second version added.</summary>
+    [Fact]
+    public void Extended_attributes_keep_their_record_and_checksum()
+    {
+        const string record = "07020B" + "060002" + "757365722E61" + "00FF";
+        var (file, restored) = (_volume.AddFile("file"), new MemoryVolume());
+        restored.Store.Replay(_volume.TakeBatch().Records);
+        Files.SetExtended(file, "user.a", "\0\u00ff");
+        Assert.StartsWith(record, Convert.ToHexString(_volume.TakeBatch().Records));
+        restored.Store.Replay(Convert.FromHexString(record));
+        Assert.Equal(new(0, 1, 0xACB7106ED126534E), restored.Store.Settle());
+    }
+
+    [Fact]
+    public void Extended_attributes_are_bounded_and_wait_for_the_upgrade()
+    {
+        var file = _volume.AddFile("file");
+        _volume.TakeBatch();
+        Assert.Equal(FileError.NotSupported, Files.SetExtended(file, "security.capability", ""));
+        Assert.Equal(FileError.NoSpace, Files.SetExtended(file, "user.a", new('x', 1 << 16)));
+        Files.Quota = Files.Quota with { Files = 2 };
+        Assert.Equal(FileError.NoSpace, Files.SetExtended(file, "user.a", new('x', 600)));
+        Files.KeepsExtended = false;
+        Assert.Equal(FileError.NotSupported, Files.SetExtended(file, "user.a", ""));
+        Assert.Empty(_volume.TakeBatch().Records);
     }
 
     static byte[] Filled(int length, byte value) => [.. Enumerable.Repeat(value, length)];

@@ -31,6 +31,35 @@ public sealed class VolumeTarTests(TestVolumes volumes) : IClassFixture<TestVolu
         Assert.False(await volume.TryReadFileAsync("data/in/soft", Stream.Null));
     }
 
+    [VolumeFact, Trait("speed", "slow")]
+    public async Task User_attributes_outlast_a_replay_and_an_archive_and_changes_clear_set_id_bits()
+    {
+        using var volume = volumes.Open();
+        using var copy = volumes.Open();
+        Assert.Equal(["755", "755", "755", "755", "6755", "EEXIST", "ENODATA"], await volumes.RunAsync(volume, """
+            cd /data; touch f
+            for change in 'echo >>' 'truncate -s 9' 'fallocate -l 99' 'chown 1000' touch; do
+                chmod 6755 f; eval "$change f"; stat -c %a f
+            done
+            python3 -c 'import errno, os
+            os.setxattr("f", "user.a=%", b"\0\n\xff" * 99); os.setxattr("f", "user.b", b"")
+            for flag in os.XATTR_CREATE, os.XATTR_REPLACE:
+                try: os.setxattr("f", "user.b", b"1", flag)
+                except OSError as error: print(errno.errorcode[error.errno])
+                if flag == os.XATTR_CREATE: os.removexattr("f", "user.b")'
+            """));
+        await TestVolumes.RestoreAsync(copy, await TestVolumes.RoundAsync(volume));
+        var (imported, exported) = (new MemoryVolume(), new MemoryStream());
+        Import(imported, await File.ReadAllBytesAsync(await copy.SaveArchiveAsync()));
+        new VolumeTar(imported.Tree, "data/data").Export(exported);
+        await volume.WriteFileAsync("data/out", new MemoryStream(exported.ToArray()));
+
+        Assert.Equal(["['user.a=%'] True"], await volumes.RunAsync(volume, """
+            cd /data; rm f; tar --xattrs -xmf out
+            python3 -c 'import os; print(os.listxattr("f"), os.getxattr("f", "user.a=%") == b"\0\n\xff" * 99)'
+            """));
+    }
+
     [Theory]
     [InlineData("leaves its folder", "../outside=1")]
     [InlineData("not a folder", "link -> ..", "link/file=1")]

@@ -1,8 +1,8 @@
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>Version 7.31 of the FUSE protocol, apart from reads, as operations on a store. The kernel checks
-/// permissions and keeps locks. After one <c>ENOSYS</c>, it stops asking about open, flush, fsync and extended
-/// attributes. It may cache everything, since all changes pass through it, except those to placeholders.</summary>
+/// permissions and keeps locks. After one <c>ENOSYS</c>, it stops asking about open, flush and fsync.
+/// It may cache everything, since all changes pass through it, except those to placeholders.</summary>
 sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
 {
     const int Block = VolumeState.BlockBytes;
@@ -17,7 +17,10 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
         ParallelDirectoryOperations = 1 << 18,
         MaxPages = 1 << 22,
         CachedLinks = 1 << 23,
-        Wanted = AsyncReads | BigWrites | ParallelDirectoryOperations | MaxPages | CachedLinks,
+
+        /// <summary>Otherwise the kernel would ask for <c>security.capability</c> before every write.</summary>
+        ClearsSetIds = 1 << 28,
+        Wanted = AsyncReads | BigWrites | ParallelDirectoryOperations | MaxPages | CachedLinks | ClearsSetIds,
     }
 
     [Flags]
@@ -31,6 +34,8 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
         Modified = 32,
         AccessedNow = 128,
         ModifiedNow = 256,
+        ClearSetIds = 2_048,
+        Values = Mode | User | Group | Size | Accessed | Modified,
     }
 
     [Flags]
@@ -89,6 +94,9 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
         FuseOperation.StatFileSystem => StatFileSystem(),
         FuseOperation.ReadDirectory => ReadDirectory(request, inode),
         FuseOperation.Allocate => Allocate(request, inode),
+        FuseOperation.SetExtended => SetExtended(request, inode),
+        FuseOperation.GetExtended or FuseOperation.ListExtended => ReadExtended(request, inode),
+        FuseOperation.RemoveExtended => files.SetExtended(inode, request.Name(), null, mustExist: true),
         _ => FileError.NotImplemented,
     };
 
@@ -151,6 +159,9 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
         var owner = ids.ToStored(new(request.U32(), request.U32()));
         if (Has(Fields.Size) && files.Truncate(inode, size) is not FileError.None and var error)
             return error;
+        // Before a write or an allocation, the kernel asks for that with an empty request.
+        if (Has(Fields.ClearSetIds) || !Has(Fields.Values))
+            files.ClearSetIds(inode);
         var (old, now) = (inode.Attributes, files.Now);
         files.Change(inode, old with
         {
@@ -162,6 +173,29 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
         return GetAttributes(inode);
 
         bool Has(Fields wanted) => (set & wanted) != 0;
+    }
+
+    FileError SetExtended(FuseRequest request, Inode inode)
+    {
+        const uint replace = 2;
+        var (length, flags, name) = ((int)request.U32(), request.U32(), request.Name());
+        var value = ByteNames.Encoding.GetString(request.Rest[..length]);
+        return files.SetExtended(inode, name, value, mustExist: flags == 0 ? null : flags == replace);
+    }
+
+    /// <summary>A caller without room asks for the length.</summary>
+    FileError ReadExtended(FuseRequest request, Inode inode)
+    {
+        var (room, _, all) = (request.U32(), request.U32(), ExtendedAttributes.Unpack(inode.Attributes.Extended));
+        var name = request.Operation == FuseOperation.GetExtended ? request.Name() : null;
+        var text = name is null ? string.Concat(all.Keys.Select(one => one + '\0')) : all.GetValueOrDefault(name);
+        if (text is null)
+            return files.KeepsExtended && ExtendedAttributes.IsKept(name!) ? FileError.NoData : FileError.NotSupported;
+        if (room == 0)
+            reply.U32((uint)text.Length, 0);
+        else
+            reply.Name(text);
+        return room > 0 && room < text.Length ? FileError.OutOfRange : FileError.None;
     }
 
     FileError ReadLink(Inode link)
@@ -206,7 +240,10 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
 
     FileError Write(FuseRequest request, Inode file)
     {
-        var (offset, length) = request.Range();
+        const uint clearSetIds = 4;
+        var (offset, length) = request.Range(out var flags);
+        if ((flags & clearSetIds) != 0)
+            files.ClearSetIds(file);
         reply.U32((uint)length, 0);
         return files.Write(file, offset, request.Rest[..length]);
     }

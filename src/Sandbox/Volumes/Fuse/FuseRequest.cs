@@ -20,6 +20,10 @@ enum FuseOperation : uint
     Read = 15,
     Write = 16,
     StatFileSystem = 17,
+    SetExtended = 21,
+    GetExtended = 22,
+    ListExtended = 23,
+    RemoveExtended = 24,
     Init = 26,
     ReadDirectory = 28,
     Interrupt = 36,
@@ -59,9 +63,11 @@ ref struct FuseRequest
     public string Name() => ByteNames.Terminated(Take(Rest.IndexOf((byte)0) + 1));
 
     /// <summary><c>fuse_read_in</c> or <c>fuse_write_in</c></summary>
-    public (long Offset, int Length) Range()
+    public (long Offset, int Length) Range() => Range(out _);
+
+    public (long Offset, int Length) Range(out uint flags)
     {
-        var (_, offset, length, _, _, _) = (I64(), I64(), U32(), U32(), I64(), I64());
+        (_, var offset, var length, flags, _, _) = (I64(), I64(), U32(), U32(), I64(), I64());
         return (offset, (int)Math.Min(length, BlockEditor.RangeBytesMax));
     }
 

@@ -29,6 +29,9 @@ sealed class LocalCopy
     /// <summary>The batch that is being read, which nothing else uses.</summary>
     public RecordQueue Taken { get; private set; }
 
+    /// <summary>It takes effect with <see cref="SetLimits"/>.</summary>
+    public bool KeepsExtended { get; set; }
+
     public long UnreadBytes => _files?.Store.Log?.Bytes ?? 0;
 
     public VolumeState Settle() => _files?.Store.Settle() ?? default;
@@ -37,6 +40,7 @@ sealed class LocalCopy
     public void SetLimits(long bytesMax, long? spareBytes)
     {
         (_bytesMax, _spareBytes) = (bytesMax, spareBytes ?? _spareBytes);
+        _files?.KeepsExtended = KeepsExtended;
         _files?.Quota = new(bytesMax, _files.Store.DiskBytes + spareBytes ?? _files.Quota.DiskBytes);
     }
 

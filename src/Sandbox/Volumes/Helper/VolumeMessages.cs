@@ -33,7 +33,7 @@ enum VolumeVerb
 }
 
 /// <param name="SpareBytes">See <see cref="LocalCopy.SetLimits"/>.</param>
-readonly record struct VolumeRequest(VolumeVerb Verb, long BytesMax, long? SpareBytes);
+readonly record struct VolumeRequest(VolumeVerb Verb, long BytesMax, long? SpareBytes, bool KeepsExtended = false);
 
 readonly record struct VolumeReply(VolumeState State, long UnreadBytes, bool IsMounted)
 {

@@ -75,6 +75,7 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
         VolumeReply reply;
         lock (gate)
         {
+            copy.KeepsExtended = request.KeepsExtended;
             copy.SetLimits(request.BytesMax, request.SpareBytes);
             try
             {

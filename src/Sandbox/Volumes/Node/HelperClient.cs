@@ -58,6 +58,9 @@ sealed class HelperClient : IDisposable
         Ended = SuperviseAsync();
     }
 
+    /// <inheritdoc cref="FileOperations.KeepsExtended"/>
+    public Func<bool> KeepsExtended { get; init; } = static () => true;
+
     public long BytesMax { get; set; } = VolumeState.DefaultBytesMax;
 
     /// <summary>A helper that takes longer over a round is killed, since it holds back all of the app's output. A round
@@ -85,7 +88,7 @@ sealed class HelperClient : IDisposable
             {
                 if (passed is not null)
                     process.Pass(passed);
-                return process.Requests.CallAsync(new(verb, BytesMax, MeasureSpareIfDue()), body);
+                return process.Requests.CallAsync(new(verb, BytesMax, MeasureSpareIfDue(), KeepsExtended()), body);
             });
             _last = new(answer.Reply);
             return Accept(answer);

@@ -17,6 +17,9 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
     readonly Task _leftoversDeleted = Task.Run(() => FileTree.Delete(Path.Join(root, Temporary)));
     bool _canMount, _isDisposed;
 
+    /// <inheritdoc cref="FileOperations.KeepsExtended"/>
+    public Func<bool> KeepsExtended { get; init; } = static () => true;
+
     public async Task<string?> FindProblemAsync(CancellationToken cancel)
     {
         try
@@ -75,7 +78,8 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
                 throw new DatabaseException(DatabaseFault.Closed, "the node is stopping");
             foreach (var (unused, _) in _folders.Where(static one => one.Value.Free.IsCompleted).ToList())
                 _folders.Remove(unused);
-            var file = new VolumeFile(folder, new(folder, !isTemporary, Close(name), spareBytes), createMount);
+            HelperClient helper = new(folder, !isTemporary, Close(name), spareBytes) { KeepsExtended = KeepsExtended };
+            var file = new VolumeFile(folder, helper, createMount);
             _folders[name] = (file, isTemporary ? DeleteAfterAsync(file.Ended, name) : file.Ended);
             return file;
         }

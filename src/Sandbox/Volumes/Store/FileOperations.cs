@@ -11,9 +11,11 @@ enum FileError
     Invalid = 22,
     TooLarge = 27,
     NoSpace = 28,
+    OutOfRange = 34,
     NameTooLong = 36,
     NotImplemented = 38,
     NotEmpty = 39,
+    NoData = 61,
     NotSupported = 95,
 }
 
@@ -40,6 +42,9 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
     public long Now => now();
 
     public VolumeQuota Quota { get; set; } = new(VolumeState.DefaultBytesMax);
+
+    /// <summary>Whether all members can read the records of extended attributes.</summary>
+    public bool KeepsExtended { get; set; } = true;
 
     public long FreeBlocks => Math.Min(FreeInVolume, FreeOnDisk);
 
@@ -69,6 +74,7 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
         var inode = store.Add();
         store.SetAttributes(inode, attributes.At(Now) with
         {
+            Extended = "",
             Links = isDirectory ? 2u : 1u,
             Size = isDirectory ? Block : attributes.Target.Length,
         });
@@ -126,6 +132,39 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
     /// <summary>Sets the mode, owner or times.</summary>
     public void Change(Inode inode, in InodeAttributes attributes)
         => store.SetAttributes(inode, attributes with { Changed = Now });
+
+    /// <param name="value">Null removes the attribute.</param>
+    /// <param name="mustExist">Null if it may or may not.</param>
+    public FileError SetExtended(Inode inode, string name, string? value, bool? mustExist = null)
+    {
+        if (!KeepsExtended || !ExtendedAttributes.IsKept(name))
+            return FileError.NotSupported;
+        var all = ExtendedAttributes.Unpack(inode.Attributes.Extended);
+        var existed = all.Remove(name);
+        if (mustExist == !existed)
+            return existed ? FileError.Exists : FileError.NoData;
+        if (value is not null)
+            all[name] = value;
+        return ExtendedAttributes.Pack(all) is { } packed ? ReplaceExtended(inode, packed) : FileError.NoSpace;
+    }
+
+    public FileError ReplaceExtended(Inode inode, string packed)
+    {
+        if (VolumeStore.ExtraFilesOf(packed) - VolumeStore.ExtraFilesOf(inode.Attributes.Extended) > FreeFiles)
+            return FileError.NoSpace;
+        Change(inode, inode.Attributes with { Extended = packed });
+        return FileError.None;
+    }
+
+    /// <summary>As Linux does when a file gets another owner, or an unprivileged process changes it.</summary>
+    public void ClearSetIds(Inode inode)
+    {
+        var mode = inode.Attributes.Mode;
+        var bits = InodeAttributes.SetUser
+            | ((mode & InodeAttributes.GroupExecute) == 0 ? 0 : InodeAttributes.SetGroup);
+        if (!inode.IsDirectory && (mode & bits) != 0)
+            Change(inode, inode.Attributes with { Mode = mode & ~bits });
+    }
 
     public FileError Write(Inode file, long offset, ReadOnlySpan<byte> data)
     {

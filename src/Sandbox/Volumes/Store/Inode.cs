@@ -19,7 +19,7 @@ readonly record struct Owner(uint User, uint Group)
 /// <summary>The replicated metadata of an inode. Times are nanoseconds since 1970.</summary>
 readonly record struct InodeAttributes(uint Mode, Owner Owner)
 {
-    public const uint PermissionBits = 0xFFF, SetGroup = 0x400;
+    public const uint PermissionBits = 0xFFF, SetUser = 0x800, SetGroup = 0x400, GroupExecute = 8;
     public const long NanosecondsPerSecond = 1_000_000_000;
 
     public static InodeAttributes Folder => Of(InodeKind.Directory, 0b111_101_101);
@@ -43,6 +43,9 @@ readonly record struct InodeAttributes(uint Mode, Owner Owner)
 
     /// <summary>Of a symbolic link; see <see cref="ByteNames"/>.</summary>
     public string Target { get; init; } = "";
+
+    /// <summary>See <see cref="ExtendedAttributes"/>. They have a record of their own.</summary>
+    public string Extended { get; init; } = "";
 
     public InodeKind Kind => (InodeKind)(Mode & ~PermissionBits);
 

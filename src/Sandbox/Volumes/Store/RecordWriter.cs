@@ -14,6 +14,9 @@ enum RecordKind : byte
 
     /// <summary>Only in a local checkpoint, where it stands for the content that lies on the disk.</summary>
     Sum = 6,
+
+    /// <summary>0.5.0 cannot read it.</summary>
+    Extended = 7,
 }
 
 /// <summary>Encodes records: a kind, an inode number and fields, with numbers in LEB128.</summary>
@@ -62,6 +65,20 @@ sealed class RecordWriter
         Begin(RecordKind.Attributes, inode, value.Mode, value.Owner.User, value.Owner.Group, value.Links, value.Size,
             value.Reserved, value.Accessed, value.Modified, value.Changed, value.IsPlaceholder ? 1 : 0);
         Name(value.Target);
+    }
+
+    public void Extended(long inode, string packed)
+    {
+        Begin(RecordKind.Extended, inode);
+        Name(packed);
+    }
+
+    /// <summary>For an inode that has had no extended attributes yet.</summary>
+    public void AllAttributes(long inode, in InodeAttributes value)
+    {
+        Attributes(inode, value);
+        if (value.Extended != "")
+            Extended(inode, value.Extended);
     }
 
     public void Drop(long inode) => Begin(RecordKind.Drop, inode);

@@ -9,7 +9,7 @@ static class VolumeSnapshot
 {
     static readonly byte[] Zeros = new byte[ContentScan.PieceBytes];
 
-    /// <summary>Each step writes at most one record.</summary>
+    /// <summary>Each step writes at most one record, or the attributes of one inode.</summary>
     /// <param name="isCheckpoint">Whether to write the sum of each file instead of its content.</param>
     /// <exception cref="IOException">The local content does not match its checksum.</exception>
     public static IEnumerable<UpcomingRead?> Steps(VolumeStore store, RecordWriter output, bool isCheckpoint = false)
@@ -21,7 +21,7 @@ static class VolumeSnapshot
         yield return null;
         foreach (var inode in store.Inodes.ToArray().Where(static one => !one.IsOrphan))
         {
-            output.Attributes(inode.Id, inode.Attributes);
+            output.AllAttributes(inode.Id, inode.Attributes);
             yield return null;
             foreach (var entry in inode.Entries?.ToArray() ?? [])
             {

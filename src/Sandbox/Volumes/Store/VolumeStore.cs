@@ -4,7 +4,8 @@ namespace QuilActors.Sandbox.Volumes;
 /// Each change is a record, which it either logs or replays. Not thread-safe.</summary>
 sealed class VolumeStore
 {
-    /// <summary>A link's target counts as one more file for each this many bytes, since it is kept in memory.</summary>
+    /// <summary>A link's target and extended attributes count as one more file for each this many bytes, since they
+    /// are kept in memory.</summary>
     const int TargetBytesPerFile = 256;
 
     /// <summary>Bounds the attributes that wait to be logged, which back-pressure does not see.</summary>
@@ -68,7 +69,7 @@ sealed class VolumeStore
         {
             Log?.Next().Attributes(inode.Id, inode.Attributes);
             _hashed.Reset();
-            _hashed.Attributes(inode.Id, inode.Attributes);
+            _hashed.AllAttributes(inode.Id, inode.Attributes);
             var hash = inode == Root && inode.Attributes == EmptyRoot ? 0 : VolumeHashes.OfAttributes(_hashed.Written);
             _checksum ^= inode.AttributesHash ^ hash;
             inode.AttributesHash = hash;
@@ -79,6 +80,8 @@ sealed class VolumeStore
 
     public void SetAttributes(Inode inode, in InodeAttributes attributes)
     {
+        if (attributes.Extended != inode.Attributes.Extended)
+            LogOf(inode)?.Extended(inode.Id, attributes.Extended);
         Count(inode, -1);
         inode.Attributes = attributes;
         Count(inode, 1);
@@ -189,7 +192,11 @@ sealed class VolumeStore
                 SetEntry(inode, reader.Name(ByteNames.NameBytesMax), child);
                 break;
             case RecordKind.Attributes:
-                SetAttributes(inode, reader.Attributes());
+                SetAttributes(inode, reader.Attributes() with { Extended = inode.Attributes.Extended });
+                break;
+            case RecordKind.Extended:
+                var all = ExtendedAttributes.Unpack(reader.Name(ExtendedAttributes.BytesMax));
+                SetAttributes(inode, inode.Attributes with { Extended = ExtendedAttributes.Pack(all)! });
                 break;
             case RecordKind.Drop when inode != Root:
                 Drop(inode);
@@ -251,11 +258,11 @@ sealed class VolumeStore
         if (inode.IsOrphan)
         {
             _orphanBlocks += sign * inode.ChargedBlocks;
-            _orphans += sign;
+            _orphans += sign * (1 + ExtraFilesOf(inode.Attributes.Extended));
             return;
         }
         _blocks += sign * inode.ChargedBlocks;
-        _files += sign * ExtraFilesOf(inode.Attributes.Target);
+        _files += sign * (ExtraFilesOf(inode.Attributes.Target) + ExtraFilesOf(inode.Attributes.Extended));
         _checksum ^= inode.AttributesHash ^ inode.Content.Hash;
     }
 }

@@ -14,6 +14,7 @@ static class TarHeaders
 
     const int TypeAt = 156, ExtensionBytesMax = 1 << 20;
     const char HardLink = '1', Pax = 'x', LongName = 'L', LongLink = 'K';
+    const string AttributeKeyword = "SCHILY.xattr.";
     const string Ustar = "ustar\u000000";
 
     static readonly Range Name = ..100, Mode = 100..108, User = 108..116, Group = 116..124, Size = 124..136,
@@ -42,6 +43,8 @@ static class TarHeaders
             {
                 case Pax:
                     ParsePax(ReadExtension(tar, header), extended);
+                    if (extended.Sum(static one => one.Key.Length + one.Value.Length) > ExtensionBytesMax)
+                        throw Malformed();
                     break;
                 case (LongName or LongLink) and var type:
                     extended[type == LongName ? "path" : "linkpath"] = ReadExtension(tar, header).TrimEnd('\0');
@@ -69,6 +72,8 @@ static class TarHeaders
         ExtendNumber("size", size, Size);
         ExtendNumber("uid", attributes.Owner.User, User);
         ExtendNumber("gid", attributes.Owner.Group, Group);
+        foreach (var (name, value) in ExtendedAttributes.Unpack(attributes.Extended))
+            Extend(AttributeKeyword + name.Replace("%", "%25").Replace("=", "%3D"), value);
         tar.Write(HeaderOf(Pax, new("PaxHeader", attributes with { Target = "" }), pax.Length));
         tar.Write(ByteNames.Encoding.GetBytes(pax.ToString()));
         tar.Write(PaddingOf(pax.Length));
@@ -139,6 +144,7 @@ static class TarHeaders
             Size = kind == InodeKind.File && !hasTarget ? (long)Math.Clamp(Number("size", Size), 0, long.MaxValue) : 0,
             Modified = long.CreateSaturating(seconds * InodeAttributes.NanosecondsPerSecond),
             Target = target,
+            Extended = AttributesIn(extended),
         }, type == HardLink);
 
         string TextAt(Range field) => ByteNames.Terminated(header.AsSpan(field));
@@ -148,6 +154,15 @@ static class TarHeaders
                 : decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number
                 : throw Malformed();
     }
+
+    static string AttributesIn(Dictionary<string, string> extended) => ExtendedAttributes.Pack(
+        new(extended.Where(static one => ExtendedAttributes.IsKept(one.Key)).ToDictionary(), StringComparer.Ordinal))
+        ?? throw new InvalidDataException("a file has more than 64 KiB of extended attributes");
+
+    /// <summary>GNU tar escapes two characters of an attribute's name.</summary>
+    static string? AttributeOf(string keyword) => keyword.StartsWith(AttributeKeyword, StringComparison.Ordinal)
+        && keyword[AttributeKeyword.Length..].Replace("%3D", "=").Replace("%25", "%") is var name
+        && ExtendedAttributes.IsKept(name) ? name : null;
 
     static string ReadExtension(Stream tar, byte[] header)
     {
@@ -170,8 +185,8 @@ static class TarHeaders
             var keyword = records[(space + 1)..equals].ToString();
             if (keyword.StartsWith("GNU.sparse.", StringComparison.Ordinal))
                 throw Unsupported();
-            if (Keywords.Contains(keyword))
-                extended[keyword] = records[(equals + 1)..(length - 1)].ToString();
+            if ((Keywords.Contains(keyword) ? keyword : AttributeOf(keyword)) is { } kept)
+                extended[kept] = records[(equals + 1)..(length - 1)].ToString();
             records = records[length..];
         }
     }

@@ -88,13 +88,18 @@ sealed class VolumeTree(FileOperations files)
     }
 
     /// <summary>Sets what an archive says about an inode of the same kind.</summary>
-    public void Describe(Inode inode, InodeAttributes source) => files.Change(inode, inode.Attributes with
+    public void Describe(Inode inode, InodeAttributes source)
     {
-        Mode = source.Mode,
-        Owner = source.Owner,
-        Modified = source.Modified,
-        IsPlaceholder = source.IsPlaceholder,
-    });
+        if (files.KeepsExtended && source.Extended != inode.Attributes.Extended)
+            Require(files.ReplaceExtended(inode, source.Extended), "");
+        files.Change(inode, inode.Attributes with
+        {
+            Mode = source.Mode,
+            Owner = source.Owner,
+            Modified = source.Modified,
+            IsPlaceholder = source.IsPlaceholder,
+        });
+    }
 
     /// <summary>Each piece is valid until the next.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Read(Inode file)
