@@ -52,6 +52,8 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             Ports = NetworkReader.ReadPorts(service),
         };
         UnsupportedKeys.Report(service);
+        if (EarlyAnswers.WarningOf(planned.Settings) is { } warning)
+            service.Warn(warning);
         return RedisRule.Apply(planned, service);
     }
 

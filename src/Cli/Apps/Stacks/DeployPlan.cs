@@ -43,7 +43,8 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         bool HasOwnApp() => ProcessProject.HasOwnApp(path);
     }
 
-    public List<string> Warnings() => Compose?.Report.Warnings() ?? [];
+    public List<string> Warnings() => Compose?.Report.Warnings()
+        ?? (Image is ImageSource.Registry(var name) && EarlyAnswers.WarningOf(new("", name)) is { } one ? [one] : []);
 
     public List<string> Notes()
     {

@@ -104,6 +104,14 @@ public sealed class ComposeKeyTests : ComposeTest
     }
 
     [Theory]
+    [InlineData("image: 'mongo:8'", "journal=true")]
+    [InlineData("image: postgres, command: -c synchronous_commit=off", "remove synchronous_commit=off")]
+    [InlineData("image: mariadb, command: --innodb-flush-log-at-trx-commit=2", "^$")]
+    [InlineData("image: mongo-express", "^$")]
+    public void A_program_that_answers_before_it_writes_gets_a_warning(string keys, string warning)
+        => Assert.Matches(warning, string.Concat(Plan($"services: {{ db: {{ {keys} }} }}").Warnings()));
+
+    [Theory]
     [InlineData("image: 'redis:7'", $"redis-server {Log}")]
     [InlineData("image: valkey/valkey, command: --save 60 1", $"--save 60 1 {Log}")]
     [InlineData("image: redis, command: redis-server --appendonly yes", $"redis-server {Log}")]
