@@ -21,11 +21,22 @@ static class ChangeVerbs
     public static Command Switch(CliContext context, string verb, AdminRoute<AppChangeView> route, string description)
     {
         var app = new AppArgument();
+        var service = ServiceVerbs.Option($"{verb} only this service of a stack");
         return Verb.Ask(context, verb, description, async (parsed, admin, _, cancel) =>
         {
+            if (parsed.GetValue(service) is { } only)
+            {
+                var isEnabled = verb == "enable";
+                var ofService = isEnabled ? AppProcessRoutes.EnableService : AppProcessRoutes.DisableService;
+                var begun = await admin.CallAsync(
+                    app.Route(parsed, ofService).With(AppProcessRoutes.Service, only), cancel);
+                await ServiceVerbs.AwaitAsync(admin, begun.Name, only, isEnabled, cancel);
+                ChangeClient.Report(context, parsed, begun, $"{only} of {begun.Name} is {verb}d");
+                return;
+            }
             var change = await admin.CallAsync(app.Route(parsed, route), cancel);
             ChangeClient.Report(context, parsed, change, $"{change.Name} is {verb}d");
-        }, app);
+        }, app, service);
     }
 
     public static Command Remove(CliContext context)

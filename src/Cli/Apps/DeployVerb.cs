@@ -38,12 +38,13 @@ static class DeployVerb
         var noBuild = new Option<bool>("--no-build") { Description = "deploy the folder without building it" };
         var pull = new Option<bool>("--pull") { Description = "look up the tags of the services' images again" };
         var force = new Option<bool>("--force") { Description = "even if a service may start without its data" };
+        var reset = new Option<bool>(KeptFlags.ResetOption) { Description = "Compose: drop the last deploy's flags" };
         var dryRun = new Option<bool>("--dry-run") { Description = "only show what would run; needs no node" };
         var showSecrets = new Option<bool>("--show-secrets") { Description = "with --dry-run: show variables' values" };
         Symbol[] all =
         [
             folder, name, isPublic, isPrivate, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
-            showSecrets,
+            showSecrets, reset,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
         {
@@ -63,8 +64,15 @@ static class DeployVerb
             };
             if (parsed.GetValue(showSecrets) && !flags.IsDryRun)
                 throw new CliException(ExitCode.Usage, "Usage", "--show-secrets needs --dry-run");
-            var path = parsed.GetValue(folder)!;
-            if (DeployPlan.Load(path, flags, stack.FlagsOf(parsed), context.Environment) is not { } plan)
+            var (path, compose) = (parsed.GetValue(folder)!, stack.FlagsOf(parsed));
+            var isCompose = DeployPlan.IsCompose(path, flags, compose);
+            if (parsed.GetValue(reset) && !isCompose)
+                throw new CliException(ExitCode.Usage, "Usage", $"{KeptFlags.ResetOption} is for a Compose file");
+            var plan = isCompose && !flags.IsDryRun && !parsed.GetValue(reset)
+                ? await new KeptFlags(path, flags, compose, context.Environment).LoadAsync(
+                    app => FindChoicesAsync(context, parsed, app, cancel), line => context.Say(parsed, line))
+                : DeployPlan.Load(path, flags, compose, context.Environment);
+            if (plan is null)
                 await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, cancel);
             else if (flags.IsDryRun)
                 new PlanPrinter(context, parsed).PrintDryRun(plan, parsed.GetValue(showSecrets));
@@ -72,6 +80,21 @@ static class DeployVerb
                 await DeployProcessAsync(context, parsed, plan, cancel);
             return ExitCode.Ok;
         }, all);
+    }
+
+    static async Task<ComposeChoices> FindChoicesAsync(
+        CliContext context, ParseResult parsed, string app, CancellationToken cancel)
+    {
+        using var admin = context.Admin(parsed);
+        try
+        {
+            return await admin.CallAsync(AppProcessRoutes.GetChoices.With(AppRoutes.App, app), cancel);
+        }
+        catch (CliException e) when (e.ExitCode == ExitCode.NotFound || e.Code == AdminErrors.Denied)
+        {
+            // A node of 0.5.0 lacks the route. A lack of rights is explained by the deploy itself.
+            return new();
+        }
     }
 
     static async Task DeployProcessAsync(

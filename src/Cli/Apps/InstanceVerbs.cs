@@ -43,13 +43,15 @@ static class InstanceVerbs
     {
         var app = new AppArgument();
         var counts = new Argument<string[]>("counts")
-        { Description = "instances by process type, as in web=3 worker=0", Arity = ArgumentArity.OneOrMore };
+        { Description = "by process type or service, as in web=3 worker=0", Arity = ArgumentArity.OneOrMore };
         return Verb.Ask(context, "scale", "Set the number of instances", async (parsed, admin, print, cancel) =>
         {
             var request = new AppScaleRequest(ParseCounts(parsed.GetValue(counts)!));
             var change = await admin.CallAsync(app.Route(parsed, AppProcessRoutes.Scale), request, cancel);
             foreach (var note in change.Notes)
                 context.Say(parsed, note);
+            foreach (var (name, count) in request.Counts.Where(static one => one.Key is not ("web" or "stack")))
+                await ServiceVerbs.AwaitAsync(admin, change.Name, name, isEnabled: count > 0, cancel);
             var instances = await SettleAsync(admin, app.Route(parsed, AppProcessRoutes.ListInstances), cancel);
             Print(context, print, instances);
             if (instances.Formation is var (_, ready, wanted) && ready < wanted)

@@ -92,12 +92,14 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             {
                 Exports = addOns.SelectMany(static one => one.Exports).ToDictionary(),
             };
-            if (!Project.Manifest.Process!.HasOwnCode)
+            var image = plan.Image
+                ?? (check.ImportsArchive && Project.Flags.Image is { } path ? new ImageSource.Archive(path) : null);
+            if (image is not null || plan.Compose is not null)
                 builder.SayWhatImagesIgnore();
             if (plan.Compose is { } compose)
                 return await stack.AddServicesAsync(Project.Draft, Pin(compose, check), cancel);
             context.Say(parsed, $"building {Project.Draft.Name}");
-            var build = plan.Image is { } image ? await stack.ImportAppAsync(Project, image, cancel)
+            var build = image is not null ? await stack.ImportAppAsync(Project, image, cancel)
                 : await builder.BuildAsync(check.HasDatabase, cancel);
             var pulled = addOns.Where((_, index) => Project.Flags.Pulls || !check.AddOns![index].IsStored);
             return await stack.AddServicesAsync(build, pulled.Select(PlannedService.Of), cancel);

@@ -44,7 +44,7 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
     string Describe(AppRolloutView progress) => progress.Step switch
     {
         "preparing" => $"unpacking version {progress.Version}",
-        "stopping" when IsStack => "stopping what has changed; requests wait meanwhile",
+        "stopping" when IsStack => "stopping what has changed",
         "stopping" => "stopping the old instances; requests wait meanwhile",
         "releasing" => "running the release command",
         _ => $"{progress.Step} version {progress.Version}",

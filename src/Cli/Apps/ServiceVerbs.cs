@@ -33,6 +33,26 @@ static class ServiceVerbs
             context.PrintWrapped($"{service.Name}: {service.Problem}");
     }
 
+    /// <summary>Waits until a disabled service has stopped, or an enabled one has begun to start.</summary>
+    /// <exception cref="CliException">That has not happened in time.</exception>
+    public static async Task AwaitAsync(
+        AdminClient admin, string app, string service, bool isEnabled, CancellationToken cancel)
+    {
+        var list = AppProcessRoutes.ListInstances.With(AppRoutes.App, app).With(AppProcessRoutes.Service, service);
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(PollInterval, cancel))
+        {
+            // Without a node, the whole stack is stopped.
+            if ((await admin.CallAsync(list, cancel)).Services is not [{ Node: not null } now]
+                || (now.State == "stopped") != isEnabled)
+                return;
+            if (waited.Elapsed > RestartWait)
+            {
+                throw new CliException(
+                    ExitCode.Timeout, "Timeout", $"{now.Name} is still {now.State}", $"see `quil app ps {app}`");
+            }
+        }
+    }
+
     /// <summary>Restarts a service, and waits until it runs again or has failed.</summary>
     /// <exception cref="CliException">It has not come back.</exception>
     public static async Task<AppInstancesView> RestartAsync(

@@ -16,7 +16,7 @@ sealed class AppChangeReplies(AdminContext context)
             var update = await change(http, apps);
             var isBranch = update.App.Name != AppRequests.Name(http);
             if (written.Count > 0 && !isBranch && (update.Rollout is not null || update.App.IsDisabled))
-                update = update with { Notes = [.. update.Notes, DiscardedFiles.Report(written)] };
+                update = update with { Notes = [.. update.Notes, .. DiscardedFiles.Notes(written)] };
             if (update.Rollout is not { } rollout)
                 return await WhenServedAsync(apps, update, http.RequestAborted);
             if (http.Flag(AppRoutes.Detach))

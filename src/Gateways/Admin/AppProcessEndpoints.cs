@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -21,11 +22,14 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     [
         AppProcessRoutes.Check.Handle(context, CheckAsync),
         _changes.Handle(AppProcessRoutes.Deploy, DeployAsync),
+        AppProcessRoutes.GetChoices.Handle(context, GetChoicesAsync),
         AppProcessRoutes.GetRollout.Handle(context, ProgressAsync),
         AppProcessRoutes.CancelRollout.Handle(context, CancelAsync),
         AppProcessRoutes.ListInstances.Handle(context, ListAsync),
         _changes.Handle(AppProcessRoutes.Restart, RestartAsync),
         AppProcessRoutes.RestartService.Handle(context, RestartServiceAsync),
+        _changes.Handle(AppProcessRoutes.DisableService, (http, apps) => EnableAsync(http, apps, isEnabled: false)),
+        _changes.Handle(AppProcessRoutes.EnableService, (http, apps) => EnableAsync(http, apps, isEnabled: true)),
         _changes.Handle(AppProcessRoutes.Scale, ScaleAsync),
     ];
 
@@ -56,6 +60,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         {
             HasVolume = manifest.Process.HasVolumes,
             TakesLayers = await apps.ProcessDeployer.TakesLayersAsync(http.RequestAborted),
+            ImportsArchive = await apps.ProcessDeployer.ImportsArchiveAsync(manifest.Name, http.RequestAborted),
             Platform = support?.Platform,
             Warnings = await AppProcessViews.WarningsAsync(apps, manifest),
             Digests = manifest.Process.IsCompose
@@ -63,6 +68,17 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             AddOns = [.. AddOns.In(manifest.Process)
                 .Select(static one => new AppAddOnView(one.Name, one.Reference, one.Image is not null))],
         };
+    }
+
+    static async Task<ComposeChoices> GetChoicesAsync(HttpContext http, AppPlatform apps)
+        => await apps.ProcessDeployer.FindChoicesAsync(AppRequests.Name(http), http.RequestAborted) ?? new();
+
+    static StackService ServiceOf(HttpContext http, DeployedApp app, string otherwise)
+    {
+        var process = app.Manifest.Process!;
+        var name = ServiceTargets.Require(http.PathValue(AppProcessRoutes.Service), ServiceTargets.NamesOf(process));
+        return process.Stack?.Find(name)
+            ?? throw AdminException.BadRequest($"{name} is the app's own process; {otherwise}");
     }
 
     static async Task<AppUpdate> DeployAsync(HttpContext http, AppPlatform apps)
@@ -121,11 +137,18 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     async Task<AppServiceView> RestartServiceAsync(HttpContext http, AppPlatform apps)
     {
         var app = await AppRequests.FindProcessAppAsync(context, http, apps);
-        var process = app.Manifest.Process!;
-        var name = ServiceTargets.Require(http.PathValue(AppProcessRoutes.Service), ServiceTargets.NamesOf(process));
-        var service = process.Stack?.Find(name)
-            ?? throw AdminException.BadRequest($"{name} is the app's own process; restart it without --service");
-        return AppProcessViews.ServiceOf(service, await (await apps.Client.ProcessesAsync()).RestartAsync(app, name));
+        var service = ServiceOf(http, app, "restart it without --service");
+        var processes = await apps.Client.ProcessesAsync();
+        return AppProcessViews.ServiceOf(service, await processes.RestartAsync(app, service.Name));
+    }
+
+    async Task<AppUpdate> EnableAsync(HttpContext http, AppPlatform apps, bool isEnabled)
+    {
+        var app = await AppRequests.FindProcessAppAsync(context, http, apps);
+        var service = ServiceOf(http, app, "use `quil app scale`");
+        // An earlier leader does not know the call.
+        await context.Services!.RequireLevelAsync(ChainLevel.Longevity, "disabling a service", http.RequestAborted);
+        return AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.EnableService(app.Name, service.Name, isEnabled)));
     }
 
     async Task<AppUpdate> RestartAsync(HttpContext http, AppPlatform apps)

@@ -71,6 +71,7 @@ static class AppProcessViews
     {
         var warnings = DiscardedFiles.Warnings(manifest.Process!, await FindWrittenAsync(apps, manifest.Name));
         var live = apps.Client.Directory.Find(manifest.Name);
+        warnings.AddRange(StackHazards.ChangedVariables(live?.Manifest.Process?.Stack, manifest.Process!.Stack));
         warnings.AddRange(StackRules.Dropped(live?.Manifest.Process?.Stack, manifest.Process!));
         warnings.AddRange(StackNetworks.Warnings(manifest.Process!));
         warnings.AddRange(AddOns.Overridden(manifest, live?.Secrets.Keys ?? []));

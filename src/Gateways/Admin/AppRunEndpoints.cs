@@ -93,8 +93,9 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
         if (request is not { Command: [_, ..] command } || command.Any(static word => word?.Contains('\0') != false))
             throw AdminException.BadRequest("""the body must be like {"command":["ls","-l"]}""");
         var app = await AppRequests.FindProcessAppAsync(context, http, apps);
+        var remedy = app.Manifest.Process!.IsCompose ? "; a service of a profile needs a deploy with --profile" : "";
         var service = request.Service is { } name
-            ? ServiceTargets.Require(name, ServiceTargets.NamesOf(app.Manifest.Process!)) : null;
+            ? ServiceTargets.Require(name, ServiceTargets.NamesOf(app.Manifest.Process), remedy) : null;
         var options = OptionsOf(request);
         if (options is not null)
             await context.Services!.RequireLevelAsync(ChainLevel.Longevity, "--user or --tty", http.RequestAborted);

@@ -151,7 +151,7 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     /// <summary>A public certificate cannot cover a name under localhost.</summary>
     string HostOf(string name, bool isSecure)
-        => isSecure && Domain is null && ports.Directory.Find(name)?.Manifest.Http.Hosts is [var own, ..]
+        => isSecure && Domain is null && ports.Directory.Find(name)?.Manifest.Http.MainHost() is { } own
             ? own : new AppHosts(Domain).HostOf(name);
 
     T Create<T>(ref T? part, Func<T> create)

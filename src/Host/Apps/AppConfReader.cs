@@ -123,11 +123,14 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
         Change(section, "idle",
             process => process with { Idle = UnlessOff("idle") is null ? null : section.DurationOrNull("idle") });
         Change(root, "database", process => process with { HasDatabase = root.Bool("database") });
-        Change(root, "volume", process => process with { Volumes = ReadVolumes() });
+        Change(root, "volume", process => ReadVolumes() is { } paths ? process with { Volumes = paths }
+            : process with { Volumes = null, Image = WithoutVolumes(process.Image) });
         Change(root, "tcp", process => process with { Tcp = ReadPublishedPorts() });
         Change(root, "with", ReadAddOns);
         Change(root, "strict-isolation", process => process with { IsStrict = root.Bool("strict-isolation") });
     }
+
+    static ImageConfig? WithoutVolumes(ImageConfig? image) => image is null ? null : image with { Volumes = null };
 
     AppProcess ReadAddOns(AppProcess process)
     {
@@ -172,11 +175,29 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             SetHttp("public", _app.Http with { IsPublic = isPublic });
         if (section.TextListOrNull("hosts") is { } hosts)
             SetHttp("hosts", _app.Http with { Hosts = [.. hosts.Select(host => host.ToLowerInvariant()).Distinct()] });
+        if (section.Has("services") && ReadHostTargets(section) is [_, ..] targets)
+        {
+            var all = _app.Http.Hosts.Union(targets.Select(static one => one.Host));
+            SetHttp("services", _app.Http with { Hosts = [.. all], Targets = targets });
+        }
         if (section.TextListOrNull("routes") is { } routes)
             SetHttp("routes", _app.Http with { Routes = routes });
         // The client applies it, since only that knows the ports of the Compose file.
         if (section.TextOrNull("service") is not null && _app.Process is not { IsCompose: true })
             section.Reject("names the web service of a Compose file, but this deploy uses none", "service");
+    }
+
+    static List<HostTarget> ReadHostTargets(HoconReader http)
+    {
+        var targets = new Dictionary<string, ServicePort>();
+        foreach (var (host, value) in http.TextEntries("services"))
+        {
+            if (ServiceTargets.Parse(value) is not { } target)
+                http.Child("services").Reject("must be like `\"api.shop.example\" = \"api:3000\"`, with quotes", host);
+            else if (!targets.TryAdd(host.ToLowerInvariant(), target))
+                http.Child("services").Reject("is listed twice; remove one", host);
+        }
+        return [.. targets.Select(static one => new HostTarget(one.Key, one.Value))];
     }
 
     void ReadLimits(HoconReader section)

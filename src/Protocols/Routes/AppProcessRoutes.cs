@@ -43,6 +43,10 @@ static class AppProcessRoutes
             + "as the zip file `site`. Each missing archive follows, named by its SHA-256.",
     };
 
+    public static readonly AdminRoute<ComposeChoices> GetChoices = new(
+        "GET apps/{app}/choices", "Get the flags that the next deploy of a stack keeps", ProcessBuildJson.Default)
+    { Commands = "quil app deploy", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };
+
     public static readonly AdminRoute<AppRolloutView> GetRollout = new(
         "GET apps/{app}/rollouts/{rollout}", "Get the progress of a rollout", AppViewJson.Default)
     {
@@ -78,6 +82,14 @@ static class AppProcessRoutes
         Right = AdminRight.Deploy,
         Remark = "The response is the service just before the restart, which changes its `started`.",
     };
+
+    public static readonly AdminRoute<AppChangeView> DisableService = new(
+        "POST apps/{app}/services/{service}/disable", "Begin to stop one service of a stack", AppViewJson.Default)
+    { Commands = "quil app disable", Parameters = [AppRoutes.App, Service], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> EnableService = new(
+        "POST apps/{app}/services/{service}/enable", "Begin to start a disabled service", AppViewJson.Default)
+    { Commands = "quil app enable", Parameters = [AppRoutes.App, Service], IsLongRunning = true };
 
     public static readonly AdminRoute<AppScaleRequest, AppChangeView> Scale = new(
         "POST apps/{app}/scale", "Set the number of instances", AppViewJson.Default)

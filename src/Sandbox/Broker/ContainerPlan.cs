@@ -7,6 +7,8 @@ sealed record ContainerPlan(IdRange Ids, ImageUser User, string[] Unshare, Conta
     /// <summary>Parents come first.</summary>
     public required ServiceMount[] Mounts { get; init; }
 
+    public required BindVersion Binds { get; init; }
+
     /// <summary>The folders of the mounts' archives, by hash.</summary>
     public required Dictionary<string, string> Archives { get; init; }
 

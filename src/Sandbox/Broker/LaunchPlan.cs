@@ -26,6 +26,12 @@ sealed record LaunchPlan
     /// <summary>The lowest comes first.</summary>
     public required string[] Layers { get; init; }
 
+    /// <summary>The <see cref="Changes"/> of a sandbox that has ended, which this one takes over.</summary>
+    public string? EarlierChanges { get; init; }
+
+    /// <summary>The folder that gets the entries of the image's <c>/data</c> that it lacks.</summary>
+    public string? SeededData { get; init; }
+
     /// <summary>The sources of bind mounts, by target.</summary>
     public Dictionary<string, string> Binds { get; init; } = [];
 

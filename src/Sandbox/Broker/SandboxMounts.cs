@@ -30,12 +30,16 @@ static class SandboxMounts
             ThreadNamespaces.AddLoopbackAddress(IPAddress.Parse(address), alias);
         // Relative paths need no escaping in the options of a mount.
         Directory.SetCurrentDirectory(plan.Folder);
+        var continues = TryTakeEarlierChanges(plan);
         if (!TryMountOverlay(plan))
         {
-            CopyLayers(plan, streams);
+            if (!continues)
+                CopyLayers(plan, streams);
             ThreadNamespaces.Bind(LaunchPlan.Changes, LaunchPlan.Merged);
         }
         ThreadNamespaces.Mount("tmpfs", LaunchPlan.SharedMemory, SharedMemoryOptions);
+        if (plan.SeededData is { } data)
+            DataSeeder.Seed(Path.Join(plan.Folder, LaunchPlan.Merged, ProcessSpec.DataPath), data);
         foreach (var (target, source) in plan.Binds)
             ThreadNamespaces.Bind(source, target);
         foreach (var (target, mount) in plan.VolumeBinds)
@@ -52,6 +56,15 @@ static class SandboxMounts
         Directory.SetCurrentDirectory("/");
     }
 
+    static bool TryTakeEarlierChanges(LaunchPlan plan)
+    {
+        if (!Directory.Exists(plan.EarlierChanges))
+            return false;
+        Directory.Delete(LaunchPlan.Changes);
+        Directory.Move(plan.EarlierChanges, LaunchPlan.Changes);
+        return true;
+    }
+
     static void WriteLine(SafeHandle pipe, string line)
     {
         using var borrowed = new SafeFileHandle(pipe.DangerousGetHandle(), ownsHandle: false);
@@ -65,8 +78,9 @@ static class SandboxMounts
         try
         {
             // Without "volatile", each unmount would sync the node's whole disk.
+            // With an index, the changes would belong to one mount, and the next sandbox could not take them over.
             ThreadNamespaces.Mount("overlay", LaunchPlan.Merged, $"lowerdir={string.Join(':', plan.Layers.Reverse())},"
-                + $"upperdir={LaunchPlan.Changes},workdir={LaunchPlan.Work},userxattr,volatile",
+                + $"upperdir={LaunchPlan.Changes},workdir={LaunchPlan.Work},userxattr,volatile,index=off",
                 allowsSetId: plan.Container?.Runc is not null);
         }
         catch (IOException)

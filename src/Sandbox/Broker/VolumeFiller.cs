@@ -44,18 +44,17 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
     /// <summary>Creates a bind, or brings it up to date with the project.</summary>
     public void Update(ServiceMount bind, Action<string> note)
     {
-        if (bind.Archive is not { } archive)
-        {
-            using var folder = volume.Ensure(bind.Source!, _ofRoot);
-            if (!bind.IsReadOnly && folder.IsDirectory && folder.Rights == _ofRoot && IsEmpty(folder))
-                folder.Rights = _ofUser;
-            return;
-        }
         // Root can write anyway, and other services expect the owner that a developer's files usually have.
         var rights = plan.User.Id != 0 && !bind.IsReadOnly ? _ofUser
             : plan.Ids.Rights(IdRange.AppId, IdRange.AppId, ConfinedTree.FolderMode);
         using var staging = OpenStaging();
-        new BindUpdate(volume, staging, bind.Source!, rights, note).Run(archive, plan.Archives[archive.Sha256]);
+        new BindUpdate(volume, staging, bind.Source!, plan.Binds, rights, note)
+            .Run(bind.Archive, bind.Archive is { } archive ? plan.Archives[archive.Sha256] : null);
+        if (bind.Archive is not null)
+            return;
+        using var folder = volume.Ensure(bind.Source!, _ofRoot);
+        if (!bind.IsReadOnly && folder.IsDirectory && folder.Rights == _ofRoot && IsEmpty(folder))
+            folder.Rights = _ofUser;
     }
 
     static void Delete(PinnedPath folder, string name) => SystemTool.Run(["/bin/rm", "-rf", $"{folder.Path}/{name}"]);

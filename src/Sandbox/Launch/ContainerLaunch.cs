@@ -63,6 +63,7 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
         Container = new(_ids, _user, [.. BecomeUser(), settings.RequireProgram("unshare")], _container.Init)
         {
             Mounts = [.. Mounts.OrderBy(mount => mount.Path, StringComparer.Ordinal)],
+            Binds = _container.Binds,
             Archives = _spec.MountedArchives().ToDictionary(hash => hash, hash => Inodes.RealPath(pathOf(hash))!),
             Files = [.. _container.Files],
             SystemFiles = [.. SystemFiles().ExceptBy(MountPoints, file => file.Path)],

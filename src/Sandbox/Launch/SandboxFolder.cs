@@ -93,7 +93,8 @@ sealed class SandboxFolder
         ];
         var variables = new Dictionary<string, string>(Spec.Environment);
         variables.TryAdd("PATH", string.Join(':', path));
-        variables.TryAdd("HOME", User?.Home ?? (Spec.IsImage || Spec.IsReadOnly ? "/tmp" : Spec.MountPoint));
+        variables.TryAdd("HOME",
+            User?.Home ?? FindHome() ?? (Spec.IsImage || Spec.IsReadOnly ? "/tmp" : Spec.MountPoint));
         foreach (var (name, value) in MemoryHints.Variables(Spec.Limits.MemoryBytes))
         {
             // Some images change their mode of operation with a number of workers.
@@ -127,6 +128,21 @@ sealed class SandboxFolder
         {
             if (ReadText(script) is ['#', '!', ..] text)
                 Tree.AddFile($"{TopLayer}/{script}", text.Replace($"{Spec.MountPoint}/.venv/", $"{mountPoint}/.venv/"));
+        }
+    }
+
+    /// <summary>An image may have installed packages in its user's home, and run as another user.</summary>
+    string? FindHome()
+    {
+        try
+        {
+            return Spec.HomeOf is { } user
+                && ImageUser.Resolve(user, ReadText("etc/passwd") ?? "", ReadText("etc/group") ?? "").Home
+                    is not "/" and var home ? home : null;
+        }
+        catch (Refusal)
+        {
+            return null;
         }
     }
 

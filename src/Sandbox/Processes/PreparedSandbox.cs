@@ -45,6 +45,9 @@ sealed class PreparedSandbox : IDisposable
                     ? new(host, settings.RequireIp(), spec.Networks, spec.IsInternal) : null,
                 IsStrict = spec.IsStrict,
                 StopSignal = spec.StopSignal,
+                EarlierChanges = spec.KeptFiles?.Folder,
+                SeededData = spec is { SeedsData: true, IsImage: true, DataFolder: { } data }
+                    ? Path.GetFullPath(data) : null,
             };
             Plan = CgroupOf(settings, _id)?.Apply(plan, spec.IsBackground) ?? plan;
         }

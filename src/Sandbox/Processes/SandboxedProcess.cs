@@ -14,6 +14,7 @@ sealed class SandboxedProcess : ISandboxedProcess
     readonly StandardStreams _streams;
     readonly BrokerClient _broker;
     readonly OutboundRelay? _relay;
+    Task _filesReleased = Task.CompletedTask;
 
     /// <summary>Starts the command, and takes over the prepared sandbox.</summary>
     public SandboxedProcess(BrokerProcess broker, PreparedSandbox sandbox, OutboundAccess? outbound)
@@ -129,6 +130,7 @@ sealed class SandboxedProcess : ISandboxedProcess
         await Task.WhenAll(Started, _streams.RunAsync(_broker.Exited, _killed.Token))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var exit = await _broker.Exited;
+        OfferFiles(exit);
         _streams.Dispose();
         foreach (var listener in _listeners.Values)
             listener.Dispose();
@@ -141,11 +143,24 @@ sealed class SandboxedProcess : ISandboxedProcess
             ? Sandbox.Plan.Exceeded(ExitCause.MemoryLimit, exit.Code) : exit;
     }
 
+    /// <summary>After a failed setup, they may be incomplete, or still be with the sandbox before this one.</summary>
+    void OfferFiles(ProcessExit exit)
+    {
+        var hasFiles = Sandbox.Plan.EarlierChanges is { } earlier
+            ? !Directory.Exists(earlier) : Started.IsCompletedSuccessfully;
+        if (!hasFiles || Sandbox.Spec.KeptFiles is not { } kept)
+            return;
+        // With files above the limit, every further start would be killed too.
+        _filesReleased = kept.HoldAsync(
+            exit.Cause == ExitCause.DiskLimit ? null : Path.Join(Sandbox.Plan.Folder, LaunchPlan.Changes));
+    }
+
     async Task RemoveAsync()
     {
         await Exited;
         // Its successor needs the addresses in the hub.
         var closed = _relay?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+        await _filesReleased;
         if (Sandbox.Spec.OnDiscarded is { } report && await FindWrittenAsync() is [_, ..] written)
             report(written);
         await Blocking.RunAsync(Sandbox.Dispose);

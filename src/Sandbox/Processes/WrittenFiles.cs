@@ -18,7 +18,8 @@ sealed class WrittenFiles(ProcessSpec spec, LaunchPlan plan)
     public IReadOnlyList<WrittenFolder> Find()
     {
         var data = spec.DataFolder ?? Path.Join(plan.Folder, ProcessSpec.DataPath);
-        _pending.Enqueue(new(new(data), ProcessSpec.DataPath, ProcessSpec.DataPath, []));
+        _pending.Enqueue(new(new(data), ProcessSpec.DataPath, ProcessSpec.DataPath, plan.SeededData is null ? []
+            : [.. plan.Layers.Select(layer => Path.Join(plan.Folder, layer, ProcessSpec.DataPath))]));
         _pending.Enqueue(new(new(Path.Join(plan.Folder, LaunchPlan.Changes)), spec.MountPoint, spec.MountPoint,
             [.. plan.Layers.Select(layer => Path.Join(plan.Folder, layer))]));
         while (_entries < EntriesMax && _pending.TryDequeue(out var folder))

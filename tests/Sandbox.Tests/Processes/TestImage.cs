@@ -19,8 +19,8 @@ sealed class RuncFactAttribute : FactAttribute
 /// <summary>The machine's BusyBox, and a user <c>web</c> with a private folder.</summary>
 static class TestImage
 {
-    const string Applets
-        = "sh cat chown grep hostname id ln ls mkdir nc sleep stat start-stop-daemon touch unshare wget httpd";
+    const string Applets = "find mv rm sort "
+        + "sh cat chown grep hostname id ln ls mkdir nc sleep stat start-stop-daemon touch unshare wget httpd";
 
     public static Task<TestArchive> BusyBox => field ??= BuildAsync();
 

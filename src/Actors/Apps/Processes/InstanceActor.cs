@@ -116,7 +116,9 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
         var services = stack?.Statuses;
         if (request.Operation == InstanceOperation.RestartService)
             return new() { Services = stack?.Restart(request.Service!) == true ? services : null };
-        return await MeasureAsync(_instance.Link?.Process, request) with { Services = services };
+        var own = await MeasureAsync(_instance.Link?.Process, request) with { Services = services };
+        return request.FindsWritten && stack is not null
+            ? own with { Written = [.. own.Written ?? [], .. await stack.FindWrittenAsync()] } : own;
     }
 
     static async Task<InstanceResponse> MeasureAsync(ISandboxedProcess? process, InstanceRequest request) => new()

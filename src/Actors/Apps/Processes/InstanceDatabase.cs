@@ -79,6 +79,13 @@ sealed class InstanceDatabase(LocalInstance instance, bool holdsVolume) : IDispo
         Share(session);
     }
 
+    /// <summary>Gives up a shared session, whose owner then no longer waits for this instance.</summary>
+    public void Leave()
+    {
+        (Session, _hasSlot) = (null, false);
+        _slot.Leave();
+    }
+
     /// <summary>Makes the instances that share the database stop.</summary>
     public void Unshare()
     {

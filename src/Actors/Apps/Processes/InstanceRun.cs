@@ -31,7 +31,10 @@ sealed class InstanceRun(
 
     TimeSpan Now => _changes.Now;
 
-    string? Host => app.Manifest.Http.Hosts is [var first, ..] ? first : null;
+    string? Host => app.Manifest.Http.MainHost();
+
+    /// <summary>An image has as long to listen as it would have in a stack.</summary>
+    TimeSpan ListenMax => _settings.ImageReference is null ? ProcessRules.StartMax : StackStart.ListenMax;
 
     /// <summary>As under Docker, the image's own check neither fails a deploy nor causes a restart.</summary>
     string? ImageWarning => _health is { State: not ServiceState.Healthy, Problem: { } problem }
@@ -58,6 +61,7 @@ sealed class InstanceRun(
         }
         finally
         {
+            stack.BeginHandover();
             await StopAsync();
             await stack.DetachAsync();
         }
@@ -83,8 +87,10 @@ sealed class InstanceRun(
         await UntilAsync(() => _exit is not null);
         // The exit code is output too, so it waits for the command's commits.
         await database.AttachAsync();
-        if (database.Session is { } session)
-            await session.Gate.WaitAsync();
+        if (stack.Gate is { } gate)
+            await gate();
+        if (_exit is { IsSuccess: false })
+            stack.ThrowIfServiceStopped();
         console.Exit = _exit;
     }
 
@@ -140,8 +146,9 @@ sealed class InstanceRun(
     async Task<IInstanceLink> StartAsync(string name, IReadOnlyList<string> command)
     {
         ThrowIfInterrupted();
-        Func<Task>? gate = database.Session is { } session ? session.Gate.WaitAsync : null;
-        var spec = (stack.SpecInService(command) ?? await SpecOfAsync(name, command)) with
+        var spec = stack.SpecInService(command) ?? await SpecOfAsync(name, command);
+        var gate = stack.Gate;
+        spec = spec with
         {
             Console = instance.Console?.Open(gate),
             OnOutput = line =>
@@ -166,6 +173,7 @@ sealed class InstanceRun(
         var spec = InstanceSpecs.Of(app, command, scope.Account, instance.Node, stack.Running?.Specs.Exports) with
         {
             DataFolder = database.Session is { Volume: null, Folder: var folder } ? folder : null,
+            SeedsData = instance.Assigned.OwnsDatabase,
             Volume = database.Session?.Volume is { } volume ? MountsOf(volume) : null,
             OnDiscarded = folders => Log(name, DiscardedFiles.Report(folders)),
         };
@@ -206,9 +214,9 @@ sealed class InstanceRun(
         {
             // Polling adds at most a few percent to the time that a start takes.
             await PauseAsync(path is null ? PortPollMin + ((Now - began) / 50) : RetryPause);
-            if (Now - began < ProcessRules.StartMax)
+            if (Now - began < ListenMax)
                 continue;
-            var limit = $"within {ProcessRules.StartMax.TotalSeconds} s";
+            var limit = $"within {ListenMax.TotalSeconds} s";
             throw path is null
                 ? new Refusal("NotListening",
                     $"{instance.Name} did not listen on port {_settings.Port} {limit}; make it use the variable PORT")

@@ -11,14 +11,21 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
 {
     const int PasswordBytes = 16, PasswordBytesMax = 1_024;
 
+    static readonly TimeSpan DependencyPoll = TimeSpan.FromSeconds(1);
+
     readonly AppProcess _settings = app.Manifest.Process!;
 
     // No service can have this name.
     readonly string _hostName = $"#{instance.Assigned.Id}";
     bool _isOwner;
+    LocalService? _entered;
 
     /// <summary>Null if the version has no services.</summary>
     public RunningStack? Running { get; private set; }
+
+    /// <summary>What the output of the instance's process waits for; null if the app has no data.</summary>
+    public Func<Task>? Gate => _entered is not null ? Running!.PassGateAsync
+        : database.Session is { } session ? session.Gate.WaitAsync : null;
 
     /// <summary>The service in which a one-off command runs; null for the app's own code.</summary>
     StackService? CommandService => (instance.Console, _settings.Stack) switch
@@ -46,7 +53,8 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
         Running = null;
     }
 
-    /// <summary>Lets the services start, or joins them. An exclusive command in a service runs without any.</summary>
+    /// <summary>Lets the services start, or joins them. An exclusive command in a service runs without any, but
+    /// before the app's first start with those that its service depends on.</summary>
     /// <returns>Whether this instance has to wait for them.</returns>
     public async Task<bool> StartAsync(Action throwIfInterrupted)
     {
@@ -65,10 +73,18 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
         Running ??= instance.App.Stack = new(instance.App, session.Volume!, RandomText(), password) { Specs = specs };
         Running.Specs = specs;
         Running.OpenGate(session.Gate);
-        if (CommandService is not null)
+        if (CommandService is { } target)
+        {
+            if (instance.Plan?.Live is null)
+                await StartDependenciesAsync(Running, target, throwIfInterrupted);
             return false;
+        }
         var completed = instance.IsCandidate ? [] : instance.Plan?.Completed?.Split(' ') ?? [];
-        await Running.ApplyAsync(service => isRestart && service.Exports.Count == 0, completed, throwIfInterrupted);
+        var applying = Running.ApplyAsync(
+            specs.Stack.Services, service => isRestart && service.Exports.Count == 0, completed, throwIfInterrupted);
+        // The endpoint of a changed web service is closed by now. Other members need not wait for a slow stop.
+        instance.Status = instance.Status with { IsServing = Running.Endpoint is not null };
+        await applying;
         return true;
     }
 
@@ -78,8 +94,11 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
     {
         if (CommandService is not { } service)
             return null;
-        if (Running!.LinkOf(service.Name) is { } link)
+        if (Running!.Find(service.Name) is { Link: { } link } running)
+        {
+            Enter(running);
             return new([], command) { Inside = link.Process };
+        }
         var spec = Running.Specs.SpecOf(Running.Specs.Resolve(service));
         return Place(spec with
         {
@@ -95,6 +114,24 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
     {
         if (Running is { HasEnded: true })
             throw new Refusal(ProcessCalls.Outdated, "the app's services have stopped");
+    }
+
+    /// <summary>Explains the failure of a command that has ended with its service.</summary>
+    public void ThrowIfServiceStopped()
+    {
+        if (_entered is { IsStopping: true })
+            throw new Refusal(ProcessCalls.Outdated, $"its service {_entered.Name} was replaced or stopped");
+    }
+
+    /// <summary>Call it before the app's own process stops. Requests to the services go on.</summary>
+    public void BeginHandover()
+    {
+        if (!_isOwner || Running is not { } stack)
+            return;
+        if (!_settings.HasOwnCode)
+            instance.Endpoint = null;
+        foreach (var service in stack.Services)
+            service.WasLive |= database.IsAttached && instance.Plan?.Live == instance.Assigned.Generation;
     }
 
     /// <summary>Stops or parks the services after the app's other processes, and replicates the last writes.</summary>
@@ -124,6 +161,30 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
         Running?.Release(_hostName);
         if (_isOwner)
             Running?.End();
+    }
+
+    /// <summary>The command then writes and answers as its service does, through any number of sessions.</summary>
+    void Enter(LocalService service)
+    {
+        _entered = service;
+        database.Leave();
+        instance.Status = instance.Status with { IsInService = true };
+    }
+
+    /// <summary>The command also runs if one of them fails, since it may be the repair.</summary>
+    async Task StartDependenciesAsync(RunningStack stack, StackService target, Action throwIfInterrupted)
+    {
+        var needed = StackOrder.DependenciesOf(target, stack.Specs.Stack);
+        await stack.ApplyAsync(needed, static _ => false, [], throwIfInterrupted);
+        var (start, changes) = (new StackStart(stack.Specs.Stack), instance.App.Changes);
+        for (var began = changes.Now; start.FindFailure(stack.Statuses, changes.Now - began) is null;)
+        {
+            throwIfInterrupted();
+            if (await changes.UntilAsync(IsReady, DependencyPoll) || changes.Now - began >= ProcessRules.ReleaseMax)
+                return;
+        }
+
+        bool IsReady() => start.IsComplete(stack.Statuses) && StackOrder.MayStart(target, stack.Statuses);
     }
 
     string RandomText() => Convert.ToHexStringLower(scope.RandomBytes(PasswordBytes));

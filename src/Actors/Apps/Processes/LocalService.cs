@@ -28,6 +28,16 @@ sealed class LocalService(StackService settings, ServiceSpecs specs)
     /// <summary>Null while no process runs.</summary>
     public IInstanceLink? Link { get; set; }
 
+    /// <summary>Null unless it is the web service, and its current process has answered for a live version.</summary>
+    public WebEndpoint? Endpoint { get => field is { } endpoint && endpoint.Link == Link ? endpoint : null; set; }
+
+    /// <summary>Whether an instance of a live version has handed it over. It then stays within reach of clients while
+    /// the next instance starts.</summary>
+    public bool WasLive { get; set; }
+
+    /// <summary>A successor with the same settings takes them over.</summary>
+    public KeptFiles Files { get; set; } = new();
+
     public ServiceStatus Status => Supervision.Status with { Usage = Link?.Process.Usage };
 
     /// <summary>Whether it has a <see cref="ServiceRun"/>, and may therefore have a process.</summary>

@@ -55,6 +55,11 @@ sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, A
     {
         if (app.Plan is { Rollout: not null })
             throw new Refusal(AppCalls.Conflict, $"'{app.Name}' is rolling out a version; wait for that");
+        if (app.Plan?.IsDisabled(service) == true)
+        {
+            throw new Refusal(AppCalls.Conflict,
+                $"{service} is disabled; `quil app enable {app.Name} --service {service}` starts it");
+        }
         if (app.Plan?.Primary() is not { Member: { } member } primary)
             throw new Refusal(AppCalls.Conflict, $"'{app.Name}' is not running; see `quil app ps {app.Name}`");
         var request = new InstanceRequest(primary.Id, InstanceOperation.RestartService) { Service = service };

@@ -66,6 +66,7 @@ static class ProcessMetrics
         IEnumerable<Measurement<long>> ByService(Func<ServiceStatus, long> read) =>
             from app in apps.All
             from service in app.Stack?.Statuses ?? []
+            where !service.IsDisabled
             select new Measurement<long>(read(service), Tag("app", app.Name), Tag("service", service.Name));
     }
 

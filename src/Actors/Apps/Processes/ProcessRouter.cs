@@ -34,7 +34,8 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         => failed is null && TryRoute(apps.Of(app), service, null) is { } route ? new(route)
             : new(WaitAsync(app, service, failed, cancel));
 
-    static WebEndpoint? EndpointOf(LocalApp app)
+    /// <summary>An unchanged web service also answers between two instances, and while the next starts.</summary>
+    WebEndpoint? EndpointOf(LocalApp app)
     {
         var live = app.Current?.Plan?.Live;
         WebEndpoint? best = null;
@@ -44,7 +45,7 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
                 && instance.Assigned.Generation == live && (best is null || endpoint.OpenRequests < best.OpenRequests))
                 best = endpoint;
         }
-        return best;
+        return best ?? (app.Stack?.Endpoint is { } kept && app.KeepsStack(members.Self) ? kept : null);
     }
 
     static string Missing(string? service) => service is null ? "no instance became ready" : $"{service} did not start";
@@ -59,13 +60,14 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
 
     ServiceUse? TryEnterService(LocalApp app, string service)
     {
-        if (app.Stack?.Find(service) is not { Link: { } link, Status: var status }
-            || app.Current is not { Plan: { } plan } current || !KeepsWrites(app, plan))
+        if (app.Stack?.Find(service) is not { Link: { } link, Status: var status } found
+            || app.Current is not { Plan: { } plan } current || !(found.WasLive || KeepsWrites(app, plan)))
             return null;
         // It counts as a request only to keep an app awake, because that also delays each deploy.
         var maySleep = current.Manifest.Process is { Idle: not null, HasWeb: true };
         var awake = maySleep ? EndpointOf(app)?.TryEnter() : null;
-        if (maySleep && awake is null && plan.Primary()?.Status.Error is null)
+        if (maySleep && awake is null && plan is { Rollout: null, DisabledServices: null }
+            && plan.Primary()?.Status.Error is null)
             return null;
         var age = system.Scheduler.Now - DateTimeOffset.FromUnixTimeMilliseconds(status.StartedAt);
         return new(link, current.Version, status.State == ServiceState.Starting || age < ServiceListenMax, awake);
@@ -86,8 +88,7 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         var local = avoided == members.Self ? null : EndpointOf(app);
         if (local is { OpenRequests: < BusyRequests } && local.TryEnter() is { } use)
             return new(use, members.Self);
-        var ready = app.Current?.Plan?.Routable().Where(one => one.State == InstanceState.Ready)
-            .Select(one => one.Member!.Value)
+        var ready = app.Current?.Plan?.Serving().Select(one => one.Member!.Value)
             .Where(key => key == members.Self ? local is not null : key != avoided && members.IsConnected(key))
             .ToArray();
         var next = ready is null or [] ? members.Self : ready[app.NextTurn() % ready.Length];
@@ -128,6 +129,9 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
             throw Unavailable("the app was changed while the request waited");
         if (left <= TimeSpan.Zero)
             throw Unavailable($"{Missing(service)} within {ProcessRules.StartMax.TotalSeconds} s");
+        var target = service ?? current.Manifest.Process?.Stack?.Web?.Service;
+        if (current.Plan?.IsDisabled(target) == true)
+            throw Unavailable($"{target} is disabled; `quil app enable {app.Name} --service {target}` starts it");
         if ((TryRoute(app, service, failed?.Member) ?? TryRoute(app, service, null)) is { } route)
             return route;
         if (ProcessRules.Outage(current, needsWeb: service is null) is { } outage)

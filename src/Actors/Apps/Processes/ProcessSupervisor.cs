@@ -65,13 +65,15 @@ sealed class ProcessSupervisor : Keeper, IInspectable
 
     void Update()
     {
-        if (_volume is null && _scope.Ports.Databases?.Volumes is not null
-            && _app.Current?.Plan is { Live.HasVolume: true } or { Rollout.Generation.HasVolume: true })
+        var plan = _app.Current?.Plan ?? new();
+        // A command before the first start has a generation of its own.
+        Generation?[] all = [plan.Live, plan.Rollout?.Generation, plan.Primary()?.Generation];
+        if (_volume is null && _scope.Ports.Databases?.Volumes is not null && all.Any(one => one?.HasVolume == true))
         {
             _volume = new(_scope, _app, _apps.Node);
             Background.Run(_volume.RunAsync);
         }
-        if (_app.Current?.Plan is { Live.HasStack: true } or { Rollout.Generation.HasStack: true })
+        if (all.Any(one => one?.HasStack == true))
             Keep(StackActor.Name, () => StackActor.Props(_scope, _app));
         foreach (var instance in _app.Current?.Plan?.Instances.Where(one => one.Member == _scope.Self) ?? [])
         {

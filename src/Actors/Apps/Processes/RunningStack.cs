@@ -29,6 +29,10 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
 
     public IReadOnlyList<ServiceStatus> Statuses => [.. _services.Select(service => service.Status)];
 
+    /// <summary>That of the web service, if it takes requests. It outlasts the instances, like the service.</summary>
+    public WebEndpoint? Endpoint => _services.FirstOrDefault(service => service.WebPort != 0)
+        is { IsStopping: false, Endpoint: { IsOpen: true } open } ? open : null;
+
     public bool IsParked => _isParked;
 
     /// <summary>Whether its services have run on between two sessions of the volume.</summary>
@@ -108,12 +112,15 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
     public bool TryAdopt() => Interlocked.Exchange(ref _isParked, false) && !_hasEnded;
 
     /// <summary>Stops the services that differ from <see cref="Specs"/>, and then lets the new ones start.</summary>
+    /// <param name="services">Those of that version that are to run.</param>
     /// <param name="restarts">Whether an unchanged service restarts too.</param>
     /// <param name="completed">Those that have run for this generation, and do not start again.</param>
     /// <param name="throwIfInterrupted">Is called while it waits.</param>
-    public async Task ApplyAsync(Func<StackService, bool> restarts, string[] completed, Action throwIfInterrupted)
+    public async Task ApplyAsync(
+        IEnumerable<StackService> services, Func<StackService, bool> restarts, string[] completed,
+        Action throwIfInterrupted)
     {
-        var wanted = Specs.Stack.Services.Select(one => new LocalService(Specs.Resolve(one), Specs)).ToList();
+        var wanted = services.Select(one => new LocalService(Specs.Resolve(one), Specs)).ToList();
         foreach (var job in wanted.Where(service => completed.Contains(service.Name)))
             job.Supervision.Enter(ServiceState.Completed);
         var kept = StackOrder.Kept(
@@ -127,6 +134,13 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         });
         foreach (var removed in _services.Where(service => Specs.Stack.Find(service.Name) is null))
             Release(removed.Name);
+        foreach (var old in _services)
+        {
+            if (wanted.Find(next => next.Fingerprint == old.Fingerprint) is { } same)
+                same.Files = old.Files;
+            else
+                old.Files.Discard();
+        }
         _services = wanted.ConvertAll(next => kept.Contains(next.Name) ? Find(next.Name)! : next);
         app.Changes.Notify();
     }
@@ -137,17 +151,32 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
     public bool MayStop(LocalService service) => StackOrder.MayStop(service.Settings,
         _services.Where(one => one is { IsStopping: true, IsActive: true }).Select(one => one.Settings));
 
+    /// <summary>The data that the running services have outside their volumes.</summary>
+    public async Task<IEnumerable<WrittenFolder>> FindWrittenAsync()
+    {
+        return (await Task.WhenAll(_services.Select(FindAsync))).SelectMany(folders => folders);
+
+        static async Task<IEnumerable<WrittenFolder>> FindAsync(LocalService service) => service.Link is { } link
+            ? (await link.Process.FindWrittenAsync()).Select(one => one with { Service = service.Name }) : [];
+    }
+
     /// <summary>Shuts the gate, and kills what still runs.</summary>
     public void End()
     {
         foreach (var service in _services)
+        {
             service.Stop();
+            service.Files.Discard();
+        }
         _hasEnded = true;
         app.Changes.Notify();
     }
 
     async Task StopAsync(IReadOnlyList<LocalService> services, Func<bool> givesUp)
     {
+        // Open requests may still need any of the services.
+        if (services.Select(one => one.Endpoint).OfType<WebEndpoint>().FirstOrDefault() is { } web && !givesUp())
+            await web.DrainAsync(static () => true);
         foreach (var service in services)
             service.Stop();
         app.Changes.Notify();

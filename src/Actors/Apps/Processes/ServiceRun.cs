@@ -11,7 +11,9 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
     readonly ServiceSupervision _rules = service.Supervision;
     readonly StackService _settings = service.Settings;
 
-    bool IsInterrupted => service.IsStopping || service.IsRestartWanted;
+    bool IsDisabled => stack.App.Current?.Plan?.IsDisabled(service.Name) == true;
+
+    bool IsInterrupted => service.IsStopping || service.IsRestartWanted || IsDisabled;
 
     public async Task RunAsync()
     {
@@ -19,13 +21,17 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
         await changes.UntilAsync(service.TryActivate);
         try
         {
-            await changes.UntilAsync(() => IsInterrupted
-                || (_rules.Status.State != ServiceState.Completed && StackOrder.MayStart(_settings, stack.Statuses)));
+            await AwaitTurnAsync();
             while (!service.IsStopping)
             {
+                if (IsDisabled)
+                {
+                    await AwaitEnabledAsync();
+                    continue;
+                }
                 if (!service.IsRestartWanted && await RunOnceAsync() is { } exit)
                     await RestAsync(exit);
-                if (!service.IsStopping)
+                if (!service.IsStopping && !IsDisabled)
                     _rules.OnRestart(service.IsRestartWanted);
                 service.IsRestartWanted = false;
             }
@@ -39,6 +45,18 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
         }
     }
 
+    async Task AwaitTurnAsync() => await changes.UntilAsync(() => IsInterrupted
+        || (_rules.Status.State != ServiceState.Completed && StackOrder.MayStart(_settings, stack.Statuses)));
+
+    async Task AwaitEnabledAsync()
+    {
+        _rules.SetDisabled(true);
+        changes.Notify();
+        await changes.UntilAsync(() => service.IsStopping || !IsDisabled);
+        _rules.SetDisabled(false);
+        await AwaitTurnAsync();
+    }
+
     /// <returns>Null if it was told to stop.</returns>
     async Task<ProcessExit?> RunOnceAsync()
     {
@@ -48,7 +66,7 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
             service.Link = link;
             changes.NotifyAfter(link.Process.Exited);
             await WatchAsync(link.Process);
-            if (!IsInterrupted)
+            if (!IsInterrupted && link.Process.Exited.IsCompleted)
                 return await link.Process.Exited;
             await StopAsync(link.Process);
             return null;
@@ -77,6 +95,7 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
                 service.Output.Add(line);
                 Log(ColorCodes.Remove(line));
             },
+            KeptFiles = service.Files,
             OnDiscarded = folders => Log(DiscardedFiles.Report(folders, "only a volume")),
         };
         return await ports.Links.StartAsync(
@@ -100,7 +119,7 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
                 steadyAt = null;
                 _rules.OnSteady();
             }
-            else if (!IsOver())
+            else if (!IsOver() && HasNews())
             {
                 _rules.OnHealth(health!.State, health.Problem);
                 Log(_rules.Status.Error ?? "is healthy");

@@ -13,13 +13,16 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
     readonly StackStart _start = new(stack.Specs.Stack);
     readonly ServicePort? _web = stack.Specs.Stack.Web;
     readonly TimeSpan _began = instance.App.Changes.Now;
-    IInstanceLink? _routed;
 
     public string? Error => stack.Statuses.Select(one => one.Error).FirstOrDefault(error => error is not null);
 
     TimeSpan Elapsed => instance.App.Changes.Now - _began;
 
-    IInstanceLink? WebLink => _web is null ? null : stack.LinkOf(_web.Service);
+    /// <summary>Null if there is none, or it is disabled.</summary>
+    LocalService? Web => _web is null || instance.Plan?.IsDisabled(_web.Service) == true ? null
+        : stack.Find(_web.Service);
+
+    IInstanceLink? WebLink => Web?.Link;
 
     bool HasStarted => _start.IsComplete(stack.Statuses);
 
@@ -35,6 +38,9 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
             {
                 if (_start.FindFailure(stack.Statuses, Elapsed) is { } failed)
                     throw Failure(failed.Name, new("ServiceFailed", failed.Error!));
+                // An unchanged web service may have crashed meanwhile, as when its database restarted.
+                if (Web is { WasLive: true } && await OpenEndpointAsync() is not null)
+                    instance.Status = instance.Status with { IsServing = true };
             }
             var problem = await ProbeAsync(WebLink);
             if (problem is not null && Elapsed >= (listenBy ??= Elapsed + StackStart.ListenMax))
@@ -71,28 +77,38 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
     {
         await RecordCompletedAsync();
         var link = WebLink;
-        if (link != _routed)
+        var endpoint = await OpenEndpointAsync();
+        if (endpoint != instance.Endpoint)
         {
-            _routed = await ProbeAsync(link) is null ? link : null;
-            instance.Endpoint = _routed is null ? null : new(_routed, stack.Specs.App.Version, instance.App.Changes);
+            endpoint?.Renew(stack.Specs.App.Version);
+            instance.Endpoint = endpoint;
             instance.App.Changes.Notify();
         }
         // The other services stay within reach while one fails.
-        var isReady = _web is null || _routed is not null || Error is not null;
+        var isReady = Web is null || endpoint is not null || Error is not null;
         instance.Status = instance.Status with
         {
             State = isReady ? InstanceState.Ready : instance.Status.State,
             Error = Error,
+            IsServing = false,
             IsIdle = instance.Endpoint?.IdleTime >= stack.Specs.App.Manifest.Process!.Idle,
         };
-        await until(() => WebLink != link, link == _routed ? waitMax : PortPoll);
+        await until(() => WebLink != link, link == endpoint?.Link ? waitMax : PortPoll);
+    }
+
+    /// <returns>Null while the web service's current process does not answer.</returns>
+    async Task<WebEndpoint?> OpenEndpointAsync()
+    {
+        if (Web is { Endpoint: null, Link: { } link } web && await ProbeAsync(link) is null)
+            web.Endpoint = new(link, stack.Specs.App.Version, instance.App.Changes);
+        return Web?.Endpoint;
     }
 
     async Task<string?> ProbeAsync(IInstanceLink? link)
     {
         var manifest = stack.Specs.App.Manifest;
-        return _web is null ? null : link is null ? "it is not running" : await link.ProbeAsync(
-            manifest.Process!.Health, manifest.Http.Hosts is [var host, ..] ? host : null, Background.Stopping);
+        return Web is null ? null : link is null ? "it is not running" : await link.ProbeAsync(
+            manifest.Process!.Health, manifest.Http.MainHost(), Background.Stopping);
     }
 
     Refusal Failure(string service, Refusal refusal)

@@ -10,6 +10,8 @@ sealed class WebEndpoint(IInstanceLink link, int version, ChangeSignal changes)
     volatile int _open;
     volatile bool _isClosed;
 
+    public IInstanceLink Link => link;
+
     public int OpenRequests => _open;
 
     public bool IsOpen => !_isClosed && !link.Process.Exited.IsCompleted;
@@ -32,6 +34,13 @@ sealed class WebEndpoint(IInstanceLink link, int version, ChangeSignal changes)
             _open++;
         }
         return new Use(this, link, version);
+    }
+
+    /// <summary>Another instance has taken its process over. The idle time begins again.</summary>
+    public void Renew(int liveVersion)
+    {
+        lock (_lock)
+            (version, _lastUse) = (liveVersion, changes.Now);
     }
 
     /// <summary>Takes no further request, and waits for the open ones.</summary>

@@ -86,6 +86,9 @@ sealed partial record ProcessProject(
     public static string? WebServiceIn(string path)
         => Read(path, static (_, conf, file) => AppConf.TextIn(conf ?? [], file, "http", "service"));
 
+    /// <summary>The value of <c>name</c> in the folder's app.conf, or null.</summary>
+    public static string? NameIn(string path) => Read(path, static (_, conf, file) => AppConf.NameIn(conf ?? [], file));
+
     /// <param name="read">Gets the folder, the content of its app.conf if it has one, and that file's name.</param>
     static T Read<T>(string path, Func<SourceFolder, byte[]?, string, T> read)
     {
@@ -125,7 +128,12 @@ sealed partial record ProcessProject(
         process = process with { PublicFlag = flags.IsPublic, HasDatabase = flags.HasDatabase, Volumes = volumes };
         var name = flags.Name ?? AppConf.NameIn(conf ?? [], file) ?? DefaultName(source, flags, origin);
         var draft = new ProcessBuild(name, process)
-        { Conf = conf, ImageReference = origin?.ImageReference, IsForced = flags.IsForced };
+        {
+            Conf = conf,
+            ImageReference = origin?.ImageReference,
+            ArchiveName = origin is null ? Path.GetFileName(flags.Image?.TrimEnd('/')) : null,
+            IsForced = flags.IsForced,
+        };
         string? build = null;
         var manifest = draft.Resolve(live: null, Parse);
         if (flags.HasDatabase && !manifest.Process!.HasDatabase)

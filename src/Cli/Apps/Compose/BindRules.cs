@@ -39,6 +39,17 @@ sealed class BindRules(ComposeFolder folder)
             || writable.Exists(inner => VolumeFolders.Covers([source], inner));
     }
 
+    /// <inheritdoc cref="AppStack.Ignored"/>
+    public string? Ignored(Diagnostics report)
+    {
+        var text = string.Join('\n', IgnoreRules.Private.Concat(_ignored.Where(line => line is not ("" or ['#', ..]))));
+        if (text.Length <= StackRules.IgnoredCharsMax)
+            return text;
+        report.Warn(new(IgnoreRules.FileName, folder.Root), $"has more than {StackRules.IgnoredCharsMax} characters, "
+            + "so a file that you delete stays in a writable bind; shorten it");
+        return null;
+    }
+
     /// <param name="source">As it is written.</param>
     /// <param name="mount">Has the target.</param>
     /// <returns>Null if it is ignored or refused.</returns>
@@ -121,7 +132,7 @@ sealed class BindRules(ComposeFolder folder)
                 field.Warn($"{source} does not exist, so it becomes an empty folder; if it is a file, create it first");
             return false;
         }
-        if (IsIgnored(folder.Relative(path), isFolder))
+        if (new IgnoreRules(_ignored).Covers(folder.Relative(path), isFolder))
             return false;
         var isServerFolder = isFolder && !mount.IsReadOnly && source[0] is '/' or '~';
         if (!isServerFolder || folder.Allows(path))
@@ -129,9 +140,6 @@ sealed class BindRules(ComposeFolder folder)
         field.Warn($"{source} starts empty; to upload your machine's, add --allow-path {ShellWord.Quote(real)}");
         return false;
     }
-
-    bool IsIgnored(string path, bool isFolder) => new IgnoreRules(_ignored).Omits(path, isFolder)
-        || (path.LastIndexOf('/') is > 0 and var slash && IsIgnored(path[..slash], isFolder: true));
 
     BoundFiles? List(Field field, string path)
     {

@@ -16,5 +16,9 @@ sealed record ComposeFlags
 
     public string? Web { get; init; }
 
+    /// <summary>The files read so far, by path, if the project is read twice. A pipe has its content only once.
+    /// </summary>
+    public Dictionary<string, byte[]>? Contents { get; init; }
+
     public bool IsEmpty => this is { Files: [], EnvFiles: [], Profiles: [], AllowedPaths: [], Web: null };
 }

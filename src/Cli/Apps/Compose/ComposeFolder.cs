@@ -17,6 +17,9 @@ sealed class ComposeFolder(string root, IEnumerable<string> allowed, Diagnostics
 
     public string Root => root;
 
+    /// <inheritdoc cref="ComposeFlags.Contents"/>
+    public Dictionary<string, byte[]> Contents { get; init; } = [];
+
     /// <summary>Makes a path absolute, without following links.</summary>
     public static string Resolve(string path, string folder) => Path.TrimEndingDirectorySeparator(
         Path.GetFullPath(HomePath.Expand(path.Replace('\0', '?'), folder), Path.GetFullPath(folder)));
@@ -83,8 +86,11 @@ sealed class ComposeFolder(string root, IEnumerable<string> allowed, Diagnostics
 
     byte[] ReadBounded(string path, SourceLine at)
     {
-        using var reader = new BinaryReader(File.OpenRead(path));
-        var bytes = reader.ReadBytes(FileBytesMax + 1);
+        if (!Contents.TryGetValue(path, out var bytes))
+        {
+            using var reader = new BinaryReader(File.OpenRead(path));
+            Contents[path] = bytes = reader.ReadBytes(FileBytesMax + 1);
+        }
         if (bytes.Length > FileBytesMax)
             throw report.Fatal(at, $"{NameOf(path)} is larger than {Shell.Units.Bytes(FileBytesMax)}");
         return (_bytes += Math.Max(bytes.Length, 4_096)) <= BytesMax ? bytes

@@ -11,5 +11,15 @@ sealed record ComposeProject(
     string Name, IReadOnlyList<string> Files, IReadOnlyList<PlannedService> Services, ServicePort? Web,
     bool MountsConf, IReadOnlyDictionary<string, string> Inserted, Diagnostics Report)
 {
-    public AppStack Draft() => new([.. Services.Select(static service => service.Draft())]) { Web = Web };
+    public required ComposeChoices Choices { get; init; }
+
+    /// <inheritdoc cref="AppStack.Ignored"/>
+    public string? Ignored { get; init; }
+
+    public AppStack Draft() => new([.. Services.Select(static service => service.Draft())])
+    {
+        Web = Web,
+        Choices = Choices,
+        Ignored = Ignored,
+    };
 }

@@ -26,7 +26,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
     /// <exception cref="CliException">With every refusal.</exception>
     public ComposeProject Read(string home)
     {
-        var folder = new ComposeFolder(home, [.. flags.AllowedPaths, .. flags.Files, .. flags.EnvFiles], _report);
+        var folder = FolderAt(home);
         var loader = new ComposeLoader(folder, _report);
         var given = loader.WithEnvFiles(FromShell, Absolute(flags.EnvFiles, "."), home);
         var files = FindFiles(folder, given);
@@ -41,15 +41,31 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         var services = ShareBuilds(BindRules.Settle(active.ConvertAll(name => reader.Read(name, active))));
         ReadTopLevel(root);
         var mountsConf = MountsConf(services, root["configs"], home);
-        var chosen = flags.Web ?? (mountsConf ? null : ProcessProject.WebServiceIn(home));
+        var configured = mountsConf ? null : ProcessProject.WebServiceIn(home);
+        var chosen = flags.Web ?? configured;
+        if (configured is not null && configured != chosen)
+            _report.Warn(new(AppConf.FileName, home), $"http.service has no effect, because of --web {chosen}");
         var web = WebChoice.Choose(services, chosen, root["services"]);
         var project = new ComposeProject(variables(ComposeLoader.ProjectNameVariable)!,
-            files.ConvertAll(folder.NameOf), services, web, mountsConf, loader.Interpolator.Inserted, _report);
+            files.ConvertAll(folder.NameOf), services, web, mountsConf, loader.Interpolator.Inserted, _report)
+        {
+            Choices = ChoicesIn(folder) with { IsWebGuessed = chosen is null },
+            Ignored = new BindRules(folder).Ignored(_report),
+        };
         Check(project.Draft(), root["services"]);
         if (_fromShell.Count > 0)
             _report.Note(tree.At with { Line = 0 }, $"takes {string.Join(", ", _fromShell)} from your shell");
         _report.ThrowIfRefused();
         return project;
+    }
+
+    /// <summary>The project's name, even if its services would be refused.</summary>
+    public string ReadName(string home)
+    {
+        var folder = FolderAt(home);
+        var loader = new ComposeLoader(folder, _report);
+        var given = loader.WithEnvFiles(FromShell, Absolute(flags.EnvFiles, "."), home);
+        return loader.Load(FindFiles(folder, given), given).Variables(ComposeLoader.ProjectNameVariable)!;
     }
 
     static string? Existing(string folder, string[] names)
@@ -86,6 +102,22 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         _report.Note(new(AppConf.FileName, home), "is mounted by a service, so it is not read as the app's settings");
         return true;
     }
+
+    ComposeFolder FolderAt(string home)
+        => new(home, [.. flags.AllowedPaths, .. flags.Files, .. flags.EnvFiles], _report)
+        {
+            Contents = flags.Contents ?? [],
+        };
+
+    ComposeChoices ChoicesIn(ComposeFolder folder) => new()
+    {
+        Web = flags.Web,
+        Files = Absolute(flags.Files, ".").ConvertAll(folder.Relative),
+        EnvFiles = Absolute(flags.EnvFiles, ".").ConvertAll(folder.Relative),
+        Profiles = flags.Profiles,
+        SkipsBuild = deploy.SkipsBuild,
+        ShellVariables = [.. _fromShell],
+    };
 
     string? FromShell(string name)
     {

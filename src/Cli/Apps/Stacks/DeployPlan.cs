@@ -15,14 +15,19 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         ? Path.GetDirectoryName(Path.GetFullPath(NamedFile.Require(first, "name a Compose file, or the app's folder")))!
         : ProcessProject.FolderOf(path);
 
+    /// <summary>Whether the command line means a Compose project.</summary>
+    public static bool IsCompose(string path, DeployFlags flags, ComposeFlags compose)
+        => !compose.IsEmpty || FilesOf(path, compose) is [_, ..]
+            || (flags.Image is null && ComposeReader.FindIn(FolderOf(path, compose)) is not null
+                && (ProcessProject.WebServiceIn(path) is not null || !ProcessProject.HasOwnApp(path)));
+
     /// <summary>A folder's own app comes first, then its Compose file, and then its Dockerfile.</summary>
     /// <returns>Null for a Wasm app or a site.</returns>
     public static DeployPlan? Load(string path, DeployFlags flags, ComposeFlags compose, Func<string, string?> shell)
     {
         var folder = FolderOf(path, compose);
         compose = compose with { Files = FilesOf(path, compose) };
-        var hasCompose = flags.Image is null && ComposeReader.FindIn(folder) is not null;
-        if (!compose.IsEmpty || (hasCompose && (ProcessProject.WebServiceIn(path) is not null || !HasOwnApp())))
+        if (IsCompose(path, flags, compose))
             return LoadCompose(folder, flags, compose, shell);
         if (flags.Image is null && ImageSource.DockerfileIn(folder) is not null && !HasOwnApp())
             flags = flags with { Image = folder };
@@ -75,7 +80,8 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
            select target,
     ];
 
-    static IReadOnlyList<string> FilesOf(string path, ComposeFlags compose)
+    /// <summary>The Compose files that the command line names.</summary>
+    public static IReadOnlyList<string> FilesOf(string path, ComposeFlags compose)
     {
         var isYaml = Path.GetFileName(path).ToLowerInvariant().Split('.').Skip(1).Any(one => one is "yaml" or "yml");
         var isOther = File.Exists(path) && Path.GetExtension(path) is "" or ".json" or ".txt"
@@ -87,7 +93,9 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
             ? [usual, .. compose.Files] : compose.Files;
     }
 
-    static DeployPlan LoadCompose(string folder, DeployFlags flags, ComposeFlags compose, Func<string, string?> shell)
+    /// <param name="compose">With all the files that are named.</param>
+    public static DeployPlan LoadCompose(
+        string folder, DeployFlags flags, ComposeFlags compose, Func<string, string?> shell)
     {
         var conflict = flags switch
         {

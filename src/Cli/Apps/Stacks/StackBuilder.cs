@@ -42,7 +42,7 @@ sealed class StackBuilder(Func<ImageImporter> openImporter, BuildFolder folder, 
                 Mounts = [.. service.Mounts.Select(mount => Pack(mount, cancel))],
             });
         }
-        var stack = services is [] ? null : new AppStack(services) { Web = build.Process.Stack?.Web };
+        var stack = services is [] ? null : (build.Process.Stack ?? new([])) with { Services = services };
         return build with { Process = build.Process with { Stack = stack } };
     }
 

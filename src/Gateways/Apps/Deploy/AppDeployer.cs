@@ -78,6 +78,8 @@ sealed class AppDeployer(
             await services.RequireLevelAsync(ChainLevel.Longevity, excess, cancel);
         if (StackRules.NewFeatureOf(manifest) is { } feature)
             await services.RequireLevelAsync(ChainLevel.Resilience, feature, cancel);
+        if (manifest.Http.Targets is not null)
+            await services.RequireLevelAsync(ChainLevel.Longevity, "http.services", cancel);
         AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));
     }
 

@@ -51,10 +51,23 @@ sealed class ProcessDeployer(
     public async Task<bool> TakesLayersAsync(CancellationToken cancel)
         => await services.LevelAsync(cancel) >= ChainLevel.Longevity;
 
+    /// <inheritdoc cref="Protocols.Admin.AppCheckView.ImportsArchive"/>
+    public async Task<bool> ImportsArchiveAsync(string name, CancellationToken cancel)
+        => !ImageStack.HasEarlierLayout((await FindLiveAsync(name, cancel))?.Process);
+
+    /// <returns>Null if the live version has recorded none.</returns>
+    public async Task<ComposeChoices?> FindChoicesAsync(string name, CancellationToken cancel)
+        => (await FindLiveAsync(name, cancel))?.Process?.Stack?.Choices;
+
     /// <param name="next">Yields the site if the manifest has one, then archives by hash, and then null.</param>
     public async Task<AppUpdate> DeployAsync(
         Signer user, AppManifest manifest, Func<Task<UploadPart?>> next, CancellationToken cancel)
     {
+        if (user.OnlyApp is not null && manifest.Process is { Stack: { Choices: { } sent } stack } process)
+        {
+            stack = stack with { Choices = sent.SentByToken(await FindChoicesAsync(manifest.Name, cancel)) };
+            manifest = manifest with { Process = process with { Stack = stack } };
+        }
         using var site = manifest.Site?.Folder is null ? null
             : await next() is { Name: AppProcessRoutes.SitePart } zip
                 ? await AppArchive.ReadAsync(zip.Content, tempFolder, cancel)

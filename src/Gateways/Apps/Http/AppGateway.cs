@@ -136,7 +136,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
             request.Body = PipeReader.Create(new ReadOnlySequence<byte>(signed.Body)).AsStream();
         var path = request.Path.Value ?? "";
         var isForSite = app.Manifest.Site is not null && !Upgrades.IsRequested(http)
-            && !SitePaths.IsForCode(app.Manifest, request.Method, path);
+            && app.Manifest.Http.TargetOf(host) is null && !SitePaths.IsForCode(app.Manifest, request.Method, path);
         if (isForSite && await sites.TryServeAsync(http, app, path))
             return false;
         await ProxyAsync(http, app, host);

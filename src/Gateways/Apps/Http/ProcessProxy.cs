@@ -45,7 +45,8 @@ sealed class ProcessProxy : IDisposable
         if (TriggerPaths.IsReserved(app.Manifest, http.Request.Method, target))
             throw AppHttpError.Denied("this path receives the app's triggers, and cannot be requested");
         var transformer = new ClientTransformer(app.Manifest.Http.IsPublic, _hosts, host);
-        if (await ForwardAsync(http, new RoutedRequest(_network, app), transformer) is { } failure)
+        var request = new RoutedRequest(_network, app) { Target = app.Manifest.Http.TargetOf(host) };
+        if (await ForwardAsync(http, request, transformer) is { } failure)
             throw AppHttpError.Of(failure, app.Name);
     }
 
@@ -54,7 +55,7 @@ sealed class ProcessProxy : IDisposable
     {
         var headers = http.Request.Headers;
         headers.Remove(RoutedRequest.AppHeader, out var named);
-        if (named.ToString().Split(' ') is not [var name, var serial]
+        if (named.ToString().Split(' ') is not [var name, var serial, .. var rest]
             || _network.Directory.Find(name) is not { } app || serial != $"{app.Serial}")
         {
             new ProcessFailure(CallOutcome.Unavailable, "the member does not know the app").WriteTo(http.Response);
@@ -64,6 +65,7 @@ sealed class ProcessProxy : IDisposable
         var request = new RoutedRequest(_network, app)
         {
             IsForwarded = true,
+            Target = rest is [var target] ? ServiceTargets.Parse(target) : null,
             IsEvent = headers.ContainsKey(ProxyHeaders.Event),
         };
         (await ForwardAsync(http, request, FromMember))?.WriteTo(http.Response);

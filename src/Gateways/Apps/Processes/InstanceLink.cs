@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.Tunnels;
@@ -17,6 +18,7 @@ sealed class InstanceLink : IInstanceLink
     static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
     readonly BackgroundWork _work = new();
+    readonly ConcurrentDictionary<int, Http1Client> _clients = [];
     readonly int _port;
     readonly Func<Stream, Stream> _gated;
     readonly TimeProvider _time;
@@ -26,14 +28,16 @@ sealed class InstanceLink : IInstanceLink
         ISandboxedProcess process, int port, Func<Stream, Stream> gated, StreamServer aws, TimeProvider time)
     {
         (Process, _port, _gated, _time) = (process, port, gated, time);
-        Client = new Http1Client(
-            async cancel => await ConnectAsync(port, cancel) is { } socket ? gated(socket) : null, IdleMax, time);
+        Client = ClientOf(port);
         _work.Run(() => ServeAwsAsync(aws, gated, _work.Stopping));
     }
 
     public ISandboxedProcess Process { get; }
 
     public Http1Client Client { get; }
+
+    public Http1Client ClientOf(int port) => _clients.GetOrAdd(port, key => new Http1Client(
+        async cancel => await ConnectAsync(key, cancel) is { } socket ? _gated(socket) : null, IdleMax, _time));
 
     public async Task<string?> ProbeAsync(string? path, string? host, CancellationToken cancel)
     {
@@ -55,7 +59,8 @@ sealed class InstanceLink : IInstanceLink
 
     public async ValueTask DisposeAsync()
     {
-        Client.Dispose();
+        foreach (var client in _clients.Values)
+            client.Dispose();
         await Process.DisposeAsync();
         await _work.DisposeAsync();
     }

@@ -34,7 +34,7 @@ sealed class ProcessEvents(ProcessNetwork network, AppHosts hosts, TimeProvider 
         using var document = HeaderRules.ParseHead(message);
         var head = document.RootElement;
         var method = HttpMethod.Parse(head.GetProperty("method").GetString());
-        var host = app.Manifest.Http.Hosts is [var first, ..] ? first : hosts.HostOf(app.Name);
+        var host = app.Manifest.Http.MainHost() ?? hosts.HostOf(app.Name);
         var url = new Uri(new Uri($"http://{host}"), head.GetProperty("url").GetString());
         var request = new HttpRequestMessage(method, url)
         {

@@ -13,13 +13,16 @@ sealed record ProcessNetwork(AppDirectory Directory, Func<ValueTask<IProcessRout
 /// The instance stays in use until this is disposed.</summary>
 sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessageHandler
 {
-    /// <summary>The <see cref="MemberHttp"/> service, and its header with the app's name and serial.</summary>
+    /// <summary>The <see cref="MemberHttp"/> service, and its header with the app's name, serial and target.</summary>
     public const string Service = "app", AppHeader = "x-quil-app";
 
     public static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(60);
 
     IInstanceUse? _use;
     HttpResponseMessage? _response;
+
+    /// <summary>Null for where the app's URL leads.</summary>
+    public ServicePort? Target { get; init; }
 
     /// <summary>Whether another member has routed it here. It is never forwarded twice.</summary>
     public bool IsForwarded { get; init; }
@@ -69,8 +72,8 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
         try
         {
             var router = await network.RouterAsync();
-            return !IsForwarded ? await router.RouteAsync(app, failed, cancel)
-                : router.TryEnter(app) is { } local ? new ProcessRoute(local, default)
+            return !IsForwarded ? await router.RouteAsync(app, failed, cancel, Target?.Service)
+                : router.TryEnter(app, Target?.Service) is { } local ? new ProcessRoute(local, default)
                 : throw new Refusal(Refusal.Unavailable, "the member has no ready instance");
         }
         catch (Exception e) when (e is Refusal or OperationCanceledException)
@@ -90,7 +93,8 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
             && TriggerPaths.IsReserved(live.Manifest, request.Method.Method, request.RequestUri!.PathAndQuery))
             return new HttpResponseMessage(System.Net.HttpStatusCode.Forbidden);
         var timeout = IsEvent ? Timeout.InfiniteTimeSpan : TimeLimit;
-        var response = await link.Client.SendAsync(request, timeout, cancel);
+        var client = Target is null ? link.Client : link.ClientOf(Target.Port);
+        var response = await client.SendAsync(request, timeout, cancel);
         while (NodeHeaderIn(response) is { } name)
             response.Headers.Remove(name);
         return response;
@@ -98,7 +102,7 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
 
     async Task<HttpResponseMessage> ForwardAsync(Bytes32 member, HttpRequestMessage request, CancellationToken cancel)
     {
-        request.Headers.TryAddWithoutValidation(AppHeader, $"{app.Name} {app.Serial}");
+        request.Headers.TryAddWithoutValidation(AppHeader, $"{app.Name} {app.Serial} {Target}".TrimEnd());
         // A body that can be read only once waits until the member has connected to its instance.
         if (Http1Client.IsStreamed(request))
             request.Headers.ExpectContinue = true;

@@ -125,6 +125,33 @@ public sealed class DeployPlanTests : ComposeTest
     }
 
     [Theory]
+    [InlineData("", "/sys/fs/cgroup", "instances")]
+    [InlineData("", "/srv", "stack /srv")]
+    [InlineData("volume = off", "/srv", "instances")]
+    [InlineData("process.instances = 3", "/srv", "instances")]
+    [InlineData("database = on", "/srv", "instances /srv")]
+    public void The_needs_of_an_app_decide_how_its_image_runs(string settings, string declared, string layout)
+    {
+        Write($"shop/app.conf|{settings}", "shop/box.tar", "shop/Dockerfile");
+        Assert.All(["box:1", $"{Shop}/box.tar", Shop], source =>
+        {
+            var first = WithImage(source, declared, live: null);
+            Assert.Equal((layout, layout), (LayoutOf(first), LayoutOf(WithImage(source, declared, first))));
+        });
+    }
+
+    [Fact]
+    public void A_deployed_image_keeps_its_layout()
+    {
+        Write("shop/box.tar");
+        var (archive, plain) = ($"{Shop}/box.tar", WithImage("box:1", "/sys", live: null));
+        Assert.Equal("stack /srv", LayoutOf(WithImage(archive, "/srv", plain)));
+        Assert.Equal("instances", LayoutOf(WithImage(archive, "/srv", plain with { ImageReference = null })));
+        var stack = new AppProcess { Stack = new([new("web", "box:1") { IsApp = true }]) };
+        Assert.Equal("stack", LayoutOf(WithImage(archive, "/sys", stack)));
+    }
+
+    [Theory]
     [InlineData("table")]
     [InlineData("json")]
     public async Task A_dry_run_needs_no_node_and_shows_secrets_only_on_request(string format)
@@ -141,6 +168,17 @@ public sealed class DeployPlanTests : ComposeTest
     [Fact]
     public async Task The_sample_needs_no_flag()
         => Assert.Contains("leads to web:8080", await DryRunAsync(Checkout.PathOf("samples/stack")));
+
+    static string LayoutOf(AppProcess process)
+        => string.Join(' ', ImageStack.VolumesOf(process).Prepend(process.Stack is null ? "instances" : "stack"));
+
+    AppProcess WithImage(string source, string declared, AppProcess? live)
+    {
+        var draft = Plan(flags: new("shop", Image: source)).Project.Draft;
+        var image = new ImageConfig([], ["serve"], new Dictionary<string, string>(), "/", null, "linux-x64");
+        draft = draft with { Process = draft.Process with { Web = null, Image = image with { Volumes = [declared] } } };
+        return draft.Resolve(live is null ? null : new() { Name = "shop", Process = live }, AppConf.Parse).Process!;
+    }
 
     async Task<string> DryRunAsync(params string[] arguments)
     {

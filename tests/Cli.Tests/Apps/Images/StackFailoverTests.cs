@@ -7,11 +7,13 @@ namespace QuilActors.Cli.Tests.Apps;
 [Trait("speed", "slow")]
 public sealed class StackFailoverTests(RunningNetwork network)
 {
+    const string BackHost = "back.stack.test", Hosts = $"http.services {{ \"{BackHost}\" = \"back:80\" }}";
+
     [ProcessFact(FilesApp.Needs, "busybox", "ip", "test $(id -u) = 0")]
     public async Task A_stack_keeps_the_files_and_owners_of_each_service_when_its_node_dies_and_needs_no_registry()
     {
         // Each service appends the query to its own file, and answers with that file.
-        await using var app = new TestApp(network, "stack-failover").Configure("").Write("root/cgi-bin/add", """
+        await using var app = new TestApp(network, "stack-failover").Configure(Hosts).Write("root/cgi-bin/add", """
             #!/bin/sh
             printf %s "$QUERY_STRING" >> /data/list
             printf 'Content-Type: text/plain\r\n\r\n%s ' "$(stat -c %u /data/list):$(cat /data/list)"
@@ -33,12 +35,25 @@ public sealed class StackFailoverTests(RunningNetwork network)
         var other = (primary + 1) % 3;
 
         Assert.Equal("0:a 70:a ", await app.GetAsync("/cgi-bin/add?a", other));
+        await OperateAsync(app);
 
         await network.WithoutAsync(primary, async () =>
         {
             await Eventually.ReadAsync(() => app.WebNodesAsync(other), nodes => nodes is [var next] && next != primary);
             Assert.Equal("0:ab 70:ab ", await app.GetAsync("/cgi-bin/add?b", other));
         });
+    }
+
+    async Task OperateAsync(TestApp app)
+    {
+        await network.MustAsync("app", "run", app.Name, "--", "sh", "-c", "echo installed > /config");
+        Assert.Contains("that front has written in /, such as /config", $"{await app.CommandAsync("show")}");
+        await app.CommandAsync("disable", "--service", "front");
+        using var client = new HttpClient { DefaultRequestHeaders = { Host = BackHost } };
+        foreach (var node in network.Layout.Nodes)
+            Assert.Equal("70:a ", await client.GetStringAsync($"http://127.0.0.1:{node.AppsPort}/cgi-bin/add"));
+        await network.MustAsync("app", "scale", app.Name, "front=1");
+        Assert.Equal("installed\n", await app.GetAsync("/config"));
     }
 
     static string ComposeFile(string image) => $$"""

@@ -18,6 +18,31 @@ public sealed class StackRuleTests
     readonly ProcessWorld _world = new();
 
     [Fact]
+    public void A_host_or_a_disabled_service_needs_the_level_and_a_service_of_that_name()
+    {
+        var process = new AppProcess { Stack = new([Site, Db]) { Web = new("site", 80) } };
+        _world.Level = ChainLevel.Longevity - 1;
+        _world.Apply(Deploy(process));
+        Assert.Contains("quil upgrade finish", _world.Ask(ProcessCalls.EnableService(Name, "db", false)).Message);
+        Assert.Contains("quil upgrade finish", DeployHost("db"));
+        _world.Level = ChainLevel.Longevity;
+        Assert.Contains("a service of the stack", DeployHost("absent"));
+        Assert.Contains("site or db", _world.Ask(ProcessCalls.EnableService(Name, "absent", false)).Message);
+
+        _world.Apply(ProcessCalls.Scale(Name, new Dictionary<string, int> { ["db"] = 0 }));
+        Assert.True(_world.Plan.IsDisabled("db"));
+        _world.Apply(Deploy(process with { Stack = process.Stack with { Services = [Site] } }));
+        Assert.Null(_world.Plan.DisabledServices);
+
+        string DeployHost(string service) => _world.Ask(AppCalls.Deploy(new()
+        {
+            Name = Name,
+            Process = process,
+            Http = new(true, ["api.test"], []) { Targets = [new("api.test", new(service, 80))] },
+        })).Message;
+    }
+
+    [Fact]
     public void Secrets_reach_only_nodes_and_end_with_the_app_and_all_archives_are_referenced()
     {
         var service = Db with

@@ -99,7 +99,20 @@ sealed record AppSite
 sealed record AppHttp(bool IsPublic, IReadOnlyList<string> Hosts, IReadOnlyList<string> Routes)
 {
     public static AppHttp Private { get; } = new(false, [], []);
+
+    /// <summary>Those of the hosts that lead to a service of their own; null for none.</summary>
+    public IReadOnlyList<HostTarget>? Targets { get; init; }
+
+    /// <returns>Null if the host leads where the app's URL does.</returns>
+    public ServicePort? TargetOf(string host) => Targets?
+        .FirstOrDefault(one => one.Host.Equals(host.TrimEnd('.'), StringComparison.OrdinalIgnoreCase))?.Target;
+
+    /// <summary>The first host that leads where the app's URL does; null if there is none.</summary>
+    public string? MainHost() => Hosts.FirstOrDefault(host => TargetOf(host) is null);
 }
+
+/// <summary>An entry of <c>http.services</c> in app.conf.</summary>
+sealed record HostTarget(string Host, ServicePort Target);
 
 enum BindingKind { Bucket, Queue, Topic, Graph, Key, Actor }
 

@@ -29,6 +29,10 @@ sealed record AppProcess
 
     public ImageConfig? Image { get; init; }
 
+    /// <summary>The name of that image. It is absent for an archive that 0.5.0 or an earlier release has deployed.
+    /// </summary>
+    public string? ImageReference { get; init; }
+
     /// <summary>The runtimes of the build, each with only the system packages that the app uses.</summary>
     public IReadOnlyList<InstalledRuntime> Runtimes { get => field ?? []; init; }
 

@@ -16,6 +16,13 @@ sealed record AppStack(IReadOnlyList<StackService> Services)
     /// <summary>Where the app's URL leads; null if nowhere, or to the app's own web process.</summary>
     public ServicePort? Web { get; init; }
 
+    /// <summary>Null unless it is from a Compose file, and a release after 0.5.0 has deployed it.</summary>
+    public ComposeChoices? Choices { get; init; }
+
+    /// <summary>The patterns of the project's files that are not uploaded, one in each line. A writable bind loses the
+    /// other shipped files that this version lacks. Null removes none.</summary>
+    public string? Ignored { get; init; }
+
     public StackService? Find(string name) => Services.FirstOrDefault(service => service.Name == name);
 
     /// <summary>The paths in the app's volume that its services mount.</summary>
@@ -161,7 +168,7 @@ enum MountKind
     Volume,
 
     /// <summary>A file or folder of the volume that hides the image's. It begins as an empty folder, or with the
-    /// archive's content, and each deploy copies the files over it that have changed in the archive.</summary>
+    /// archive's content, and each deploy applies the changes of the archive to it.</summary>
     Bind,
 
     /// <summary>The archive's content, read-only.</summary>

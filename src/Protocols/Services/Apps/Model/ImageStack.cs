@@ -2,27 +2,55 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Turns an app of one image into a stack, so that the image runs as under Docker.</summary>
+/// <summary>Decides how an app of one image runs, whatever the image's source: as a stack if it keeps folders or has
+/// services beside it, and otherwise as instances that need no volume.</summary>
 static class ImageStack
 {
+    /// <param name="process">With <c>volume = off</c>, its image declares no folders.</param>
     /// <param name="reference">The image as the user named it.</param>
-    /// <exception cref="Refusal">The app has a setting that no stack can have.</exception>
-    public static AppProcess Of(AppProcess process, string reference)
+    /// <param name="image">As it was built; null in a draft.</param>
+    /// <param name="live">Null for a new app. A stack stays one for as long as it can.</param>
+    /// <exception cref="Refusal">The live stack keeps folders, and no stack can have these settings.</exception>
+    public static AppProcess Arrange(AppProcess process, string reference, ImageConfig? image, AppProcess? live)
     {
-        if (process.HasDatabase || process.Instances > 1)
+        var service = live?.Stack?.Find(AppProcess.WebType) is { IsApp: true } own ? own : null;
+        var declared = DeclaredBy(process.Image);
+        if (process is { HasDatabase: false, Instances: null or <= 1 })
         {
-            throw new Refusal(Refusal.Invalid, $"{reference} would run as a stack, which has one instance, and volumes "
-                + "instead of `database`; for either, deploy the file that `docker save` writes");
+            return service is not null || process.HasVolumes || declared is [_, ..]
+                ? Of(process with { Image = image }, reference) : process with { ImageReference = reference };
         }
+        if (service is { Mounts: [var kept, ..] })
+        {
+            throw new Refusal(Refusal.Invalid, $"the app keeps {kept.Path} as a stack, which has one instance, and "
+                + "volumes instead of `database`; remove that setting, or deploy under another --name");
+        }
+        // Several instances cannot share a folder, so the deploy warns of each.
+        var added = declared.Where(path => process.HasDatabase && VolumeFolders.BrokenRule(path, process) is null);
+        return process with
+        {
+            ImageReference = reference,
+            Volumes = VolumeFolders.Normalize([.. process.Volumes ?? [], .. added]),
+        };
+    }
+
+    /// <summary>Whether it runs an archive as 0.5.0 did: its user owns root's files, and no VOLUME is kept.</summary>
+    public static bool HasEarlierLayout(AppProcess? live) => live is { Image: not null, ImageReference: null };
+
+    static IReadOnlyList<string> DeclaredBy(ImageConfig? image) => VolumeFolders.Normalize(
+        (image?.Volumes ?? []).Select(static path => $"/{path.TrimStart('/')}")
+            .Where(static path => !ServiceRules.IsKernelPath(path))) ?? [];
+
+    static AppProcess Of(AppProcess process, string reference)
+    {
         var others = AddOns.In(process).ToList();
-        var declared = VolumeFolders.Normalize(process.Image?.Volumes?.Select(static path => $"/{path}") ?? []);
         var web = new StackService(AppProcess.WebType, reference)
         {
             IsApp = true,
             Image = process.Image,
             Archives = process.Archives,
             Entrypoint = process.Web is { } line ? AppProcess.Shell(line) : null,
-            Mounts = [.. (process.Volumes ?? []).Union(declared ?? []).Select(MountOf)],
+            Mounts = [.. (process.Volumes ?? []).Union(DeclaredBy(process.Image)).Select(MountOf)],
             DependsOn = others.ConvertAll(static one => new ServiceDependency(one.Name, DependencyCondition.Healthy)),
         };
         if (process.Release is { } release)

@@ -10,8 +10,11 @@ sealed record ProcessBuild(string Name, AppProcess Process)
     /// <summary>The content of app.conf, if there is one.</summary>
     public byte[]? Conf { get; init; }
 
-    /// <summary>The name of the process's image, if that is to run as a service, as under Docker.</summary>
+    /// <summary>The name of the process's image. With it, the app's needs decide how the image runs.</summary>
     public string? ImageReference { get; init; }
+
+    /// <summary>The same for an image from an archive, unless the app keeps the layout of 0.5.0.</summary>
+    public string? ArchiveName { get; init; }
 
     /// <summary>Accepts changes after which a service may start without its data.</summary>
     public bool IsForced { get; init; }
@@ -23,6 +26,7 @@ sealed record ProcessBuild(string Name, AppProcess Process)
             && HasNoNull([one.Name, one.Version, .. packages]))
         && IsComplete(Process.Image) && (Process.Tcp ?? []).All(static one => one is { Target.Service: not null })
         && Process.Stack is null or { Services: not null, Web: null or { Service: not null } }
+        && Process.Stack?.Choices?.IsWellFormed() != false
         && (Process.Stack?.Services ?? []).All(IsComplete);
 
     /// <summary>Combines the build, its app.conf and the flags of earlier deploys.</summary>
@@ -45,7 +49,9 @@ sealed record ProcessBuild(string Name, AppProcess Process)
         if (!Process.IsCompose)
         {
             var process = AddOns.Complete(manifest.Process!, manifest.Limits);
-            manifest = manifest with { Process = ImageReference is { } name ? ImageStack.Of(process, name) : process };
+            if ((ImageReference ?? (ImageStack.HasEarlierLayout(live?.Process) ? null : ArchiveName)) is { } name)
+                process = ImageStack.Arrange(process, name, Process.Image, live?.Process);
+            manifest = manifest with { Process = process };
         }
         if (!IsForced && live?.Process?.Stack is { } running && manifest.Process!.Stack is { } next)
             StackHazards.RequireNone(Name, running, next);

@@ -27,6 +27,9 @@ sealed record ProcessPlan
     /// </summary>
     public string? Completed { get; init; }
 
+    /// <summary>The services that a user has stopped; null for none.</summary>
+    public ImmutableList<string>? DisabledServices { get; init; }
+
     /// <summary>The members that last ran its main instances. They have its files, so they are preferred.</summary>
     public ImmutableList<Bytes32> LastMembers { get => field ?? []; init; }
 
@@ -38,8 +41,14 @@ sealed record ProcessPlan
     /// <summary>Null unless the live generation has schedules that run commands.</summary>
     public ImmutableList<ScheduledCommand>? Commands { get; init; }
 
+    public bool IsDisabled(string? service) => service is not null && DisabledServices?.Contains(service) == true;
+
     /// <summary>The web instances that take requests once they are ready.</summary>
     public IEnumerable<AppInstance> Routable() => MainInstances().Where(one => one.IsWeb);
+
+    /// <summary>The web instances whose members take requests now.</summary>
+    public IEnumerable<AppInstance> Serving() => Instances.Where(one => one is { IsWeb: true, Goal: InstanceGoal.Run }
+        && ((one.Generation == Live && one.State == InstanceState.Ready) || one.Status.IsServing));
 
     /// <summary>Those of the live generation that are to run; see <see cref="AppInstance.IsMain"/>.</summary>
     public IEnumerable<AppInstance> MainInstances()
@@ -148,6 +157,9 @@ sealed record AppInstance(long Id, Generation Generation, string Type, int Numbe
     public bool OwnsDatabase => Generation.HasDatabase && (IsMain || IsExclusive);
 
     public bool SharesDatabase => Generation.HasDatabase && !OwnsDatabase;
+
+    /// <summary>Whether it must stop before another instance can open the database or volume.</summary>
+    public bool UsesSession => Generation.HasDatabase && !Status.IsInService;
 }
 
 /// <summary>What the leader asks of an instance.</summary>
@@ -189,6 +201,13 @@ sealed record InstanceStatus(InstanceState State)
 
     /// <summary>Whether it has had no request for the app's idle time.</summary>
     public bool IsIdle { get; init; }
+
+    /// <summary>Whether it is still starting, but has taken over a web service that answers meanwhile.</summary>
+    public bool IsServing { get; init; }
+
+    /// <summary>Whether it is a command inside a running service. It ends with that, and not with its generation.
+    /// </summary>
+    public bool IsInService { get; init; }
 
     /// <summary>The member declines only because it cannot store more, so it could still serve reads.</summary>
     public bool IsLastResort { get; init; }

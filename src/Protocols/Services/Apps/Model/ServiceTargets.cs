@@ -36,8 +36,8 @@ static class ServiceTargets
 
     /// <returns>The name as the app spells it.</returns>
     /// <exception cref="Refusal">It is none of the names.</exception>
-    public static string Require(string service, IReadOnlyList<string> names)
+    public static string Require(string service, IReadOnlyList<string> names, string remedy = "")
         => names.FirstOrDefault(name => name.Equals(service.Trim(), StringComparison.OrdinalIgnoreCase))
             ?? throw new Refusal("NoSuchService", $"the app has no service {AppPaths.Quote(service)}; it has "
-                + (names is [] ? "none" : string.Join(", ", names)));
+                + (names is [] ? "none" : string.Join(", ", names)) + remedy);
 }

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Changes after which a service would start without its data, and look healthy.</summary>
+/// <summary>Changes after which a service would start without its data, or get the app's URL unasked.</summary>
 static partial class StackHazards
 {
     /// <param name="live">With its commands.</param>
@@ -11,8 +11,37 @@ static partial class StackHazards
     public static void RequireNone(string app, AppStack live, AppStack next)
     {
         var hazards = next.Services.SelectMany(one => live.Find(one.Name) is { } had ? Of(app, had, one) : []).ToList();
+        if (MovesUrl(live, next))
+        {
+            hazards.Add($"the app's URL would now lead to {next.Web}; keep it as it is with "
+                + $"--web {live.Web?.ToString() ?? "none"}, or confirm the change with --web {next.Web}");
+        }
         if (hazards is [_, ..])
             throw new Refusal(Refusal.Invalid, string.Join('\n', hazards));
+    }
+
+    /// <summary>Warnings for a live version that has not recorded whether it had an <c>--env-file</c>.</summary>
+    public static IEnumerable<string> ChangedVariables(AppStack? live, AppStack? next)
+    {
+        if (live is not { Choices: null } || next is not { Choices.EnvFiles: [] })
+            return [];
+        var names = next.Services.SelectMany(service => service.Environment
+            .Where(one => (live.Find(service.Name)?.Environment.GetValueOrDefault(one.Key) ?? one.Value) != one.Value))
+            .Select(one => one.Key).Distinct().ToList();
+        return names is [] ? [] : [$"this version changes {string.Join(", ", names)}; if the live one was deployed "
+            + "with --env-file or --file, repeat that flag once"];
+    }
+
+    /// <summary>The URL may follow a service that was renamed, or a port that was replaced.</summary>
+    static bool MovesUrl(AppStack live, AppStack next)
+    {
+        if (next is not { Choices.IsWebGuessed: true, Web: { } guess } || guess == live.Web)
+            return false;
+        if (live.Web is not var (name, port))
+            return true;
+        if (guess.Service != name)
+            return next.Find(name) is not null || live.Find(guess.Service) is not null;
+        return next.Find(name)?.Ports.Contains(port) == true || live.Find(name)?.Ports.Contains(port) != true;
     }
 
     [GeneratedRegex(@"--appendonly\W+yes", RegexOptions.IgnoreCase)]

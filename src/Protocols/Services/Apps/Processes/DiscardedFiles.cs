@@ -7,6 +7,8 @@ static class DiscardedFiles
 {
     public const int FoldersMax = 8;
 
+    const string ServiceEnd = "when that service changes, or its stack stops or moves";
+
     static readonly string[] TemporaryPaths = ["/run", "/var/run", "/var/lock", "/var/log", "/dev", "/proc"];
 
     static readonly string[] TemporaryFolders =
@@ -30,18 +32,27 @@ static class DiscardedFiles
     /// <param name="written">What the running instances have written.</param>
     public static List<string> Warnings(AppProcess next, IEnumerable<WrittenFolder> written)
     {
-        var kept = next.Volumes ?? [];
+        var kept = ImageStack.VolumesOf(next).ToList();
         var folders = Outermost(written);
         var declared = (next.Image?.Volumes ?? []).Where(path => !IsTemporary(path, true) && !Covers(kept, path))
-            .Take(FoldersMax).ToList();
-        var line = LineFor([.. kept, .. declared.Concat(folders.Select(one => one.Path)).Select(MountFor)]);
+            .Where(path => !ServiceRules.IsKernelPath(path)).Take(FoldersMax).ToList();
+        var own = folders.FindAll(one => one.Service is null || next.Stack?.Find(one.Service)?.IsApp == true);
+        var line = LineFor([.. kept, .. declared.Concat(own.Select(one => one.Path)).Select(MountFor)]);
         return
         [
-            .. folders.Select(one => $"the files that the app has written in {one.Path}, such as {one.Example}, "
-                + $"are discarded at the next deploy, restart or failover; {Remedy(one.Path)}"),
+            .. folders.Select(one => $"the files that {one.Service ?? "the app"} has written in {one.Path}, such as "
+                + $"{one.Example}, are discarded {WhenOf(one)}; "
+                + (own.Contains(one) ? Remedy(one.Path) : ServiceRemedy(one))),
             .. declared.Select(path => $"the image declares VOLUME {path}, whose files are discarded at each deploy, "
                 + $"restart or failover; {Remedy(path)}"),
         ];
+
+        static string WhenOf(WrittenFolder folder)
+            => folder.Service is null ? "at the next deploy, restart or failover" : ServiceEnd;
+
+        string ServiceRemedy(WrittenFolder folder) => next.Stack?.Find(folder.Service!) is { } service
+            && Covers(service.Mounts.Where(one => one.Source is not null).Select(one => one.Path), folder.Path)
+                ? "the new volume starts without them" : "to keep future ones, mount a volume there";
 
         string Remedy(string path) => Covers(kept, path) ? "the new volume starts without them"
             : $"to keep future ones, {(IsRoot(path) ? $"write them to {MountFor(path)} and " : "")}"
@@ -53,12 +64,22 @@ static class DiscardedFiles
         => $"its files in {string.Join(", ", Outermost(discarded).Select(one => $"{one.Path} ({one.Example})"))} "
             + $"are discarded; {setting} keeps a folder";
 
+    /// <summary>For a change that replaces or stops the app's instances.</summary>
+    public static IEnumerable<string> Notes(IEnumerable<WrittenFolder> written) =>
+        from folder in written
+        group folder by folder.Service into same
+        select same.Key is null ? Report(same)
+            : $"the files of {same.Key} in {string.Join(", ", same.Select(one => one.Path))} are discarded "
+                + ServiceEnd;
+
+    /// <summary>Up to <see cref="FoldersMax"/> for the app's own processes, and for each service.</summary>
     public static List<WrittenFolder> Outermost(IEnumerable<WrittenFolder> written)
     {
         List<WrittenFolder> found = [];
-        foreach (var folder in written.OrderBy(one => one.Path, StringComparer.Ordinal).DistinctBy(one => one.Path))
+        foreach (var folder in written.OrderBy(one => one.Path, StringComparer.Ordinal))
         {
-            if (found.Count < FoldersMax && !Covers(found.Select(one => one.Path), folder.Path))
+            var listed = found.Where(one => one.Service == folder.Service).Select(one => one.Path).ToList();
+            if (listed.Count < FoldersMax && !listed.Contains(folder.Path) && !Covers(listed, folder.Path))
                 found.Add(folder);
         }
         return found;

@@ -19,6 +19,10 @@ static class ProcessCalls
     public static Call Scale(string app, IReadOnlyDictionary<string, int> counts)
         => Of(nameof(Scale), new(app) { Counts = counts }).Idempotent();
 
+    /// <summary>Stops or starts one service. The response is an app update, which does not wait for that.</summary>
+    public static Call EnableService(string app, string service, bool isEnabled) => Of(nameof(EnableService),
+        new(app) { Counts = new Dictionary<string, int> { [service] = isEnabled ? 1 : 0 } }).Idempotent();
+
     /// <summary>See <see cref="ReadProgress"/>.</summary>
     /// <param name="known">If the rollout is at this step, the call waits up to a second for the next.</param>
     public static Call GetRollout(string app, long rollout, RolloutStep? known = null)

@@ -84,7 +84,7 @@ sealed class ProcessPlanner
         var open = WantedSlots().ToList();
         foreach (var instance in _plan.Instances.Where(one => one.Goal != InstanceGoal.Stop))
         {
-            var hasLostDatabase = instance is { SharesDatabase: true, Member: not null }
+            var hasLostDatabase = instance is { SharesDatabase: true, UsesSession: true, Member: not null }
                 && !_plan.MainInstances().Any(main
                     => main.Member == instance.Member && main.Generation == instance.Generation);
             var isWanted = !hasLostDatabase && (instance.IsOneOff ? !_inputs.IsDisabled
@@ -124,7 +124,7 @@ sealed class ProcessPlanner
         var started = _plan.Instances.Where(one => one.Goal != InstanceGoal.Prepare);
         if (instance.IsExclusive)
             return !started.Any();
-        if (instance.OwnsDatabase && started.Any(one => one.Generation.HasDatabase))
+        if (instance.OwnsDatabase && started.Any(one => one.UsesSession))
             return false;
         if (_plan.IsCandidate(instance))
         {

@@ -47,15 +47,31 @@ static class ProcessRules
         foreach (var (type, count) in counts)
         {
             if (!process.Types().Contains(type))
-                throw Input.Wrong($"the process type {AppPaths.Quote(type)}", string.Join(" or ", process.Types()));
+            {
+                plan = ScaleService(plan, process, type, count);
+                continue;
+            }
             if (count is < 0 or > InstancesPerAppMax)
                 throw Input.Wrong($"the count of {type}", $"0 to {InstancesPerAppMax}");
             if (process.IsStateful && type == process.MainType && count > 1)
                 throw Input.Wrong($"the count of {type}", "0 or 1, because one instance holds the database or volume");
         }
-        plan = plan with { Scale = plan.Scale.SetItems(counts), IsAsleep = false, Declines = [] };
+        var scale = plan.Scale.SetItems(counts.IntersectBy(process.Types(), one => one.Key));
+        plan = plan with { Scale = scale, IsAsleep = false, Declines = [] };
         return process.Types().Sum(type => CountOf(type, plan, process)) <= InstancesPerAppMax ? plan
             : throw new Refusal(Refusal.OverLimit, $"an app may have at most {InstancesPerAppMax} instances");
+    }
+
+    /// <summary>Disables a service of the stack with a count of 0, and enables it with 1.</summary>
+    public static ProcessPlan ScaleService(ProcessPlan plan, AppProcess process, string service, int count)
+    {
+        var names = process.Stack?.Services.Select(one => one.Name).ToList() ?? [];
+        var name = names.Find(one => one.Equals(service, StringComparison.OrdinalIgnoreCase)) ?? throw Input.Wrong(
+            $"the process type {AppPaths.Quote(service)}", string.Join(" or ", process.Types().Union(names)));
+        if (count is not (0 or 1))
+            throw Input.Wrong($"the count of {name}", "0 or 1, because a service has one instance");
+        var others = (plan.DisabledServices ?? []).Remove(name);
+        return plan with { DisabledServices = count == 0 ? others.Add(name) : others.IsEmpty ? null : others };
     }
 
     /// <summary>Why waiting for an instance is pointless; null if one may soon be ready.</summary>
@@ -78,12 +94,13 @@ static class ProcessRules
             => one.Member is null || (one.State == InstanceState.Crashed && InstanceBackoff.IsCrashLoop(one.Status));
     }
 
-    /// <summary>The plan must have a live generation, and fewer than <see cref="OneOffsMax"/> of these.</summary>
-    public static AppInstance NewOneOff(ProcessPlan plan, long id, long now)
+    /// <summary>The plan must have fewer than <see cref="OneOffsMax"/> of these.</summary>
+    /// <param name="generation">Null for the live one.</param>
+    public static AppInstance NewOneOff(ProcessPlan plan, long id, long now, Generation? generation = null)
     {
         var taken = plan.Instances.Where(one => one.IsOneOff).Select(one => one.Number);
         var number = Enumerable.Range(1, OneOffsMax).Except(taken).First();
-        return new(id, plan.Live!, AppProcess.RunType, number) { Since = now };
+        return new(id, generation ?? plan.Live!, AppProcess.RunType, number) { Since = now };
     }
 
     /// <summary>The number of instances of a type while the app runs.</summary>

@@ -14,7 +14,7 @@ static class RolloutRules
             RolloutStep.Preparing when plan.Candidates().All(one => one.State == InstanceState.Prepared)
                 => RolloutStep.Stopping,
             RolloutStep.Stopping when !first.OwnsDatabase
-                || plan.Instances.TrueForAll(one => one == first || !one.Generation.HasDatabase)
+                || plan.Instances.TrueForAll(one => one == first || !one.UsesSession)
                 => rollout.RunsRelease ? RolloutStep.Releasing : RolloutStep.Starting,
             RolloutStep.Releasing when first.State is InstanceState.Starting or InstanceState.Ready
                 => RolloutStep.Starting,
@@ -43,6 +43,18 @@ static class RolloutRules
         && plan.Candidates().All(one
             => one.Goal == InstanceGoal.Run && (one.Id == candidate || one.State == InstanceState.Ready));
 
+    /// <summary>What a rollout that begins now means for disabled services and running commands.</summary>
+    public static IEnumerable<string> Notes(string app, ProcessPlan plan, AppProcess next)
+    {
+        foreach (var name in plan.DisabledServices?.Where(name => next.Stack?.Find(name) is not null) ?? [])
+            yield return $"{name} stays stopped; `quil app enable {app} --service {name}` starts it";
+        foreach (var one in plan.Instances.Where(one => one is { IsOneOff: true, Goal: InstanceGoal.Run }))
+        {
+            if (one.SharesDatabase)
+                yield return $"the command {one.Name} is stopped{(one.UsesSession ? "" : " if its service restarts")}";
+        }
+    }
+
     /// <summary>Makes the rollout's generation live. A changed <c>process.instances</c> replaces the scale.</summary>
     public static ProcessPlan Switch(ProcessPlan plan, AppProcess? old, AppProcess next) => plan with
     {
@@ -50,6 +62,8 @@ static class RolloutRules
         Rollout = null,
         IsAsleep = false,
         Completed = null,
+        DisabledServices = plan.DisabledServices?.FindAll(name => next.Stack?.Find(name) is not null) is [_, ..] kept
+            ? kept : null,
         Scale = plan.Scale.RemoveRange(plan.Scale.Keys.Where(type => !next.Types().Contains(type)
             || (type == AppProcess.WebType && old is not null && old.Instances != next.Instances))),
     };

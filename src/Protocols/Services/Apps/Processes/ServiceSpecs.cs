@@ -64,6 +64,7 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
                 HostName = resolved.HostName ?? resolved.Name,
                 ExtraHosts = resolved.ExtraHosts,
                 Mounts = ServiceRules.MountsOf(resolved),
+                Binds = new(app.Manifest.CreatedAt, Stack.Ignored),
                 Files = resolved.Files,
                 SharedMemoryBytes = resolved.SharedMemoryBytes ?? ContainerSpec.DefaultSharedMemoryBytes,
                 SharesVolume = SharesVolume,

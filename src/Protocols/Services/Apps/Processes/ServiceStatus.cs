@@ -29,6 +29,9 @@ sealed record ServiceStatus(string Name, ServiceState State)
 {
     public int Restarts { get; init; }
 
+    /// <summary>Whether it is stopped because a user has asked for that. No other service waits for it.</summary>
+    public bool IsDisabled { get; init; }
+
     /// <summary>The latest failure, until it has run steadily.</summary>
     public string? Error { get; init; }
 

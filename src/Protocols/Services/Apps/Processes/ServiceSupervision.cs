@@ -14,6 +14,18 @@ sealed class ServiceSupervision(StackService service)
 
     public void Enter(ServiceState state) => Status = Status with { State = state };
 
+    /// <summary>Either change forgets the earlier failures.</summary>
+    public void SetDisabled(bool isDisabled)
+    {
+        _retries = 0;
+        _backoff.Reset();
+        Status = new(service.Name, isDisabled ? ServiceState.Stopped : ServiceState.Waiting)
+        {
+            Restarts = Status.Restarts,
+            IsDisabled = isDisabled,
+        };
+    }
+
     public void OnStarted(long now) => Status = Status with
     {
         State = ServiceRules.HealthOf(service) is null ? ServiceState.Running : ServiceState.Starting,

@@ -33,10 +33,20 @@ static class StackOrder
             => service.DependsOn.Any(need => need.Restarts && !kept.ContainsKey(need.Service));
     }
 
+    /// <summary>The services that this one depends on, directly or through others.</summary>
+    public static List<StackService> DependenciesOf(StackService service, AppStack stack)
+    {
+        List<StackService> found = [service];
+        for (var next = 0; next < found.Count; next++)
+            found.AddRange([.. found[next].DependsOn.Select(need => stack.Find(need.Service)!).Except(found)]);
+        return found[1..];
+    }
+
     static bool Meets(ServiceStatus other, ServiceDependency need)
-        => (need.IsOptional && other.Error is not null) || need.Condition switch
+        => other.IsDisabled || (need.IsOptional && other.Error is not null) || need.Condition switch
         {
-            DependencyCondition.Healthy => other.State == ServiceState.Healthy,
+            // A setup service may end once it has done its work, and then never becomes healthy again.
+            DependencyCondition.Healthy => other.State is ServiceState.Healthy or ServiceState.Completed,
             DependencyCondition.Completed => other.HasSucceeded,
             _ => other.StartedAt != 0 || other.HasSucceeded,
         };

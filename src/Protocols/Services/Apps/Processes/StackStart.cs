@@ -39,10 +39,11 @@ sealed class StackStart(AppStack stack)
     {
         var needs = stack.Services.SelectMany(one => one.DependsOn).Where(one => one.Service == status.Name).ToList();
         var mustServe = status.Name == stack.Web?.Service || stack.Find(status.Name)?.Exports.Count > 0
-            || needs.Exists(one => one is { Condition: DependencyCondition.Healthy, IsOptional: false });
+            || (status.State != ServiceState.Completed
+                && needs.Exists(one => one is { Condition: DependencyCondition.Healthy, IsOptional: false }));
         var isOptional = needs is [_, ..] && needs.TrueForAll(one => one.IsOptional);
         return status is { State: ServiceState.Healthy } or { State: ServiceState.Running, Error: null }
-            || (!mustServe && (status.HasSucceeded || status.State == ServiceState.Unhealthy))
+            || status.IsDisabled || (!mustServe && (status.HasSucceeded || status.State == ServiceState.Unhealthy))
             || (!mustServe && isOptional && status.Error is not null);
     }
 }

@@ -72,8 +72,8 @@ static class VolumeRules
     /// <summary>An interrupted <c>initdb</c> leaves a folder on which its server never starts.</summary>
     public static string FirstDeployHint(ProcessPlan plan, DatabaseRow? log)
         => plan is { Live: null, Rollout: { Generation.HasStack: true, Step: > RolloutStep.Stopping } } && log != null
-            ? $"; if a service has left half-initialized data, `quil app rm {log.App} --with-data` deletes the app and "
-                + "all that its volume holds"
+            ? $"; `quil app run {log.App}` runs a setup command; if a service has left half-initialized data, "
+                + $"`quil app rm {log.App} --with-data` deletes the app and all that its volume holds"
             : "";
 
     /// <summary>What to add to the error of a failed rollout; empty unless it has changed the volume.</summary>

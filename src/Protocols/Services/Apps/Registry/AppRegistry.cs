@@ -88,6 +88,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             tx.RequireLevel(ChainLevel.Resilience, feature);
         if (EarlierLimits.ExceededBy(manifest) is { } excess)
             tx.RequireLevel(ChainLevel.Longevity, excess);
+        if (manifest.Http.Targets is not null)
+            tx.RequireLevel(ChainLevel.Longevity, "http.services");
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)

@@ -215,6 +215,7 @@ static class ManifestRules
                 && labels[^1] != "localhost", "an entry of http.hosts", host,
                 "a DNS name in lower case such as shop.example, without a port, and not an IP address or localhost");
         }
+        StackRules.CheckHostTargets(manifest);
         foreach (var route in manifest.Http.Routes)
             Require(IsUrlPath(route), "an entry of http.routes", route, "a path such as \"/api/*\"");
         if (manifest.WarmUp is { } path)

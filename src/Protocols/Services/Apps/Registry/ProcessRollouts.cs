@@ -189,6 +189,13 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         tx.Wake(Topic);
     }
 
+    public Generation NewGeneration(long id, int version, AppProcess process)
+        => new(id, version, process.IsStateful, VolumeRules.NeedsVolume(process, Log))
+        {
+            MainWorker = process.MainWorker,
+            HasStack = process.Stack is not null,
+        };
+
     AppUpdate Begin(AppUpdate update, long id, bool isDeploy)
     {
         var (version, process) = (update.App.Version, update.Manifest.Process!);
@@ -196,12 +203,8 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         VersionRetention.Apply(tx, App);
         var kept = Plan.Live is { HasVolume: true } ? VolumeRules.PathsOf(ProcessOf(Plan.Live)!) : [];
         update = update with { Notes = [.. update.Notes, .. VolumeRules.Notes(kept, update.Manifest, Log)] };
-        var generation = new Generation(id, version, process.IsStateful, VolumeRules.NeedsVolume(process, Log))
-        {
-            MainWorker = process.MainWorker,
-            HasStack = process.Stack is not null,
-        };
-        var rollout = new Rollout(generation, RolloutStep.Preparing,
+        update = update with { Notes = [.. update.Notes, .. RolloutRules.Notes(App.Name, Plan, process)] };
+        var rollout = new Rollout(NewGeneration(id, version, process), RolloutStep.Preparing,
             isDeploy && process.Release is not null, tx.Now + (long)ProcessRules.RolloutMax.TotalMilliseconds);
         Plan = Plan with { Rollout = rollout };
         Commit();

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
@@ -49,7 +50,9 @@ sealed class ProcessService(TableTransaction tx, Input input)
     public JsonObject Run(string action) => action switch
     {
         nameof(ProcessCalls.Restart) => RegistryJson.ToNode(Restart()),
-        nameof(ProcessCalls.Scale) => RegistryJson.ToNode(Scale()),
+        nameof(ProcessCalls.Scale) => RegistryJson.ToNode(
+            Scale(ProcessRules.Scale(Plan, RequireProcess(), _request.Counts!))),
+        nameof(ProcessCalls.EnableService) => RegistryJson.ToNode(EnableService()),
         nameof(ProcessCalls.GetRollout) => ProcessJson.Default.ToOutput(Progress() with { Revision = App.Revision }),
         nameof(ProcessCalls.Cancel) => Cancel(),
         nameof(ProcessCalls.Wake) => Commit(Plan with { IsAsleep = false }),
@@ -88,10 +91,18 @@ sealed class ProcessService(TableTransaction tx, Input input)
         return Rollouts.Restart();
     }
 
-    AppUpdate Scale()
+    AppUpdate EnableService()
+    {
+        var (service, count) = _request.Counts!.Single();
+        return Scale(ProcessRules.ScaleService(Plan, RequireProcess(), service, count));
+    }
+
+    AppUpdate Scale(ProcessPlan scaled)
     {
         Rollouts.RequireSettled();
-        Commit(ProcessRules.Scale(Plan, RequireProcess(), _request.Counts!));
+        if (scaled.DisabledServices is not null)
+            tx.RequireLevel(ChainLevel.Longevity, "disabling a service");
+        Commit(scaled);
         return new(App, AppRows.Manifest(tx, App), [.. Plan.Instances.Where(one => one.Member is null)
             .Select(one => $"{one.Name} has no member yet; see `quil app ps {App.Name}`")]);
     }
@@ -120,15 +131,15 @@ sealed class ProcessService(TableTransaction tx, Input input)
         RequireEnabled();
         Rollouts.RequireSettled();
         if (Plan.Live is null)
-        {
-            throw new Refusal(AppCalls.Conflict,
-                $"no version of '{App.Name}' has started yet; see `quil app logs {App.Name}`, and deploy again");
-        }
-        if (Plan.Instances.Count(one => one.IsOneOff) >= (_request.IsExclusive ? 1 : ProcessRules.OneOffsMax))
+            tx.RequireLevel(ChainLevel.Longevity, "a command in an app that has never started");
+        // Before the first start, no instance has the data open, so the command opens it.
+        var generation = Plan.Live ?? Rollouts.NewGeneration(tx.NextNumber(), App.Version, RequireProcess());
+        var isExclusive = _request.IsExclusive || Plan.Live is null;
+        if (Plan.Instances.Count(one => one.IsOneOff) >= (isExclusive ? 1 : ProcessRules.OneOffsMax))
             throw Rollouts.Busy("running other commands");
-        var instance = ProcessRules.NewOneOff(Plan, tx.NextNumber(), tx.Now) with
+        var instance = ProcessRules.NewOneOff(Plan, tx.NextNumber(), tx.Now, generation) with
         {
-            IsExclusive = _request.IsExclusive,
+            IsExclusive = isExclusive,
         };
         if (instance.SharesDatabase && ProcessRules.CountOf(RequireProcess().MainType, Plan, RequireProcess()) == 0)
             throw new Refusal(AppCalls.Conflict, "no instance holds the database or volume; use --exclusive");

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// no secret.</summary>
 static class StackRules
 {
-    public const int ItemsMax = 64, FileBytesMax = 64 << 10;
+    public const int ItemsMax = 64, FileBytesMax = 64 << 10, IgnoredCharsMax = 16 << 10;
 
     public static readonly TimeSpan StopGraceMax = TimeSpan.FromMinutes(10);
 
@@ -42,6 +42,18 @@ static class StackRules
         {
             if (trigger.Service is not null || process is { HasOwnCode: false, HasWeb: false })
                 CheckTarget("a schedule's service", trigger.Service ?? "", process);
+        }
+    }
+
+    public static void CheckHostTargets(AppManifest manifest)
+    {
+        foreach (var (host, target) in manifest.Http.Targets ?? [])
+        {
+            var key = $"{host} in http.services";
+            Require(manifest.Process?.Stack?.Find(target.Service) is not null,
+                $"the service of {key}", target.Service, "a service of the stack");
+            Require(manifest.Process!.HasWeb, "the web service", "none", "chosen, because http.services is set");
+            CheckPort($"the port of {key}", target.Port);
         }
     }
 
@@ -91,6 +103,8 @@ static class StackRules
             CheckService(service);
             Require(names.Add(service.Name), "a service's name", service.Name, "that of no other service or process");
         }
+        Require(stack.Ignored is not { Length: > IgnoredCharsMax },
+            "the size of .quilignore", $"{stack.Ignored?.Length}", $"at most {IgnoredCharsMax} characters");
         CheckDependencies(stack);
         if (stack.Web is not { } web)
             return;

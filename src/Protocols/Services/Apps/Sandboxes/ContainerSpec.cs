@@ -17,6 +17,8 @@ sealed record ContainerSpec
     /// <summary>Parents come first. Their sources lie in <see cref="ProcessSpec.Volume"/>.</summary>
     public IReadOnlyList<ServiceMount> Mounts { get; init; } = [];
 
+    public BindVersion Binds { get; init; } = new();
+
     public IReadOnlyList<ServiceFile> Files { get; init; } = [];
 
     public long SharedMemoryBytes { get; init; } = DefaultSharedMemoryBytes;
@@ -47,6 +49,11 @@ sealed record ContainerSpec
         TrustsUserNames = grant != ContainerGrant.Token,
     };
 }
+
+/// <summary>The version whose files a container's writable binds receive.</summary>
+/// <param name="DeployedAt">Orders versions. Their numbers begin again in a branch, and after a removal.</param>
+/// <param name="Ignored">See <see cref="AppStack.Ignored"/>.</param>
+sealed record BindVersion(long DeployedAt = 0, string? Ignored = null);
 
 enum ContainerInit
 {

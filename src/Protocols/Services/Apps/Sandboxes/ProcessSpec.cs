@@ -39,6 +39,16 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// the files that it holds at the start become writable for the process.</summary>
     public string? DataFolder { get; init; }
 
+    /// <summary>Whether that folder first gets the entries of the image's <c>/data</c> that it lacks. No other process
+    /// may be using it.</summary>
+    public bool SeedsData { get; init; }
+
+    /// <summary>The image's user, whose home it has even if another user runs it; null for the default home.</summary>
+    public string? HomeOf { get; init; }
+
+    /// <summary>Null if its changes to the archives' files end with it.</summary>
+    public KeptFiles? KeptFiles { get; init; }
+
     /// <summary>Null without a volume. With one, there is no <see cref="DataFolder"/>.</summary>
     public VolumeMounts? Volume { get; init; }
 

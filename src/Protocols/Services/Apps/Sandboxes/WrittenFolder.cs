@@ -2,4 +2,5 @@ namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>A folder of a sandbox with files that the app has written, and that end with the sandbox.</summary>
 /// <param name="Example">The path of one of them.</param>
-sealed record WrittenFolder(string Path, string Example);
+/// <param name="Service">Null for the app's own processes.</param>
+sealed record WrittenFolder(string Path, string Example, string? Service = null);
