@@ -1,9 +1,11 @@
 using Akka.Persistence;
 using QuilActors.Actors.Admin.Journal;
+using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
@@ -106,6 +108,23 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
             return await SnapshotAsync() is PagedSnapshot { Pages: var pages }
                 && pages[^1].Event - pages[0].Event >= pages.Count && await FirstEventAsync() > 1;
         });
+        await AssertRebuildsAsync();
+    }
+
+    [Fact]
+    public async Task The_pages_of_an_older_snapshot_count_as_garbage()
+    {
+        await StartAsync();
+        await WriteAsync(Few, times: 3);
+        var first = await NextUpdateAsync();
+        await WriteAsync(Few, times: 2);
+        var second = await NextUpdateAsync(first);
+        await WriteAsync(Few);
+
+        var older = await CompactToAsync(first);
+        await CompactToAsync(second);
+
+        await GoOnAsync(async () => await FirstEventAsync() > older.Pages[^1].Event);
         await AssertRebuildsAsync();
     }
 
@@ -218,6 +237,27 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         await GoOnAsync(async () => await RowAsync() is not null);
         return (await RowAsync())!;
     }
+
+    /// <summary>The first proposal after the given one, which the shard may have repeated.</summary>
+    async Task<ShardUpdate> NextUpdateAsync(ShardUpdate? before = null)
+    {
+        var next = _cluster.Chain!.NextAsync();
+        await RunEmptyFramesAsync(() => Task.FromResult(next.IsCompleted));
+        var update = await next;
+        return before?.Cut.SequenceEqual(update.Cut) == true ? await NextUpdateAsync(before) : update;
+    }
+
+    async Task<PagedSnapshot> CompactToAsync(ShardUpdate update)
+    {
+        var (before, frame) = ((await RowAsync())?.SequenceNumber, ++_cluster.Frame);
+        var entry = new ShardEntryCommitted(update.Entry, update.Cut, update.BaseFrame, frame);
+        _cluster.Chain!.Commit(entry);
+        _cluster.Publish(ChainProbe.Head(frame, entry));
+        await RunEmptyFramesAsync(async () => (await RowAsync())?.SequenceNumber != before);
+        return Assert.IsType<PagedSnapshot>(await SnapshotAsync());
+    }
+
+    Task RunEmptyFramesAsync(Func<Task<bool>> until) => PastTests.GoOnAsync(_cluster, new ChainProbe(), until);
 
     async Task AssertRebuildsAsync()
     {

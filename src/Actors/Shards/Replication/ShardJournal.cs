@@ -54,6 +54,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     long _stale;
     int _savedAtoms;
     long _saved;
+    long _lastSavedPage;
     SnapshotWriter? _writer;
     int _pausedFrames;
     bool _isLoading;
@@ -404,7 +405,11 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     {
         if (_writer is { } writer && writer.Covered == saved.Metadata.SequenceNr)
         {
+            // The previous snapshot's pages stay if they follow a batch that this one does not replace.
+            if (_lastSavedPage > writer.Covered && _flusher is { IsUsed: true })
+                _stale += _savedAtoms;
             (_writer, _stale, _savedAtoms) = (null, _stale - writer.StaleOps, writer.Atoms);
+            _lastSavedPage = writer.LastPage;
             if (writer.IsPaged)
                 _flusher?.RequestManifest();
         }

@@ -24,6 +24,9 @@ sealed class SnapshotWriter(PastPages pages, int pageBytes, Func<(long Free, lon
 
     public bool IsPaged => _journalled.Count > 0;
 
+    /// <summary>The event of the newest page; 0 without pages.</summary>
+    public long LastPage => IsPaged ? _journalled[^1].Event : 0;
+
     /// <returns>A <see cref="SnapshotPage"/> to journal, or at last the snapshot's row. An only page is that row.
     /// </returns>
     /// <exception cref="IOException">The disk lacks room. A refused event would stop the shard.</exception>
