@@ -3,13 +3,11 @@ namespace QuilActors.Sandbox;
 /// <summary>One runner process, from its start to its end. Thread-safe.</summary>
 sealed class RunnerProcess
 {
-    // Checks are counted instead of measuring time, so that a machine that was suspended gets the full grace period.
-    const int OverdueChecksMax = 5;
-
     static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1), ConnectionIdleTime = TimeSpan.FromMinutes(1);
     static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(2);
 
     readonly TaskCompletionSource<string> _endReason = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    readonly OverdueRule _overdue = new();
     readonly ConnectionPool _connections;
 
     RunnerProcess(IRunnerHandle process, Action<string> warn, CancellationToken stop)
@@ -87,8 +85,9 @@ sealed class RunnerProcess
     void Check()
     {
         _connections.CloseIdle(ConnectionIdleTime);
-        if (_connections.CheckOverdue() > OverdueChecksMax)
-            End($"was killed, because a call was {(OverdueChecksMax * CheckInterval).TotalSeconds} s overdue");
+        var checks = _connections.CheckOverdue();
+        if (checks > 0 && _overdue.IsStuck(checks, Id is { } id ? OverdueRule.Inspect(id) : default))
+            End($"was killed, because a call was over {(OverdueRule.ChecksMax * CheckInterval).TotalSeconds} s overdue");
     }
 
     async Task SuperviseAsync(IRunnerHandle process, Action<string> warn, CancellationToken stop)

@@ -1,3 +1,5 @@
+using QuilActors.Tests.Shared;
+
 namespace QuilActors.Sandbox.Tests.JavaScript;
 
 /// <summary>The fuel of built-in functions, and the limits on the host's cryptography.</summary>
@@ -46,8 +48,8 @@ public sealed class CostTests
         // Calls of one app share its processors, so another test could keep this one from starting.
         guest.Manifest = guest.Manifest with { Name = "deadline" };
         guest.Limits = AppLimits.Highest with { Time = TimeSpan.FromMilliseconds(200) };
-        // A runner that had to be killed reports no fuel.
-        Assert.NotEqual(0, (await guest.ExpectAsync(CallOutcome.TimedOut)).FuelUsed);
+        // On a busy machine, the deadline can pass before the code has started.
+        await Eventually.ReadAsync(() => guest.ExpectAsync(CallOutcome.TimedOut), static call => call.FuelUsed > 0);
     }
 
     [JavaScriptFact]
