@@ -57,6 +57,7 @@ class Home:
         self.folder, self.backup = work / "home", work / "backup"
         self.data, self.key = self.folder / "n1/data", self.folder / "n1/node.key"
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.settings = ["quil.apps.processes=on", "quil.admin.allow-write=on"]
         self.records: list[str] = []
         self.written, self.credentials = 0, ""
 
@@ -89,7 +90,7 @@ class Home:
         self.verify()
 
     def start(self, node: str = "n1", name: str = "") -> None:
-        settings = ["--set=quil.apps.processes=on", "--set=quil.admin.allow-write=on"]
+        settings = [f"--set={one}" for one in self.settings]
         with (self.work / f"{name or node}.log").open("w") as log:
             self.processes[name or node] = subprocess.Popen(
                 [*QUIL, "run", "--config", str(self.folder / node / "node.conf"), *settings],

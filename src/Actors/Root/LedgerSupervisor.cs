@@ -32,6 +32,10 @@ sealed record LedgerPorts(NodeIdentity Identity, MarketFile Market, ITransport T
     public required IStateMarkerStore StateMarker { get; init; }
 
     public required KeepRule Keep { get; init; }
+
+    public int ReelFrames { get; init; } = ConsensusLimits.ReelFrames;
+
+    public int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 }
 
 /// <summary>Starts the actors with which a validator follows a market's chain. They have no cluster key, shards or
@@ -59,6 +63,8 @@ static class LedgerSupervisor
             Verifiers = system.ActorOf(ports.VdfVerifiers, "verifiers"),
             Prover = ports.VdfProver,
             Keep = ports.Keep,
+            ReelFrames = ports.ReelFrames,
+            SnapshotFrames = ports.SnapshotFrames,
             RandomBytes = ports.RandomBytes,
             Rewards = new ScoreUnitReward(genesis.Profile.SlotMilliseconds, genesis.Profile.EmissionDifficulty),
             Trusted = () => exchange.Guide.Trusted,

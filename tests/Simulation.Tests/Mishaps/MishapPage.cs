@@ -18,6 +18,9 @@ sealed record Promise(
 /// <summary>Reads docs/operations/mishaps.md, whose tables are the expectations of the tests.</summary>
 static partial class MishapPage
 {
+    /// <summary>The role whose table eng/databases/mishaps.py runs on real processes.</summary>
+    public const string DrilledRole = "Files of a member";
+
     const string Page = "docs/operations/mishaps.md";
 
     public static IEnumerable<(string Name, string Role, string[] Formats)> Parts

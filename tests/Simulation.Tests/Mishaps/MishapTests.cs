@@ -6,9 +6,6 @@ namespace QuilActors.Simulation.Tests.Mishaps;
 /// <summary>Runs the tables of docs/operations/mishaps.md.</summary>
 public sealed class MishapTests
 {
-    /// <summary>The role whose table eng/databases/mishaps.py runs on real processes.</summary>
-    const string DrilledRole = "Files of a member";
-
     const string Validators = "Validators";
 
     static readonly Dictionary<string, Func<ulong, Role>> Roles = new()
@@ -19,10 +16,14 @@ public sealed class MishapTests
         [Validators] = static seed => new ValidatorRole(seed),
     };
 
+    /// <summary>Each of these gets a network of its own.</summary>
     public static IEnumerable<object[]> Columns
         => from role in Roles.Keys.Except([Validators])
            from promise in Applicable(role)
+           where Tier.IsSoak || !MayShareNetwork(promise)
            select new object[] { role, promise.Mishap, promise.Nodes };
+
+    public static TheoryData<string> StoringRoles => [.. Roles.Keys.Except([Validators])];
 
     /// <summary>How many validators are struck. Only all can lose a last copy, so CI runs that.</summary>
     public static TheoryData<string> ValidatorScopes => Tier.IsSoak ? ["all", "one"] : ["all"];
@@ -44,12 +45,13 @@ public sealed class MishapTests
         });
 
         Assert.Equal(tested.Order(),
-            MishapPage.Parts.Where(part => part.Role != DrilledRole).Select(part => (part.Role, part.Name)).Order());
+            MishapPage.Parts.Where(part => part.Role != MishapPage.DrilledRole)
+                .Select(part => (part.Role, part.Name)).Order());
     }
 
     [Fact]
     public void Every_role_meets_every_mishap_on_one_node_and_on_all()
-        => Assert.All(Roles.Keys.Append(DrilledRole), static role => Assert.Equal(
+        => Assert.All(Roles.Keys.Append(MishapPage.DrilledRole), static role => Assert.Equal(
             Trial.Mishaps.Keys.SelectMany(static mishap => new[] { (mishap, "one"), (mishap, "all") }),
             MishapPage.Promises(role).Select(static one => (one.Mishap, one.Nodes)).Where(one => one.Nodes != "two")));
 
@@ -65,6 +67,21 @@ public sealed class MishapTests
                 ?? network.FailureOf(new Trial(network, PromiseOf(role, mishap, nodes)).RunAsync);
             Assert.True(failure is null, $"seed {seed}: {failure}");
         }
+    }
+
+    [Theory]
+    [MemberData(nameof(StoringRoles))]
+    [Trait("speed", "slow")]
+    public void The_parts_survive_one_mishap_after_another(string role)
+    {
+        using var network = Roles[role](1);
+        Assert.Null(network.FailureOf(network.SetUpAsync));
+        foreach (var promise in Applicable(role).Where(MayShareNetwork))
+        {
+            var failure = network.FailureOf(new Trial(network, promise).StrikeAsync);
+            Assert.True(failure is null, $"{promise.Mishap}, on {promise.Nodes}: {failure}");
+        }
+        Assert.Null(network.FailureOf(network.RequireRecordsWithoutCachesAsync));
     }
 
     /// <summary>A handover takes long, so one market meets one mishap after the other until it fails.</summary>
@@ -110,6 +127,11 @@ public sealed class MishapTests
 
         Assert.StartsWith(ValidatorRole.KeysStay, market.FailureOf(trial.RunAsync), StringComparison.Ordinal);
     }
+
+    /// <summary>These need no remedy and leave the network as it was, so the next one need not grow and age another.
+    /// </summary>
+    static bool MayShareNetwork(Promise promise) => promise.Remedies is []
+        && promise.Mishap is "Folder moved or copied" or "Planned stop" or "Old backup restored" or "Wiped";
 
     static IEnumerable<Promise> Applicable(string role) => MishapPage.Promises(role).Where(static one => one.Applies);
 

@@ -51,6 +51,13 @@ sealed class Trial(Role role, Promise promise)
     /// <exception cref="MishapFailure">A part has not kept the promise.</exception>
     public async Task RunAsync()
     {
+        await StrikeAsync();
+        await role.RequireRecordsWithoutCachesAsync();
+    }
+
+    /// <summary>The same without the last check, which may replace the machines.</summary>
+    public async Task StrikeAsync()
+    {
         await PrepareAsync();
         Cluster.Note($"{promise.Mishap}: {string.Join(", ", Victims.Select(static machine => machine.Node))}");
         await Mishaps[promise.Mishap](this);
@@ -65,8 +72,6 @@ sealed class Trial(Role role, Promise promise)
             await RemedyAsync(cause, command);
         await Clients.RequireAsync("after the mishap", role.Parts, Cluster.Nodes);
         await Clients.UntilAsync("all members are ready", () => Cluster.Nodes.All(MemberMachine.IsReady));
-        await role.DropCachesAsync();
-        await Clients.RequireAsync("without caches", role.Parts, Cluster.Nodes);
     }
 
     /// <summary>Stops the victims in an orderly way, and starts them again.</summary>

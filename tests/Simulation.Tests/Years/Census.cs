@@ -21,24 +21,34 @@ static partial class Census
         {
             ["blocks"] = node.Blobs.Count,
             ["backup files"] = role.Network.Backups.Files.Count,
-            ["pieces"] = role.Network.Holders.Sum(static holder => holder.Disk.Pieces.Count),
+            ["pieces"] = PiecesOf(role),
         };
         foreach (var row in Part.Expect<TableView>(table.View).Rows.Under(""))
-            Add("rows", row.Key, row.Bytes);
+            Add(sizes, "rows", row.Key, row.Bytes);
+        return await AddJournalAsync(sizes, node);
+    }
+
+    public static Task<Dictionary<string, long>> TakeAsync(Role role, ValidatorMachine machine) => AddJournalAsync(
+        new() { ["pieces"] = PiecesOf(role), ["retired folders"] = machine.Ledger.Retired.Count }, machine.Ledger.Node);
+
+    static long PiecesOf(Role role) => role.Network.Holders.Sum(static holder => holder.Disk.Pieces.Count);
+
+    static async Task<Dictionary<string, long>> AddJournalAsync(Dictionary<string, long> sizes, SimNode node)
+    {
         foreach (var (id, _) in node.Journal.EventsNow)
         {
             foreach (var stored in node.Journal.RowsNow(id))
-                Add("events", id, stored.Message.Length);
+                Add(sizes, "events", id, stored.Message.Length);
             foreach (var snapshot in await node.Snapshots.Catalog.List(id))
-                Add("snapshots", id, snapshot.Bytes);
+                Add(sizes, "snapshots", id, snapshot.Bytes);
         }
         return sizes;
+    }
 
-        void Add(string store, string key, long bytes)
-        {
-            var kind = $"{store} {string.Join('/', Identifier.Replace(key, "*").Split('/').Take(3))}";
-            sizes[kind] = sizes.GetValueOrDefault(kind) + 1;
-            sizes[kind + StoredSizes.InBytes] = sizes.GetValueOrDefault(kind + StoredSizes.InBytes) + bytes;
-        }
+    static void Add(Dictionary<string, long> sizes, string store, string key, long bytes)
+    {
+        var kind = $"{store} {string.Join('/', Identifier.Replace(key, "*").Split('/').Take(3))}";
+        sizes[kind] = sizes.GetValueOrDefault(kind) + 1;
+        sizes[kind + StoredSizes.InBytes] = sizes.GetValueOrDefault(kind + StoredSizes.InBytes) + bytes;
     }
 }

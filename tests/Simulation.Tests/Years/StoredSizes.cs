@@ -3,6 +3,7 @@ using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Joining;
+using QuilActors.Simulation.Tests.Mishaps;
 
 namespace QuilActors.Simulation.Tests.Years;
 
@@ -49,6 +50,12 @@ sealed class StoredSizes
     public void Add(Dictionary<string, long> week) => _weeks.Add(week);
 
     public string[] Growing() => [.. Kinds.Where(Grows).Select(Describe)];
+
+    public void RequireLevel()
+    {
+        if (Growing() is [_, ..] growing)
+            throw new MishapFailure($"these sizes do not level off:\n{string.Join('\n', growing)}");
+    }
 
     public override string ToString() => string.Join('\n', Kinds.Select(Describe));
 

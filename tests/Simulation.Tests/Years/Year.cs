@@ -58,8 +58,7 @@ sealed class Year(Role role, YearPlan plan)
         await LiveAsync(plan.Measured);
         _measured = null;
         await LiveAsync(plan.After);
-        if (Sizes.Growing() is [_, ..] growing)
-            throw new MishapFailure($"these sizes do not level off:\n{string.Join('\n', growing)}");
+        Sizes.RequireLevel();
     }
 
     async Task LiveAsync(WeeklyAction[] weeks)

@@ -11,16 +11,6 @@ public sealed class YearTests(ITestOutputHelper output)
 {
     const int SeedsMax = 20, BackupsKept = 6;
 
-    /// <summary>Only the validators of an open market store these, and servers have no market.</summary>
-    static readonly string[] MarketFormats = ["validators", "level-vote", "vouchers", "checkpoints", "signing-binding"];
-
-    /// <summary>Files for which the simulator has a model in memory. The drill of three servers ages them.</summary>
-    static readonly string[] FileFormats =
-    [
-        "blob-log", "encryption", "index", "shelves", "object-index", "genesis", "server", "locked-key", "backup",
-        "restore",
-    ];
-
     public static TheoryData<int> Seeds => [.. Enumerable.Range(Number("QUIL_SEED", 1), SeedCount)];
 
     public static TheoryData<int> HolderSeeds => [.. Enumerable.Range(Number("QUIL_SEED", 1), (SeedCount + 4) / 5)];
@@ -47,14 +37,29 @@ public sealed class YearTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("speed", "slow")]
+    public void Validators_live_through_a_year()
+    {
+        using var role = new ValidatorRole((ulong)Number("QUIL_SEED", 1));
+        var year = new MarketYear(role, weeks: Tier.Count(fast: 3, all: 3, soak: 52));
+
+        var failure = role.FailureOf(year.RunAsync);
+
+        output.WriteLine($"{year.Sizes}");
+        Assert.True(failure is null, failure);
+    }
+
+    /// <summary>As with mishaps, a drill has the files that the simulator only models: eng/databases/year.py.</summary>
+    [Fact]
     public void Every_stored_format_takes_part()
     {
-        using Role servers = ServersOf(1), account = AccountOf(1);
-        var written = servers.Parts.Concat(account.Parts).Select(static part => part.Name);
+        using Role servers = ServersOf(1), account = AccountOf(1), market = new ValidatorRole(1);
+        var written = servers.Parts.Concat(account.Parts).Concat(market.Parts).Select(static part => part.Name);
 
-        var formats = MishapPage.Parts.IntersectBy(written, static part => part.Name).SelectMany(part => part.Formats);
+        var formats = MishapPage.Parts.Where(part => part.Role == MishapPage.DrilledRole || written.Contains(part.Name))
+            .SelectMany(static part => part.Formats);
 
-        Assert.Empty(MishapPage.StoredFormats.Except([.. formats, .. MarketFormats, .. FileFormats]));
+        Assert.Empty(MishapPage.StoredFormats.Except(formats));
     }
 
     [Theory]

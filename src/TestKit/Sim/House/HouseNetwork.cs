@@ -224,6 +224,8 @@ public sealed class HouseNetwork
         RandomBytes = context.RandomBytes,
         StateMarker = context.Node.StateMarker,
         Keep = Keep,
+        ReelFrames = _settings.ReelFrames,
+        SnapshotFrames = _settings.SnapshotFrames,
     };
 
     void AddIdentity(string? name = null)

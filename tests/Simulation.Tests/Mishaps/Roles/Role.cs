@@ -99,6 +99,12 @@ abstract class Role : IDisposable
     /// <summary>Takes away the caches and working copies that could hide a loss.</summary>
     public abstract Task DropCachesAsync();
 
+    public async Task RequireRecordsWithoutCachesAsync()
+    {
+        await DropCachesAsync();
+        await Clients.RequireAsync("without caches", Parts, Cluster.Nodes);
+    }
+
     /// <summary>What an operator sees on these machines and on the members.</summary>
     public async Task<string[]> HealthAsync(IEnumerable<Machine> machines)
     {

@@ -15,7 +15,7 @@ sealed class ValidatorRole : Role
 
     const uint Count = 4;
 
-    public ValidatorRole(ulong seed) : base(seed, 1, HouseSettings.Devnet)
+    public ValidatorRole(ulong seed) : base(seed, 1, HouseSettings.FastAging)
     {
         Market = new SimMarket(World, Network);
         Parts.AddRange([new ObjectPart("rented pieces", Cluster), new LedgerPart(this), new SigningKeyPart(this)]);
@@ -55,15 +55,18 @@ sealed class ValidatorRole : Role
         World.Every(TimeSpan.FromSeconds(1), WatchKeys);
     }
 
+    public override Task ChooseVictimAsync() => ChooseVictimAsync(spared: null);
+
     /// <summary>Puts first a validator without which the others keep a quorum.</summary>
-    public override async Task ChooseVictimAsync()
+    public async Task ChooseVictimAsync(Machine? spared)
     {
         await Clients.UntilAsync("a validator is dispensable", () => Validators.Any(IsDispensable));
         var victim = Validators.First(IsDispensable);
         Machines.Remove(victim);
         Machines.Insert(0, victim);
 
-        bool IsDispensable(ValidatorMachine machine) => RecordOf(machine) is { Seats: 1 or 2, Draws: 0 };
+        bool IsDispensable(ValidatorMachine machine)
+            => machine != spared && RecordOf(machine) is { Seats: 1 or 2, Draws: 0 };
     }
 
     /// <summary>Also clears what a trial leaves behind, since the next one may use this market.</summary>
@@ -77,6 +80,12 @@ sealed class ValidatorRole : Role
             machine.Start();
         }
         return Task.CompletedTask;
+    }
+
+    public async Task RenewCheckpointsIfAdvisedAsync()
+    {
+        if ((await HealthAsync(Machines)).Any(line => line.Contains("`quil market file", StringComparison.Ordinal)))
+            await PublishFileAsync();
     }
 
     void WatchKeys()
