@@ -32,6 +32,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" open-compute market,jobs eng/open-compute.py
   "$1" ledger-upgrade upgrades,market eng/ledger-upgrade.py "$old"
   "$1" three-servers servers,backup,consensus eng/servers/drill.py
+  "$1" servers-upgrade servers,upgrades eng/servers/drill.py --upgrade-from "$old"
   "$1" manual-setup servers eng/manual-setup.sh
   "$1" load-balancer s3 env SIZE="$(size 128 256)" eng/load-balancer.sh
   "$1" terraform s3,services eng/terraform.sh
@@ -44,6 +45,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" database-large databases eng/databases/large.py --size "$(size 128 1088)"
   "$1" database-full-disk databases unshare --mount eng/databases/full_disk.py
   "$1" mishaps databases,volumes unshare --mount eng/databases/mishaps.py
+  "$1" year-of-files storage,databases,backup eng/databases/year.py
   "$1" volume-faults volumes eng/databases/faults.py --volume --faults "$(size 6 125)"
   "$1" volume-gate-off volumes eng/databases/faults.py --volume --gate-off --faults 3
   "$1" volume-large volumes eng/databases/large.py --size "$(size 128 5120)" --files "$(size 5000 200000)"

@@ -45,7 +45,7 @@ class Customers:
 
     def verify(self, server: Server) -> None:
         wait_for(f"a write through {server.address}", lambda: self.order(server))
-        lost = self.acknowledged - set(wait_for("the orders", lambda: self.ask(server, "GET")))
+        lost = set(self.acknowledged) - set(wait_for("the orders", lambda: self.ask(server, "GET")))
         require(not lost, f"acknowledged writes are lost: {sorted(lost)}")
         say(f"{server.address} takes writes, and has all {len(self.acknowledged)} acknowledged ones")
 

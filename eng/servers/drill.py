@@ -28,7 +28,7 @@ from network import QUIL, require, say, wait_for
 from providers import ADDRESS, DIRECTORY, DIRECTORY_AN_HOUR_AHEAD, Providers
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "grow", "drain", "restore", "age")
+PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "second", "grow", "drain", "restore", "age")
 OLD_HOME = CHECKOUT / "tests/Samples/FifthRelease"
 REGISTRY_PORT = 5000
 COMMANDS_MAX = 12
@@ -55,6 +55,7 @@ def altered(line: str) -> str:
 class Drill:
     def __init__(self, work: Path) -> None:
         self.work, self.numbers, self.words = work, itertools.count(1), ""
+        self.build = os.environ["QUIL_BUILD"]
         self.providers = Providers(work)
         self.customers = Customers(self.providers.roots)
         self.laptop = Computer(work / "laptop")
@@ -67,6 +68,15 @@ class Drill:
         """The oldest server, to which the domain leads."""
         return self.servers[0]
 
+    def run(self, parts: list[str]) -> None:
+        if "preflight" in parts:
+            self.preflight()
+        if parts != ["age"]:
+            self.set_up()
+        for part in (one for one in PARTS[1:] if one in parts):
+            getattr(self, part.replace("-", "_"))()
+            say(f"{part} passed")
+
     def start_over(self, install: str) -> None:
         for server in self.servers:
             server.destroy()
@@ -78,7 +88,7 @@ class Drill:
 
     def new_server(self, install: str) -> Server:
         server = Server(self.work, next(self.numbers))
-        server.install(install)
+        server.install(install, self.build)
         server.run(f"cat {self.providers.certificate} >>/etc/ssl/certs/ca-certificates.crt")
         return server
 
@@ -162,12 +172,16 @@ class Drill:
             self.first.run(f"{printed[0]} --yes")
         self.customers.verify(self.first)
 
-    def grow(self) -> None:
-        while len(self.servers) < 3:
+    def second(self) -> None:
+        if len(self.servers) == 1:
             server, used = self.join()
             self.servers.append(server)
-            if len(self.servers) == 2:
-                self.require_refused(used)
+            self.require_refused(used)
+
+    def grow(self) -> None:
+        self.second()
+        if len(self.servers) == 2:
+            self.servers.append(self.join()[0])
         self.laptop.run("quil server ls")
 
     def drain(self) -> None:
@@ -206,6 +220,23 @@ class Drill:
         self.fill_up()
         self.replace_first()
 
+    def upgrade(self, old_build: str) -> None:
+        """Servers of the last release lose their founder, after which none can join them. New packages mend that."""
+        new_build, self.build = self.build, old_build
+        self.open_old_home()
+        self.fill_up()
+        self.lose_first()
+        self.build = new_build
+        for server in self.servers:
+            with self.customers.ordering(self.servers, may_fail=True):
+                server.restart(new_build)
+                for each in self.servers:
+                    self.customers.verify(each)
+        self.fill_up()
+        self.laptop.run("quil upgrade finish")
+        self.replace_first()
+        find("journal.keep", self.servers[-1].run("quil server settings"))
+
     def open_old_home(self) -> None:
         self.start_over(FIRST[0])
         self.first.run(f"cat '{OLD_HOME}'/home.tar.gz.* | tar -xz -C /var/lib/quil --exclude scheduled; "
@@ -221,7 +252,7 @@ class Drill:
         while len(self.servers) < 3:
             self.servers.append(self.join(may_fail=True)[0])
 
-    def replace_first(self) -> None:
+    def lose_first(self) -> None:
         lost = self.first
         with self.customers.ordering(self.servers, may_fail=True):
             count = len(self.customers.acknowledged)
@@ -231,6 +262,10 @@ class Drill:
             wait_for("the loss to be noticed", lambda: sum(one["isReachable"] is True for one in self.listed()) == 2)
             self.first.run(f"quil server remove {lost.name} --yes")
         self.customers.verify(self.first)
+
+    def replace_first(self) -> None:
+        lost = self.first
+        self.lose_first()
         self.fill_up()
         newest = self.servers[-1]
         find("before", newest.run("quil fs cat rows/before"))
@@ -241,11 +276,16 @@ class Drill:
         say(f"{newest.folder.name} has replaced {lost.folder.name}")
 
 
+def build_of(program: str) -> Path:
+    """The folder of an executable, or of the build that a checkout's launcher runs."""
+    folder = Path(program).resolve().parent
+    return next(folder.glob("src/Cli/bin/Release/*/quil"), folder / "quil").parent
+
+
 def isolate() -> None:
     """Runs this script again in namespaces, whose processes all end with it."""
     subprocess.run([*QUIL, "version"], check=True, stdout=subprocess.DEVNULL)
-    program = Path(QUIL[0]).resolve()
-    build = next(CHECKOUT.glob("src/Cli/bin/Release/*/quil")).parent if program == CHECKOUT / "quil" else program.parent
+    build = build_of(QUIL[-1])
     work = tempfile.mkdtemp(prefix="quil-drill-")
     say(f"the servers' files and logs are in {work}")
     variables = {name: value for name, value in os.environ.items() if not re.match(r"(?i)QUIL_|AWS_|.*_proxy", name)}
@@ -259,7 +299,9 @@ def isolate() -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--parts", nargs="*", choices=PARTS, default=PARTS)
+    what = parser.add_mutually_exclusive_group()
+    what.add_argument("--parts", nargs="*", choices=PARTS, default=PARTS)
+    what.add_argument("--upgrade-from", metavar="PROGRAM", help="upgrade servers of the last release instead")
     parser.add_argument("--work", type=Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.work is None:
@@ -271,13 +313,10 @@ def main() -> None:
     commands = len(FIRST + DEPLOY + 2 * (INVITE + JOIN) + BACKUP)
     require(commands <= COMMANDS_MAX, f"the guide has {commands} commands")
     drill = Drill(options.work)
-    if "preflight" in options.parts:
-        drill.preflight()
-    if options.parts != ["age"]:
-        drill.set_up()
-    for part in (one for one in PARTS[1:] if one in options.parts):
-        getattr(drill, part.replace("-", "_"))()
-        say(f"{part} passed")
+    if options.upgrade_from:
+        drill.upgrade(str(build_of(options.upgrade_from)))
+    else:
+        drill.run(options.parts)
     say("PASSED")
 
 

@@ -62,6 +62,7 @@ class Server(Computer):
         require(self.boot.poll() is None, "a server needs namespaces and overlayfs")
         spaces = f"/proc/{self.boot.pid}/ns"
         self.prefix = ["nsenter", f"--net={spaces}/net", f"--mount={spaces}/mnt", f"--pid={spaces}/pid_for_children"]
+        self.prefix += ["env", f"PATH=/usr/lib/quil:{os.environ['PATH']}"]
         self.cable = f"server{number}"
         ip(f"link add name {self.cable} up master lan type veth peer name eth0 netns {self.boot.pid}")
         self.run(f"ip link set lo up; ip link set eth0 up; ip address add {self.address}/24 dev eth0")
@@ -75,13 +76,16 @@ class Server(Computer):
     def exists(self) -> bool:
         return self.boot.poll() is None
 
-    def install(self, line: str) -> None:
+    def install(self, line: str, build: str) -> None:
         """The drill's package has no program, so that it tests a checkout's build."""
         self.run(line.replace("apt install", "dpkg --no-triggers --install"))
-        self.run(f"mount --bind -o ro {shlex.quote(os.environ['QUIL_BUILD'])} /usr/lib/quil")
+        self.run(f"mount --bind -o ro {shlex.quote(build)} /usr/lib/quil")
 
-    def restart(self) -> None:
+    def restart(self, build: str = "") -> None:
+        """With a build, it upgrades the program meanwhile."""
         self.run(f"start-stop-daemon --stop --retry 90 --pidfile /run/quil-{self.name}.pid")
+        if build:
+            self.run(f"mount --bind -o ro {shlex.quote(build)} /usr/lib/quil")
         self.run("quil server init --yes --quiet")
 
     def destroy(self) -> None:

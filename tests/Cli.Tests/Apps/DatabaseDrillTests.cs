@@ -17,12 +17,12 @@ public sealed class DatabaseDrillTests
     public Task An_app_whose_history_has_filled_the_disk_writes_again_after_pruning()
         => RunAsync("unshare", "--mount", "python3", "-B", Checkout.PathOf("eng/databases/full_disk.py"));
 
-    [ProcessSoakFact("test -w /dev/fuse", "redis-server", "ls /usr/sbin/mariadbd /usr/lib/postgresql/*/bin/initdb",
+    [ProcessFact("test -w /dev/fuse", "redis-server", "ls /usr/sbin/mariadbd /usr/lib/postgresql/*/bin/initdb",
         "/usr/bin/python3 -c 'import psycopg2, pymysql, redis'")]
     public Task A_killed_node_leaves_no_process_and_four_databases_on_its_volume_lose_nothing()
         => RunAsync("python3", "-B", Checkout.PathOf("eng/databases/faults.py"), "--faults", "1", "--volume");
 
-    static async Task RunAsync(string program, params string[] arguments)
+    internal static async Task RunAsync(string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments);
         start.Environment["QUIL"] = $"dotnet \"{Path.Combine(AppContext.BaseDirectory, "quil.dll")}\"";
