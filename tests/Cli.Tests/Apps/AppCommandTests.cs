@@ -12,7 +12,7 @@ public sealed class AppCommandTests(RunningNetwork network)
     {
         await using var app = await TestApp.FromSampleAsync(network, "cli-new", "js");
         var output = await network.MustAsync("app", "deploy", app.Folder);
-        Assert.Equal($"cli-new, version 1, on 3 of 3 nodes: {app.Url()}\n", output);
+        await app.AssertReachesAllNodesAsync(output);
         Assert.Equal("Hello, world!\n", await network.MustAsync("app", "invoke", "CLI-new/"));
         using var response = await app.SendAsync(HttpMethod.Get, "/?name=%1B[2J", node: 2);
         Assert.Contains("n1 Greeting world", await app.WaitForLogAsync(@"n3 Greeting \u001b[2J"));

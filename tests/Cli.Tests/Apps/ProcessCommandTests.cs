@@ -24,7 +24,7 @@ public sealed class ProcessCommandTests(RunningNetwork network)
         var first = await network.RunAsync("", "app", "deploy", app.Folder, "--public");
         Assert.True(first.Exit == ExitCode.Ok, first.Error);
         Assert.Matches("(?s)uploading app.*migrated", first.Error);
-        Assert.Equal($"plain-folder, version 1, on 3 of 3 nodes: {app.Url()}\n", first.Output);
+        await app.AssertReachesAllNodesAsync(first.Output);
         Assert.DoesNotContain("uploading", (await app.TryDeployAsync(node: 1)).Error);
         await app.SetSecretAsync("KEY", "right");
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Tests.Shared;
@@ -120,6 +121,14 @@ sealed class TestApp(RunningNetwork network, string name) : IAsyncDisposable
             request.Headers.TryAddWithoutValidation(header, value);
         request.Headers.Host ??= new Uri(Url(node)).Authority;
         return await _http.SendAsync(request);
+    }
+
+    /// <summary>Checks what the first deploy has printed. It waits only briefly for the other nodes.</summary>
+    public async Task AssertReachesAllNodesAsync(string printed)
+    {
+        Assert.Matches($"^{Name}, version 1, on [123] of 3 nodes: {Regex.Escape($"{Url()}")}\n$", printed);
+        await Eventually.ReadAsync(
+            () => network.MustAsync("app", "ls"), list => Regex.IsMatch(list, $"(?m)^{Name} .* 3/3 "));
     }
 
     public async ValueTask DisposeAsync()
