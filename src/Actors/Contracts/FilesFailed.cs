@@ -68,9 +68,9 @@ public sealed record FilesFailed(FilesError Error, string Message)
 {
     /// <summary>The sender of a block is to repeat it, and to read no further ones meanwhile.</summary>
     internal static FilesFailed AwaitsRoom { get; }
-        = new(FilesError.Busy, "the disk is full until more blocks are striped");
+        = new(FilesError.Busy, "the disk is full until more blocks are striped") { Code = nameof(AwaitsRoom) };
 
-    /// <summary>The S3 error code for an invalid setting, or the reason why a block cannot be read.</summary>
+    /// <summary>The S3 error code for an invalid setting, or why a block cannot be read or stored.</summary>
     public string Code { get; init; } = "";
 
     /// <summary>The id of the delete marker that was found in the place of an object.</summary>

@@ -30,7 +30,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         check = await CheckAsync(build, cancel);
         Services = plan.Compose is null ? AddOnsOf(check) : build.Process.Stack!.Services;
         printer.SayServices(plan, Services);
-        if (check.Problem?.Contains($"{InstalledRuntime.Python} package", StringComparison.Ordinal) == true)
+        if (check.LacksPythonPackage == true)
             context.Say(parsed, "the build used Python packages of your machine that this node lacks; to deploy them "
                 + "with the app, set `vars.PIP_IGNORE_INSTALLED = 1` in app.conf");
         return await UploadAsync(build, folder, stack, check.Missing, cancel);

@@ -55,23 +55,29 @@ static class MachineChecks
     static Finding Processes(ProcessSupport support)
     {
         const string check = "process apps";
-        if (support.Problem?.Split("; ", 2) is [var cause, .. var remedy])
-            return Finding.Warning(check, cause, remedy.FirstOrDefault("fix this, or use only Wasm apps"));
+        if (support.Problem is { } problem)
+            return Warning(check, problem, "fix this, or use only Wasm apps");
         var runtimes = support.Runtimes.Select(runtime => $"{runtime.Name} {runtime.Version}").DefaultIfEmpty("none");
         return Finding.Good(check, $"bubblewrap works; runtimes: {string.Join(", ", runtimes)}");
     }
 
-    static Finding Volumes(string? problem) => problem?.Split("; ", 2) is [var cause, .. var remedy]
-        ? Finding.Warning("volumes", cause, remedy.FirstOrDefault("fix this, or keep no folders"))
+    static Finding Volumes(string? problem) => problem is not null
+        ? Warning("volumes", problem, "fix this, or keep no folders")
         : Finding.Good("volumes", "FUSE mounts work");
 
-    static Finding Stacks(string? problem) => problem?.Split("; ", 2) is [var cause, .. var remedy]
-        ? Finding.Warning("stacks", cause, remedy.FirstOrDefault("fix this, or deploy no services"))
+    static Finding Stacks(string? problem) => problem is not null
+        ? Warning("stacks", problem, "fix this, or deploy no services")
         : Finding.Good("stacks", "subordinate ids and networks of services work");
 
     static Finding Runc(RuncSupport runc) => runc.Problem is { } problem
         ? Finding.Warning("runc", $"{problem}, so {RuncSupport.Loss}", RuncSupport.Remedy)
         : Finding.Good("runc", "starts containers");
+
+    static Finding Warning(string check, string problem, string defaultRemedy)
+    {
+        var (cause, remedy) = ErrorText.Split(problem);
+        return Finding.Warning(check, cause, remedy ?? defaultRemedy);
+    }
 
     static Finding Sodium()
     {

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Cli.Token;
 
-/// <summary><c>quil token --market</c>: the money of an account or holder on a storage market.</summary>
+/// <summary><c>quil token</c> with <c>--market</c>: the money of an account or holder on a storage market.</summary>
 sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClient admin, CancellationToken cancel)
 {
     /// <summary>A withdrawal, merges, a split and the transfer.</summary>

@@ -61,6 +61,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             HasVolume = manifest.Process.HasVolumes,
             TakesLayers = await apps.ProcessDeployer.TakesLayersAsync(http.RequestAborted),
             ImportsArchive = await apps.ProcessDeployer.ImportsArchiveAsync(manifest.Name, http.RequestAborted),
+            LacksPythonPackage = support is null ? null : RuntimeMatch.LacksPythonPackage(manifest.Process, support),
             Platform = support?.Platform,
             Warnings = await AppProcessViews.WarningsAsync(apps, manifest),
             Digests = manifest.Process.IsCompose

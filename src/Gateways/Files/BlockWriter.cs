@@ -257,7 +257,7 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
             await files.AskAsync(store, cancellation);
             return true;
         }
-        catch (FilesException failed) when (failed.Message == FilesFailed.AwaitsRoom.Message)
+        catch (FilesException failed) when (failed.Code == FilesFailed.AwaitsRoom.Code)
         {
             return false;
         }

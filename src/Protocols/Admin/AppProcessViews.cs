@@ -69,6 +69,9 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     /// app whose archive 0.5.0 or an earlier release has deployed.</summary>
     public bool ImportsArchive { get; init; }
 
+    /// <summary>Whether the build has used a Python package of its machine that this node lacks.</summary>
+    public bool? LacksPythonPackage { get; init; }
+
     /// <summary>This node's system and processor, as in <c>linux-x64</c>, for which images are pulled.</summary>
     public string? Platform { get; init; }
 

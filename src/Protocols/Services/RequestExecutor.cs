@@ -28,7 +28,7 @@ sealed class RequestExecutor(
     TimeSpan? _unknownSince;
     int _level = ChainLevel.Initial;
 
-    public static Answer OutcomeUnknown { get; } = Answer.Unavailable(
+    public static Answer OutcomeUnknown { get; } = new([.. UnknownMark], Refusal.Unavailable,
         "no majority of the members confirmed the request; it may or may not have been carried out");
 
     public QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
@@ -46,9 +46,12 @@ sealed class RequestExecutor(
     /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
     bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
 
-    /// <summary>Between members only the text marks it, and all releases begin it alike.</summary>
-    public static bool IsOutcomeUnknown(Answer answer)
-        => answer.Message.StartsWith("no majority of the members confirmed the request;", StringComparison.Ordinal);
+    /// <summary>The output of <see cref="OutcomeUnknown"/>. Other refusals have none.</summary>
+    static ReadOnlySpan<byte> UnknownMark => """{"Reason":"OutcomeUnknown"}"""u8;
+
+    /// <summary>Leaders up to 0.5.0 send only the text, and members up to 0.5.0 read only that.</summary>
+    public static bool IsOutcomeUnknown(Answer answer) => UnknownMark.SequenceEqual(answer.Output)
+        || answer.Message.StartsWith("no majority of the members confirmed the request;", StringComparison.Ordinal);
 
     /// <summary>The level is stored, so that it does not fall under a later leader whose chain lags behind.</summary>
     public void RaiseLevel(int level)

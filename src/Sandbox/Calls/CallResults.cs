@@ -54,7 +54,8 @@ static class CallResults
             CallOutcome.OutOfMemory => $"{path}: OutOfMemory: loading needs more than {limits.MemoryBytes >> 20} MiB; "
                 + "raise limits.memory in app.conf",
             _ => $"{path}: {result.Outcome} while loading: {result.Detail}",
-        });
+        })
+        { Reason = result.Outcome == CallOutcome.TimedOut ? IGuestRunner.FaultOfNode : null };
 
     static JsonElement? FindError(ReadOnlySpan<byte> head)
     {

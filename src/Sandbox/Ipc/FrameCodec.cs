@@ -141,13 +141,14 @@ static class FrameCodec
         var writer = channel.Begin(FrameKind.Refused);
         writer.Text(refusal.Code);
         writer.Text(refusal.Message);
+        writer.Text(refusal.Reason ?? "");
         return channel;
     }
 
     public static Refusal ReadRefusal(this Frame frame)
     {
         var reader = frame.Open(FrameKind.Refused);
-        return new(ReadText(ref reader), ReadText(ref reader));
+        return new(ReadText(ref reader), ReadText(ref reader)) { Reason = ReadText(ref reader) };
     }
 
     static CanonicalReader Open(this Frame frame, FrameKind kind)

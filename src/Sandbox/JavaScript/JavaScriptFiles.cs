@@ -18,7 +18,8 @@ static class JavaScriptFiles
     public static Dictionary<string, byte[]> ReadCode() => IsAvailable
         ? Names.Where(name => Path.GetExtension(name) != ".txt").ToDictionary(name => name, Read)
         : throw new Refusal(
-            IGuestRunner.InvalidCode, $"{IGuestRunner.NoJavaScript}; {Remedy}");
+            IGuestRunner.InvalidCode, $"this node was built without npm, so it cannot run JavaScript; {Remedy}")
+        { Reason = IGuestRunner.FaultOfNode };
 
     static byte[] Read(string name)
     {

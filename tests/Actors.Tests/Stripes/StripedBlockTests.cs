@@ -83,7 +83,7 @@ public sealed class StripedBlockTests
         var id = (await node.AskAsync<UploadBegun>(new BeginUpload("docs", "new", "", FilesLimits.NoNotes))).UploadId;
         var probe = new StoreBlob(Protocols.Hypergraph.Hashes.Sha256([9]), new byte[] { 9 });
         await PastTests.GoOnAsync(cluster, _chain,
-            async () => await node.AskShardsAsync<ShardFailed>(probe) == BlobAdmission.AwaitsRoom);
+            async () => await node.AskShardsAsync<ShardFailed>(probe) == ShardFailed.AwaitsRoom);
         "text"u8.CopyTo(lent.Memory.Span);
         var store = new StoreBlock(id, 0, lent.Memory[..4]) { Lent = lent };
         Assert.Equal(FilesFailed.AwaitsRoom, await node.AskAsync<FilesFailed>(store));

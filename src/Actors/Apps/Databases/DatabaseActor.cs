@@ -371,7 +371,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
 
     void Fail(Exception fault)
     {
-        var cause = _volume is null ? DatabaseException.From(fault) : DatabaseException.From(fault).AboutVolume();
+        var cause = DatabaseException.From(fault).About(_volume is null ? ImageKind.Database : ImageKind.Volume);
         if (!_session.TryEnd(cause))
             return;
         _ports.Failures.AddOrUpdate(cause.Fault, 1, static (_, count) => count + 1);

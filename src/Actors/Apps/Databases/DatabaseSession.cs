@@ -56,7 +56,8 @@ sealed class DatabaseSession : IDatabaseSession
 
     public Task DetachAsync() => CallAsync(Step.Detach);
 
-    public void Dispose() => TryEnd(new(DatabaseFault.Closed, "the app's database was closed on this node"));
+    public void Dispose()
+        => TryEnd(new(DatabaseFault.Closed, terms => $"the app's {terms.Noun} was closed on this node"));
 
     public void CompleteCall(byte[] result)
     {

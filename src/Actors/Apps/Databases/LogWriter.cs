@@ -47,8 +47,8 @@ sealed class LogWriter(DatabaseStore store, DatabaseLease lease, Func<int, byte[
             confirmed = await store.CallAsync<DatabaseRow>(call);
         }
         var expected = (batch?.Position ?? database.Head) with { Time = confirmed.Head.Time };
-        return confirmed.Head == expected ? confirmed : throw new DatabaseException(DatabaseFault.Fenced,
-            $"the database's log is at position {confirmed.Head.Sequence}, and differs from this node's copy");
+        return confirmed.Head == expected ? confirmed : throw new DatabaseException(DatabaseFault.Fenced, terms
+            => $"the {terms.Noun}'s log is at position {confirmed.Head.Sequence}, and differs from this node's copy");
     }
 
     /// <summary>Moves the batch rows into segments, at least up to the database's head.</summary>

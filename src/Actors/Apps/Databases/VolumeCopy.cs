@@ -167,8 +167,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
             // A copy that is ahead of the log has no checkpoint, so closing it loses the names of its files.
             if (_content is not (Content.Written or Content.Held) || file.State.Bytes > spareBytes())
                 throw;
-            throw damage.WithMessage(
-                $"{damage.Message}; this node's files were saved as {await file.SaveArchiveAsync()}");
+            throw damage.FollowedBy($"; this node's files were saved as {await file.SaveArchiveAsync()}");
         }
     }
 

@@ -87,7 +87,7 @@ sealed class InstanceLifecycle(
         }
         catch (DatabaseException failure)
         {
-            return Classify(HasVolume ? failure.AboutVolume() : failure);
+            return Classify(HasVolume ? failure.About(ImageKind.Volume) : failure);
         }
         catch (Exception fault) when (!Background.Stopping.IsCancellationRequested)
         {

@@ -85,7 +85,7 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         }
         catch (DatabaseException failure) when (failure.Fault is DatabaseFault.NoSpace or DatabaseFault.Damaged)
         {
-            problem = failure.AboutVolume().Message;
+            problem = failure.About(ImageKind.Volume).Message;
         }
         if (problem is null)
             return;

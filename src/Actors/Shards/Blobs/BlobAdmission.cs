@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Actors.Os;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Actors.Shards;
@@ -10,8 +9,6 @@ sealed record RoomNeeded;
 /// <summary>Applies <see cref="StripingBackpressure"/> to the new blocks of the blob manager. Thread-safe.</summary>
 sealed class BlobAdmission(ShardSettings settings, ActorSystem system)
 {
-    public static readonly ShardFailed AwaitsRoom = new(ShardFault.Busy, FilesFailed.AwaitsRoom.Message);
-
     readonly Lock _gate = new();
     readonly StripingBackpressure _local = new(), _replicas = new();
 
@@ -50,7 +47,8 @@ sealed class BlobAdmission(ShardSettings settings, ActorSystem system)
         }
     }
 
-    ShardFailed Refuse(StripingBackpressure rule, ShardFault fault, string reason) => ShouldWait(rule) ? AwaitsRoom
+    ShardFailed Refuse(StripingBackpressure rule, ShardFault fault, string reason)
+        => ShouldWait(rule) ? ShardFailed.AwaitsRoom
         : new(fault, StripingBackpressure.ObstacleOf(settings.StorageStatus()) is { } obstacle
             ? $"{reason}; striping needs {obstacle}" : reason);
 

@@ -303,7 +303,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     {
         var request = new PutBlob(message.Hash, message.Data) { ChunkRoot = message.Tree?.Root };
         if (MustWait(request))
-            return BlobAdmission.AwaitsRoom;
+            return ShardFailed.AwaitsRoom;
         var demand = new BlobDemand();
         var others = Others(members);
         // The local copy counts only if this node is an active member.

@@ -95,8 +95,8 @@ sealed class ShardClient(IActorRef shards, ShardPlacement first)
 
     static bool IsRedirect(WriteStatus outcome) => (outcome as WriteStatus.Failed)?.Reason == Redirected;
 
-    public static FilesFailed FailureOf(ShardFailed failed)
-        => new(ErrorOf(failed.Fault), failed.Reason) { Code = failed.IsInDoubt ? BlockFailures.InDoubt : "" };
+    public static FilesFailed FailureOf(ShardFailed failed) => failed == ShardFailed.AwaitsRoom ? FilesFailed.AwaitsRoom
+        : new(ErrorOf(failed.Fault), failed.Reason) { Code = failed.IsInDoubt ? BlockFailures.InDoubt : "" };
 
     static FilesError ErrorOf(ShardFault fault) => fault switch
     {

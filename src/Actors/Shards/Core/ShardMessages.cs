@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Os;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os;
@@ -49,6 +50,9 @@ enum ShardFault
 
 sealed record ShardFailed(ShardFault Fault, string Reason) : IStoreReply
 {
+    /// <inheritdoc cref="FilesFailed.AwaitsRoom"/>
+    public static readonly ShardFailed AwaitsRoom = new(ShardFault.Busy, FilesFailed.AwaitsRoom.Message);
+
     /// <summary>With <see cref="ShardFault.Integrity"/>: the block was not read, but may be intact.</summary>
     public bool IsInDoubt { get; init; }
 }

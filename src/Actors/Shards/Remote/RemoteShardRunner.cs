@@ -174,7 +174,7 @@ sealed class RemoteShardRunner : ReceiveActor, IWithTimers, IWithUnboundedStash,
         }
         catch (Exception e) when (e is BlobStoreException or AskTimeoutException)
         {
-            return new ShardFailed(ShardFault.Integrity, e.Message);
+            return new ShardFailed(ShardFault.Integrity, e.Message) { IsInDoubt = true };
         }
     }
 

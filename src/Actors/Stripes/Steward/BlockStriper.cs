@@ -18,13 +18,13 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
     (BlobRef Block, Instant Since)? _oldest;
 
     /// <summary>What the holders lacked for the last batch of unstriped blocks.</summary>
-    public string? Shortage { get; private set; }
+    public Shortfall? Shortage { get; private set; }
 
     /// <inheritdoc cref="StewardOrders.Flush"/>
     public bool IsUrgent { get; set; }
 
-    public string? WaitsFor
-        => Shortage ?? (_skipped.Count > 0 ? "blocks that the members cannot read; see `quil fs check`" : null);
+    public Shortfall? WaitsFor
+        => Shortage ?? (_skipped.Count > 0 ? new("blocks that the members cannot read; see `quil fs check`") : null);
 
     /// <summary>Stripes one batch of the oldest unstriped blocks.</summary>
     /// <param name="until">Take only blocks written up to this time, without waiting for a full stripe.</param>
@@ -66,7 +66,7 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
             return true;
         var failed = written.Unread.Count > 0 ? written.Unread : batch;
         foreach (var use in sources.Where(use => use.Needed.Intersect(failed).Any()))
-            queue.Defer(use.Stripe.Id, written.WaitsFor ?? "blocks that cannot be read; see `quil storage check`");
+            queue.Defer(use.Stripe.Id, written.WaitsFor ?? new("blocks that cannot be read; see `quil storage check`"));
         return true;
     }
 
@@ -87,7 +87,7 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
     public async Task<IReadOnlyList<Stripe>> StripeNarrowlyAsync(ErasureCode code, IEnumerable<BlobRef> blocks)
         => (await WriteNarrowingAsync(code, blocks, PiecePurpose.NewData, ports.ReadBlockAsync)).Stripes;
 
-    async Task<(List<Stripe> Stripes, string? WaitsFor)> WriteNarrowingAsync(
+    async Task<(List<Stripe> Stripes, Shortfall? WaitsFor)> WriteNarrowingAsync(
         ErasureCode code, IEnumerable<BlobRef> blocks, PiecePurpose purpose,
         Func<BlobRef, Task<ReadOnlyMemory<byte>>> read)
     {
@@ -100,7 +100,7 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
             stripes.AddRange(written.Stripes);
             var done = written.Stripes.SelectMany(static stripe => stripe.Blocks).Concat(written.Unread).ToHashSet();
             if (left.RemoveAll(done.Contains) == 0 && !(code = new ErasureCode(code.K - 1, code.N - 1)).IsValid)
-                return (stripes, written.WaitsFor ?? "more holders");
+                return (stripes, written.WaitsFor ?? new("more holders"));
         }
         return (stripes, null);
     }

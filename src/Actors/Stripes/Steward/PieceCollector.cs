@@ -52,7 +52,7 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
             .Where(static use => use.IsExpired).Select(static use => use.Stripe)];
         await ports.ConfirmDeletedAsync(stripes.SelectMany(static stripe => stripe.Blocks));
         await DropAsync(holder => stripes.SelectMany(static stripe => stripe.Roots).Where(holder.Lists));
-        Array.ForEach(ids, id => queue.Defer(id, HolderFailed));
+        Array.ForEach(ids, id => queue.Defer(id, new(HolderFailed)));
         Bytes32[] empty = [.. stripes.Where(survey.Backlog.HasNoPieces).Select(static stripe => stripe.Id)];
         survey.OnRemoving(empty);
         await ports.WriteAsync([.. empty.Select(StorageAtoms.Remove)]);
@@ -76,7 +76,7 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
         await DropAsync(holder => copies
             .Where(copy => copy.Holder == holder && !failed.Contains(holder) && !failed.Contains(copy.Named))
             .Select(static copy => copy.Root));
-        Array.ForEach(ids, id => queue.Defer(id, HolderFailed));
+        Array.ForEach(ids, id => queue.Defer(id, new(HolderFailed)));
         return !isInDoubt || copies.Length > 0;
     }
 

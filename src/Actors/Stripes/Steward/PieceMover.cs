@@ -37,7 +37,8 @@ sealed class PieceMover(IStewardPorts ports, StripeSurvey survey, TransferBudget
         await (purpose == PiecePurpose.Repair ? RebuildAsync(uploads) : CopyAsync(uploads));
         var placement = Roster.NewPlacement();
         foreach (var upload in uploads.Where(static upload => !upload.IsComplete))
-            queue.Defer(upload.Stripe.Id, upload.Shortage(placement, purpose) ?? "holders that transfer its pieces");
+            queue.Defer(upload.Stripe.Id,
+                upload.Shortage(placement, purpose) ?? new("holders that transfer its pieces"));
         return true;
     }
 

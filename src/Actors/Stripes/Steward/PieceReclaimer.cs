@@ -28,7 +28,7 @@ sealed class PieceReclaimer(IStewardPorts ports, StripeSurvey survey, TransferBu
             => _calls.ReclaimAsync(holder, stripes.SelectMany(state => state.ToReclaim(holder)))));
         budget.Spend(results.Sum(static result => result.BytesRead));
         var unreadable = stripes.Where(static state => state.Spare < 0).Select(static one => one.Stripe.Id).ToList();
-        unreadable.ForEach(id => queue.Defer(id, "holders that have its pieces"));
+        unreadable.ForEach(id => queue.Defer(id, new("holders that have its pieces")));
         foreach (var id in ids.Except(unreadable))
             queue.Set(id, null);
         return unreadable.Count < ids.Length || results.Any(static result => result.IsListed);

@@ -6,7 +6,7 @@ namespace QuilActors.Actors.Stripes;
 /// <param name="Stripes">The confirmed stripes.</param>
 /// <param name="Unread">Blocks that were left out because they could not be read.</param>
 /// <param name="WaitsFor">What is missing to write the other stripes; null if all were written.</param>
-sealed record StripesWritten(IReadOnlyList<Stripe> Stripes, IReadOnlyList<BlobRef> Unread, string? WaitsFor);
+sealed record StripesWritten(IReadOnlyList<Stripe> Stripes, IReadOnlyList<BlobRef> Unread, Shortfall? WaitsFor);
 
 /// <summary>Writes a batch of new stripes. A majority has the result of each step before the next begins: the blocks'
 /// atoms, the stripes, the pieces, the holders registers, and last the marks that let members release the blocks.
@@ -22,7 +22,7 @@ sealed class StripeWriter(IStewardPorts ports, HolderRoster roster)
     {
         var (placement, uploads, unread) = (roster.NewPlacement(), new List<StripeUpload>(), new List<BlobRef>());
         var order = purpose == PiecePurpose.RecoveryPoint ? 0 : await ports.QueryAsync(known => known.HighestOrder + 1);
-        string? waitsFor = null;
+        Shortfall? waitsFor = null;
         foreach (var group in groups)
         {
             var length = code.PieceLength(group.Sum(static block => block.Size));
@@ -39,7 +39,7 @@ sealed class StripeWriter(IStewardPorts ports, HolderRoster roster)
         }
         var stripes = uploads.Count == 0 ? [] : await CommitAsync(uploads, purpose);
         if (uploads.Find(static upload => !upload.IsComplete) is { } failed)
-            waitsFor = failed.Shortage(roster.NewPlacement(), purpose) ?? "holders that accept pieces";
+            waitsFor = failed.Shortage(roster.NewPlacement(), purpose) ?? new("holders that accept pieces");
         return new StripesWritten(stripes, unread, waitsFor);
     }
 

@@ -161,7 +161,8 @@ sealed class DatabaseTools(
         }
         catch (IOException fault) when (fault is not BadHttpRequestException)
         {
-            throw new Refusal(Refusal.Failed, $"the current data is unchanged: {fault.Message}");
+            var cause = await history.DescribeAsync(fault);
+            throw new Refusal(Refusal.Failed, $"the current data is unchanged: {cause}");
         }
     }
 

@@ -31,6 +31,11 @@ sealed class HistoryEditor(
             : DatabaseToolCalls.Read<DatabaseSummary>(answer).Database.Head;
     }
 
+    /// <summary>The message of a failure, with the commands for the kind of data that the app has now.</summary>
+    public async Task<string> DescribeAsync(IOException fault)
+        => fault is DatabaseException failure && await FindHeadAsync() is { Image.IsVolume: true }
+            ? failure.About(ImageKind.Volume).Message : fault.Message;
+
     public async Task<ITemporaryCopy> RestoreAsync(RestoreTarget at)
     {
         var sequence = await ResolveAsync(at);

@@ -64,7 +64,7 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged && File.Exists(_path))
         {
             KeepCopy(isLastCopy: true);
-            throw damage.WithMessage($"{damage.Message}, such as this node's last one, {_path}");
+            throw damage.FollowedBy($", such as this node's last one, {_path}");
         }
         await RunLongAsync(() =>
         {

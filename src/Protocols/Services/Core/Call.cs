@@ -107,7 +107,7 @@ public sealed class Refusal(string code, string message)
 
     public string Code => code;
 
-    /// <summary>A finer code, for decisions within this process.</summary>
+    /// <summary>A finer code, for decisions within this node.</summary>
     internal string? Reason { get; init; }
 
     public Answer Answer => new([], code, Message);

@@ -78,7 +78,7 @@ sealed class PiecePlacement(IEnumerable<HolderSpace> holders, int pieceBytes)
     public long RoomOf(Bytes32 holder) => RoomOf(_holders[holder], PiecePurpose.NewData);
 
     /// <summary>Says what is missing to place the rest of a stripe; null if nothing is.</summary>
-    public string? Shortage(ErasureCode code, int length, IReadOnlyCollection<Bytes32> others, PiecePurpose purpose)
+    public Shortfall? Shortage(ErasureCode code, int length, IReadOnlyCollection<Bytes32> others, PiecePurpose purpose)
     {
         var chosen = Fill(code, length, others, purpose);
         var missing = code.N - chosen.Count;
@@ -86,9 +86,10 @@ sealed class PiecePlacement(IEnumerable<HolderSpace> holders, int pieceBytes)
             return null;
         string[] zones = [.. FullDomains(code, chosen).Select(static holder => holder.Zone).OfType<string>()
             .Order(StringComparer.Ordinal)];
-        return $"{missing} more {(missing == 1 ? "holder" : "holders")} with free space"
+        var text = $"{missing} more {(missing == 1 ? "holder" : "holders")} with free space"
             + (zones.Length == 0 ? ""
                 : $" outside {(zones.Length == 1 ? "zone" : "zones")} {string.Join(", ", zones)}");
+        return new(text, IsOfSpace: true);
     }
 
     /// <summary>The bytes of blocks that fit on these holders when the pieces are distributed ideally.</summary>

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Stripes;
 /// <summary>The state of striping, which the backlog does not cover.</summary>
 /// <param name="WaitsFor">Null unless the last attempt failed.</param>
 /// <param name="PiecesToMove">An estimate of the rebalancing that the unstriped blocks need.</param>
-readonly record struct StripingState(string? WaitsFor, long PiecesToMove);
+readonly record struct StripingState(Shortfall? WaitsFor, long PiecesToMove);
 
 /// <summary>Describes a steward's knowledge for operators, and tracks the progress of its work.</summary>
 sealed class StorageStatusBuilder(HolderRoster roster)
@@ -55,7 +55,10 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             Holders = [.. roster.All.Select(holder => ViewOf(holder, census.DependentsOf(holder.Key), catalog))],
             Work = _work,
         });
-        return status.Fence is null ? status with { Problems = [.. Problems(status)] } : status with { Work = [] };
+        Shortfall?[] waits
+            = [backlog.Repairs.WaitsFor, backlog.Moves.WaitsFor, backlog.Rewrites.WaitsFor, striping.WaitsFor];
+        return status.Fence is null
+            ? status with { Problems = [.. Problems(status, waits)] } : status with { Work = [] };
     }
 
     static StorageHolderView Merge(HolderRecord record, StorageHolderView? view)
@@ -83,22 +86,23 @@ sealed class StorageStatusBuilder(HolderRoster roster)
 
     IEnumerable<StorageWorkView> Remaining(CatalogSummary catalog, StripeBacklog backlog, StripingState striping)
     {
-        yield return new(StorageWorkKind.Repair, null, 0, backlog.Repairs.Count, backlog.Repairs.WaitsFor);
+        yield return new(StorageWorkKind.Repair, null, 0, backlog.Repairs.Count, backlog.Repairs.WaitsFor?.Text);
         var draining = 0L;
         foreach (var holder in roster.All)
         {
             var left = holder.IsDraining ? backlog.Census.DependentsOf(holder.Key) : 0;
             draining += left;
-            yield return new(StorageWorkKind.Drain, holder.Record.Name, 0, left, backlog.Moves.WaitsFor
-                ?? backlog.Repairs.WaitsFor ?? (backlog.Census.Unreadable.Count > 0 ? "the absent holders" : null));
+            yield return new(StorageWorkKind.Drain, holder.Record.Name, 0, left, backlog.Moves.WaitsFor?.Text
+                ?? backlog.Repairs.WaitsFor?.Text
+                ?? (backlog.Census.Unreadable.Count > 0 ? "the absent holders" : null));
             if (holder.IsReachable)
                 yield return new(StorageWorkKind.Verify, holder.Record.Name, 0, holder.Pieces.UnverifiedCount, null);
         }
         if (catalog.Code is not null)
-            yield return new(StorageWorkKind.Stripe, null, 0, catalog.UnstripedBytes, striping.WaitsFor);
+            yield return new(StorageWorkKind.Stripe, null, 0, catalog.UnstripedBytes, striping.WaitsFor?.Text);
         yield return new(StorageWorkKind.Rebalance, null, 0,
-            Math.Max(0, backlog.Moves.Count - draining) + striping.PiecesToMove, backlog.Moves.WaitsFor);
-        yield return new(StorageWorkKind.Rewrite, null, 0, backlog.Rewrites.Count, backlog.Rewrites.WaitsFor);
+            Math.Max(0, backlog.Moves.Count - draining) + striping.PiecesToMove, backlog.Moves.WaitsFor?.Text);
+        yield return new(StorageWorkKind.Rewrite, null, 0, backlog.Rewrites.Count, backlog.Rewrites.WaitsFor?.Text);
     }
 
     /// <summary>Counts as done whatever the remainder has shrunk by since the work began.</summary>
@@ -110,7 +114,7 @@ sealed class StorageStatusBuilder(HolderRoster roster)
         return left with { Done = total - left.Total, Total = total };
     }
 
-    IEnumerable<string> Problems(StorageStatusView status)
+    IEnumerable<string> Problems(StorageStatusView status, Shortfall?[] waits)
     {
         if (status.UnreadableStripes > 0)
         {
@@ -126,7 +130,7 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             ? "; the space of deleted and rewritten data returns after quil.storage.delete-after"
             : "";
         foreach (var work in status.Work.Where(static work => work.WaitsFor is not null))
-            yield return $"{TitleOf(work)} needs {work.WaitsFor}{RemedyFor(work)}{hint}";
+            yield return $"{TitleOf(work)} needs {work.WaitsFor}{RemedyFor(work, waits)}{hint}";
         foreach (var holder in status.Holders)
         {
             // The steward replaces rented holders itself.
@@ -159,9 +163,9 @@ sealed class StorageStatusBuilder(HolderRoster roster)
         _ => "repair",
     };
 
-    string RemedyFor(StorageWorkView work)
+    string RemedyFor(StorageWorkView work, Shortfall?[] waits)
         => !roster.All.Any(static holder => holder.Record.IsRented)
-            && work.WaitsFor!.Contains("free space", StringComparison.Ordinal)
+            && waits.Contains(new Shortfall(work.WaitsFor!, IsOfSpace: true))
             ? "; add holders with `quil storage add`" : "";
 
     static string? RemedyFor(StorageHolderView holder) => holder.State switch

@@ -52,7 +52,7 @@ sealed class StripeUpload(Stripe stripe, IEnumerable<Bytes32> holders, IEnumerab
         }
     }
 
-    public string? Shortage(PiecePlacement placement, PiecePurpose purpose)
+    public Shortfall? Shortage(PiecePlacement placement, PiecePurpose purpose)
         => placement.Shortage(stripe.Code, stripe.PieceLength, Occupied, purpose);
 
     /// <summary>Computes the open pieces if k others were read. Only pieces with the right root are kept.</summary>

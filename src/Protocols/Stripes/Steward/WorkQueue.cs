@@ -9,14 +9,14 @@ sealed class WorkQueue
     readonly Dictionary<Bytes32, (long Priority, long Turn)> _items = [];
     readonly SortedSet<(long Priority, Bytes32 Id)> _ready = [];
     readonly SortedSet<(long Turn, Bytes32 Id)> _deferred = [];
-    string? _reason;
+    Shortfall? _reason;
     long _turns, _failed;
 
     public int Count => _items.Count;
 
     /// <summary>What the most recently deferred stripe waits for; null once no stripe's last attempt has failed.
     /// </summary>
-    public string? WaitsFor => _failed > 0 ? _reason : null;
+    public Shortfall? WaitsFor => _failed > 0 ? _reason : null;
 
     /// <summary>The first ready stripes whose priority value is at most <paramref name="limit"/>.</summary>
     public Bytes32[] Peek(int count, long limit = long.MaxValue)
@@ -37,7 +37,7 @@ sealed class WorkQueue
         _ready.Add((value, id));
     }
 
-    public void Defer(Bytes32 id, string waitsFor)
+    public void Defer(Bytes32 id, Shortfall waitsFor)
     {
         if (!_items.TryGetValue(id, out var item) || !_ready.Remove((item.Priority, id)))
             return;

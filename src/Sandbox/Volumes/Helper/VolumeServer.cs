@@ -54,7 +54,7 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
     {
         var cause = fault is InvalidDataException
             ? DatabaseException.Damaged(fault.Message) : DatabaseException.From(fault);
-        Console.Error.WriteLine(cause.Message);
+        Console.Error.WriteLine(cause.About(ImageKind.Volume).Message);
         try
         {
             // A full disk or a damaged log says nothing against the files.

@@ -8,11 +8,11 @@ public sealed class FunctionEngineTests
         = new() { Name = "f", Main = "a.js", Function = new("nodejs22.x", "a.run", "none", "", new("", "", 0)) };
 
     [Theory]
-    [InlineData("a.js:1: Buffer is not defined", true)]
-    [InlineData("a.js: TimedOut while loading", false)]
-    [InlineData(IGuestRunner.NoJavaScript, false)]
-    public void A_fault_of_the_node_moves_no_function_to_node_js(string error, bool mayMove)
-        => Assert.Equal(mayMove, FunctionEngines.MayFallBack(Script, new(IGuestRunner.InvalidCode, error)));
+    [InlineData(null, true)]
+    [InlineData(IGuestRunner.FaultOfNode, false)]
+    public void A_fault_of_the_node_moves_no_function_to_node_js(string? reason, bool mayMove)
+        => Assert.Equal(mayMove, FunctionEngines.MayFallBack(
+            Script, new(IGuestRunner.InvalidCode, "TimedOut.js:1: Buffer is not defined") { Reason = reason }));
 
     [Theory]
     [InlineData("await import('node:fs')", true)]

@@ -25,14 +25,20 @@ enum DatabaseFault
     Closed,
 }
 
-/// <summary>A failure of an app's database. The message names the cause and the remedy.</summary>
-sealed class DatabaseException(DatabaseFault fault, string message) : IOException(message)
+/// <summary>A failure of an app's database or volume. The message names the cause and the remedy.</summary>
+sealed class DatabaseException(
+    DatabaseFault fault, Func<DataTerms, string> describe, ImageKind kind = ImageKind.Database)
+    : IOException(describe(DataTerms.Of(kind)))
 {
     public const string DamageWarning = "the stored history is damaged or unreachable, so the primary has the only "
         + "intact copy; keep the app running until it has stored a new snapshot";
 
     /// <summary>ENOSPC and EDQUOT.</summary>
     const int NoSpaceLeft = 28, OverDiskQuota = 122;
+
+    public DatabaseException(DatabaseFault fault, string message) : this(fault, _ => message)
+    {
+    }
 
     public DatabaseFault Fault => fault;
 
@@ -48,7 +54,7 @@ sealed class DatabaseException(DatabaseFault fault, string message) : IOExceptio
         _ => IsOfVolume ? "VolumeUnavailable" : "DatabaseUnavailable",
     };
 
-    bool IsOfVolume { get; init; }
+    bool IsOfVolume => kind == ImageKind.Volume;
 
     bool MayBeTemporary { get; init; }
 
@@ -62,14 +68,14 @@ sealed class DatabaseException(DatabaseFault fault, string message) : IOExceptio
     };
 
     public static DatabaseException Unavailable(string cause)
-        => new(DatabaseFault.Unavailable, $"the database is unavailable: {cause}");
+        => new(DatabaseFault.Unavailable, terms => $"the {terms.Noun} is unavailable: {cause}");
 
     public static DatabaseException WrittenDirectly() => Unreplicable(
         "the file was changed without SQLite's write-ahead log; use a native driver in WAL mode, and copy over the "
         + "file only in the release command");
 
-    public static DatabaseException Damaged(string cause) => new(DatabaseFault.Damaged,
-        $"the database's history is damaged: {cause}; go back with `quil app db restore`, or import a copy");
+    public static DatabaseException Damaged(string cause) => new(DatabaseFault.Damaged, terms
+        => $"the {terms.Noun}'s history is damaged: {cause}; go back with `{terms.Command} restore`, or import a copy");
 
     /// <summary>The nodes guard their working copies even if the block may return. The user is then not told that it
     /// is damaged, since going back would discard writes.</summary>
@@ -77,9 +83,11 @@ sealed class DatabaseException(DatabaseFault fault, string message) : IOExceptio
     {
         if (!BlockFailures.MayBeTemporary(reason))
             return Damaged(cause);
-        var text = $"the database is unavailable: {cause}; start the members that are down and check the disks, "
-            + "and only if they are lost, use `quil app db restore` or import a copy";
-        return new(DatabaseFault.Damaged, text) { MayBeTemporary = true };
+        return new(DatabaseFault.Damaged, Describe) { MayBeTemporary = true };
+
+        string Describe(DataTerms terms)
+            => $"the {terms.Noun} is unavailable: {cause}; start the members that are down and check the disks, "
+            + $"and only if they are lost, use `{terms.Command} restore` or import a copy";
     }
 
     /// <summary>Null unless the object store is full. The usual remedy would delete the wanted state.</summary>
@@ -90,31 +98,33 @@ sealed class DatabaseException(DatabaseFault fault, string message) : IOExceptio
             + "state, and `export --at` saves it");
 
     public static DatabaseException Unreplicable(string causeAndRemedy)
-        => new(DatabaseFault.Unreplicable, $"the database cannot be replicated: {causeAndRemedy}");
+        => new(DatabaseFault.Unreplicable, terms => $"the {terms.Noun} cannot be replicated: {causeAndRemedy}");
 
-    public static DatabaseException TooLarge(long bytes, long limit) => new(DatabaseFault.TooLarge,
-        $"the database would have {bytes} bytes, over its limit of {limit >> 20} MiB, so the write was refused; "
+    public static DatabaseException TooLarge(long bytes, long limit) => new(DatabaseFault.TooLarge, terms
+        => $"the {terms.Noun} would have {bytes} bytes, over its limit of {limit >> 20} MiB, so the write was refused; "
         + "delete rows, or keep large values in a bucket");
 
     public static DatabaseException DiskFull() => NoSpace("the node's disk is full, so free some of it");
 
     /// <summary>An exception collects a stack trace, so concurrent callers must not share one.</summary>
-    public DatabaseException Copy() => WithMessage(Message);
+    public DatabaseException Copy() => About(kind);
 
-    public DatabaseException WithMessage(string text)
-        => new(fault, text) { IsOfVolume = IsOfVolume, MayBeTemporary = MayBeTemporary };
+    public DatabaseException FollowedBy(string text)
+        => new(fault, terms => describe(terms) + text, kind) { MayBeTemporary = MayBeTemporary };
 
-    /// <summary>The same failure for the user of a volume, whose log has the same code as a database's.</summary>
-    public DatabaseException AboutVolume()
-    {
-        var text = new StringBuilder(Message).Replace("the database", "the volume")
-            .Replace("app's database", "app's volume").Replace("quil app db", "quil app volume");
-        return new(fault, text.ToString()) { IsOfVolume = true, MayBeTemporary = MayBeTemporary };
-    }
+    /// <summary>The same failure for the user of that kind of data. Both kinds have the same log.</summary>
+    public DatabaseException About(ImageKind other) => new(fault, describe, other) { MayBeTemporary = MayBeTemporary };
 
-    static DatabaseException NoSpace(string cause) => new(DatabaseFault.NoSpace,
-        $"there is no space for the database: {cause}; all acknowledged writes are kept, and "
-        + "`quil app db prune` frees the space of its history");
+    static DatabaseException NoSpace(string cause) => new(DatabaseFault.NoSpace, terms
+        => $"there is no space for the {terms.Noun}: {cause}; all acknowledged writes are kept, and "
+        + $"`{terms.Command} prune` frees the space of its history");
+}
+
+/// <summary>How messages name a kind of data, and the command that manages it.</summary>
+sealed record DataTerms(string Noun, string Command)
+{
+    public static DataTerms Of(ImageKind kind)
+        => kind == ImageKind.Volume ? new("volume", "quil app volume") : new("database", "quil app db");
 }
 
 /// <summary>Tells a session's owner that it has failed and its gate is shut. The owner kills the app's processes, and

@@ -10,7 +10,8 @@ interface IGuestRunner
     const string InvalidCode = "InvalidCode";
 
     /// <summary>Begins the one message of that error which says nothing about the code.</summary>
-    const string NoJavaScript = "this node was built without npm, so it cannot run JavaScript";
+    /// <summary>The reason of an <see cref="InvalidCode"/> that another node might not report.</summary>
+    const string FaultOfNode = "FaultOfNode";
 
     /// <summary>Loads the program if necessary and runs the call. Every failure is a result, not an exception.
     /// </summary>

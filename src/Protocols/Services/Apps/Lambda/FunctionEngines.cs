@@ -37,9 +37,7 @@ static partial class FunctionEngines
     /// <summary>Whether code that QuickJS has refused is tried on Node.js. It is not if another node
     /// might have loaded it.</summary>
     public static bool MayFallBack(AppManifest manifest, Refusal refusal)
-        => refusal.Code is IGuestRunner.InvalidCode or Refusal.OverLimit
-            && !refusal.Message.StartsWith(IGuestRunner.NoJavaScript, StringComparison.Ordinal)
-            && !refusal.Message.Contains(nameof(CallOutcome.TimedOut), StringComparison.Ordinal)
+        => refusal.Code is IGuestRunner.InvalidCode or Refusal.OverLimit && refusal.Reason != IGuestRunner.FaultOfNode
             && manifest is { Function: { Engine: null, IsJavaScript: true } }
             && Path.GetExtension(manifest.Main) != ".ts" && !manifest.Vars.ContainsKey(FunctionSettings.EngineVariable);
 

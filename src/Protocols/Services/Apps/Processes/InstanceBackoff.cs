@@ -13,8 +13,8 @@ sealed class InstanceBackoff
 
     public TimeSpan Pause => TimeSpan.FromSeconds(Math.Clamp(Math.Pow(2, _failures - 1), 1, PauseSecondsMax));
 
-    public static bool IsCrashLoop(InstanceStatus status)
-        => status.Error?.StartsWith(CrashLoop, StringComparison.Ordinal) == true;
+    /// <summary>An instance's error is stored as its code, a colon and a message.</summary>
+    public static bool IsCrashLoop(InstanceStatus status) => status.Error?.Split(':', 2) is [CrashLoop, _];
 
     /// <returns>The error to report.</returns>
     public string OnFailure(string error) => ++_failures < CrashLoopFailures ? error

@@ -24,6 +24,10 @@ static class RuntimeMatch
             .FirstOrDefault(problem => problem is not null);
     }
 
+    public static bool LacksPythonPackage(AppProcess process, ProcessSupport machine)
+        => machine.Find(InstalledRuntime.Python) is { } found
+            && process.Runtimes.Any(built => built.Name == found.Name && MissingPackage(built, found) is not null);
+
     static string? Problem(InstalledRuntime built, InstalledRuntime? found, bool hasNativeFiles)
     {
         if (found is null)
@@ -39,9 +43,12 @@ static class RuntimeMatch
         };
         if (!isCompatible)
             return $"the app needs {built.Name} {built.Version}, but the node has {found.Version}; {Remedy}";
-        return built.Packages.FirstOrDefault(one => !found.Packages.Select(PackageOf).Contains(PackageOf(one)))
-            is { } missing ? $"the {built.Name} package {missing} is missing; {Remedy}" : null;
+        return MissingPackage(built, found) is { } missing
+            ? $"the {built.Name} package {missing} is missing; {Remedy}" : null;
     }
+
+    static string? MissingPackage(InstalledRuntime built, InstalledRuntime found)
+        => built.Packages.FirstOrDefault(one => !found.Packages.Select(PackageOf).Contains(PackageOf(one)));
 
     /// <summary>Patch versions are ignored, so that a security update of a machine does not stop its apps.</summary>
     static (int Major, int Minor) ReleaseOf(string version)

@@ -13,7 +13,7 @@ static class AppLeases
     public static void Require(TableTransaction tx, long serial, long token)
     {
         if (token == 0 || tx.Get<long>(KeyOf(serial)) != token)
-            throw new Refusal(Fenced, "this node no longer holds the lease of the app's database");
+            throw new Refusal(Fenced, "this node no longer holds the lease of the app's data");
     }
 
     /// <returns>A token that is higher than all earlier ones, which it revokes.</returns>
