@@ -11,15 +11,12 @@ using QuilActors.TestKit.Sim.Durability;
 namespace QuilActors.Simulation.Tests.Mishaps;
 
 /// <summary>Records in the service table that one call writes and another finds.</summary>
-/// <param name="delete">Null if they expire.</param>
 sealed class TablePart(
-    string name, Cluster cluster, Func<string, Call> write, Func<string, Call> find, Func<string, Call>? delete = null)
+    string name, Cluster cluster, Func<string, Call> write, Func<string, Call> find, Func<string, Call> delete)
     : Part(name, cluster)
 {
     const string Tokens = "admin tokens";
-    const long TokenDays = 400, CertificateDays = 6;
-
-    public override bool Expires => delete is null;
+    const long TokenDays = 400;
 
     public override bool IsRestored => Name != Tokens;
 
@@ -31,8 +28,7 @@ sealed class TablePart(
         new TablePart(Tokens, cluster,
             token => AdminTokenCalls.Create(token, token, "all", TokenDays * TimeSpan.SecondsPerDay, "root"),
             AdminTokenCalls.Find, AdminTokenCalls.Revoke),
-        new TablePart("certificates", cluster,
-            host => CertificateCalls.Complete(new(host, "order"), Issue(cluster)), _ => CertificateCalls.Watch(null)),
+        new CertificatePart(cluster),
     ];
 
     public override Task WriteAsync(SimNode node, string record) => CallAsync(node, write(record));
@@ -40,18 +36,38 @@ sealed class TablePart(
     public override Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted) => WhereAsync(wanted, async one
         => (await CallAsync(node, find(one))).ToJsonString().Contains($"\"{one}\"", StringComparison.Ordinal));
 
-    public override Task DeleteAsync(SimNode node, string record)
-        => delete is null ? Task.CompletedTask : DeleteByAsync(node, delete(record));
+    public override Task DeleteAsync(SimNode node, string record) => DeleteByAsync(node, delete(record));
 
     static Call Retain(string topic, string text)
         => Call.Of("ipc", "Publish", new() { ["Topic"] = topic, ["Text"] = text, ["Retain"] = true });
 
     static Func<string, Call> OnUser(string action) => user => Call.Of("iam", action, new() { ["UserName"] = user });
+}
 
-    static IssuedCertificate Issue(Cluster cluster)
+/// <summary>Each record is the host of a certificate.</summary>
+sealed class CertificatePart(Cluster cluster) : Part("certificates", cluster)
+{
+    const long LifeMs = 6 * TimeSpan.MillisecondsPerDay;
+
+    public override bool Expires => true;
+
+    public override Task WriteAsync(SimNode node, string record)
     {
-        var now = new Instant(cluster.Nodes[^1].ClockState.Utc(cluster.World.Ticks)).UnixMilliseconds;
-        return new("chain", [1], "ca", now, now + (CertificateDays * TimeSpan.MillisecondsPerDay));
+        var now = new Instant(Cluster.Nodes[^1].ClockState.Utc(Cluster.World.Ticks)).UnixMilliseconds;
+        var issued = new IssuedCertificate("chain", [1], "ca", now, now + LifeMs);
+        return CallAsync(node, CertificateCalls.Complete(new(record, "order"), issued));
+    }
+
+    public override async Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
+    {
+        var hosts = new List<string>();
+        for (CertificateChanges? page = null; page?.HasMore != false;)
+        {
+            page = CertificateCalls.Read<CertificateChanges>(
+                await Cluster.CallAsync(node, CertificateCalls.Watch(page?.Revision)));
+            hosts.AddRange(page.Changed.Select(static row => row.Host));
+        }
+        return hosts;
     }
 }
 
