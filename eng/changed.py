@@ -77,8 +77,6 @@ def run(*command: str) -> None:
 def lint(files: list[str]) -> None:
     if files:
         run("eng/lint.sh", *files)
-    if sources := [name for name in files if name.endswith(".cs")]:
-        run("dotnet", "format", "whitespace", "--folder", "--verify-no-changes", "--include", *sources)
     for project in NPM_PROJECTS:
         if any(name.startswith(f"{project}/") for name in files):
             run("npm", "run", "lint", "--silent", "--prefix", project)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Lints Python, shell, JavaScript and TypeScript, and type-checks all but tests. CI runs it through ScriptTests.
+# Lints Python, shell, JavaScript and TypeScript, and type-checks all but tests. Checks the layout of C#.
+# CI runs it through ScriptTests.
 #   eng/lint.sh [FILE...]   by default, all of the checkout
 # It needs ruff, mypy, ShellCheck and npm.
 set -euo pipefail
@@ -7,7 +8,7 @@ files=()
 for file; do files+=("$(realpath --relative-base="$(dirname "$0")/.." "$file")"); done
 cd "$(dirname "$0")/.."
 tools=eng/lint/node_modules/.bin status=0
-python=() shell=() javascript=()
+python=() shell=() javascript=() csharp=()
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -21,6 +22,7 @@ for file in "${files[@]}"; do
   first_line=''
   [[ ${file##*/} = *.* ]] || read -r first_line <"$file" || true
   case $file:$first_line in
+    *.cs:) csharp+=("$file") ;;
     *.py: | *:'#!'*python*) python+=("$file") ;;
     *.sh: | *.bash: | *:'#!'*sh | *:'#!'*'sh '*) shell+=("$file") ;;
     src/Host/ui/src/*.ts: | src/Sandbox/js/src/*.ts:) ;; # the npm scripts of these projects check them
@@ -70,6 +72,17 @@ check_javascript() {
   run_tsc eng/lint/tsconfig.app.json "${for_apps[@]}"
 }
 
+check_layout() { # It needs no compilation, and so costs much less than the compiler's own check.
+  local file inside=()
+  for file; do
+    if [[ $file != /* ]]; then inside+=("$file"); else
+      dotnet format whitespace "${file%/*}" --folder --verify-no-changes || status=1
+    fi
+  done
+  [ ${#inside[@]} = 0 ] || dotnet format whitespace --folder --verify-no-changes --include "${inside[@]}" || status=1
+}
+
+[ ${#csharp[@]} = 0 ] || check_layout "${csharp[@]}"
 [ ${#shell[@]} = 0 ] || shellcheck --external-sources --source-path=SCRIPTDIR --format=gcc "${shell[@]}" || status=1
 [ ${#python[@]} = 0 ] || check_python "${python[@]}"
 [ ${#javascript[@]} = 0 ] || check_javascript "${javascript[@]}"

@@ -35,6 +35,7 @@ public sealed partial class ScriptTests : IDisposable
             ("untyped.py", "def same(value):\n    return value", "no-untyped-def"),
             ("stops.mjs", "debugger;", "no-debugger"),
             ("untyped.mjs", "export const same = value => value;", "TS7006"),
+            ("Spaced.cs", "class  Spaced;", "WHITESPACE"),
         ];
         foreach (var (name, text, finding) in faults)
         {
