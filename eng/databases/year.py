@@ -18,7 +18,7 @@ from mishaps import OBJECT_BYTES, Home, move
 from network import require, say, sql
 
 # Of each week. The chain is pruned only after some 1,300 frames, of one second each.
-RUNNING_SECONDS = 50
+RUNNING_SECONDS = 45
 SLACK_FILES, SLACK_BYTES = 3, 1 << 20
 
 
@@ -106,7 +106,7 @@ def main() -> None:
     weeks = parser.parse_args().weeks
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     home = Home(Path(tempfile.mkdtemp(prefix="quil-drill-")), 1)
-    home.settings.append("quil.journal.keep=1 h")
+    home.settings += ["quil.journal.keep=1 h", "quil.files.gc.grace=2 s"]  # The grace counts running time.
     say(f"the home and the logs are in {home.work}")
     try:
         live(home, weeks)
