@@ -87,7 +87,7 @@ sealed class RunnerProcess
         _connections.CloseIdle(ConnectionIdleTime);
         var checks = _connections.CheckOverdue();
         if (checks > 0 && _overdue.IsStuck(checks, Id is { } id ? OverdueRule.Inspect(id) : default))
-            End($"was killed, because a call was over {(OverdueRule.ChecksMax * CheckInterval).TotalSeconds} s overdue");
+            End($"was killed, because a call was {(OverdueRule.ChecksMax * CheckInterval).TotalSeconds} s overdue");
     }
 
     async Task SuperviseAsync(IRunnerHandle process, Action<string> warn, CancellationToken stop)

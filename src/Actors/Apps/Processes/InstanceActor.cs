@@ -112,7 +112,7 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
         if (request.Operation is not (InstanceOperation.Measure or InstanceOperation.RestartService)
             && _instance.Console is { } console)
             return await console.ServeAsync(request);
-        var stack = _instance.Assigned.OwnsDatabase ? _instance.App.Stack : null;
+        var stack = _instance.Assigned.OwnsLog ? _instance.App.Stack : null;
         var services = stack?.Statuses;
         if (request.Operation == InstanceOperation.RestartService)
             return new() { Services = stack?.Restart(request.Service!) == true ? services : null };

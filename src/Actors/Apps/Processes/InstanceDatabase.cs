@@ -22,15 +22,15 @@ sealed class InstanceDatabase(LocalInstance instance, bool holdsVolume) : IDispo
 
     public bool IsAttached => _isAttached;
 
-    IDatabaseSession? Owned => instance.Assigned.OwnsDatabase ? Session : null;
+    IDatabaseSession? Owned => instance.Assigned.OwnsLog ? Session : null;
 
     /// <returns>False while the database is not available to this instance.</returns>
-    public bool TryTakeSlot() => !instance.Assigned.Generation.HasDatabase
-        || (_hasSlot = instance.Assigned.OwnsDatabase ? _slot.TryOwn() : (Session = _slot.TryJoin()) is not null);
+    public bool TryTakeSlot() => !instance.Assigned.Generation.HasLog
+        || (_hasSlot = instance.Assigned.OwnsLog ? _slot.TryOwn() : (Session = _slot.TryJoin()) is not null);
 
     public async Task OpenAsync(Func<Task<IDatabaseSession>> start)
     {
-        if (!instance.Assigned.OwnsDatabase)
+        if (!instance.Assigned.OwnsLog)
             return;
         var session = Session = await start();
         Background.Run(() => InterruptRestoreAsync(session));

@@ -73,7 +73,7 @@ sealed class InstanceLifecycle(
             if (instance.App.IsNodeStopping)
                 return null;
             // Other instances restart without the table, and therefore also in a partition.
-            var permit = instance.IsCandidate || instance.Assigned.OwnsDatabase
+            var permit = instance.IsCandidate || instance.Assigned.OwnsLog
                 ? ProcessCalls.Read<LaunchPermit>(await AskAsync(ProcessCalls.Launch(instance.Caller, _claim))) : null;
             using var database = new InstanceDatabase(instance, permit?.HoldsVolume == true);
             using var stack = new InstanceStack(scope, instance, app, database);

@@ -173,7 +173,7 @@ sealed class InstanceRun(
         var spec = InstanceSpecs.Of(app, command, scope.Account, instance.Node, stack.Running?.Specs.Exports) with
         {
             DataFolder = database.Session is { Volume: null, Folder: var folder } ? folder : null,
-            SeedsData = instance.Assigned.OwnsDatabase,
+            SeedsData = instance.Assigned.OwnsLog,
             Volume = database.Session?.Volume is { } volume ? MountsOf(volume) : null,
             OnDiscarded = folders => Log(name, DiscardedFiles.Report(folders)),
         };
@@ -255,7 +255,7 @@ sealed class InstanceRun(
         while (true)
         {
             await PauseAsync(_settings.Idle is not null ? IdlePoll
-                : instance.Assigned.OwnsDatabase ? DiskPoll : ProcessRules.HealthInterval);
+                : instance.Assigned.OwnsLog ? DiskPoll : ProcessRules.HealthInterval);
             ThrowIfDiskFilled();
             if (failures == 0 && Now - readyAt >= InstanceBackoff.SteadyAfter)
             {
@@ -278,7 +278,7 @@ sealed class InstanceRun(
     /// instance that started on a full disk had nowhere else to go, and keeps serving reads.</summary>
     void ThrowIfDiskFilled()
     {
-        if (!instance.Assigned.OwnsDatabase || scope.Peers.InReach.Count < 2)
+        if (!instance.Assigned.OwnsLog || scope.Peers.InReach.Count < 2)
             return;
         var isFull = scope.Ports.Processes!.Value.IsDiskFull();
         if (isFull && !_wasDiskFull)

@@ -41,7 +41,7 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
     /// </summary>
     public async Task ClaimAsync()
     {
-        if (!instance.Assigned.OwnsDatabase)
+        if (!instance.Assigned.OwnsLog)
             return;
         await instance.App.Changes.UntilAsync(() => (Running = instance.App.Stack)?.TryAdopt() != false);
         _isOwner = true;

@@ -55,7 +55,7 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
     /// <summary>A candidate's writes may be discarded with its rollout, although they pass the gate. It is ready
     /// before it becomes live, and shares the volume only once they are replicated.</summary>
     static bool KeepsWrites(LocalApp app, ProcessPlan plan) => app.Database.Shared is not null
-        || app.Instances.Where(one => one.Assigned.OwnsDatabase)
+        || app.Instances.Where(one => one.Assigned.OwnsLog)
             .All(one => one.Assigned.Generation == plan.Live && one.Status.State != InstanceState.Ready);
 
     ServiceUse? TryEnterService(LocalApp app, string service)

@@ -65,7 +65,7 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
     {
         null => "stopped",
         { IsAsleep: true } => "asleep",
-        var plan => (plan.Primary() ?? plan.Instances.Find(static one => one.OwnsDatabase)) switch
+        var plan => (plan.Primary() ?? plan.Instances.Find(static one => one.OwnsLog)) switch
         {
             null => "stopped",
             { Goal: InstanceGoal.Run, State: InstanceState.Ready } => "replicating",

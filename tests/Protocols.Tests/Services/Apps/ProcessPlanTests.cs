@@ -213,8 +213,8 @@ public sealed class ProcessPlanTests
             {
                 TakeRandomStep(world, random);
                 var started = world.Plan.Instances.FindAll(one => one.Goal != InstanceGoal.Prepare);
-                var users = started.FindAll(one => one.Generation.HasDatabase);
-                Assert.True(users.Count(one => one.OwnsDatabase) <= 1
+                var users = started.FindAll(one => one.Generation.HasLog);
+                Assert.True(users.Count(one => one.OwnsLog) <= 1
                     && users.DistinctBy(one => (one.Member, one.Generation)).Count() <= 1
                     && (started.Count == 1 || !started.Exists(one => one.IsExclusive)), $"seed {seed}, step {step}");
             }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -66,7 +67,7 @@ sealed record ProcessPlan
     public AppInstance? FirstCandidate() => Candidates().MinBy(one => one.Goal != InstanceGoal.Run);
 
     /// <summary>The only instance that may have the database open.</summary>
-    public AppInstance? Primary() => Instances.Find(one => one.OwnsDatabase && one.Goal != InstanceGoal.Prepare);
+    public AppInstance? Primary() => Instances.Find(one => one.OwnsLog && one.Goal != InstanceGoal.Prepare);
 
     public IEnumerable<Bytes32> Members() => Instances.Select(one => one.Member).OfType<Bytes32>().Distinct();
 
@@ -85,8 +86,9 @@ sealed record ProcessPlan
 
 /// <summary>The instances that one rollout starts, and those that later replace them.</summary>
 /// <param name="Id">Also identifies that rollout.</param>
-/// <param name="HasDatabase">Whether it has a replicated log, of a SQLite file or of a volume.</param>
-sealed record Generation(long Id, int Version, bool HasDatabase, bool HasVolume = false)
+/// <param name="HasLog">Whether it has a replicated log, of a SQLite file or of a volume.</param>
+sealed record Generation(
+    long Id, int Version, [property: JsonPropertyName("HasDatabase")] bool HasLog, bool HasVolume = false)
 {
     /// <summary>The type of the worker that holds the volume, if the version has no web process.</summary>
     public string? MainWorker { get; init; }
@@ -154,12 +156,12 @@ sealed record AppInstance(long Id, Generation Generation, string Type, int Numbe
 
     /// <summary>Whether it holds the lease and opens the database, which the app's other instances then share.
     /// </summary>
-    public bool OwnsDatabase => Generation.HasDatabase && (IsMain || IsExclusive);
+    public bool OwnsLog => Generation.HasLog && (IsMain || IsExclusive);
 
-    public bool SharesDatabase => Generation.HasDatabase && !OwnsDatabase;
+    public bool SharesDatabase => Generation.HasLog && !OwnsLog;
 
     /// <summary>Whether it must stop before another instance can open the database or volume.</summary>
-    public bool UsesSession => Generation.HasDatabase && !Status.IsInService;
+    public bool UsesSession => Generation.HasLog && !Status.IsInService;
 }
 
 /// <summary>What the leader asks of an instance.</summary>

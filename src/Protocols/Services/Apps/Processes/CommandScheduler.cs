@@ -71,7 +71,7 @@ sealed class CommandScheduler(ProcessPlan plan, PlanInputs inputs, Func<ProcessP
     {
         if (inputs.IsDisabled)
             return command with { DueSince = null };
-        if (_plan is { IsAsleep: true, Live.HasDatabase: true })
+        if (_plan is { IsAsleep: true, Live.HasLog: true })
             _plan = reconcile(_plan with { IsAsleep = false });
         if (ObstacleTo(command.Trigger) is { } obstacle)
             return inputs.Now < command.DueSince + WaitMsMax ? command : NotStarted(obstacle);
@@ -94,7 +94,7 @@ sealed class CommandScheduler(ProcessPlan plan, PlanInputs inputs, Func<ProcessP
         var isFull = oneOffs.Count >= ProcessRules.OneOffsMax || scheduled.Count >= RunningMax;
         if (isFull || oneOffs.Exists(one => one.IsExclusive))
             return "other commands were running";
-        return _plan.Live!.HasDatabase && !_plan.MainInstances().Any(one => one.State == InstanceState.Ready)
+        return _plan.Live!.HasLog && !_plan.MainInstances().Any(one => one.State == InstanceState.Ready)
             ? "the app's primary was not ready" : null;
     }
 }

@@ -20,7 +20,7 @@ static class HandoverRules
         // The planner stops it once the primary is gone.
         if (instance.SharesDatabase)
             return null;
-        var mayOverlap = instance is { IsWeb: true, OwnsDatabase: false } && !plan.IsCandidate(instance);
+        var mayOverlap = instance is { IsWeb: true, OwnsLog: false } && !plan.IsCandidate(instance);
         return hasEnded || mayOverlap ? Declined : null;
     }
 }

@@ -32,7 +32,7 @@ static class InstancePlacement
             let hasFiles = (instance.IsMain || instance.IsOneOff) && plan.LastMembers.Contains(member)
             let isLastResort = declines.Exists(one => one.Member == member)
             let isStandby = member == plan.Standby?.Member
-            let isPreferred = instance.OwnsDatabase && member == members.Preferred
+            let isPreferred = instance.OwnsLog && member == members.Preferred
             orderby isLastResort, isDrained, load, hasFiles descending, isStandby descending, isPreferred descending,
                 RankOf(member, app, instance.Type)
             select (Bytes32?)member).FirstOrDefault();

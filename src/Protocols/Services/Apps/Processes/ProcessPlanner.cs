@@ -23,7 +23,7 @@ sealed class ProcessPlanner
     /// </summary>
     bool IsSuspended => _plan.Instances.Exists(one => one.IsExclusive) || _plan is
     {
-        Live.HasDatabase: true, Rollout: { Generation.HasDatabase: true, Step: > RolloutStep.Preparing },
+        Live.HasLog: true, Rollout: { Generation.HasLog: true, Step: > RolloutStep.Preparing },
     };
 
     public static ProcessPlan Reconcile(ProcessPlan plan, PlanInputs inputs)
@@ -124,7 +124,7 @@ sealed class ProcessPlanner
         var started = _plan.Instances.Where(one => one.Goal != InstanceGoal.Prepare);
         if (instance.IsExclusive)
             return !started.Any();
-        if (instance.OwnsDatabase && started.Any(one => one.UsesSession))
+        if (instance.OwnsLog && started.Any(one => one.UsesSession))
             return false;
         if (_plan.IsCandidate(instance))
         {

@@ -13,7 +13,7 @@ static class RolloutRules
         {
             RolloutStep.Preparing when plan.Candidates().All(one => one.State == InstanceState.Prepared)
                 => RolloutStep.Stopping,
-            RolloutStep.Stopping when !first.OwnsDatabase
+            RolloutStep.Stopping when !first.OwnsLog
                 || plan.Instances.TrueForAll(one => one == first || !one.UsesSession)
                 => rollout.RunsRelease ? RolloutStep.Releasing : RolloutStep.Starting,
             RolloutStep.Releasing when first.State is InstanceState.Starting or InstanceState.Ready
@@ -36,7 +36,7 @@ static class RolloutRules
     /// exists only on that instance's disk until the switch.</summary>
     public static bool OwesRelease(ProcessPlan plan, AppInstance instance)
         => plan.Rollout is { RunsRelease: true } rollout && plan.IsCandidate(instance)
-            && instance.Goal == InstanceGoal.Run && (rollout.Step == RolloutStep.Releasing || instance.OwnsDatabase);
+            && instance.Goal == InstanceGoal.Run && (rollout.Step == RolloutStep.Releasing || instance.OwnsLog);
 
     /// <summary>Whether this candidate, being ready, may complete the rollout.</summary>
     public static bool MaySwitch(ProcessPlan plan, long candidate) => plan.FirstCandidate()?.Id == candidate

@@ -29,7 +29,7 @@ static class StandbyRules
     public static VolumeRole RoleOf(Bytes32 member, ProcessPlan plan)
     {
         if (plan.Instances.Exists(one
-            => one.Member == member && one is { OwnsDatabase: true, Generation.HasVolume: true }))
+            => one.Member == member && one is { OwnsLog: true, Generation.HasVolume: true }))
             return VolumeRole.Primary;
         if (plan.Standby?.Member == member)
             return VolumeRole.Standby;

@@ -40,7 +40,7 @@ static class VolumeRules
     /// move it into the volume.</summary>
     public static bool HoldsChanges(ProcessPlan plan, AppProcess next, DatabaseRow? log)
         => (next.HasDatabase && plan.Live?.Version != plan.Rollout!.Generation.Version)
-            || plan.Live is { HasDatabase: true, HasVolume: false }
+            || plan.Live is { HasLog: true, HasVolume: false }
             || log?.Head.Image is { IsVolume: false, PageCount: > 0 };
 
     /// <summary>What the user is told when a rollout begins.</summary>

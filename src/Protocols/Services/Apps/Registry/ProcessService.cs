@@ -215,7 +215,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
         }
         if (Plan.IsCandidate(instance))
             Rollouts.NoteVolumePosition();
-        return new(runsRelease, instance.OwnsDatabase ? AppLeases.Grant(tx, App.Serial) : 0,
+        return new(runsRelease, instance.OwnsLog ? AppLeases.Grant(tx, App.Serial) : 0,
             Plan.IsCandidate(instance) && Rollouts.HoldsVolume);
     }
 
