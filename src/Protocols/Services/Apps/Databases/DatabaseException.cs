@@ -1,4 +1,3 @@
-using System.Text;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os.Services;
 
