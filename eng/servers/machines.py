@@ -13,6 +13,8 @@ for folder in etc usr var; do
   mount -t overlay none -o "lowerdir=/$folder,upperdir=$PWD/$folder,workdir=$PWD/work/$folder" /$folder
 done
 mount -t tmpfs -o mode=755 none /run
+mknod -m 666 /run/fuse c 10 229 # as udev makes it on a real server
+mount --bind /run/fuse /dev/fuse
 mkdir -p disk /var/lib/quil
 mount --bind disk /var/lib/quil
 cp --remove-destination ../resolv.conf /etc/resolv.conf
