@@ -12,7 +12,8 @@ public sealed partial class DrawingTests
         "CallerAccount", "EpochTime", "GetObjectVersion", "MultiFactorAuthAge", "MultiFactorAuthPresent", "OfficeOnly",
         "PrincipalAccount", "PrincipalArn", "PrincipalServiceName", "PrincipalType", "QueueConfigurations",
         "ResourceAccount", "ResourceAliases", "SourceOwner",
-        "DelegateSubgroup", "ExecStart", "ProtectKernelTunables", "RestrictNamespaces", "UseSqlite", "WantedBy",
+        "DelegateSubgroup", "ExecStart", "MemoryMax", "ProtectKernelTunables", "RestrictNamespaces", "UseSqlite",
+        "WantedBy",
     ];
 
     /// <summary>A name must occur in a file name or in the source, outside comment lines.</summary>
