@@ -9,7 +9,6 @@ interface IGuestRunner
     /// <summary>The error code for code that does not compile, or whose top level fails.</summary>
     const string InvalidCode = "InvalidCode";
 
-    /// <summary>Begins the one message of that error which says nothing about the code.</summary>
     /// <summary>The reason of an <see cref="InvalidCode"/> that another node might not report.</summary>
     const string FaultOfNode = "FaultOfNode";
 
