@@ -72,6 +72,22 @@ public sealed class VolumeRulesTests
         Assert.Distinct([primary, standby, _world.Plan.Standby!.Member]);
     }
 
+    [Fact]
+    public void A_member_that_hands_over_becomes_the_standby_at_once_if_no_other_can()
+    {
+        _world.Down.Add(Members[2]);
+        _world.Apply(Deploy(Keeping("/data")));
+        var first = _world.Plan.Primary()!;
+
+        _world.Report(first, HandoverRules.Declined);
+        _world.Settle();
+        Assert.Equal(first.Member, _world.Plan.Standby?.Member);
+
+        _world.Apply(ProcessCalls.ReportStandby(Name, first.Member!.Value, "node", HandoverRules.Declined));
+        _world.Skip(90);
+        Assert.Null(_world.Plan.Standby);
+    }
+
     static AppProcess Keeping(params string[] paths)
         => Web with { Volumes = VolumeFolders.Normalize(paths), Archives = [new("app", "", 0)] };
 }

@@ -7,6 +7,9 @@ namespace QuilActors.Protocols.Services.Apps;
 /// so one that cannot run the instance declines it, and the next in the order is asked.</summary>
 static class InstancePlacement
 {
+    /// <summary>A member that has declined an instance is not asked again for this long.</summary>
+    public const int DeclineMs = 30_000;
+
     static readonly TaggedHash Rank = new("qa/process/home");
 
     /// <returns>Null if no member can take it now.</returns>

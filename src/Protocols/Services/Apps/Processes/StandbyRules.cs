@@ -43,8 +43,12 @@ static class StandbyRules
     {
         if (plan.Live is not { HasVolume: true } live)
             return null;
-        var excluded = plan.Declines.Where(one => one.Generation == live.Id).Select(one => one.Member)
-            .Concat(plan.LastMembers).Concat(inputs.Members.Drained).ToList();
+        // A member that has only handed over its instance is better than no standby.
+        var byHandover = plan.Declines.Where(one => one.Generation == live.Id).ToLookup(
+            one => one.IsLastResort && one.Until - inputs.Now <= InstancePlacement.DeclineMs, one => one.Member);
+        var excluded = byHandover[false].Concat(plan.LastMembers).Concat(inputs.Members.Drained).ToList();
+        if (inputs.Members.Reachable.Except(excluded).Except(byHandover[true]).Any())
+            excluded.AddRange(byHandover[true]);
         if (plan.Standby is { } current && !excluded.Contains(current.Member))
         {
             if (inputs.Members.Reachable.Contains(current.Member))

@@ -8,7 +8,6 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The table service of process apps. <see cref="ProcessCalls"/> lists its operations.</summary>
 sealed class ProcessService(TableTransaction tx, Input input)
 {
-    const int DeclineMs = 30_000;
     const string ReleaseLost = "ReleaseInterrupted: the node that ran the release command was lost or restarted; "
         + "deploy again";
 
@@ -172,7 +171,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
     JsonObject Decline(AppInstance instance, InstanceStatus status)
     {
         var decline = new Decline(_request.Member, _request.Node!, instance.Generation.Id, status.Error!,
-            tx.Now + DeclineMs, status.IsLastResort);
+            tx.Now + InstancePlacement.DeclineMs, status.IsLastResort);
         var others = Plan.Declines.RemoveAll(one
             => one.Member == decline.Member && one.Generation == decline.Generation);
         // The planner replaces other instances, but a command's client knows it by its id.
