@@ -22,14 +22,16 @@ sealed class InstanceRun(
     /// <summary>For the user who waits for the rollout.</summary>
     string? _note;
 
-    /// <summary>Null while the current process runs.</summary>
-    volatile ProcessExit? _exit;
+    SandboxRun? _sandbox;
 
     /// <summary>Null unless the image's HEALTHCHECK applies.</summary>
     HealthMonitor? _health;
     bool _wasDiskFull = scope.Ports.Processes!.Value.IsDiskFull();
 
     TimeSpan Now => _changes.Now;
+
+    /// <summary>Null while the current process runs.</summary>
+    ProcessExit? Exit => _sandbox?.Exit;
 
     string? Host => app.Manifest.Http.MainHost();
 
@@ -70,11 +72,11 @@ sealed class InstanceRun(
     async Task ReleaseAsync()
     {
         await StartAsync(AppProcess.ReleaseType, InstanceSpecs.CommandOf(_settings, AppProcess.ReleaseType));
-        await UntilAsync(() => _exit is not null, ProcessRules.ReleaseMax);
-        if (_exit is not { IsSuccess: true })
+        await UntilAsync(() => Exit is not null, ProcessRules.ReleaseMax);
+        if (Exit is not { IsSuccess: true })
         {
             throw new Refusal("ReleaseFailed", "the release command "
-                + (_exit?.Message ?? $"did not end within {ProcessRules.ReleaseMax.TotalMinutes} minutes"));
+                + (Exit?.Message ?? $"did not end within {ProcessRules.ReleaseMax.TotalMinutes} minutes"));
         }
         await StopAsync();
         instance.Enter(InstanceState.Starting);
@@ -84,14 +86,14 @@ sealed class InstanceRun(
     {
         await StartAsync(instance.Name, console.Command!);
         instance.Enter(InstanceState.Ready);
-        await UntilAsync(() => _exit is not null);
+        await UntilAsync(() => Exit is not null);
         // The exit code is output too, so it waits for the command's commits.
         await database.AttachAsync();
         if (stack.Gate is { } gate)
             await gate();
-        if (_exit is { IsSuccess: false })
+        if (Exit is { IsSuccess: false })
             stack.ThrowIfServiceStopped();
-        console.Exit = _exit;
+        console.Exit = Exit;
     }
 
     async Task ServeAsync()
@@ -148,24 +150,10 @@ sealed class InstanceRun(
         ThrowIfInterrupted();
         var spec = stack.SpecInService(command) ?? await SpecOfAsync(name, command);
         var gate = stack.Gate;
-        spec = spec with
-        {
-            Console = instance.Console?.Open(gate),
-            OnOutput = line =>
-            {
-                instance.Output.Add(line);
-                Log(name, ColorCodes.Remove(line));
-            },
-        };
-        var ports = scope.Ports.Processes!.Value;
-        var link = await ports.Links.StartAsync(ports.Sandbox, spec, _settings.Port, gate, Background.Stopping);
-        (instance.Link, _exit) = (link, null);
-        Background.Run(async () =>
-        {
-            _exit = await link.Process.Exited;
-            _changes.Notify();
-        });
-        return link;
+        _sandbox = await SandboxRun.StartAsync(
+            scope.Ports.Processes!.Value, spec with { Console = instance.Console?.Open(gate) }, _settings.Port, gate,
+            _changes, instance.Output, line => Log(name, line));
+        return instance.Link = _sandbox.Link;
     }
 
     async Task<ProcessSpec> SpecOfAsync(string name, IReadOnlyList<string> command)
@@ -289,8 +277,8 @@ sealed class InstanceRun(
     /// <summary>Drains, terminates and finally kills the current process, if there is one.</summary>
     async Task StopAsync()
     {
-        var link = instance.Link;
-        if (link is null && instance.Endpoint is null)
+        var sandbox = _sandbox;
+        if (sandbox is null && instance.Endpoint is null)
             return;
         try
         {
@@ -299,18 +287,14 @@ sealed class InstanceRun(
             if (instance.Endpoint is { } endpoint && !database.IsLost)
                 await endpoint.DrainAsync(() => !isPlanned || instance.App.IsNodeStopping);
             database.Unshare();
-            if (link is null || _exit is not null || database.IsLost)
-                return;
-            Log(instance.Name, "stopping");
-            link.Process.Terminate();
-            if (!await _changes.UntilAsync(() => _exit is not null || database.IsLost, ProcessRules.TerminateMax))
-                Log(instance.Name, $"killed, {ProcessRules.TerminateMax.TotalSeconds} s after SIGTERM");
+            if (sandbox is not null)
+                await sandbox.TerminateAsync(ProcessRules.TerminateMax, () => database.IsLost);
         }
         finally
         {
-            (instance.Endpoint, instance.Link) = (null, null);
-            if (link is not null)
-                await link.DisposeAsync();
+            (instance.Endpoint, instance.Link, _sandbox) = (null, null, null);
+            if (sandbox is not null)
+                await sandbox.DisposeAsync();
         }
     }
 
@@ -318,7 +302,7 @@ sealed class InstanceRun(
 
     /// <summary>Like <see cref="UntilAsync"/>, but an exit of the process is a failure.</summary>
     Task<bool> WhileRunningAsync(Func<bool> condition, TimeSpan? timeout = null) => UntilAsync(
-        () => _exit is { } exit ? throw new Refusal($"{exit.Cause}", $"{instance.Name} {exit.Message}") : condition(),
+        () => Exit is { } exit ? throw new Refusal($"{exit.Cause}", $"{instance.Name} {exit.Message}") : condition(),
         timeout);
 
     Task<bool> UntilAsync(Func<bool> condition, TimeSpan? timeout = null) => _changes.UntilAsync(() =>

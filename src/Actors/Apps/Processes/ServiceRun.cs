@@ -62,13 +62,13 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
     {
         try
         {
-            await using var link = await StartAsync();
-            service.Link = link;
-            changes.NotifyAfter(link.Process.Exited);
-            await WatchAsync(link.Process);
-            if (!IsInterrupted && link.Process.Exited.IsCompleted)
-                return await link.Process.Exited;
-            await StopAsync(link.Process);
+            await using var sandbox = await StartAsync();
+            service.Link = sandbox.Link;
+            await WatchAsync(sandbox);
+            if (!IsInterrupted && sandbox.Exit is { } exit)
+                return exit;
+            await changes.UntilAsync(() => stack.HasEnded || sandbox.Exit is not null || stack.MayStop(service));
+            await sandbox.TerminateAsync(_settings.StopGrace ?? ProcessRules.TerminateMax, () => stack.HasEnded);
             return null;
         }
         catch (Exception fault) when (!Background.Stopping.IsCancellationRequested)
@@ -83,31 +83,26 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
         }
     }
 
-    async Task<IInstanceLink> StartAsync()
+    async Task<SandboxRun> StartAsync()
     {
         _rules.Enter(ServiceState.Starting);
         var ports = scope.Ports.Processes!.Value;
         await ports.UnpackAsync(_settings);
         var spec = stack.Place(service.Spec, service.Name) with
         {
-            OnOutput = line =>
-            {
-                service.Output.Add(line);
-                Log(ColorCodes.Remove(line));
-            },
             KeptFiles = service.Files,
             OnDiscarded = folders => Log(DiscardedFiles.Report(folders, "only a volume")),
         };
-        return await ports.Links.StartAsync(
-            ports.Sandbox, spec, service.WebPort, stack.PassGateAsync, Background.Stopping);
+        return await SandboxRun.StartAsync(
+            ports, spec, service.WebPort, stack.PassGateAsync, changes, service.Output, Log);
     }
 
-    async Task WatchAsync(ISandboxedProcess process)
+    async Task WatchAsync(SandboxRun sandbox)
     {
         _rules.OnStarted(scope.System.Scheduler.Now.ToUnixTimeMilliseconds());
         var health = ServiceRules.HealthOf(_settings) is not { } check ? null : new HealthMonitor(
-            scope.Ports.Processes!.Value.Sandbox, process, check, [.. _settings.Ports, .. _settings.Image?.Ports ?? []],
-            changes);
+            scope.Ports.Processes!.Value.Sandbox, sandbox.Link.Process, check,
+            [.. _settings.Ports, .. _settings.Image?.Ports ?? []], changes);
         if (health is not null)
             Background.Run(health.RunAsync);
         TimeSpan? steadyAt = changes.Now + ServiceSupervision.SteadyAfter;
@@ -126,23 +121,9 @@ sealed class ServiceRun(AppScope scope, RunningStack stack, LocalService service
             }
         }
 
-        bool IsOver() => IsInterrupted || process.Exited.IsCompleted;
+        bool IsOver() => IsInterrupted || sandbox.Exit is not null;
 
         bool HasNews() => health is not null && health.State != _rules.Status.State;
-    }
-
-    async Task StopAsync(ISandboxedProcess process)
-    {
-        await changes.UntilAsync(() => IsOver() || stack.MayStop(service));
-        if (IsOver())
-            return;
-        Log("stopping");
-        process.Terminate();
-        var grace = _settings.StopGrace ?? ProcessRules.TerminateMax;
-        if (!await changes.UntilAsync(IsOver, grace))
-            Log($"killed, {grace.TotalSeconds} s after its stop signal");
-
-        bool IsOver() => stack.HasEnded || process.Exited.IsCompleted;
     }
 
     async Task RestAsync(ProcessExit exit)
