@@ -8,33 +8,37 @@ namespace QuilActors.Crypto.Linux;
 /// to nftables over netlink, so it needs no program. The attributes' numbers are those of <c>nf_tables.h</c>.</summary>
 static class TcpRedirect
 {
-    const byte Ipv4 = 2, Tcp = 6;
+    const byte Ipv4 = 2, Tcp = 6, Udp = 17, FirstMulticast = 224;
     const ushort Request = 1, Acknowledged = 4, CreateAtEnd = 0xC00;
-    const int HeaderBytes = 16, Equal = 0, NotEqual = 1, Register = 1, SecondRegister = 2;
+    const int HeaderBytes = 16, DestinationAt = 16;
+    const int Equal = 0, NotEqual = 1, Less = 2, Register = 1, SecondRegister = 2;
     const string Name = "quil";
 
     /// <param name="listener">Also gets the connections to the other ports of its address.</param>
+    /// <param name="udpPort">The port of that address which gets the unicast datagrams.</param>
     /// <param name="except">Their prefixes are whole bytes.</param>
     /// <exception cref="IOException">The kernel lacks nftables or NAT. Nothing has changed.</exception>
-    public static void Install(IPEndPoint listener, IEnumerable<IPNetwork> except)
+    public static void Install(IPEndPoint listener, int udpPort, IEnumerable<IPNetwork> except)
     {
         const ushort begin = 16, end = 17, newTable = 0xA00, newChain = 0xA03, newRule = 0xA06;
         const int netfilter = 12, outputHook = 3, priority = -100, destinationNat = 1, protocolAt = 9;
         byte[] family = [Ipv4, 0, 0, 0], batch = [0, 0, 0, newTable >> 8];
+        byte[] outside = [.. except.SelectMany(net => Destination(NotEqual, net))];
         byte[][] changes =
         [
             Change(newTable, [.. family, .. Text(1, Name)]),
             Change(newChain, [.. family, .. Text(1, Name), .. Text(3, Name), .. Text(7, "nat"),
                 .. Nested(4, Number(1, outputHook), Number(2, priority))]),
-            Rule(Destination(Equal, new(listener.Address, 32))),
-            Rule([.. except.SelectMany(net => Destination(NotEqual, net))]),
+            Rule(Tcp, listener.Port, Destination(Equal, new(listener.Address, 32))),
+            Rule(Tcp, listener.Port, outside),
+            Rule(Udp, udpPort, [.. outside, .. Match(DestinationAt, Less, [FirstMulticast])]),
         ];
         Send(netfilter, changes.Length, [Message(begin, Request, batch), .. changes, Message(end, Request, batch)]);
 
-        byte[] Rule(byte[] condition) => Change(newRule, [.. family, .. Text(1, Name), .. Text(2, Name), .. Nested(4,
-            Match(protocolAt, Equal, [Tcp]), condition,
+        byte[] Rule(byte protocol, int port, byte[] condition) => Change(newRule, [.. family, .. Text(1, Name),
+            .. Text(2, Name), .. Nested(4, Match(protocolAt, Equal, [protocol]), condition,
             Load(Register, listener.Address.GetAddressBytes()),
-            Load(SecondRegister, [(byte)(listener.Port >> 8), (byte)listener.Port]),
+            Load(SecondRegister, [(byte)(port >> 8), (byte)port]),
             Step("nat", Number(1, destinationNat), Number(2, Ipv4), Number(3, Register), Number(5, SecondRegister)))]);
     }
 
@@ -74,7 +78,7 @@ static class TcpRedirect
     }
 
     static byte[] Destination(int comparison, IPNetwork net)
-        => Match(offset: 16, comparison, net.BaseAddress.GetAddressBytes()[..(net.PrefixLength / 8)]);
+        => Match(DestinationAt, comparison, net.BaseAddress.GetAddressBytes()[..(net.PrefixLength / 8)]);
 
     /// <summary>Compares bytes of the IP header.</summary>
     static byte[] Match(int offset, int comparison, byte[] value) =>

@@ -72,7 +72,8 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
         try
         {
             var host = plan.Network?.Host;
-            TcpRedirect.Install(OutboundAddresses.RelayOf(host), OutboundAddresses.Inside(host is not null));
+            TcpRedirect.Install(
+                OutboundAddresses.RelayOf(host), DnsStream.Port, OutboundAddresses.Inside(host is not null));
             if (host is null)
                 TcpRedirect.RouteToLoopback();
             node.Send(BrokerVerb.Reply);

@@ -214,6 +214,8 @@ sealed class OutboundRelay(
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_abort.Token);
         limit.CancelAfter(ConnectTimeMax);
+        if (!await OutboundGate.TryPassAsync(spec, limit.Token))
+            throw new IOException(OutboundGate.Failure);
         var (host, port, chosen) = target;
         var members = names.OpensOnlyAsPublic(host, port) ? await access.Network.FindMembersAsync(limit.Token) : null;
         if (IPAddress.TryParse(host, out var literal))

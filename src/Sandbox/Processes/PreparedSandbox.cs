@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.Versioning;
 using QuilActors.Sandbox.Volumes;
 
@@ -38,9 +39,10 @@ sealed class PreparedSandbox : IDisposable
             var plan = !settings.IsIsolated ? new UnsandboxedPlan(settings, _folder, port => Ports[port].Port).Build()
                 : spec.Container is null ? new BubblewrapPlan(settings, _folder, runtimes).Build()
                 : new ContainerLaunch(settings, _folder, cache.PathOf).Build(runc);
+            IPAddress[] clients = spec.Host is null && ClientAddress is { } gateway ? [gateway] : [];
             plan = plan with
             {
-                Addresses = [.. Names.InterfaceAddresses.Select(address => address.ToString())],
+                Addresses = [.. Names.InterfaceAddresses.Union(clients).Select(address => address.ToString())],
                 Network = spec.Host is { } host
                     ? new(host, settings.RequireIp(), spec.Networks, spec.IsInternal) : null,
                 IsStrict = spec.IsStrict,
@@ -63,6 +65,10 @@ sealed class PreparedSandbox : IDisposable
     public LaunchPlan Plan { get; set; }
 
     public VolumeSeed[] Seeds { get; } = [];
+
+    /// <summary>Where the node's connections come from; null for loopback.</summary>
+    public IPAddress? ClientAddress
+        => Spec.HasRemoteClients ? StackHost.AddressOf(Spec.Host?.Number ?? StackHost.HubNumber) : null;
 
     public OutboundNames Names { get; }
 

@@ -3,7 +3,8 @@ using System.Net.Sockets;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>The name server of one sandbox. A name that the lists do not allow never leaves the node.</summary>
+/// <summary>The name server of one sandbox. A name that the lists do not allow never leaves the node. The kernel
+/// redirects all datagrams for the outside here.</summary>
 /// <param name="lookUp">The addresses at which the sandbox reaches an allowed name.</param>
 sealed class SandboxResolver(
     ProcessSpec spec, OutboundNames names, IOutboundNetwork network,
@@ -12,6 +13,7 @@ sealed class SandboxResolver(
     const int LookupsMax = 64;
 
     int _lookups;
+    bool _hasRefusedUdp;
 
     /// <param name="own">Gets the task of each query, since a slow one must not delay the names of services.</param>
     public async Task ServeAsync(Socket datagrams, Action<Task> own, CancellationToken stop)
@@ -25,6 +27,8 @@ sealed class SandboxResolver(
                 var received = await datagrams.ReceiveFromAsync(packet, anyone, stop);
                 if (DnsQuery.Parse(packet.AsSpan(0, received.ReceivedBytes)) is { } query)
                     own(ReplyAsync(query, received.RemoteEndPoint));
+                else if (!Interlocked.Exchange(ref _hasRefusedUdp, true))
+                    note("OutboundDenied: UDP does not leave the app, except for DNS lookups; make the app use TCP");
             }
             catch (SocketException)
             {
@@ -71,6 +75,7 @@ sealed class SandboxResolver(
         try
         {
             return Interlocked.Increment(ref _lookups) > LookupsMax ? Fail($"{LookupsMax} lookups are under way")
+                : !await OutboundGate.TryPassAsync(spec, stop) ? Fail(OutboundGate.Failure)
                 : query.WantsIpv4 ? query.Answer(await lookUp(query.Name, stop))
                 : await network.QueryAsync(query, stop) is { } response ? query.Relay(response)
                 : Fail("no name server in the node's /etc/resolv.conf answers");

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 
 namespace QuilActors.Sandbox;
@@ -51,6 +52,8 @@ sealed class SandboxedProcess : ISandboxedProcess
                 ? (BrokerVerb.HubSocket, new(StackHost.AddressOf(number), port))
                 : (BrokerVerb.TcpSocket, Sandbox.Ports[port]);
             socket = await _broker.SocketAsync(kind, cancel);
+            if (kind == BrokerVerb.TcpSocket && Sandbox.ClientAddress is { } client)
+                BindAddress(socket, client);
             await socket.ConnectAsync(target, cancel);
             return StreamOf(socket);
         }
@@ -97,6 +100,14 @@ sealed class SandboxedProcess : ISandboxedProcess
     {
         Kill();
         await Exited;
+    }
+
+    /// <summary>With <c>IP_BIND_ADDRESS_NO_PORT</c>, since a bind cannot reuse ports in TIME_WAIT.</summary>
+    static void BindAddress(Socket socket, IPAddress address)
+    {
+        const int ipLevel = 0, noPort = 24;
+        socket.SetRawSocketOption(ipLevel, noPort, BitConverter.GetBytes(1));
+        socket.Bind(new IPEndPoint(address, 0));
     }
 
     static NetworkStream StreamOf(Socket socket)

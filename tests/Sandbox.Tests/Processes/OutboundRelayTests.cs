@@ -79,6 +79,59 @@ public sealed class OutboundRelayTests
         Assert.Equal(["172.32.0.1:587", "172.32.0.2:7", "172.32.0.3:80", "192.0.2.5:5432"], network.Targets);
     }
 
+    [SandboxFact]
+    public async Task Neither_a_lookup_nor_a_connection_leaves_while_the_gate_fails()
+    {
+        var network = new EchoNetwork();
+        string[] allowed = ["https://api.example", "tcp://127.0.0.9:443"];
+        var rules = new OutboundRules([.. allowed.Select(entry => OutboundOrigin.Parse(entry)!)]);
+        await using var box = new TestSandbox { Outbound = new(rules, network) };
+        var spec = Shell("python3 client.py api.example:443 127.0.0.9:443") with
+        {
+            Outbound = allowed,
+            Gate = () => Task.FromException(new IOException()),
+        };
+
+        var lines = await box.RunAsync(spec, TestArchive.Tar($"client.py={Client}"));
+
+        Assert.Contains($"OutboundFailed: cannot look up api.example: {OutboundGate.Failure}", lines);
+        Assert.Contains($"OutboundFailed: cannot connect to 127.0.0.9:443: {OutboundGate.Failure}", lines);
+        Assert.Empty(network.Targets);
+    }
+
+    [SandboxFact]
+    public async Task The_node_answers_for_any_name_server_and_reports_other_datagrams()
+    {
+        // The sandbox has no link to the outside.
+        const string script = """
+            import socket
+            link = socket.socket(type=socket.SOCK_DGRAM); link.connect(("192.0.2.5", 53)); link.send(b"hits:1|c")
+            link.send(b"id\1\0\0\1" + bytes(6) + b"\3api\7example\0\0\1\0\1")
+            print(socket.inet_ntoa(link.recv(512)[-4:]))
+            """;
+        var network = new EchoNetwork { Address = "172.32.0.1" };
+        await using var box = new TestSandbox { Outbound = new(new([OutboundOrigin.Public]), network) };
+
+        var lines = await box.RunAsync(
+            Shell("python3 ask.py") with { Outbound = ["*"] }, TestArchive.Tar($"ask.py={script}"));
+
+        Assert.Matches("^OutboundDenied: UDP.*\n172.32.0.1$", string.Join('\n', lines));
+    }
+
+    [SandboxFact]
+    public async Task An_image_that_listens_on_loopback_sees_its_visitors_at_the_gateway()
+    {
+        await using var box = new TestSandbox();
+        var spec = Shell("python3 -uc 'import socket; server = socket.create_server((\"127.0.0.1\", 8080)); "
+            + "print(\"up\"); print(server.accept()[1][0])'");
+        var app = await box.StartAsync(spec with { HasRemoteClients = true });
+        await app.ExpectAsync("up");
+
+        await using var visitor = await app.Process.ConnectAsync(8080, default);
+
+        await app.ExpectAsync("172.30.0.1");
+    }
+
     [ContainerFact]
     public async Task Services_share_a_port_and_reach_each_other_by_name_and_the_outside()
     {

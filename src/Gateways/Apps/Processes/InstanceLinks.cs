@@ -20,7 +20,12 @@ sealed class InstanceLinks(RequestDelegate aws, TimeProvider time, ILoggerFactor
     public async Task<IInstanceLink> StartAsync(
         IProcessSandbox sandbox, ProcessSpec spec, int port, Func<Task>? gate, CancellationToken cancel)
     {
-        spec = spec with { Listeners = [.. spec.Listeners.Union([AppAwsVariables.Port])], WrapOutbound = Gated };
+        spec = spec with
+        {
+            Listeners = [.. spec.Listeners.Union([AppAwsVariables.Port])],
+            WrapOutbound = Gated,
+            Gate = gate,
+        };
         return new InstanceLink(await sandbox.StartAsync(spec, cancel), port, Gated, _server, time);
 
         Stream Gated(Stream socket) => gate is null ? socket : new GatedStream(socket, gate, _readAhead);

@@ -29,6 +29,7 @@ static class InstanceSpecs
             MountPoint = process.Image is null ? ProcessSpec.AppPath : ProcessSpec.ImageRoot,
             WorkingDirectory = process.Image?.WorkingDirectory,
             HomeOf = process.ImageReference is null ? null : process.Image?.User ?? "0",
+            HasRemoteClients = process.ImageReference is not null,
             Environment = EnvironmentOf(app, process.Image, exports ?? [], account, node),
             StopSignal = SignalOf(process.Image?.StopSignal),
             Limits = new(app.Manifest.Limits.MemoryBytes) { OwnDiskBytes = app.Manifest.Limits.DiskBytes },

@@ -66,6 +66,13 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>Wraps the sandbox's end of each outbound connection, as a database's output gate does.</summary>
     public Func<Stream, Stream> WrapOutbound { get; init; } = stream => stream;
 
+    /// <summary>The output gate, for output that is no stream: the lookup of a name, and a new connection.</summary>
+    public Func<Task>? Gate { get; init; }
+
+    /// <summary>The node does not connect from a loopback address, which many images take for a trusted client.
+    /// </summary>
+    public bool HasRemoteClients { get; init; }
+
     /// <summary>Receives each line of standard output and error, at a limited rate, and the sandbox's own messages.
     /// It is called on any thread, for one line at a time, and must not block.</summary>
     public Action<string> OnOutput { get; init; } = _ => { };
