@@ -46,8 +46,7 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
     }
 
     static AppRunRequest WithTerminal(AppRunRequest request)
-        => !Console.IsOutputRedirected && Console.WindowWidth > 0 && Console.WindowHeight > 0
-            ? request with { Columns = Console.WindowWidth, Rows = Console.WindowHeight }
+        => Keyboard.Window is var (columns, rows) ? request with { Columns = columns, Rows = rows }
             : request with { Columns = 80, Rows = 24 };
 
     async Task<int> RunAsync(AppRunRequest request, CancellationToken cancel)

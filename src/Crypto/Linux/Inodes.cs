@@ -16,6 +16,14 @@ static partial class Inodes
 
     public static void SetOwner(SafeHandle file, int id) => Check(fchown(file, id, id), "change the owner of a file");
 
+    /// <summary>Follows no link at the end of the path, and does nothing on a file system without attributes.</summary>
+    public static void SetAttribute(string path, string name, byte[] value)
+    {
+        const int unsupported = 95;
+        if (lsetxattr(path, name, value, value.Length, 0) < 0 && Marshal.GetLastPInvokeError() != unsupported)
+            throw Failure(Marshal.GetLastPInvokeError(), $"set {name} of {path}");
+    }
+
     public static void CreateHardLink(string path, string target) => Check(link(target, path), $"create {path}");
 
     public static void CreatePipe(string path) => Check(mkfifo(path, 0b110_000_000), $"create {path}");
@@ -40,6 +48,9 @@ static partial class Inodes
 
     [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int lchown(string path, int user, int group);
+
+    [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int lsetxattr(string path, string name, ReadOnlySpan<byte> value, nint size, int flags);
 
     [LibraryImport(Library, SetLastError = true)]
     private static partial int fchown(SafeHandle file, int user, int group);

@@ -20,6 +20,13 @@ sealed partial class RawTerminal : IDisposable
         return !OperatingSystem.IsWindows() && tcgetattr(Input, terminal._before) == 0 ? terminal : null;
     }
 
+    /// <summary>For any terminal, but only on Linux.</summary>
+    public static void Resize(SafeHandle terminal, int columns, int rows)
+    {
+        const uint setWindowSize = 0x5414;
+        Check(ioctl(terminal, setWindowSize, [(ushort)rows, (ushort)columns, 0, 0]), "resize the terminal");
+    }
+
     /// <summary>The stream of <c>Console</c> would edit and echo lines itself.</summary>
     public Stream Open()
     {
@@ -30,6 +37,9 @@ sealed partial class RawTerminal : IDisposable
     }
 
     public void Dispose() => _ = tcsetattr(Input, Now, _before);
+
+    [LibraryImport(Library, SetLastError = true)]
+    private static partial int ioctl(SafeHandle terminal, nuint command, ReadOnlySpan<ushort> size);
 
     [LibraryImport(Library)]
     private static partial int tcgetattr(int descriptor, Span<long> settings);

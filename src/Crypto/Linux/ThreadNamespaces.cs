@@ -31,12 +31,13 @@ static partial class ThreadNamespaces
     /// <param name="thread">Its <see cref="CurrentThread"/>.</param>
     public static void Join(string thread)
     {
-        Check(unshare(OwnDirectories), "leave the working directory");
-        foreach (var kind in (string[])["net", "ipc", "mnt"])
+        foreach (var kind in (string[])["net", "ipc"])
         {
             using var other = Open(thread, kind);
             Join(other);
         }
+        using var mounts = Open(thread, "mnt");
+        JoinMounts(mounts);
         Check(unshare(NewMounts), "copy the mounts");
     }
 
@@ -101,6 +102,18 @@ static partial class ThreadNamespaces
     }
 
     static void Join(SafeHandle other) => Check(setns(other, 0), "enter a namespace");
+
+    /// <summary>The kernel refuses a thread that shares its working directory. That happens again whenever .NET starts
+    /// a thread from this one, as it may in any call for its background compiler.</summary>
+    static void JoinMounts(SafeHandle other)
+    {
+        const int invalid = 22, attemptsMax = 10;
+        for (var attempt = 1; unshare(OwnDirectories) < 0 || setns(other, 0) < 0; attempt++)
+        {
+            if (Marshal.GetLastPInvokeError() is var error && (error != invalid || attempt == attemptsMax))
+                throw Failure(error, "enter the container's mounts");
+        }
+    }
 
     static void SetUpNetwork()
     {

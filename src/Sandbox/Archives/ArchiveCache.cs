@@ -5,6 +5,10 @@ using QuilActors.Protocols.Files;
 
 namespace QuilActors.Sandbox;
 
+/// <summary>What an archive is unpacked for: one user's files, the root of a container, or a read-only bind in one.
+/// </summary>
+enum ArchiveUse { Plain, Image, Bound }
+
 /// <summary>A node's unpacked archives, each in a folder named by its hash. Thread-safe.</summary>
 /// <remarks>Syncing thousands of files would be slow, so they are trusted only until the machine restarts.</remarks>
 [SupportedOSPlatform("linux")]
@@ -17,6 +21,8 @@ sealed class ArchiveCache : IDisposable
 
     /// <summary>Replaces <see cref="IdleMin"/> when an app cannot start otherwise.</summary>
     public static readonly TimeSpan IdleMinWhenFull = TimeSpan.FromMinutes(1);
+
+    const char OwnersMark = 'o';
 
     readonly Dictionary<string, Cached> _archives = [];
     readonly SemaphoreSlim _unpacking = new(2);
@@ -34,7 +40,7 @@ sealed class ArchiveCache : IDisposable
             FileTree.Delete(other);
         foreach (var path in Directory.GetDirectories(_folder))
         {
-            if (Path.GetFileName(path) is var name && IsHash(name))
+            if (Path.GetFileName(path) is var name && IsKey(name))
                 _archives[name] = new(time.GetTimestamp());
             else
                 FileTree.Delete(path);
@@ -43,30 +49,35 @@ sealed class ArchiveCache : IDisposable
 
     public Func<string, (long Free, long Total)> DiskOf { get; init; } = FileTree.DiskOf;
 
-    /// <summary>Stands for an archive's hash where it is unpacked with its owners. The number changes with the
-    /// way that ids and modes are given.</summary>
-    public static string KeyWithOwners(string hash) => Convert.ToHexStringLower(
-        SHA256.HashData(Encoding.UTF8.GetBytes($"{hash} 2 {SubordinateIds.OfThisProcess.First}")));
+    /// <summary>Names an unpacked archive. The number changes with the way that ids and modes are given.</summary>
+    /// <remarks>Without the mark, whoever uploaded the hashed text as an archive would get another app's image.
+    /// </remarks>
+    public static string KeyOf(string hash, ArchiveUse use) => !IsHash(hash) ? throw NoHash(hash)
+        : use == ArchiveUse.Plain ? hash : OwnersMark + Convert.ToHexStringLower(
+            SHA256.HashData(Encoding.UTF8.GetBytes($"{hash} 3 {use} {SubordinateIds.OfThisProcess.First}")));
 
-    public string PathOf(string hash) => IsHash(hash) ? Path.Join(_folder, hash)
-        : throw new Refusal(IProcessSandbox.InvalidArchive, $"'{hash}' is not a SHA-256 hash");
+    /// <summary>For a mount that has an archive. That of a writable bind is only copied.</summary>
+    public static string KeyOf(ServiceMount mount)
+        => KeyOf(mount.Archive!.Sha256, mount.Kind == MountKind.Project ? ArchiveUse.Bound : ArchiveUse.Plain);
+
+    public string PathOf(string key) => IsKey(key) ? Path.Join(_folder, key) : throw NoHash(key);
 
     /// <inheritdoc cref="IProcessSandbox.UnpackAsync"/>
     public Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
-        => UnpackAsync(archive, source, setOwners: null, cancel);
+        => UnpackAsync(archive, source, ArchiveUse.Plain, setOwners: null, cancel);
 
     /// <param name="setOwners">Null if one user owns all files.</param>
     public async Task UnpackAsync(
-        AppFile archive, IAppArchives source, Action<TreeOwners>? setOwners, CancellationToken cancel)
+        AppFile archive, IAppArchives source, ArchiveUse use, Action<TreeOwners>? setOwners, CancellationToken cancel)
     {
-        var key = setOwners is null ? archive.Sha256 : KeyWithOwners(archive.Sha256);
+        var key = KeyOf(archive.Sha256, use);
         var target = PathOf(key);
         using var pin = Hold(key);
         await pin.Turn.WaitAsync(cancel);
         try
         {
             if (!Directory.Exists(target))
-                await DownloadAsync(archive, source, target, setOwners, cancel);
+                await DownloadAsync(archive, source, use, setOwners, cancel);
         }
         catch (InvalidDataException fault)
         {
@@ -121,6 +132,10 @@ sealed class ArchiveCache : IDisposable
 
     static bool IsHash(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower);
 
+    static bool IsKey(string text) => IsHash(text is [OwnersMark, .. var rest] ? rest : text);
+
+    static Refusal NoHash(string text) => new(IProcessSandbox.InvalidArchive, $"'{text}' is not a SHA-256 hash");
+
     bool IsIdle(Cached archive, TimeSpan time) => archive.Users == 0 && _time.GetElapsedTime(archive.Used) >= time;
 
     string TemporaryPath() => Path.Join(_folder, $"temporary-{Guid.NewGuid():N}");
@@ -136,7 +151,7 @@ sealed class ArchiveCache : IDisposable
     }
 
     async Task DownloadAsync(
-        AppFile archive, IAppArchives source, string target, Action<TreeOwners>? setOwners, CancellationToken cancel)
+        AppFile archive, IAppArchives source, ArchiveUse use, Action<TreeOwners>? setOwners, CancellationToken cancel)
     {
         var temporary = TemporaryPath();
         await _unpacking.WaitAsync(cancel);
@@ -148,8 +163,8 @@ sealed class ArchiveCache : IDisposable
             // It is stored first, so that nothing is parsed before its hash is verified.
             await using var file = File.Create(Path.Join(temporary, "archive"));
             await source.ReadAsync(archive, content => content.CopyToAsync(file, cancel), cancel);
-            await Blocking.RunAsync(() => Extract(file, Path.Join(temporary, "files"), setOwners, cancel));
-            Directory.Move(Path.Join(temporary, "files"), target);
+            await Blocking.RunAsync(() => Extract(file, Path.Join(temporary, "files"), use, setOwners, cancel));
+            Directory.Move(Path.Join(temporary, "files"), PathOf(KeyOf(archive.Sha256, use)));
         }
         finally
         {
@@ -158,19 +173,21 @@ sealed class ArchiveCache : IDisposable
         }
     }
 
-    void Extract(FileStream archive, string folder, Action<TreeOwners>? setOwners, CancellationToken cancel)
+    void Extract(
+        FileStream archive, string folder, ArchiveUse use, Action<TreeOwners>? setOwners, CancellationToken cancel)
     {
         var (tree, written) = (new TreeWriter(folder, _owner) { IsContainer = setOwners is not null }, archive.Length);
         var owners = setOwners is null ? null
-            : new TreeOwners(Path.GetFullPath(folder), SubordinateIds.OfThisProcess.RangeFor(_owner), []);
+            : new TreeOwners(Path.GetFullPath(folder), SubordinateIds.OfThisProcess.RangeFor(_owner), [], []);
         foreach (var entry in ArchiveEntry.ReadAll(archive))
         {
             cancel.ThrowIfCancellationRequested();
             RequireSpace(entry.Length, written);
             tree.Add(entry);
-            owners?.Add(entry);
+            owners?.Add(entry, use);
             written += Math.Max(entry.Length, FileTree.BlockBytes);
         }
+        tree.DateDirectories();
         setOwners?.Invoke(owners!);
     }
 

@@ -33,6 +33,8 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
     /// <summary>The set-user-id, set-group-id and sticky bits.</summary>
     public UnixFileMode SpecialMode { get; init; }
 
+    public FileCapabilities? Capabilities { get; init; }
+
     public long Length { get; init; }
 
     /// <summary>Can be read until the next entry is.</summary>
@@ -73,6 +75,7 @@ sealed record ArchiveEntry(string Path, EntryKind Kind, UnixFileMode Mode, DateT
                 Uid = entry.Uid,
                 Gid = entry.Gid,
                 SpecialMode = entry.Mode & SpecialBits,
+                Capabilities = FileCapabilities.FromText((entry as PosixTarEntry)?.GroupName),
                 Length = entry.Length,
                 Content = entry.DataStream ?? Stream.Null,
             };

@@ -1,5 +1,7 @@
+using System.Buffers.Text;
 using System.Diagnostics;
 using System.IO.Enumeration;
+using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
 
@@ -30,14 +32,14 @@ static class FileTree
     /// <param name="onFolder">Is given each folder, with the size of its direct entries.</param>
     public static long Size(string folder, Action<string, long> onFolder)
     {
-        var (total, pending) = (0L, new Stack<string>([folder]));
+        var (total, pending, isGarbled) = (0L, new Stack<string>([folder]), false);
         while (pending.TryPop(out var next))
         {
             try
             {
-                var bytes = new FileSystemEnumerable<long>(next, Visit, Everything).Sum();
+                var bytes = new FileSystemEnumerable<long>(next, Visit, Everything).Aggregate(0L, Add);
                 onFolder(next, bytes);
-                total += bytes;
+                total = Add(total, bytes);
             }
             catch (Exception fault) when (IsTooDeep(fault))
             {
@@ -48,10 +50,14 @@ static class FileTree
                 // The app has changed this folder meanwhile.
             }
         }
-        return total;
+        return isGarbled && OperatingSystem.IsLinux() ? Math.Max(total, SizeByTool(folder)) : total;
+
+        // The lengths of sparse files could overflow.
+        static long Add(long sum, long bytes) => sum + Math.Min(bytes, UnmeasurableBytes - sum);
 
         long Visit(ref FileSystemEntry entry)
         {
+            isGarbled |= entry.FileName.Contains('\uFFFD');
             if (entry.IsDirectory && !entry.Attributes.HasFlag(FileAttributes.ReparsePoint))
                 pending.Push(entry.ToFullPath());
             return Math.Max(entry.Length, BlockBytes);
@@ -83,6 +89,24 @@ static class FileTree
         // The files of a container belong to subordinate ids.
         if (Directory.Exists(folder) && SubordinateIds.OfThisProcess is { Namespace: { } users, Enter: var enter })
             SystemTool.TryRun([.. enter, "/bin/rm", "-rf", "--", folder], "", users);
+    }
+
+    /// <summary>.NET can neither measure nor enter an entry whose name is not UTF-8.</summary>
+    static long SizeByTool(string folder)
+    {
+        try
+        {
+            using var output = Descriptors.MemoryFile([]);
+            SystemTool.TryRun([.. AppProcess.Shell("""du -sxB1 -- "$0" >&3 2>/dev/null"""), folder], "", output);
+            var line = new byte[32];
+            RandomAccess.Read(output, line, 0);
+            return Utf8Parser.TryParse(line, out long bytes, out _) ? bytes : 0;
+        }
+        catch (IOException)
+        {
+            // The machine has no process to spare, and the next measurement tries again.
+            return 0;
+        }
     }
 
     /// <summary>.NET lists a path beyond PATH_MAX as an empty string, which it then rejects.</summary>

@@ -3,15 +3,23 @@ using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>The owners and modes that an unpacked image is to get, by relative path. An ordinary user can set them
-/// only in the broker's namespace.</summary>
-sealed record TreeOwners(string Folder, IdRange Ids, Dictionary<string, FileRights> Rights)
+/// <summary>The owners, modes and capabilities that an unpacked image is to get, by relative path. An ordinary user
+/// can set them only in the broker's namespace.</summary>
+sealed record TreeOwners(
+    string Folder, IdRange Ids, Dictionary<string, FileRights> Rights,
+    Dictionary<string, FileCapabilities> Capabilities)
 {
     const int Nobody = 65_534;
 
     /// <summary>The folder itself stays the node's.</summary>
-    public void Add(ArchiveEntry entry)
+    public void Add(ArchiveEntry entry, ArchiveUse use)
     {
+        // A project's files have the owner that a developer's usually have, and give no rights.
+        if (use == ArchiveUse.Bound)
+            entry = entry with { Uid = IdRange.AppId, Gid = IdRange.AppId, SpecialMode = 0, Capabilities = null };
+        Capabilities.Remove(entry.Path);
+        if (entry is { Kind: EntryKind.File, Capabilities: { } granted })
+            Capabilities[entry.Path] = granted;
         var implied = Ids.Rights(0, 0, (int)ArchiveEntry.Executable);
         var parent = Path.GetDirectoryName(entry.Path);
         while (parent is [_, ..] && Rights.TryAdd(parent, implied))
@@ -37,6 +45,9 @@ sealed record TreeOwners(string Folder, IdRange Ids, Dictionary<string, FileRigh
             if (new FileInfo(path).LinkTarget is null)
                 File.SetUnixFileMode(path, (UnixFileMode)mode);
         }
+        // A change of the owner, also through a hard link, would remove them.
+        foreach (var (relative, granted) in Capabilities)
+            Inodes.SetAttribute(Path.Join(Folder, relative), FileCapabilities.Name, granted.ToAttribute(Ids.First));
         EscapedNames.Restore(Folder, Rights.Keys);
     }
 }

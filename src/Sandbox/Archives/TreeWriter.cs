@@ -10,6 +10,7 @@ namespace QuilActors.Sandbox;
 sealed class TreeWriter
 {
     readonly Dictionary<string, EntryKind> _written = [];
+    readonly Dictionary<string, DateTime> _directoryTimes = [];
     readonly string _root;
     readonly int? _owner;
     long _entries;
@@ -21,7 +22,7 @@ sealed class TreeWriter
         AddDirectory("");
     }
 
-    /// <summary>Only the root of a container has named pipes, on which the node's readers would block, and
+    /// <summary>Only the files of a container include named pipes, on which the node's readers would block, and
     /// <see cref="EscapedNames"/>.</summary>
     public bool IsContainer { get; init; }
 
@@ -35,6 +36,8 @@ sealed class TreeWriter
         {
             AddDirectory(entry.Path);
             File.SetUnixFileMode(path, entry.Mode | FileTree.OwnerOnly);
+            if (IsContainer && entry.Modified > DateTimeOffset.UnixEpoch)
+                _directoryTimes[path] = entry.Modified.UtcDateTime;
             return;
         }
         ArchiveEntry.RequireWithinLimits(++_entries, 0);
@@ -54,6 +57,13 @@ sealed class TreeWriter
         else
             throw new InvalidDataException($"the hard link '{entry.Path}' names no earlier file of the archive");
         Record(entry.Path, entry.Kind);
+    }
+
+    /// <summary>Call this after the last entry. Caches in images, such as fontconfig's, rely on these times.</summary>
+    public void DateDirectories()
+    {
+        foreach (var (path, time) in _directoryTimes)
+            Directory.SetLastWriteTimeUtc(path, time);
     }
 
     public void AddFile(string path, string text) => AddFile(path, Encoding.UTF8.GetBytes(text));

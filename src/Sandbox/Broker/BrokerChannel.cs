@@ -40,7 +40,14 @@ enum BrokerVerb : byte
     Exit,
 }
 
-sealed record BrokerFailure(int Error, string Message);
+sealed record BrokerFailure(int Error, string Message)
+{
+    const int CharsMax = 1_000;
+
+    /// <summary>Its text may quote an app's path of any length, and must fit into one message.</summary>
+    public static BrokerFailure Of(Exception fault) => new(fault.HResult, fault.Message is { Length: > CharsMax } text
+        ? $"{text[..(CharsMax / 2)]}...{text[^(CharsMax / 2)..]}" : fault.Message);
+}
 
 sealed record BrokerMessage(BrokerVerb Verb, byte[] Body, SafeFileHandle[] Handles)
 {

@@ -36,7 +36,7 @@ static class BrokerServer
         }
         catch (Exception fault) when (FileTree.IsFileError(fault))
         {
-            caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(new BrokerFailure(fault.HResult, fault.Message)));
+            caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(BrokerFailure.Of(fault)));
         }
     }
 
@@ -50,7 +50,7 @@ static class BrokerServer
         }
         catch (IOException fault)
         {
-            caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(new BrokerFailure(fault.HResult, fault.Message)));
+            caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(BrokerFailure.Of(fault)));
         }
     }
 }

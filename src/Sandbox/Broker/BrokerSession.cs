@@ -20,6 +20,7 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
     // Zero before the start and after the end.
     volatile int _group;
     volatile bool _isStopping;
+    long _keptBytes;
 
     /// <param name="handles">Those of <see cref="BrokerVerb.Open"/>.</param>
     public static void Run(SafeFileHandle[] handles)
@@ -32,14 +33,14 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
     {
         try
         {
-            SandboxMounts.Prepare(plan, streams, _hub);
+            _keptBytes = SandboxMounts.Prepare(plan, streams, _hub);
             foreach (var request in node.Receive())
                 Handle(request.Verb);
         }
         catch (Exception fault)
         {
             // The files of one app must not end the broker, and with it all others.
-            Report(new(ExitCause.SandboxLost, 1, $"has no sandbox: {fault.Message}"));
+            Report(new(ExitCause.SandboxLost, 1, $"has no sandbox: {BrokerFailure.Of(fault).Message}"));
             // Closing a channel with unread requests would discard the report.
             _ = node.Receive().Count();
         }
@@ -100,7 +101,8 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
 
     void Start()
     {
-        var limits = new LimitWatch(plan, usage => node.Send(BrokerVerb.Usage, BrokerChannel.Encode(usage)));
+        var limits = new LimitWatch(
+            plan, _keptBytes, usage => node.Send(BrokerVerb.Usage, BrokerChannel.Encode(usage)));
         var group = _group = Spawn();
         CloseStreams();
         node.Send(BrokerVerb.Reply, BrokerChannel.Encode(group));

@@ -8,7 +8,8 @@ sealed class ConfinedTree(PinnedPath root, bool followsLinks)
 {
     public const int FolderMode = 0b111_101_101;
 
-    const int LinksMax = 40;
+    // Each missing folder and each link takes a frame, and an overflow of the stack would end all sandboxes.
+    const int StepsMax = 256;
 
     public PinnedPath? Find(string path) => root.Find(path, followsLinks);
 
@@ -16,13 +17,15 @@ sealed class ConfinedTree(PinnedPath root, bool followsLinks)
     /// <param name="rights">For all that it creates.</param>
     public PinnedPath Ensure(string path, FileRights rights, bool isFolder = true)
     {
-        var links = 0;
+        var steps = 0;
         return Reach(path, isFolder);
 
         PinnedPath Reach(string wanted, bool makesFolder)
         {
             if (Find(wanted) is { } found)
                 return found;
+            if (++steps > StepsMax)
+                throw new IOException($"more than {StepsMax} links and missing folders lead to {path}");
             var (above, name) = (Path.GetDirectoryName(wanted) ?? "", Path.GetFileName(wanted));
             using var parent = Reach(above, makesFolder: true);
             if (name is "" or "." or "..")
@@ -30,14 +33,15 @@ sealed class ConfinedTree(PinnedPath root, bool followsLinks)
             var entry = new FileInfo($"{parent.Path}/{name}");
             if (entry.LinkTarget is { } target)
             {
-                return followsLinks && ++links <= LinksMax ? Reach(Path.Combine(above, target), makesFolder)
-                    : throw new IOException($"{path} leads through too many links");
+                return followsLinks ? Reach(Path.Combine(above, target), makesFolder)
+                    : throw new IOException($"{path} leads through a link");
             }
             if (makesFolder)
                 Directory.CreateDirectory(entry.FullName);
             else
                 entry.Open(FileMode.CreateNew).Dispose();
-            var created = Require(wanted);
+            // A running service may have put a link there by now.
+            var created = new ConfinedTree(parent, followsLinks: false).Require(name);
             created.Rights = rights;
             return created;
         }

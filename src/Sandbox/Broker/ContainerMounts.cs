@@ -44,7 +44,12 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
         _root.Rights = _ofRoot;
         MountSystem();
         foreach (var mount in plan.Mounts)
-            Attach(SourceOf(mount), mount.Path, mount.IsReadOnly || mount.Kind == MountKind.Project);
+        {
+            if (mount.Kind == MountKind.Project)
+                AttachProject(mount.Path);
+            else
+                Attach(SourceOf(mount), mount.Path, mount.IsReadOnly);
+        }
         foreach (var file in plan.SystemFiles)
             Attach(Write(file), file.Path, plan.IsReadOnly);
         foreach (var file in plan.Files)
@@ -115,10 +120,24 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
         Inodes.SetOwner(path, _ofRoot.User);
     }
 
+    /// <summary>Other apps may share the unpacked archive, so mount points are created only in a copy of its folders.
+    /// </summary>
+    void AttachProject(string path)
+    {
+        var (shared, copy) = ($"{plan.Archives[path]}/{ServiceMount.Content}", $"project-{_mounted.Count}");
+        var hasInnerPaths = plan.Files.Concat(plan.SystemFiles).Select(file => file.Path)
+            .Concat(plan.Mounts.Select(mount => mount.Path)).Append(plan.WorkingDirectory)
+            .Any(other => other != path && FileTree.Contains(path, other));
+        if (hasInnerPaths)
+            SystemTool.Run(["/bin/cp", "-aT", "--link", shared, copy]);
+        Attach(PinnedPath.Of(hasInnerPaths ? copy : shared), path, isReadOnly: true);
+        // At once, since a link of the image could lead a later mount point there.
+        if (!hasInnerPaths)
+            _mounted[^1].Mount.MakeReadOnly();
+    }
+
     PinnedPath SourceOf(ServiceMount mount)
     {
-        if (mount.Kind == MountKind.Project)
-            return PinnedPath.Of($"{plan.Archives[mount.Archive!.Sha256]}/{ServiceMount.Content}");
         if (mount.Kind != MountKind.Tmpfs)
             return Volume.Require(mount.Source!);
         var bytes = mount.SizeBytes ?? launch.MemoryBytes;

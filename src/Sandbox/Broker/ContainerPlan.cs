@@ -9,7 +9,7 @@ sealed record ContainerPlan(IdRange Ids, ImageUser User, string[] Unshare, Conta
 
     public required BindVersion Binds { get; init; }
 
-    /// <summary>The folders of the mounts' archives, by hash.</summary>
+    /// <summary>The folders of the mounts' archives, by mount point.</summary>
     public required Dictionary<string, string> Archives { get; init; }
 
     public required ServiceFile[] Files { get; init; }

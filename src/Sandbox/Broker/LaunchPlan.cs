@@ -16,6 +16,8 @@ sealed record LaunchPlan
     /// <summary>The subfolder at which a container's cgroup is mounted, if it has one.</summary>
     public const string Cgroup = "cgroup";
 
+    public const int PeriodMicroseconds = 100_000;
+
     /// <summary>The sandbox's own folder, to which other paths may be relative.</summary>
     public required string Folder { get; init; }
 
@@ -51,6 +53,9 @@ sealed record LaunchPlan
     /// <inheritdoc cref="ProcessSpec.IsStrict"/>
     public bool IsStrict { get; init; }
 
+    /// <summary>For bubblewrap.</summary>
+    public bool FiltersCalls { get; init; }
+
     public int StopSignal { get; init; } = ProcessSpec.DefaultStopSignal;
 
     public required string[] Command { get; init; }
@@ -71,6 +76,15 @@ sealed record LaunchPlan
     public required long DiskBytes { get; init; }
 
     public required int Threads { get; init; }
+
+    /// <inheritdoc cref="ProcessLimits.OwnThreads"/>
+    public int? OwnThreads { get; init; }
+
+    /// <inheritdoc cref="ProcessLimits.Processors"/>
+    public double? Processors { get; init; }
+
+    /// <summary>Its processor time in each <see cref="PeriodMicroseconds"/>; null for no limit.</summary>
+    public long? Quota() => Processors is { } count ? (long)Math.Round(count * PeriodMicroseconds) : null;
 
     public ProcessExit Exceeded(ExitCause limit, int code) => new(limit, code, limit switch
     {

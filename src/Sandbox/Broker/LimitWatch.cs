@@ -4,7 +4,8 @@ using QuilActors.Protocols.Files;
 namespace QuilActors.Sandbox;
 
 /// <summary>Measures one sandbox against its limits. Create it before the command starts. Thread-safe.</summary>
-sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
+/// <param name="keptBytes">What it had written before its restart, which still counts.</param>
+sealed class LimitWatch(LaunchPlan plan, long keptBytes, Action<SandboxUsage> report)
 {
     // A fall in free space by this much causes a measurement at once, since a disk can fill within a second.
     const long SuddenBytes = DiskPolicy.ReserveBytes / 4;
@@ -21,11 +22,11 @@ sealed class LimitWatch(LaunchPlan plan, Action<SandboxUsage> report)
 
     readonly Lock _turn = new();
     readonly Stopwatch _clock = Stopwatch.StartNew();
-    readonly long _initialBytes = plan.Writable.Sum(FileTree.Size);
+    readonly long _initialBytes = plan.Writable.Sum(FileTree.Size) - keptBytes;
     readonly long _reserveBytes = DiskPolicy.ReserveOf(DiskUse.NewData, FileTree.DiskOf(plan.Writable[0]).Total);
     readonly long _totalBytes = FileTree.DiskOf(plan.Writable[0]).Total;
     TimeSpan _due, _diskDue;
-    long _freeBytes, _diskBytes, _diskBytesMax;
+    long _freeBytes, _diskBytes = keptBytes, _diskBytesMax;
     string? _diskWarning;
 
     /// <summary>The first limit that was exceeded.</summary>

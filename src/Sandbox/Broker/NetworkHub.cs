@@ -17,7 +17,7 @@ sealed class NetworkHub(string id)
     static readonly string Gateway = $"{StackHost.AddressOf(StackHost.HubNumber)}";
     static readonly Dictionary<string, NetworkHub> All = [];
 
-    readonly HashSet<int> _linked = [];
+    readonly HashSet<int> _linked = [], _internal = [];
     readonly Dictionary<int, IReadOnlyList<string>> _separated = [];
     SafeFileHandle? _namespace;
     bool _forwards;
@@ -51,6 +51,13 @@ sealed class NetworkHub(string id)
                 SystemTool.TryRun(batch, $"link delete host{number}\n");
             SystemTool.Run(batch, $"link add host{number} up master hub type veth "
                 + $"peer name eth0 address {MacOf(number)} netns {SystemTool.PassedPath}\n", own);
+            // A socket that is bound to its interface ignores the sandbox's own routes, so the hub must not answer.
+            if (plan.IsInternal != _internal.Contains(number))
+            {
+                SystemTool.Run(batch, $"rule {(plan.IsInternal ? "add" : "delete")} pref 9 "
+                    + $"from {StackHost.OutboundRange} to {StackHost.AddressOf(number)} prohibit\n");
+                _internal.SymmetricExceptWith([number]);
+            }
             if (plan.Networks is { } networks)
                 Separate(batch, number, networks);
         }

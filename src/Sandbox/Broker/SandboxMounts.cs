@@ -15,14 +15,15 @@ static class SandboxMounts
     const string SharedMemoryOptions = "size=64m,nr_inodes=16k,mode=1777";
 
     /// <param name="streams">The sandbox's standard streams, for error messages.</param>
-    public static void Prepare(LaunchPlan plan, SafeHandle[] streams, NetworkHub? hub)
+    /// <returns>The size of the files that it has taken over from an earlier sandbox.</returns>
+    public static long Prepare(LaunchPlan plan, SafeHandle[] streams, NetworkHub? hub)
     {
         if (plan.Container is { IsExec: true })
-            return;
+            return 0;
         if (!plan.IsIsolated)
         {
             CopyLayers(plan, streams);
-            return;
+            return 0;
         }
         ThreadNamespaces.Enter();
         hub?.Connect(plan.Network!);
@@ -31,9 +32,12 @@ static class SandboxMounts
         // Relative paths need no escaping in the options of a mount.
         Directory.SetCurrentDirectory(plan.Folder);
         var continues = TryTakeEarlierChanges(plan);
+        var keptBytes = FileTree.Size(LaunchPlan.Changes);
         if (!TryMountOverlay(plan))
         {
-            if (!continues)
+            if (continues)
+                keptBytes = Math.Max(0, keptBytes - plan.Layers.Sum(FileTree.Size));
+            else
                 CopyLayers(plan, streams);
             ThreadNamespaces.Bind(LaunchPlan.Changes, LaunchPlan.Merged);
         }
@@ -54,6 +58,7 @@ static class SandboxMounts
         }
         ThreadNamespaces.Bind(".", LaunchPlan.Stage);
         Directory.SetCurrentDirectory("/");
+        return keptBytes;
     }
 
     static bool TryTakeEarlierChanges(LaunchPlan plan)

@@ -4,10 +4,11 @@ using System.Text.Json.Nodes;
 namespace QuilActors.Sandbox;
 
 /// <summary>The system calls that a sandbox may not make: those for namespaces, mounts and the kernel's own state, and
-/// large interfaces that Docker withholds too.</summary>
+/// large interfaces that Docker withholds too. A strict sandbox also lacks whatever later kernels add.</summary>
 static class SystemCallFilter
 {
     const int NotPermitted = 1, NotImplemented = 38, NewUserNamespace = 0x1000_0000, HostSockets = 40;
+    const string Allow = "SCMP_ACT_ALLOW", Refuse = "SCMP_ACT_ERRNO", MaskedEqual = "SCMP_CMP_MASKED_EQ";
 
     static readonly Rule[] Always =
     [
@@ -43,10 +44,10 @@ static class SystemCallFilter
     /// <summary>The section <c>linux.seccomp</c> of an OCI configuration.</summary>
     public static JsonObject ForRunc(bool isStrict) => new()
     {
-        ["defaultAction"] = "SCMP_ACT_ALLOW",
+        ["defaultAction"] = isStrict ? Refuse : Allow,
         ["architectures"] = IsArm ? new JsonArray("SCMP_ARCH_AARCH64", "SCMP_ARCH_ARM")
             : new JsonArray("SCMP_ARCH_X86_64", "SCMP_ARCH_X86"),
-        ["syscalls"] = new JsonArray([.. Always.Concat(isStrict ? IfStrict : []).Select(ToJson)]),
+        ["syscalls"] = new JsonArray([.. isStrict ? AllowList() : Always.Select(ToJson)]),
     };
 
     /// <summary>All rules as a classic BPF program, for bubblewrap. It refuses every call of a 32-bit program.
@@ -55,12 +56,12 @@ static class SystemCallFilter
     {
         const ushort load = 0x20, mask = 0x54, ifEqual = 0x15, ifAtLeast = 0x35, end = 0x06;
         const uint number = 0, architecture = 4, firstArgument = 16, fail = 0x5_0000, allow = 0x7FFF_0000;
-        const uint x64 = 0xC000_003E, arm64 = 0xC000_00B7, firstOfX32 = 0x4000_0000;
+        const uint x64 = 0xC000_003E, arm64 = 0xC000_00B7;
         List<byte> program = [];
         Add(load, architecture);
         Add(ifEqual, IsArm ? arm64 : x64, elseSkip: 2);
         Add(load, number);
-        Add(ifAtLeast, firstOfX32, elseSkip: 1);
+        Add(ifAtLeast, AllowedCalls.FirstUnknown, elseSkip: 1);
         Add(end, fail | NotImplemented);
         foreach (var rule in Always.Concat(IfStrict))
         {
@@ -82,14 +83,29 @@ static class SystemCallFilter
             => program.AddRange([.. BitConverter.GetBytes(code), 0, elseSkip, .. BitConverter.GetBytes(operand)]);
     }
 
-    static JsonObject ToJson(Rule rule) => new()
+    /// <summary>Runc answers calls above the highest listed one as not implemented.</summary>
+    static JsonObject[] AllowList() =>
+    [
+        Entry(AllowedCalls.Names, error: null),
+        Entry(["clone", "unshare"], error: null, FirstArgument(MaskedEqual, NewUserNamespace)),
+        // A filter cannot read their arguments.
+        Entry(["clone3", "socketcall"], NotImplemented),
+        Entry(["socket"], error: null, FirstArgument("SCMP_CMP_LT", HostSockets)),
+    ];
+
+    static JsonObject ToJson(Rule rule) => Entry(
+        [rule.Name], rule.Error, rule.Argument is var (bits, value) ? FirstArgument(MaskedEqual, bits, value) : null);
+
+    static JsonObject Entry(string[] names, uint? error, JsonArray? conditions = null) => new()
     {
-        ["names"] = new JsonArray(rule.Name),
-        ["action"] = "SCMP_ACT_ERRNO",
-        ["errnoRet"] = rule.Error,
-        ["args"] = rule.Argument is not var (bits, value) ? null : new JsonArray(
-            new JsonObject { ["index"] = 0, ["op"] = "SCMP_CMP_MASKED_EQ", ["value"] = bits, ["valueTwo"] = value }),
+        ["names"] = new JsonArray([.. names.Select(name => (JsonNode)name)]),
+        ["action"] = error is null ? Allow : Refuse,
+        ["errnoRet"] = error,
+        ["args"] = conditions,
     };
+
+    static JsonArray FirstArgument(string comparison, uint value, uint second = 0)
+        => new(new JsonObject { ["index"] = 0, ["op"] = comparison, ["value"] = value, ["valueTwo"] = second });
 
     /// <summary>A call, with its number on each processor.</summary>
     sealed record Rule(string Name, uint X64, uint Arm64)

@@ -25,13 +25,13 @@ sealed class TerminalRelay : IDisposable
         using var runc = _listener.Accept();
         Descriptors.Receive(runc.SafeHandle, new byte[256], out var passed);
         using var terminal = passed.Single();
-        Copy(input, terminal, [EndOfInput]);
-        Copy(terminal, output, []);
+        Copy(input, terminal, isInput: true);
+        Copy(terminal, output, isInput: false);
     }
 
     public void Dispose() => _listener.Dispose();
 
-    static void Copy(SafeHandle from, SafeHandle to, byte[] last)
+    static void Copy(SafeHandle from, SafeHandle to, bool isInput)
     {
         SafeFileHandle source = Descriptors.Duplicate(from), target = Descriptors.Duplicate(to);
         new Thread(Run) { Name = "terminal", IsBackground = true }.Start();
@@ -42,8 +42,12 @@ sealed class TerminalRelay : IDisposable
             {
                 using var reader = new FileStream(source, FileAccess.Read, bufferSize: 0);
                 using var writer = new FileStream(target, FileAccess.Write, bufferSize: 0);
-                reader.CopyTo(writer);
-                writer.Write(last);
+                var keys = new TerminalInput(size => RawTerminal.Resize(target, size.Columns, size.Rows));
+                var buffer = new byte[4_096];
+                while (reader.Read(buffer) is > 0 and var count)
+                    writer.Write(isInput ? keys.Decode(buffer[..count]) : buffer.AsSpan(0, count));
+                if (isInput)
+                    writer.WriteByte(EndOfInput);
             }
             catch (Exception fault) when (FileTree.IsFileError(fault))
             {

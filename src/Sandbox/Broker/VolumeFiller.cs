@@ -49,7 +49,7 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
             : plan.Ids.Rights(IdRange.AppId, IdRange.AppId, ConfinedTree.FolderMode);
         using var staging = OpenStaging();
         new BindUpdate(volume, staging, bind.Source!, plan.Binds, rights, note)
-            .Run(bind.Archive, bind.Archive is { } archive ? plan.Archives[archive.Sha256] : null);
+            .Run(bind.Archive, plan.Archives.GetValueOrDefault(bind.Path));
         if (bind.Archive is not null)
             return;
         using var folder = volume.Ensure(bind.Source!, _ofRoot);

@@ -59,6 +59,7 @@ sealed class FunctionHost(IProcessSandbox sandbox, IInstanceLinks links, IAppArc
         {
             MountPoint = TaskRoot,
             IsReadOnly = true,
+            FiltersCalls = true,
             Environment = variables,
             Limits = new(manifest.Limits.MemoryBytes, TempBytesMax),
             Listeners = [FunctionProcess.ApiPort],

@@ -105,6 +105,7 @@ sealed class ImageTree
             };
             (written.Mode, written.ModificationTime) = (entry.Mode | entry.SpecialMode, entry.Modified);
             (written.Uid, written.Gid) = (entry.Uid == 0 ? OwnerForRoot : Mapped(entry.Uid), Mapped(entry.Gid));
+            written.GroupName = entry.Capabilities?.ToText() ?? "";
             writer.WriteEntry(written);
         }
     }

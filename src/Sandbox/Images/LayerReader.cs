@@ -52,6 +52,7 @@ static class LayerReader
             Uid = int.CreateSaturating(attributes.Owner.User),
             Gid = int.CreateSaturating(attributes.Owner.Group),
             SpecialMode = mode & ArchiveEntry.SpecialBits,
+            Capabilities = FileCapabilities.FromAttribute(ByteNames.Encoding.GetBytes(member.Capabilities)),
         };
     }
 

@@ -28,7 +28,7 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
     public static IEnumerable<(string Name, long Value)> KernelLimits(SandboxSettings settings, ProcessSpec spec)
     {
         yield return ("core", 0);
-        yield return ("nproc", spec.Limits.Threads + SpareThreads);
+        yield return ("nproc", spec.Limits.OwnThreads ?? spec.Limits.Threads + SpareThreads);
         // A full volume must give an error and not a signal, and its files may be sparse.
         if (spec.Volume is null)
             yield return ("fsize", settings.DiskBytesFor(spec) + SpareBytes);

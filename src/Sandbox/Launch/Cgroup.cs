@@ -13,6 +13,10 @@ sealed class Cgroup(string parent, string sandboxId)
     /// <summary>False if the kernel has killed it for the limit of all apps, or of the machine.</summary>
     public bool ReachedOwnLimit => HasEvent("oom");
 
+    public static bool LimitsProcessors(string? parent) => parent is not null
+        && File.Exists($"{parent}/cgroup.controllers")
+        && File.ReadAllText($"{parent}/cgroup.controllers").Split().Contains("cpu");
+
     /// <summary>Creates the cgroup, and returns a plan whose command joins it first.</summary>
     /// <exception cref="Refusal">The parent is not usable.</exception>
     [SupportedOSPlatform("linux")]
@@ -27,8 +31,11 @@ sealed class Cgroup(string parent, string sandboxId)
                 string.Join(' ', available.Intersect(["cpu", "memory", "pids"]).Select(name => $"+{name}")));
             Directory.CreateDirectory(_folder);
             File.WriteAllText($"{_folder}/memory.max", $"{plan.MemoryBytes + UncountedBytes(plan)}");
+            var threads = plan.OwnThreads ?? plan.Threads;
             if (available.Contains("pids"))
-                File.WriteAllText($"{_folder}/pids.max", $"{plan.Threads + BubblewrapPlan.SpareThreads}");
+                File.WriteAllText($"{_folder}/pids.max", $"{threads + BubblewrapPlan.SpareThreads}");
+            if (plan.Quota() is { } quota && available.Contains("cpu"))
+                File.WriteAllText($"{_folder}/cpu.max", $"{quota} {LaunchPlan.PeriodMicroseconds}");
             File.WriteAllText($"{_folder}/memory.oom.group", "1");
             if (isBackground && available.Contains("cpu"))
                 File.WriteAllText($"{_folder}/cpu.weight", "1");

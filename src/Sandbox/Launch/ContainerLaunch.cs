@@ -11,6 +11,13 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
 {
     const string Root = $"{LaunchPlan.Stage}/{LaunchPlan.Merged}", EndOfOptions = "--";
 
+    /// <summary>Without localhost, which some clients would then try only at ::1.</summary>
+    static readonly string[] Ipv6Names =
+    [
+        "::1 ip6-localhost ip6-loopback", "fe00:: ip6-localnet", "ff00:: ip6-mcastprefix", "ff02::1 ip6-allnodes",
+        "ff02::2 ip6-allrouters",
+    ];
+
     readonly ProcessSpec _spec = folder.Spec;
     readonly ContainerSpec _container = folder.Spec.Container!;
     readonly ImageUser _user = folder.User!;
@@ -64,7 +71,8 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
         {
             Mounts = [.. Mounts.OrderBy(mount => mount.Path, StringComparer.Ordinal)],
             Binds = _container.Binds,
-            Archives = _spec.MountedArchives().ToDictionary(hash => hash, hash => Inodes.RealPath(pathOf(hash))!),
+            Archives = _spec.MountsWithArchives()
+                .ToDictionary(mount => mount.Path, mount => Inodes.RealPath(pathOf(ArchiveCache.KeyOf(mount)))!),
             Files = [.. _container.Files],
             SystemFiles = [.. SystemFiles().ExceptBy(MountPoints, file => file.Path)],
             WorkingDirectory = WorkingDirectory,
@@ -110,7 +118,7 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
         var extra = _container.ExtraHosts.Select(one => $"{one.Value} {one.Key}");
         return
         [
-            Text("hosts", ["127.0.0.1 localhost", .. extra, $"{address} {_container.HostName}"]),
+            Text("hosts", ["127.0.0.1 localhost", .. Ipv6Names, .. extra, $"{address} {_container.HostName}"]),
             new("/.dockerenv", [], Mode: 0b111_101_101),
             Text("hostname", [_container.HostName]),
             Text("resolv.conf", [$"nameserver {OutboundNames.ResolverOf(_spec.Host)}", "options ndots:0"]),

@@ -51,6 +51,8 @@ sealed class RuncConfig(SandboxSettings settings, SandboxFolder folder, IdRange 
         if (options?.Terminal is not null)
             variables.TryAdd("TERM", "xterm");
         var capabilities = _container.Capabilities.Select(name => $"CAP_{name}").ToList();
+        // Runc looks each of these up as a name first, so a token's /etc/group could turn it into any other.
+        var groups = user.Groups.Where(id => _container.TrustsUserNames || id != user.Group);
         return new()
         {
             ["args"] = Texts(command),
@@ -63,7 +65,7 @@ sealed class RuncConfig(SandboxSettings settings, SandboxFolder folder, IdRange 
             {
                 ["uid"] = user.Id,
                 ["gid"] = user.Group,
-                ["additionalGids"] = new JsonArray([.. user.Groups.Select(id => (JsonNode)id)]),
+                ["additionalGids"] = new JsonArray([.. groups.Select(id => (JsonNode)id)]),
             },
             ["noNewPrivileges"] = !_container.AllowsNewPrivileges,
             ["capabilities"] = new JsonObject

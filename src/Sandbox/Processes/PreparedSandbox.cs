@@ -31,8 +31,9 @@ sealed class PreparedSandbox : IDisposable
         RequireOptions(spec, isContainer: spec.Container is not null, hasRunc: runc is not null);
         try
         {
-            var layers = spec.Container is null ? spec.Archives : [.. spec.Archives.Select(ArchiveCache.KeyWithOwners)];
-            _archives.AddRange(layers.Concat(spec.MountedArchives()).Select(cache.Use));
+            var use = spec.Container is null ? ArchiveUse.Plain : ArchiveUse.Image;
+            var layers = spec.Archives.Select(hash => ArchiveCache.KeyOf(hash, use)).ToList();
+            _archives.AddRange(layers.Concat(spec.MountsWithArchives().Select(ArchiveCache.KeyOf)).Select(cache.Use));
             _folder = new(Path.Join(ParentFolder(settings), _id), spec,
                 [.. layers.Distinct().Select(cache.PathOf)], runtimes, Owner);
             Seeds = VolumePaths.Prepare(_folder, runtimes);
@@ -46,6 +47,9 @@ sealed class PreparedSandbox : IDisposable
                 Network = spec.Host is { } host
                     ? new(host, settings.RequireIp(), spec.Networks, spec.IsInternal) : null,
                 IsStrict = spec.IsStrict,
+                FiltersCalls = spec.IsStrict || spec.FiltersCalls,
+                OwnThreads = spec.Limits.OwnThreads,
+                Processors = spec.Limits.Processors,
                 StopSignal = spec.StopSignal,
                 EarlierChanges = spec.KeptFiles?.Folder,
                 SeededData = spec is { SeedsData: true, IsImage: true, DataFolder: { } data }

@@ -50,7 +50,11 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
 
     public async Task UnpackImageAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
         => await (await CacheAsync().WaitAsync(cancel))
-            .UnpackAsync(archive, source, owners => RunningBroker().SetOwners(owners), cancel);
+            .UnpackAsync(archive, source, ArchiveUse.Image, owners => RunningBroker().SetOwners(owners), cancel);
+
+    public async Task UnpackBoundAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+        => await (await CacheAsync().WaitAsync(cancel))
+            .UnpackAsync(archive, source, ArchiveUse.Bound, owners => RunningBroker().SetOwners(owners), cancel);
 
     public async Task<string?> FindNetworkProblemAsync(CancellationToken cancel)
     {
@@ -86,6 +90,8 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         var runc = spec is { Container: not null, Inside: null } ? await FindRuncAsync(cancel) : null;
         if (runc is { Program: not null, Init: not null, Problem: { } problem })
             spec.OnOutput($"{problem}, so {RuncSupport.Loss}");
+        if (spec is { Limits.Processors: not null, Inside: null } && !Cgroup.LimitsProcessors(settings.Cgroup))
+            spec.OnOutput("cpus is not enforced, because the node has no cgroup for processors; set quil.apps.cgroup");
         var process = await LaunchAsync(spec, runc is { Problem: null } ? runc : null, cancel);
         try
         {

@@ -129,6 +129,18 @@ public sealed class ArchiveCacheTests : IDisposable
         Assert.Contains("stated length", (await RefusalAsync()).Message);
     }
 
+    [LinuxFact]
+    public async Task No_archive_can_have_the_name_of_an_unpacked_image()
+    {
+        var image = TestArchive.Tar("secret=1");
+        var named = image.File with { Sha256 = ArchiveCache.KeyOf(image.Hash, ArchiveUse.Image) };
+        Directory.CreateDirectory(Cache.PathOf(named.Sha256));
+
+        var refusal = await Assert.ThrowsAsync<Refusal>(() => Cache.UnpackAsync(named, image, default));
+
+        Assert.Equal(IProcessSandbox.InvalidArchive, refusal.Code);
+    }
+
     ArchiveCache Open() => new($"{_folder}/cache", owner: null, _clock);
 
     async Task<string> UnpackAsync(TestArchive archive)

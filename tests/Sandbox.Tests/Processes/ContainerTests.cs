@@ -197,6 +197,45 @@ public class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolumes>
         Assert.Equal(ExitCause.MemoryLimit, (await (await StartAsync(spec with { IsStrict = true })).Exited).Cause);
     }
 
+    [ContainerFact]
+    public async Task A_read_only_bind_belongs_to_user_1000_and_no_container_changes_it_for_another()
+    {
+        var bind = new ServiceMount(MountKind.Project, "/run") { Archive = await UnpackAsync("content/a=1") };
+
+        Assert.Equal(["a", "inner"], await RunAsync(Mounting("/run/inner")));
+        await Assert.ThrowsAsync<Refusal>(() => RunAsync(Mounting("/var/run/linked")));
+        Assert.Equal(["/run/a 1000 755"], await RunAsync(Spec("stat -c '%n %u %a' /run/*", new() { Mounts = [bind] })));
+        var outside = Directory.CreateDirectory($"{volumes.Host.Folder}/unbound").FullName;
+        bind = bind with { Archive = await UnpackAsync($"content -> {outside}") };
+        await Assert.ThrowsAsync<Refusal>(() => RunAsync(Mounting("/run/inner")));
+
+        ProcessSpec Mounting(string path) => Spec("ls /run", new() { Mounts = [bind, new(MountKind.Tmpfs, path)] });
+    }
+
+    [ContainerFact]
+    public async Task A_path_that_is_too_deep_or_too_long_fails_only_its_own_container()
+    {
+        await using var other = await RuncTests.StartAsync(volumes.Host, Spec(Forever));
+        foreach (var depth in (int[])[300, 300_000])
+        {
+            var spec = Spec(":") with { WorkingDirectory = string.Concat(Enumerable.Repeat("/a", depth)) };
+            Assert.Contains("has no sandbox", (await Assert.ThrowsAsync<Refusal>(() => RunAsync(spec))).Message);
+        }
+        Assert.False(other.Exited.IsCompleted);
+    }
+
+    [ContainerFact]
+    public async Task A_service_outlives_its_own_limit_on_processes_and_is_told_that_processors_need_a_cgroup()
+    {
+        var spec = Spec("cat /sys/fs/cgroup/cpu.max; test -c /dev/stdin; "
+            + "(for n in $(busybox seq 30); do sleep 600 & done) 2> /dev/null || echo refused");
+
+        var lines = await RunAsync(spec with { IsStrict = true, Limits = new() { OwnThreads = 20, Processors = 0.5 } });
+
+        Assert.Contains("quil.apps.cgroup", lines[0]);
+        Assert.Equal(["50000 100000", "refused"], lines[1..]);
+    }
+
     internal static ProcessSpec Spec(string script, ContainerSpec? container = null, IVolumeFile? volume = null)
         => TestSandbox.Shell($"set -e; {script}") with
         {
@@ -209,6 +248,7 @@ public class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolumes>
     {
         var archive = TestArchive.Tar(entries);
         await volumes.Host.Sandbox.UnpackAsync(archive.File, archive, default);
+        await volumes.Host.Sandbox.UnpackBoundAsync(archive.File, archive, default);
         return archive.File;
     }
 

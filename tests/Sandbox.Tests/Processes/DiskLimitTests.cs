@@ -14,6 +14,26 @@ public sealed class DiskLimitTests
         Assert.Equal(limit << 30, DiskLimits.Now(planned, 0, 0, (50L << 30, 100L << 30)));
     }
 
+    [LinuxFact]
+    public void The_longest_sparse_files_are_above_every_limit()
+    {
+        // Like XFS, a tmpfs allows this length.
+        var folder = Directory.CreateDirectory($"/dev/shm/quil-sparse-{Guid.NewGuid():N}");
+        try
+        {
+            foreach (var name in "ab")
+            {
+                using var file = File.Create($"{folder.FullName}/{name}");
+                file.SetLength(long.MaxValue);
+            }
+            Assert.True(FileTree.Size(folder.FullName) > DiskLimits.Unlimited);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
     [Theory, InlineData(4, 5, false), InlineData(5, 5, true), InlineData(0, 1, true)]
     public void A_full_disk_ends_only_a_large_sandbox_that_grows(long earlier, long now, bool stays) => Assert.Equal(
         stays, now << 30 <= DiskLimits.Now(DiskLimits.Unlimited, now << 30, earlier << 30, (1 << 29, 100L << 30)));

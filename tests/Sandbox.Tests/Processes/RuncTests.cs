@@ -47,6 +47,49 @@ public sealed class RuncTests(TestSandbox box) : IClassFixture<TestSandbox>
     }
 
     [RuncFact]
+    public async Task A_terminal_takes_a_new_size_from_its_input()
+    {
+        using MemoryStream input = new([.. TerminalInput.Encode(new TerminalSize(511, 40)), 13]), output = new();
+        var console = new ProcessConsole(input, output, Stream.Null) { Options = new(Terminal: new(100, 30)) };
+
+        await box.RunAsync(Spec("read _; busybox stty size") with { Console = console }, await TestImage.BusyBox);
+
+        Assert.Equal("\r\n40 511\r\n", Encoding.UTF8.GetString(output.ToArray()));
+        var decoder = new TerminalInput(_ => Assert.Fail("keys are no size"));
+        Assert.Equal([255, 0, 7], TerminalInput.Encode([255, 0, 7]).SelectMany(one => decoder.Decode([one])));
+    }
+
+    [RuncFact]
+    public async Task The_capabilities_of_an_images_file_work_only_if_they_are_allowed()
+    {
+        TestArchive[] layers = [await TestImage.BusyBox, TestImage.WithCapabilities()];
+        Assert.Contains("cap:1:ep", Encoding.Latin1.GetString(layers[1].Bytes, 0, 1_024));
+        foreach (var (isAllowed, bits) in new[] { (true, 1), (false, 0) })
+        {
+            var spec = Spec("stat -c %Y /capable; /capable/grep CapEff /proc/self/status",
+                new() { User = "web", AllowsNewPrivileges = isAllowed });
+            Assert.Equal(["86400", $"CapEff:\t{bits:x16}"], await box.RunAsync(spec, layers));
+        }
+    }
+
+    [RuncFact]
+    public async Task The_files_of_a_token_add_no_group_to_a_user_with_a_fixed_one()
+    {
+        var spec = Spec("id -G", new() { User = "999:999", TrustsUserNames = false });
+        Assert.Equal(["999"], await box.RunAsync(spec, await TestImage.BusyBox, TestArchive.Tar("etc/group=999:x:0:")));
+    }
+
+    [RuncFact]
+    public async Task Neither_a_strict_container_nor_a_function_creates_a_namespace()
+    {
+        var spec = Spec("unshare sh -c :; unshare -U id 2> /dev/null || echo refused") with { IsStrict = true };
+        Assert.Equal(["refused"], await box.RunAsync(spec, await TestImage.BusyBox));
+        Assert.Equal(["refused"], await box.RunAsync(new([], spec.Command) { FiltersCalls = true }));
+        var refused = SystemCallFilter.ForRunc(isStrict: false)["syscalls"]!.AsArray();
+        Assert.All(refused, rule => Assert.DoesNotContain($"{rule!["names"]![0]}", AllowedCalls.Names));
+    }
+
+    [RuncFact]
     public async Task A_missing_program_is_named_and_no_descriptor_is_a_working_directory()
     {
         var app = await box.StartAsync(Spec("") with { Command = ["absent"] }, await TestImage.BusyBox);
@@ -66,7 +109,9 @@ public sealed class RuncTests(TestSandbox box) : IClassFixture<TestSandbox>
         await using var own = new TestSandbox();
         own.Configure = settings => settings with { Cgroup = own.Folder };
         await File.WriteAllTextAsync($"{own.Folder}/cgroup.controllers", "cpu memory pids\n");
-        var spec = Spec($"cd /sys/fs/cgroup; grep -qx 0 cgroup.procs; grep -qx 1056 pids.max; {Waiting}");
+        var spec = Spec("cd /sys/fs/cgroup; grep -qx 0 cgroup.procs; grep -qx 1056 pids.max; "
+            + $"grep -qx '150000 100000' cpu.max; {Waiting}");
+        spec = spec with { Limits = new() { Processors = 1.5 } };
 
         await using var service = await StartAsync(own, spec with { IsStrict = true });
 

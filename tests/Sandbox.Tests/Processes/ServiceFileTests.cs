@@ -76,6 +76,24 @@ public sealed class ServiceFileTests(TestVolumes volumes) : IClassFixture<TestVo
     }
 
     [ContainerFact]
+    public async Task The_files_from_before_a_restart_count_towards_the_disk_limit()
+    {
+        var spec = ContainerTests.Spec("busybox head -c 700000 /dev/zero >> /log; exit 3");
+        spec = spec with { KeptFiles = new(), Limits = new(DiskBytes: 1 << 20) };
+        foreach (var cause in (ExitCause[])[ExitCause.Exited, ExitCause.DiskLimit])
+            Assert.Equal(cause, (await (await volumes.Host.StartAsync(spec, await TestImage.BusyBox)).Exited).Cause);
+    }
+
+    [ContainerFact]
+    public async Task A_file_whose_name_is_not_utf8_counts_too()
+    {
+        var spec = ContainerTests.Spec(@"busybox head -c 1500000 /dev/urandom > /$(printf '\377'); exit 3");
+        spec = spec with { Limits = new(DiskBytes: 1 << 20) };
+        var app = await volumes.Host.StartAsync(spec, await TestImage.BusyBox);
+        Assert.Equal(ExitCause.DiskLimit, (await app.Exited).Cause);
+    }
+
+    [ContainerFact]
     public async Task An_image_with_a_database_has_its_home_and_its_data_files_which_replace_nothing()
     {
         var shipped = TestArchive.Tar("data/app.db=seed", "data/app.db-wal=log", "data/in/words=a");

@@ -37,6 +37,27 @@ static class TestImage
         return new(tar.ToArray());
     }
 
+    /// <summary>An imported layer whose <c>/capable/grep</c> asks for CHOWN and SYS_ADMIN.</summary>
+    public static TestArchive WithCapabilities()
+    {
+        var attributes = new Dictionary<string, string>
+        {
+            ["SCHILY.xattr.security.capability"] = Encoding.ASCII.GetString([1, 0, 0, 2, 1, 0, 32, .. new byte[13]]),
+        };
+        using MemoryStream layer = new(), imported = new(), program = new(File.ReadAllBytes("/bin/busybox"));
+        using (var writer = new TarWriter(layer, leaveOpen: true))
+        {
+            writer.WriteEntry(new GnuTarEntry(TarEntryType.Directory, "capable")
+            { ModificationTime = DateTimeOffset.UnixEpoch.AddDays(1) });
+            writer.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, "capable/grep", attributes)
+            { Mode = ArchiveEntry.Executable, DataStream = program });
+        }
+        var tree = new ImageTree();
+        tree.Apply(layer);
+        tree.Write(tree.List(0, 0), imported, default);
+        return new(imported.ToArray());
+    }
+
     static async Task<TestArchive> BuildAsync()
     {
         var libraries = await Programs.QueryAsync("/usr/bin/ldd", ["/bin/busybox"], default) ?? [];

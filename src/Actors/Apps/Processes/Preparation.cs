@@ -25,7 +25,12 @@ static class Preparation
     public static async Task UnpackAsync(this ProcessPorts ports, StackService service)
     {
         await ports.UnpackAsync(service.Archives, keepsOwners: true);
-        await ports.UnpackAsync(service.Mounts.Select(mount => mount.Archive).OfType<AppFile>(), keepsOwners: false);
+        foreach (var mount in service.Mounts.Where(one => one.Archive is not null))
+        {
+            await (mount.Kind == MountKind.Project
+                ? ports.Sandbox.UnpackBoundAsync(mount.Archive!, ports.Archives, Background.Stopping)
+                : ports.Sandbox.UnpackAsync(mount.Archive!, ports.Archives, Background.Stopping));
+        }
     }
 
     static async Task UnpackAsync(this ProcessPorts ports, IEnumerable<AppFile> archives, bool keepsOwners)

@@ -23,7 +23,8 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
         var (reference, image) = ReadImage(service);
         var links = active.SelectMany(other => NetworkReader.LinksOf(root["services"][other]))
             .Where(link => link.Service == name).Select(static link => link.Alias);
-        var memory = service["mem_limit"].Bytes();
+        var (limits, memory) = (service["deploy"]["resources"]["limits"], service["mem_limit"].Bytes());
+        var (processors, threads) = (service["cpus"].Limit<double>(), service["pids_limit"].Limit<int>());
         var settings = new StackService(name, reference)
         {
             Entrypoint = ReadCommand(service["entrypoint"]),
@@ -41,7 +42,9 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             IsInternal = NetworkReader.IsInternal(service, root["networks"]),
             NoNewPrivileges = ReadSecurityOptions(service),
             DroppedCapabilities = ReadCapabilities(service),
-            MemoryBytes = service["deploy"]["resources"]["limits"]["memory"].Bytes() ?? memory,
+            MemoryBytes = limits["memory"].Bytes() ?? memory,
+            Processors = limits["cpus"].Limit<double>() ?? processors,
+            Threads = limits["pids"].Limit<int>() ?? threads,
         };
         image = image with { Platform = service["platform"].NonEmpty() };
         var planned = new PlannedService(LifecycleReader.Apply(settings, root["services"], active), image)

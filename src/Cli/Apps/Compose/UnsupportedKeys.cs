@@ -5,7 +5,8 @@ static class UnsupportedKeys
 {
     public const string NoLabels = "nothing reads labels, and the nodes route requests themselves";
 
-    const string OnlyMemory = "a service has only a memory limit", NoDevices = "a service cannot use a node's devices";
+    const string FewLimits = "the limits of a service are mem_limit, cpus and pids_limit";
+    const string NoDevices = "a service cannot use a node's devices";
 
     /// <summary>Call this after the supported keys were read.</summary>
     public static void Report(Field service)
@@ -18,9 +19,9 @@ static class UnsupportedKeys
         if (service["pull_policy"].Text() is not ("always" or "missing" or "if_not_present"))
             service.Ignore("a deploy builds what has build, and pulls what is new", "pull_policy");
         service.Ignore("it is for `docker compose watch`", "develop");
-        service.Ignore(OnlyMemory,
-            "cpus", "cpu_count", "cpu_percent", "cpu_shares", "cpu_period", "cpu_quota", "cpuset",
-            "mem_reservation", "mem_swappiness", "memswap_limit", "oom_kill_disable", "oom_score_adj", "pids_limit");
+        service.Ignore(FewLimits,
+            "cpu_count", "cpu_percent", "cpu_shares", "cpu_period", "cpu_quota", "cpuset",
+            "mem_reservation", "mem_swappiness", "memswap_limit", "oom_kill_disable", "oom_score_adj");
 
         if (service["privileged"].Bool() == true)
             service["privileged"].Refuse("a service gets no privileges on a node; remove this if it runs without them");
@@ -47,10 +48,9 @@ static class UnsupportedKeys
         deploy.Ignore(NoLabels, "labels");
         deploy.Ignore("only Docker Swarm uses it",
             "mode", "placement", "update_config", "rollback_config", "endpoint_mode");
-        limits.Ignore(OnlyMemory, "cpus", "pids");
         deploy["restart_policy"].Ignore("the node delays restarts", "delay", "window");
         resources["reservations"].Forbid(NoDevices, "devices", "generic_resources");
-        resources.Ignore(OnlyMemory, "reservations");
+        resources.Ignore(FewLimits, "reservations");
         Array.ForEach([deploy, resources, limits, deploy["restart_policy"]], static section => section.Done());
     }
 

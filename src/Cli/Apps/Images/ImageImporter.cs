@@ -22,7 +22,7 @@ sealed record ImportedImage(ImageConfig Config, AppFile[] Archives, string[] Fil
 sealed class ImageImporter(Func<string, string?> environment, string? platform, Action<string> say) : IDisposable
 {
     /// <summary>Must change whenever <see cref="ImageReader"/> gives another result for the same image.</summary>
-    const int MergeVersion = 2;
+    const int MergeVersion = 3;
 
     readonly ImageCache _cache = new(ImageCache.FolderOf(environment));
     readonly Dictionary<string, ImportedImage> _imported = [];

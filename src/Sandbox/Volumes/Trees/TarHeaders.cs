@@ -4,7 +4,8 @@ using System.Text;
 namespace QuilActors.Sandbox.Volumes;
 
 /// <param name="Attributes">The target of a hard link is the path of an earlier member.</param>
-sealed record TarMember(string Path, InodeAttributes Attributes, bool IsHardLink = false);
+/// <param name="Capabilities">The value of that attribute. Only images keep it.</param>
+sealed record TarMember(string Path, InodeAttributes Attributes, bool IsHardLink = false, string Capabilities = "");
 
 /// <summary>Reads ustar, GNU and pax headers, and writes pax headers. System.Formats.Tar would alter the names that are
 /// not UTF-8. Malformed input causes an <see cref="InvalidDataException"/>.</summary>
@@ -14,13 +15,13 @@ static class TarHeaders
 
     const int TypeAt = 156, ExtensionBytesMax = 1 << 20;
     const char HardLink = '1', Pax = 'x', LongName = 'L', LongLink = 'K';
-    const string AttributeKeyword = "SCHILY.xattr.";
+    const string AttributeKeyword = "SCHILY.xattr.", Capabilities = AttributeKeyword + FileCapabilities.Name;
     const string Ustar = "ustar\u000000";
 
     static readonly Range Name = ..100, Mode = 100..108, User = 108..116, Group = 116..124, Size = 124..136,
         Time = 136..148, Checksum = 148..156, Link = 157..257, Magic = 257..265, Prefix = 345..500;
 
-    static readonly string[] Keywords = ["path", "linkpath", "size", "mtime", "uid", "gid"];
+    static readonly string[] Keywords = ["path", "linkpath", "size", "mtime", "uid", "gid", Capabilities];
 
     static readonly (char Type, InodeKind Kind)[] Kinds =
     [
@@ -145,7 +146,7 @@ static class TarHeaders
             Modified = long.CreateSaturating(seconds * InodeAttributes.NanosecondsPerSecond),
             Target = target,
             Extended = AttributesIn(extended),
-        }, type == HardLink);
+        }, type == HardLink, extended.GetValueOrDefault(Capabilities, ""));
 
         string TextAt(Range field) => ByteNames.Terminated(header.AsSpan(field));
 

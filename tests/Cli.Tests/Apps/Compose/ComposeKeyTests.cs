@@ -29,12 +29,21 @@ public sealed class ComposeKeyTests : ComposeTest
     [InlineData("labels: [a=b]", "labels")]
     [InlineData("security_opt: [seccomp=unconfined]", "security_opt")]
     [InlineData("ulimits: { nofile: 9 }", "ulimits")]
-    [InlineData("deploy: { resources: { limits: { cpus: 1 } } }", "cpus")]
+    [InlineData("cpu_shares: 512", "cpu_shares")]
     [InlineData("ports: ['53:53/udp']", "UDP")]
     [InlineData("volumes: ['/etc/localtime:/etc/localtime:ro']", "time zone")]
     [InlineData("cap_add: [NET_RAW]", "NET_RAW")]
     public void What_is_ignored_gets_a_note(string line, string subject)
         => Assert.Matches($"^compose.yaml:4: .*{subject}.* ignored", Assert.Single(Plan(App(line)).Notes()));
+
+    [Theory]
+    [InlineData("cpus: 0.5", 0.5, null), InlineData("pids_limit: 9", null, 9), InlineData("pids_limit: -1", null, null)]
+    [InlineData("deploy: { resources: { limits: { cpus: '2', pids: 7 } } }", 2.0, 7)]
+    public void Limits_reach_the_manifest(string line, double? processors, int? threads)
+    {
+        var service = Stack(App(line)).Find("app")!;
+        Assert.Equal((processors, threads), (service.Processors, service.Threads));
+    }
 
     [Fact]
     public void Networks_and_privileges_reach_the_manifest()

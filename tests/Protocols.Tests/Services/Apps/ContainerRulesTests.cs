@@ -43,6 +43,27 @@ public sealed class ContainerRulesTests : RegistryTest
     }
 
     [Fact]
+    public void A_token_keeps_no_grant_in_a_version_that_gives_up_root_and_gains_no_capability()
+    {
+        var root = new AppProcess { Image = Image with { User = null }, Grant = ContainerGrant.Full };
+        var live = Web with { Grant = ContainerGrant.Full };
+        var hardened = Web with { DroppedCapabilities = ServiceRules.FirstCapabilities };
+
+        Assert.Equal(ContainerGrant.Token, GrantOf(live with { User = "0" }, Web, isByToken: true));
+        Assert.Equal(ContainerGrant.Token, GrantOf(live with { NoNewPrivileges = false }, Web, isByToken: true));
+        Assert.Equal(ContainerGrant.Token, ContainerGrants.Apply(root, new() { Image = Image }, isByToken: true).Grant);
+        Assert.Empty(ContainerSpec.For(ContainerGrant.Token, hardened).Capabilities);
+    }
+
+    [Fact]
+    public void Limits_on_processors_are_checked_and_an_app_that_ignores_them_is_told()
+    {
+        Assert.Throws<Refusal>(() => StackRules.CheckService(Web with { Processors = 0.001 }));
+        Assert.Contains("pids_limit",
+            Assert.Single(StackNetworks.Warnings(Of(Web with { Threads = 9 }) with { IsStrict = false })));
+    }
+
+    [Fact]
     public void A_token_cannot_make_the_image_of_an_app_root()
     {
         var user = Shop with { Process = new() { Image = Image } };

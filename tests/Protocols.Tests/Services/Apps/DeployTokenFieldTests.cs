@@ -15,7 +15,15 @@ public sealed class DeployTokenFieldTests
     static readonly AppTrigger Uploads = new(TriggerKind.Bucket, "photos", "shop/");
 
     static readonly StackService App = new("app", "shop:1")
-    { Image = Image, Mounts = [Data], DroppedCapabilities = ["KILL"], IsReadOnly = true, IsInternal = true };
+    {
+        Image = Image,
+        Mounts = [Data],
+        DroppedCapabilities = ["KILL"],
+        IsReadOnly = true,
+        IsInternal = true,
+        Processors = 0.5,
+        Threads = 100,
+    };
 
     static readonly AppStack Stack = new([App, new("proxy", "nginx")]) { Web = new("app", 80) };
     static readonly AppProcess Process = new() { Stack = Stack, Tcp = [new(2222, new("app", 22))], IsStrict = true };
@@ -71,6 +79,12 @@ public sealed class DeployTokenFieldTests
         ("StackService.Networks", With(App with { Networks = ["back"] })),
         ("StackService.IsInternal", With(App with { IsInternal = null })),
         ("AppProcess.IsStrict", With(Process with { IsStrict = false })),
+        ("AppLimits.MemoryBytes", Live with { Limits = Live.Limits with { MemoryBytes = 1 << 30 } }),
+        ("StackService.MemoryBytes", With(App with { MemoryBytes = 1 << 30 })),
+        ("StackService.Processors", With(App with { Processors = null })),
+        ("StackService.Threads", With(App with { Threads = 101 })),
+        ("ServiceMount.Archive",
+            With(App with { Mounts = [Data with { Kind = MountKind.Bind, Archive = new("", "", 1) }] })),
         ("ServiceMount.Source", With(App with { Mounts = [Data with { Source = "volumes" }] })),
         ("ServiceMount.IsReadOnly", With(App with { Mounts = [Data with { IsReadOnly = false }] })),
         ("ServiceMount.Kind ServiceMount.Path", With(App with { Mounts = [new(MountKind.Volume, "/more")] })),
@@ -86,7 +100,7 @@ public sealed class DeployTokenFieldTests
         (nameof(AppHttp), "Routes"),
         (nameof(AppBinding), "Name"),
         (nameof(AppTrigger), "BatchSize Id Qualifier IsDisabled ReportsItemFailures Path Command Service Timeout"),
-        (nameof(AppLimits), "Fuel MemoryBytes Time"),
+        (nameof(AppLimits), "Fuel Time"),
         (nameof(FunctionSettings), "Runtime Handler Description Archive Name UrlCreatedAt Architecture Engine"),
         (nameof(AppProcess), "Release Archives Runtimes Platform Defaults Health Instances Idle PublicFlag"),
         (nameof(AppProcess), "ImageReference"),
@@ -98,8 +112,8 @@ public sealed class DeployTokenFieldTests
         (nameof(HealthCheck), "Command Interval Timeout StartPeriod StartInterval Retries"),
         (nameof(StackService), "Reference Digest Archives Entrypoint Command Environment Exports Files Ports"),
         (nameof(StackService), "WorkingDirectory SharedMemoryBytes HostName Aliases ExtraHosts DependsOn"),
-        (nameof(StackService), "Health Restart RestartsMax HasInit StopSignal StopGrace MemoryBytes"),
-        (nameof(ServiceMount), "Archive SizeBytes Mode"),
+        (nameof(StackService), "Health Restart RestartsMax HasInit StopSignal StopGrace"),
+        (nameof(ServiceMount), "SizeBytes Mode"),
         (nameof(ServiceFile), "Path Content Mode User Group"),
         (nameof(ServiceDependency), "Service Condition IsOptional Restarts"),
         // The registry replaces what a token sends.
@@ -124,6 +138,14 @@ public sealed class DeployTokenFieldTests
     {
         var next = App with { Reference = "shop:2", Image = Image with { Volumes = ["/data"] }, Command = ["serve"] };
         Assert.Null(Record.Exception(() => DeployTokenRules.Check("shop", Live, With(next))));
+    }
+
+    [Fact]
+    public void A_token_still_raises_the_memory_of_an_app_from_an_earlier_release()
+    {
+        var (live, more) = (With(Process with { IsStrict = null }), Live.Limits with { MemoryBytes = 1 << 30 });
+        var next = With(App with { MemoryBytes = 1 << 30 }) with { Limits = more };
+        Assert.Null(Record.Exception(() => DeployTokenRules.Check("shop", live, next)));
     }
 
     static AppManifest With(AppProcess process) => Live with { Process = process };

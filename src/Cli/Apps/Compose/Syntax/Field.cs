@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.RegularExpressions;
 using QuilActors.Hocon;
 
@@ -118,6 +119,16 @@ sealed partial class Field(YamlValue? value, string path, SourceLine parent, Dia
     public long? Bytes()
         => Parse("a size such as 512m", static text => text == "-1" ? 0 : ParseBytes(text)) is > 0 and var bytes
             ? bytes : null;
+
+    /// <inheritdoc cref="Bytes"/>
+    public T? Limit<T>()
+        where T : struct, INumber<T>
+    {
+        var limit = Parse<T>("a number", static text
+            => T.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var one) && T.IsFinite(one)
+                ? one : null);
+        return limit > T.Zero ? limit : null;
+    }
 
     public int? Mode()
         => value is YamlScalar { Spelling: not null } ? Number() : Parse("a mode such as 0440", ParseMode);

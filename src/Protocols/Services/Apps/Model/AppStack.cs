@@ -136,6 +136,12 @@ sealed record StackService(string Name, string Reference)
     /// <summary>Null for the app's <c>limits.memory</c>.</summary>
     public long? MemoryBytes { get; init; }
 
+    /// <summary>Compose's <c>cpus</c>; null for no limit. It applies only to a strict app.</summary>
+    public double? Processors { get; init; }
+
+    /// <summary>The same for <c>pids_limit</c>.</summary>
+    public int? Threads { get; init; }
+
     public IEnumerable<AppFile> AllArchives() => Archives.Concat(Mounts.Select(one => one.Archive).OfType<AppFile>());
 
     /// <summary>Commands count as secret, because Compose interpolates passwords into them.</summary>
@@ -158,7 +164,7 @@ enum ContainerGrant
     Full,
 
     /// <summary>A deploy token chose the files. They give no new privileges, and cannot turn its user into root.
-    /// </summary>
+    /// It has the capabilities of 0.5.0, whose <c>cap_drop</c> could not name the others.</summary>
     Token,
 }
 

@@ -14,12 +14,14 @@ sealed class StackNetworks(string project, AppProcess process)
     public static bool Restricts(AppStack? stack)
         => stack is not null && (Separates(stack) || stack.Services.Any(one => one.IsInternal == true));
 
-    /// <summary>For an app that has not chosen its isolation, or whose networks have no effect.</summary>
+    /// <summary>For an app that has not chosen its isolation, or whose networks or limits have no effect.</summary>
     public static IEnumerable<string> Warnings(AppProcess process)
     {
         const string remedy = "set `strict-isolation = on` in app.conf";
         if (process.IsStrict != true && Restricts(process.Stack))
             yield return $"the networks are merged, and none is internal; to honour them, {remedy}";
+        if (process.IsStrict != true && process.Stack?.Services.Any(one => (one.Processors ?? one.Threads) > 0) == true)
+            yield return $"cpus and pids_limit are ignored; to honour them, {remedy}";
         if (process.IsStrict is null)
         {
             yield return "the app keeps the isolation of 0.5.0: it cannot read its limits, files in memory do not "

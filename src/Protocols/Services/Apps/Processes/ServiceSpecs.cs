@@ -36,6 +36,8 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
             ? own with { Command = [.. check.Select(Fill)] } : service.Health,
         Environment = EnvironmentOf(service),
         MemoryBytes = service.MemoryBytes ?? app.Manifest.Limits.MemoryBytes,
+        Processors = IsStrict ? service.Processors : null,
+        Threads = IsStrict && service.Threads <= ThreadsMax ? service.Threads : null,
         Restart = service.Restart ?? (IsWeb(service) ? RestartPolicy.Always : RestartPolicy.OnFailure),
     };
 
@@ -51,7 +53,12 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
             IsReadOnly = resolved.IsReadOnly,
             WorkingDirectory = resolved.WorkingDirectory ?? resolved.Image?.WorkingDirectory,
             Environment = resolved.Environment,
-            Limits = new(resolved.MemoryBytes!.Value, Threads: ThreadsMax) { OwnDiskBytes = DiskBytes },
+            Limits = new(resolved.MemoryBytes!.Value, Threads: ThreadsMax)
+            {
+                OwnDiskBytes = DiskBytes,
+                OwnThreads = resolved.Threads,
+                Processors = resolved.Processors,
+            },
             Outbound = resolved.IsInternal == true ? [] : app.Manifest.Outbound,
             IsInternal = resolved.IsInternal == true,
             Networks = resolved.Networks,

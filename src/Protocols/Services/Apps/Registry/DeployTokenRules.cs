@@ -42,6 +42,7 @@ static class DeployTokenRules
             (next.Process?.HasDatabase == true && live.Process?.HasDatabase != true, "database"),
             (next.Process?.Volumes?.Any(path => !VolumeFolders.Covers(live.Process?.Volumes, path)) == true, "volume"),
             (VolumeRules.LimitOf(next) > VolumeRules.LimitOf(live), "limits.volume"),
+            (live.Process is { IsStrict: true } && next.Limits.MemoryBytes > live.Limits.MemoryBytes, "limits.memory"),
             ((next.Limits.DiskBytes ?? long.MaxValue) > live.Limits.DiskBytes, "limits.disk"),
             (next.Limits.HistoryBytes != live.Limits.HistoryBytes, "limits.history"),
             (next.Limits.VersionsBytes != live.Limits.VersionsBytes, "limits.versions"),
@@ -54,8 +55,21 @@ static class DeployTokenRules
             .Concat(
                 from service in next.Process?.Stack?.Services ?? []
                 join had in live.Process?.Stack?.Services ?? [] on service.Name equals had.Name
-                from key in Loosened(had, service, live.Process!.IsStrict == true)
+                from key in Loosened(had, service, live.Process!.IsStrict == true).Concat(Raised(had, service))
                 select $"services.{service.Name}.{key}");
+
+        // The tokens of 0.5.0 could raise these.
+        IEnumerable<string> Raised(StackService had, StackService service)
+        {
+            if (live.Process is not { IsStrict: true })
+                yield break;
+            if ((service.MemoryBytes ?? next.Limits.MemoryBytes) > (had.MemoryBytes ?? live.Limits.MemoryBytes))
+                yield return "mem_limit";
+            if ((service.Processors ?? double.MaxValue) > had.Processors)
+                yield return "cpus";
+            if ((service.Threads ?? int.MaxValue) > had.Threads)
+                yield return "pids_limit";
+        }
     }
 
     static IEnumerable<string> Gains(AppStack live, AppStack next)
@@ -98,8 +112,10 @@ static class DeployTokenRules
 
     static bool RunsProcesses(AppManifest manifest) => manifest.Process is not null || manifest.IsProcessFunction;
 
-    static bool Covers(StackService had, ServiceMount next)
-        => ServiceRules.MountsOf(had).Any(one => one.Source == next.Source && (next.IsReadOnly || !one.IsReadOnly));
+    /// <summary>The archive of a bind is written to the volume, even if the service may only read it there.</summary>
+    static bool Covers(StackService had, ServiceMount next) => ServiceRules.MountsOf(had).Any(one
+        => one.Source == next.Source
+            && (!one.IsReadOnly || (next.IsReadOnly && (next.Archive is null || one.Kind == MountKind.Bind))));
 
     static bool Covers(AppBinding had, AppBinding next) => (had.Kind, had.Target) == (next.Kind, next.Target)
         && Covers(had.Prefix, next.Prefix) && (had.CanWrite || !next.CanWrite);

@@ -69,6 +69,9 @@ static class StackRules
         CheckHealth($"{key}.healthcheck", ServiceRules.HealthOf(service));
         CheckSize($"{key}.mem_limit", service.MemoryBytes);
         CheckSize($"{key}.shm_size", service.SharedMemoryBytes);
+        Require(service.Processors is null or (>= 0.01 and <= 4_096),
+            $"{key}.cpus", $"{service.Processors}", "0.01 to 4096");
+        Require(service.Threads is null or > 0, $"{key}.pids_limit", $"{service.Threads}", "positive");
         Require(service.RestartsMax is null or >= 0, $"{key}.restart", $"{service.RestartsMax}", "0 or more retries");
         Require(service.StopSignal is null || ServiceRules.SignalOf(service.StopSignal) is not null,
             $"{key}.stop_signal", $"{service.StopSignal}", "a signal such as SIGINT");

@@ -34,6 +34,10 @@ interface IProcessSandbox
     Task UnpackImageAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
         => UnpackAsync(archive, source, cancel);
 
+    /// <summary>The same for a mount of the kind <see cref="MountKind.Project"/>.</summary>
+    Task UnpackBoundAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+        => UnpackAsync(archive, source, cancel);
+
     /// <summary>Returns when the command has been started, which is before it listens.</summary>
     /// <exception cref="Refusal">The sandbox could not be set up.</exception>
     Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel);

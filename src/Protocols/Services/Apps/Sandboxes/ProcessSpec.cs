@@ -57,6 +57,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <inheritdoc cref="AppProcess.IsStrict"/>
     public bool IsStrict { get; init; }
 
+    /// <summary>Whether bubblewrap filters its system calls even if it is not strict.</summary>
+    public bool FiltersCalls { get; init; }
+
     /// <summary>The ports of the sandbox's 127.0.0.1 on which the node listens before the command starts.</summary>
     public IReadOnlyList<int> Listeners { get; init; } = [];
 
@@ -110,9 +113,8 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
 
     public bool IsImage => MountPoint == ImageRoot;
 
-    /// <summary>The hashes of the archives in a container's mounts.</summary>
-    public IEnumerable<string> MountedArchives()
-        => (Container?.Mounts ?? []).Select(mount => mount.Archive?.Sha256).OfType<string>().Distinct();
+    public IEnumerable<ServiceMount> MountsWithArchives()
+        => (Container?.Mounts ?? []).Where(mount => mount.Archive is not null);
 }
 
 /// <summary>The standard streams of a one-off command. The sandbox does not dispose them.</summary>
@@ -139,4 +141,10 @@ sealed record ProcessLimits(long MemoryBytes = 512 << 20, long? DiskBytes = null
 
     /// <summary>The app's own limit, which can only lower <see cref="DiskBytes"/>.</summary>
     public long? OwnDiskBytes { get; init; }
+
+    /// <summary>At this number, a further process or thread fails to start, and the sandbox runs on.</summary>
+    public int? OwnThreads { get; init; }
+
+    /// <summary>A cgroup slows it to the time of this many processors; null for no limit.</summary>
+    public double? Processors { get; init; }
 }
