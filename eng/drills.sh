@@ -55,6 +55,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" stacks-unprivileged compose eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)" \
     --user "${SUDO_USER:-quil}"
   "$1" stacks-docker compose eng/stacks/docker.sh "${stacks[@]}"
+  "$1" stacks-comparison compose eng/stacks/docker.sh compare
   "$1" soak-tests soak env QUIL_PRECOMPILE=1 QUIL_SEEDS="$(size 3 100)" QUIL_CUTS="$(size 3 50)" ./quil test --soak
 }
 

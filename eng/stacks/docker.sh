@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Runs the Compose files of drill.py under an engine of its own, which pulls the same images. It takes the arguments of
-# drill.py, and needs root, dockerd and the Compose plug-in. Its network namespace keeps the engine from Docker Hub.
+# Runs Compose files under a Docker engine of its own.
+#   docker.sh compare        compares Docker with a node; see compare.py
+#   docker.sh ARGUMENTS...   runs the projects of drill.py, with its arguments and images
+# It needs root, dockerd and the Compose plug-in. Its network namespace keeps the engine from Docker Hub.
 set -euo pipefail
 [ -n "${IN_NAMESPACE:-}" ] || IN_NAMESPACE=1 exec unshare --net --mount "$0" "$@"
 here=$(dirname "$0")
@@ -10,4 +12,4 @@ source "$here/../container-engine.sh"
 ip link set lo up
 start_engine --registry-mirror "http://127.0.0.1:$((${BASE_PORT:-18600} + 90))"
 trap stop_engine EXIT
-"$here/drill.py" --docker "$@"
+if [ "${1:-compare}" = compare ]; then "$here/compare.py"; else "$here/drill.py" --docker "$@"; fi

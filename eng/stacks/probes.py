@@ -1,0 +1,115 @@
+"""The scenarios of compare.py that are one shell line in a running service, by service and name."""
+
+FUNCTIONS = r"""
+can() { if (eval "$*") >/dev/null 2>&1; then echo yes; else echo no; fi; }
+status() { grep -E "^($2):" /proc/$1/status; }
+as_app() { /usr/bin/setpriv --reuid 1000 --regid 1000 --groups 50 "$@"; }
+rights() { stat -c '%u:%g %a' "$@"; }
+variables() { tr '\0' '\n' </proc/1/environ | sort; }
+kibibytes() { df -k "$1" | awk 'NR == 2 { print $2 }'; }
+reaches() { for host; do can timeout 5 wget -qO- "http://$host/"; done; }
+start_many() { trap 'kill $all' EXIT; for _ in $(seq 50); do sleep 60 & all="$all $!"; done; }
+limit() { (cd /sys/fs/cgroup; cat "$@" 2>/dev/null | awk 'NR == 1 { print $1 }'); }
+"""
+CAPABILITIES = "'Cap...|NoNewPrivs'"
+HINTS = "'^(DOTNET_|GOMEMLIMIT|NODE_OPTIONS)'"
+
+PROBES = {
+    "plain": {
+        "ids of root": "id; status 1 'Uid|Gid|Groups'",
+        "change of user": "as_app id",
+        "ids above 65535": "touch /tmp/high; can chown 100000 /tmp/high",
+        "capabilities of root": f"status 1 {CAPABILITIES}; status self {CAPABILITIES}",
+        "capabilities after a change of user": "as_app grep ^Cap /proc/self/status",
+        "raw sockets": "can ping -c 1 127.0.0.1",
+        "new devices": "can mknod /tmp/null c 1 3",
+        "chroot": "can chroot / true",
+        "system call filter": "status 1 Seccomp; can unshare -U true; can mount -t tmpfs none /tmp",
+        "variables": f"variables | grep -vE {HINTS} | grep -v ^HOSTNAME=",
+        "memory variables": "variables | can grep GOMEMLIMIT",
+        "command of the image": "xargs -0 </proc/1/cmdline; readlink /proc/1/cwd",
+        "umask": "status 1 Umask; umask",
+        "descriptors": "ls /proc/self/fd",
+        "standard input": "stat -Lc %F /proc/1/fd/0",
+        "standard output": "stat -Lc %F /proc/1/fd/1 /proc/1/fd/2",
+        "inherited signals": "status self 'SigBlk|SigIgn'",
+        "signals to process 1": "kill -KILL 1; kill -HUP 1; sleep 1; wc -l </data/root.starts",
+        "core dumps": "can ulimit -c 1",
+        "root folder": "rights / /tmp /.dockerenv; ls -A /",
+        "owners in the image": "rights /kinds/*",
+        "kinds of files in the image": "stat -c '%F %h %Y' /kinds/file /kinds/hard; stat -c %F /kinds/pipe /kinds/link",
+        "times of folders in the image": "can test $(stat -c %Y /kinds) = $(stat -c %Y /kinds/file)",
+        "attributes in the image": "can getfattr -n user.origin /kinds/file",
+        "files that a layer deletes": "ls -A /layered /layered/emptied",
+        "devices": "ls /dev | grep -vx core; stat -Lc '%t:%T %a' /dev/null /dev/urandom /dev/ptmx; can touch /dev/log",
+        "shared memory": "rights /dev/shm; kibibytes /dev/shm",
+        "masked paths": "stat -c %F /proc/keys /proc/timer_list; grep -c ' /proc/sys proc ro' /proc/mounts",
+        "processors in /sys": "cat /sys/devices/system/cpu/online; nproc",
+        "rest of /sys": "can ls /sys/class/net/eth0",
+        "system files": "cd /etc; rights hosts hostname resolv.conf; readlink mtab; can 'echo >>hosts'",
+        "new volume": "rights /anonymous; ls -A /anonymous",
+        "volume with the image's files": "rights /seeded /seeded/*; cat /seeded/file /declared/file",
+        "links and pipes in a volume": "cd /data; echo >a; ln a b; ln -s a c; mkfifo d; stat -c '%F %h' b c d",
+        "owners in a volume": "cd /data; mkdir e; chown 7:8 e; chmod 2775 e; mkdir e/f; rights e e/f",
+        "attributes in a volume": "cd /data; touch g; setfattr -n user.a -v b g; getfattr -d g",
+        "programs in a volume": "cp -p /set-id/id /data/; /data/id -u",
+        "read-only binds": "cat /fixed/file /etc/single.conf; can touch /fixed/new; can 'echo >/etc/single.conf'",
+        "owner of a read-only bind": "stat -c %u /fixed/file",
+        "modes in a bind": "stat -c %a /fixed/private /writable/private; cat /fixed/private",
+        "writable bind": "rights /writable /writable/file; cat /writable/file; can touch /writable/own",
+        "bind of a missing folder": "rights /missing",
+        "tmpfs": "rights /scratch /small; kibibytes /small; stat -fc %T /scratch",
+        "programs in a tmpfs": "cp /set-id/id /scratch/; can /scratch/id",
+        "secret": "cat /run/secrets/password; can 'echo >/run/secrets/password'",
+        "owner of a secret": "rights /run/secrets/password",
+        "config": "cat /etc/greeting; rights /etc/greeting",
+        "default host name": "hostname | sed -E 's/^[0-9a-f]{12}$/random/; s/plain/the service/'",
+        "own name": 'reaches $(hostname) localhost plain; can test "$HOSTNAME" = $(cat /etc/hostname)',
+        "names of services": "reaches user USER nickname chosen comparison-named",
+        "names with the project": "reaches comparison-stubborn-1 user.comparison_default",
+        "reverse lookup": "nslookup $(hostname -i) | grep -o 'name = .*'",
+        "extra hosts": "grep printer /etc/hosts",
+        "names of IPv6": "grep ip6- /etc/hosts | sed -E 's/::0/::/; s/[[:space:]]localhost//'",
+        "localhost at ::1": "can grep '^::1.localhost' /etc/hosts",
+        "name in another network": "reaches hardened",
+        "resolver": "grep ^nameserver /etc/resolv.conf",
+    },
+    "user": {
+        "ids of a named user": "id; status 1 'Uid|Gid|Groups'; echo $HOME",
+        "capabilities of a user": f"status 1 {CAPABILITIES}",
+        "set-user-id program": "/set-id/id -u",
+        "set-user-id program in a volume": "/data/id -u",
+        "file capabilities": "/capable/grep -E '^Cap(Prm|Eff)' /proc/self/status",
+        "file capabilities for the network": "can '/capable/egrep ^CapPrm.*400$ /proc/self/status'",
+        "low port of a user": "reaches localhost",
+        "output of a user": "can 'echo >/proc/1/fd/1'",
+        "init": "orphan=$(sh -c 'true & echo $!'); sleep 2; can test -e /proc/$orphan; variables | grep ^HOME",
+        "path of init": "tr '\\0' '\\n' </proc/1/cmdline | head -1",
+        "new working directory": "pwd; rights .",
+        "owner of a tmpfs": "stat -c %u /scratch",
+        "tmpfs over a folder": "stat -c %a /seeded",
+        "chosen host name": "hostname; cat /etc/hostname; echo $HOSTNAME",
+        "two networks": "reaches plain hardened",
+        "interfaces": "grep -c eth /proc/net/dev",
+        "health check": "until grep -qs / /tmp/checked; do sleep 1; done; cat /tmp/checked",
+    },
+    "hardened": {
+        "ids without a name": "id; echo $HOME",
+        "dropped capabilities": f"status 1 {CAPABILITIES}",
+        "no new privileges": "/set-id/id -u",
+        "read-only root": "can touch /tmp/file; can touch /dev/shm/file",
+        "read-only volume": "can ls /data/order; can touch /data/file",
+        "volume without a copy": "ls -A /seeded | wc -l",
+        "size of shared memory": "kibibytes /dev/shm",
+        "memory limit": "limit memory.max memory/memory.limit_in_bytes",
+        "processor limit": "limit cpu.max cpu/cpu.cfs_quota_us",
+        "ulimits": "can test $(ulimit -n) = 777",
+        "sysctls": "can grep -x 777 /proc/sys/net/core/somaxconn",
+        "internal network": "reaches user plain",
+        "process limit": "limit pids.max pids/pids.max; can start_many",
+    },
+    "stubborn": {
+        "entry point without the image's command": "xargs -0 </proc/1/cmdline",
+        "order of starts": "cat /data/order",
+    },
+}
