@@ -28,6 +28,7 @@ sealed class LimitWatch(LaunchPlan plan, long keptBytes, Action<SandboxUsage> re
     TimeSpan _due, _diskDue;
     long _freeBytes, _diskBytes = keptBytes, _diskBytesMax;
     string? _diskWarning;
+    ProcessTable? _measured;
 
     /// <summary>The first limit that was exceeded.</summary>
     public ProcessExit? Violation { get; private set; }
@@ -37,8 +38,10 @@ sealed class LimitWatch(LaunchPlan plan, long keptBytes, Action<SandboxUsage> re
         lock (_turn)
         {
             var isFilling = _freeBytes - FreeBytes() > SuddenBytes;
-            if (isFilling || _clock.Elapsed >= _due)
-                Violation ??= Check(ProcessTable.Recent().Of(group), isFilling || _clock.Elapsed >= _diskDue);
+            if (!isFilling && (_clock.Elapsed < _due || ProcessTable.Recent() == _measured))
+                return;
+            _measured = ProcessTable.Recent();
+            Violation ??= Check(_measured.Of(group), isFilling || _clock.Elapsed >= _diskDue);
         }
     }
 

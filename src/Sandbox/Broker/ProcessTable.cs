@@ -8,8 +8,14 @@ namespace QuilActors.Sandbox;
 /// </summary>
 sealed class ProcessTable
 {
+    /// <summary>Measurements use the node's share of the processors, so a snapshot lasts this many times as long as it
+    /// took. Otherwise an app with thousands of processes could starve the node.</summary>
+    const int RestFactor = 10;
+
     static readonly TimeSpan AgeMax = TimeSpan.FromMilliseconds(500);
+    static readonly Lock Reading = new();
     static ProcessTable? _latest;
+    static TimeSpan _rest;
 
     readonly long _taken = Stopwatch.GetTimestamp();
     readonly ILookup<int, Entry> _byParent, _byGroup;
@@ -17,9 +23,20 @@ sealed class ProcessTable
     ProcessTable(List<Entry> all)
         => (_byParent, _byGroup) = (all.ToLookup(one => one.Parent), all.ToLookup(one => one.Group));
 
-    /// <summary>A snapshot that all sandboxes share.</summary>
+    /// <summary>A snapshot that all sandboxes share. Only one of them reads the next, however long that takes.
+    /// </summary>
     public static ProcessTable Recent()
-        => _latest is { } latest && Stopwatch.GetElapsedTime(latest._taken) < AgeMax ? latest : Read();
+    {
+        lock (Reading)
+        {
+            if (_latest is { } latest && Stopwatch.GetElapsedTime(latest._taken) < AgeMax + _rest)
+                return latest;
+            var began = Environment.CpuUsage.TotalTime;
+            var table = Read();
+            _rest = (Environment.CpuUsage.TotalTime - began) * RestFactor;
+            return table;
+        }
+    }
 
     public static ProcessTable Read()
         => _latest = new([.. Directory.EnumerateDirectories("/proc").Select(Parse).OfType<Entry>()]);
