@@ -125,7 +125,8 @@ class Network:
         return [pid for pid, arguments in descendants(self.up.pid).items() if arguments[1:2] in servers]
 
     def volume_helper_pids(self) -> list[int]:
-        return [pid for pid, arguments in descendants(self.up.pid).items() if "volume/1" in arguments]
+        return [pid for pid, arguments in descendants(self.up.pid).items()
+                if any(word.startswith("volume/") for word in arguments)]
 
     def kill(self, node: str) -> None:
         """No process of the node may survive it."""

@@ -72,6 +72,13 @@ def become(name: str) -> None:
     os.environ.update(USER=name, LOGNAME=name, HOME=user.pw_dir)
 
 
+def use_buildah(settings: Path) -> None:
+    """It pulls only from the drill's registry."""
+    settings.write_text(
+        f'[[registry]]\nprefix = "docker.io"\nlocation = "127.0.0.1:{REGISTRY_PORT}"\ninsecure = true\n')
+    os.environ.update(QUIL_BUILDER="buildah", BUILDAH_ISOLATION="chroot", CONTAINERS_REGISTRIES_CONF=str(settings))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--projects", nargs="+", choices=PROJECTS, default=list(PROJECTS))
@@ -93,6 +100,7 @@ def main() -> None:
     outbound = f"quil.apps.outbound={json.dumps(sinks)}"
     with contextlib.ExitStack() as stack:
         work = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="quil-stacks-")))
+        use_buildah(work / "registries.conf")
         network = None if options.docker else stack.enter_context(
             running(outbound, app=(), nodes=NODES if options.kills else NODES[:1]))
         projects = [PROJECTS[one](Nodes(work / one, network) if network else Docker(work / one)) for one in names]

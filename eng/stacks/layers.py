@@ -107,7 +107,8 @@ def write_layout(folder: Path, layers: Sequence[Path], settings: Mapping[str, ob
     contents = [one.read_bytes() for one in layers]
     digests = [f"sha256:{hashlib.sha256(gzip.decompress(one)).hexdigest()}" for one in contents]
     config = {"os": "linux", "architecture": run("dpkg", "--print-architecture").strip(), "config": settings,
-              "rootfs": {"type": "layers", "diff_ids": digests}}
+              "rootfs": {"type": "layers", "diff_ids": digests},
+              "history": [{"created": "2020-01-01T00:00:00Z", "created_by": one.name} for one in layers]}
     manifest = {"schemaVersion": 2, "mediaType": f"{OCI}.manifest.v1+json",
                 "config": blob("config.v1+json", json.dumps(config).encode()),
                 "layers": [blob("layer.v1.tar+gzip", one) for one in contents]}

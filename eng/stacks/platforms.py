@@ -22,7 +22,7 @@ class Docker:
         return run("docker", "compose", "--progress=quiet", "-p", name, *arguments, cwd=self.folder)
 
     def deploy(self, *_: str) -> None:
-        self.compose("up", "--detach")
+        self.compose("up", "--detach", "--build")
 
     def execute(self, service: str, command: str) -> str:
         return self.compose("exec", "-T", service, "sh", "-c", command)

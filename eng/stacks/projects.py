@@ -83,6 +83,24 @@ class Notes(Store):
             say(f"psql read {len(rows)} rows through a tunnel")
 
 
+class Built(Store):
+    images = "busybox"
+
+    def prepare(self) -> None:
+        wait_for("the first build", lambda: self.http("/").split() == ["hello"])
+        with (self.folder / "Dockerfile").open("a") as file:
+            file.write("COPY compose.yaml /site/index.html\n")
+        self.platform.deploy()
+        wait_for("the second build", lambda: self.http("/").startswith("services:"))
+
+    def write(self, number: int) -> None:
+        if self.http(f"/cgi-bin/add?{number}") != "added":
+            raise Unavailable("the script failed")
+
+    def read(self) -> set[int]:
+        return set(map(int, self.http("/all").split()))
+
+
 class Shop(Store):
     images = "postgres redis"
     flags = ("--with", "postgres", "--with", "redis")
@@ -177,5 +195,5 @@ class Gitea(Store):
 
 
 PROJECTS: dict[str, type[Project]] = {
-    "notes": Notes, "services": Services, "wordpress": WordPress, "gitea": Gitea, "shop": Shop,
+    "notes": Notes, "services": Services, "wordpress": WordPress, "gitea": Gitea, "shop": Shop, "built": Built,
 }
