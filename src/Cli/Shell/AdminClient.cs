@@ -60,9 +60,13 @@ sealed class AdminClient : IDisposable
             ExitCode.Usage, "Usage", "the CA file has no PEM certificate", "copy keys/tls-ca.pem from a member");
         var address = new Uri(url);
         // A proxy from the environment would carry the token of a plain loopback request off this machine.
-        var http = new HttpClient(
-            new SocketsHttpHandler { UseProxy = !address.IsLoopback, SslOptions = { CertificateChainPolicy = trust } })
-        { BaseAddress = address };
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = !address.IsLoopback,
+            SslOptions = { CertificateChainPolicy = trust },
+            ConnectCallback = ConnectionRace.ConnectAsync,
+        };
+        var http = new HttpClient(handler) { BaseAddress = address };
         if (token is not null)
             http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
         return new AdminClient(http, url, timeout);
