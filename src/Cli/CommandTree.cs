@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Accounts;
 using QuilActors.Cli.Actor;
+using QuilActors.Cli.Alerts;
 using QuilActors.Cli.Apps;
 using QuilActors.Cli.Backup;
 using QuilActors.Cli.Certificates;
@@ -135,7 +136,8 @@ static class CommandTree
             ("services", [.. services.Except([access])]),
             ("network", [
                 NodeCommand.Build(context), ShardCommand.Build(context), ClusterCommand.Build(context),
-                MeshCommand.Build(context), FrameCommand.Build(context), InitCommand.Build(context)]),
+                MeshCommand.Build(context), FrameCommand.Build(context), InitCommand.Build(context),
+                NotifyCommand.Build(context), DnsCommand.Build(context)]),
             ("security", [
                 AccountCommand.Build(context), CertCommand.Build(context), EncryptionCommand.Build(context),
                 AuditCommand.Build(context)]),

@@ -13,6 +13,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Gateways.Admin;
+using QuilActors.Host.Alerts;
 using QuilActors.Host.Apps;
 using QuilActors.Host.BackupTargets;
 using QuilActors.Host.Cluster;
@@ -193,6 +194,8 @@ public sealed class Node : IAsyncDisposable
             GarbageGrace = settings.Files.Gc.Grace,
             Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
             Audit = settings.Audit,
+            Alerts = new AlertPorts(settings.Apps.Domain ?? "localhost", settings.Dns, TimeProvider.System),
+            Logs = new(),
             QueueQuotas = settings.Queues,
             SpareBytes = () => DiskUsage.SpareOf(settings.Node.Data),
             Scrub = settings.Files.Scrub,

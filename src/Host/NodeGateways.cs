@@ -53,6 +53,7 @@ sealed class NodeGateways(
         var node = OpenServices(meter);
         node.Services.Audit = actors.Audit;
         actors.Audit?.FlushOnShutdown();
+        actors.Logs?.FlushOnShutdown();
         var platform = apps.Connect(node, transport, LevelStatus.Of(system));
         onStop(platform.DisposeAsync);
         onStop(apps.TcpPorts.DisposeAsync);
@@ -74,8 +75,8 @@ sealed class NodeGateways(
         var follower = FollowSettings(ref admin);
         system.ActorOf(UsageActor.Props(actors.Net, admin.MeasureUsage!), "usage");
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
-        var serveApp = tls.BeforeApps(
-            HttpSpans.Around("apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync)));
+        var serveApp = ReadyProbe.Before(ports.Feed, tls.BeforeApps(
+            HttpSpans.Around("apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync))));
         if (cluster is not null)
         {
             // After the drain, during which a leader still accepts requests.

@@ -52,6 +52,8 @@ public sealed partial class DependencyTests
         ["Lookups"] = 4,
         ["Market"] = 4,
         ["Audit"] = 5,
+        ["Alerts"] = 5,
+        ["Logs"] = 5,
         ["Files"] = 5,
         ["Stripes"] = 6,
         ["Routes"] = 6,

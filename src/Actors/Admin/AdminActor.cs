@@ -214,7 +214,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     void OnPeers(PeerList peers)
     {
         _asked.Remove(nameof(GetPeers));
-        _feed.ConnectionEnds = peers.Ends;
+        (_feed.ConnectionEnds, _feed.Advertised) = (peers.Ends, peers.Advertised);
         _refused = peers.Refused;
         _feed.Peers = [.. peers.Items.Select(_views.PeerOf)
             .Select(view => view with { Score = _scores.TryGetValue(view.Id, out var score) ? score : null })];

@@ -57,7 +57,7 @@ sealed class HealthProbes(
     string? _tableProblem;
     BackupPlan? _backups;
     IReadOnlyList<AdminToken> _tokens = [];
-    string? _readFailure, _appsProblem, _processProblem;
+    string? _readFailure, _appsProblem;
     IReadOnlyList<HealthIssue> _appIssues = [];
     bool _hasRead;
 
@@ -113,7 +113,8 @@ sealed class HealthProbes(
             Leaderless = Now - _leaderlessSince,
             TableProblem = _tableProblem,
             AppsProblem = _appsProblem,
-            ProcessProblem = _processProblem,
+            LogProblem = actors.Logs?.Problem,
+            AlertIssues = feed.AlertIssues,
             AppIssues = _appIssues,
             PortIssues = [.. feed.PortIssues?.Invoke() ?? []],
             AuditProblem = actors.Audit?.Problems.Values.Min(StringComparer.Ordinal),
@@ -161,7 +162,7 @@ sealed class HealthProbes(
                     actors.Storage.Tell(new BackupPlanSeen(plan), self);
                 break;
             case (Kind.Apps, AppsHealth apps):
-                (_appsProblem, _processProblem, _appIssues) = apps;
+                (_appsProblem, _appIssues) = apps;
                 break;
             case (Kind.Blocks, BlockHealth blocks):
                 _blocks = blocks;

@@ -1,5 +1,7 @@
 using Akka.Actor;
+using QuilActors.Actors.Alerts;
 using QuilActors.Actors.Audit;
+using QuilActors.Actors.Logs;
 
 namespace QuilActors.Actors.Admin;
 
@@ -23,6 +25,12 @@ public sealed record NodeActors(
 
     /// <summary>Null for a node without /user/audit.</summary>
     internal AuditTrail? Audit { get; init; }
+
+    /// <summary>Null for a node without /user/reporter.</summary>
+    internal HealthSurvey? Survey { get; init; }
+
+    /// <summary>Null for a node without /user/logs.</summary>
+    internal LogArchive? Logs { get; init; }
 
     /// <summary>/user/market.</summary>
     internal IActorRef Market { get; init; } = ActorRefs.Nobody;

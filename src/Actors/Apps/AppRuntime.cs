@@ -44,7 +44,7 @@ sealed class AppRuntime
         PeersProps = AppPeersActor.Props(node, members, channel);
         MemberDirectory = channel;
         Members = new MemberQueries(system, members, channel);
-        Findings = new AppFindings(Scope, report, Members);
+        Findings = new AppFindings(Scope, LocalApps, report, Members);
         ReportsProps = ReportCollector.Props(report, Findings);
         Handover = new AppHandover(Scope, LocalApps, members, Members);
         Processes = new ProcessClient(Scope, LocalApps, members, channel);

@@ -22,8 +22,7 @@ sealed record ConfirmNoApps;
 sealed record GetAppsHealth : IDeadLetterSuppression;
 
 /// <param name="Problem">Null if there is none.</param>
-/// <param name="ProcessProblem">See <see cref="LocalApps.Problem"/>.</param>
-sealed record AppsHealth(string? Problem, string? ProcessProblem, IReadOnlyList<HealthIssue> Issues);
+sealed record AppsHealth(string? Problem, IReadOnlyList<HealthIssue> Issues);
 
 /// <summary>The part of /user/os that starts /user/os/apps when the first app appears.</summary>
 sealed class AppsStarter(IActorContext context, ServicesSettings node)
@@ -55,7 +54,7 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node)
                 sender.Tell(new NotRunning());
                 return true;
             case GetAppsHealth:
-                sender.Tell(new AppsHealth(Problem(), _runtime?.LocalApps.Problem, _runtime?.Findings.Issues() ?? []));
+                sender.Tell(new AppsHealth(Problem(), _runtime?.Findings.Issues() ?? []));
                 return true;
             case ConfirmNoApps:
                 Background.Pipe(() => HasNoAppsAsync(context.Child("services")), sender, failure: _ => false);

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Text;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Alerts;
 using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Comms.Contacts;
 using QuilActors.Protocols.Comms.Sessions;
@@ -9,6 +10,7 @@ using QuilActors.Protocols.Discovery;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
@@ -61,6 +63,14 @@ static class PeerProtocols
     /// <summary>An empty request, answered with the load and the free space of the member's machine.</summary>
     public static readonly PeerProtocol<RequestParts, ServerUsage?> Usage = new("/quilactors/usage/1", Members,
         1, 16 << 10, static request => request, static bytes => ServerUsage.Decode(bytes.Span));
+
+    /// <summary>One byte, answered with the member's health and its addresses for visitors.</summary>
+    public static readonly PeerProtocol<RequestParts, ServerHealth?> Health = new("/quilactors/health/1", Members,
+        1, ServerHealth.BytesMax, static request => request, static bytes => ServerHealth.Decode(bytes.Span))
+    { KeepsStreams = true };
+
+    /// <summary>A sealed <see cref="ArchiveRequest"/> and <see cref="ArchiveResponse"/>.</summary>
+    public static readonly OpaqueProtocol Logs = Opaque("/quilactors/logs/1", Members, Largest, Largest);
 
     /// <summary>The text of a recovery file, which a server needs even before the chain has admitted it.</summary>
     public static readonly PeerProtocol<Recovery, Answer?> Evict = new(
@@ -129,7 +139,7 @@ static class PeerProtocols
     public static readonly FrozenDictionary<string, PeerProtocol> ById = ((PeerProtocol[])
     [
         Replication, Steward, Table, Apps, AppHttp, Audit, Keys, Witness, Sync, Clock, Discovery, DuplicateKey, Locate,
-        Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage, Payments, Evict, Join,
+        Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage, Payments, Evict, Join, Health, Logs,
         .. Enumerable.Range(ChainLevel.Initial + 1, ChainLevel.Highest - ChainLevel.Initial).Select(Level),
     ]).ToFrozenDictionary(static protocol => protocol.Id);
 

@@ -1,6 +1,7 @@
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Admin;
 
@@ -125,6 +126,25 @@ public sealed class AdminFeed
         get => _storage;
         set => _storage = value;
     }
+
+    /// <summary>The addresses at which peers can dial this node.</summary>
+    internal IReadOnlyList<Multiaddr> Advertised
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = [];
+
+    /// <summary>Written by /user/reporter, as is <see cref="IsDrained"/>.</summary>
+    internal IReadOnlyList<HealthIssue> AlertIssues
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = [];
+
+    internal bool IsDrained { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>The size of the stored logs and samples; written by /user/logs.</summary>
+    internal long LogBytes { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public EventRing Events { get; } = new();
 

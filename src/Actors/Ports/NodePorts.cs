@@ -9,6 +9,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
@@ -109,6 +110,12 @@ public sealed record NodePorts
 
     /// <summary>Null for a node without an audit log.</summary>
     internal AuditSettings? Audit { get; init; }
+
+    /// <summary>Null for a node that neither reports incidents nor updates DNS.</summary>
+    internal IAlertPorts? Alerts { get; init; }
+
+    /// <summary>Null for a node that keeps logs only in memory.</summary>
+    internal LogRetention? Logs { get; init; }
 
     internal QueueQuotas QueueQuotas { get; init; } = QueueQuotas.Default;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Alerts;
 using QuilActors.Actors.Audit;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms;
@@ -9,6 +10,7 @@ using QuilActors.Actors.Files;
 using QuilActors.Actors.Joining;
 using QuilActors.Actors.Keys;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Logs;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Oblivious;
@@ -96,6 +98,8 @@ public static class NodeSupervisor
             Keys = keys,
             Upgrade = system.ActorOf(UpgradeActor.Props(ports, net, consensus), "upgrade"),
             Audit = AuditActor.Start(system, new(ports, net, consensus, shards)),
+            Survey = ReporterActor.Start(system, new(ports, net, consensus, shards), files),
+            Logs = LogsActor.Start(system, new(ports, net, consensus, shards), files),
             Market = system.ActorOf(MarketServer.Props(ports.Genesis, ports.Identity, net, consensus), "market"),
             Storage = system.ActorOf(StorageSupervisor.Props(ports, net, consensus, shards, files), "storage"),
             Wallet = system.ActorOf(WalletActor.Props(consensus, ports.Genesis, ports.Identity), "wallet"),
@@ -132,6 +136,7 @@ public static class NodeSupervisor
         ChainCodecs.Register(system);
         system.Events().Register(OrderStore.Codec);
         system.Events().Register(AuditStore.Codec);
+        system.Events().Register(LogStore.Codec);
         CheckpointCodecs.Register(system);
         SealedActor.RegisterCodecs(system);
     }

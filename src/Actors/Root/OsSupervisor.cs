@@ -25,7 +25,7 @@ public sealed class OsSupervisor : ReceiveActor
         ReceiveAny(message =>
         {
             if (message is MakeCall or WithdrawCall or FindHub or GetTableHealth or ReadTable or LeaveTable
-                or GetServerRows)
+                or GetServerRows or GetLocalTable)
                 Context.Child("services").Forward(message);
             else if (apps?.Handle(message) != true)
                 Context.Child("files").Forward(message);

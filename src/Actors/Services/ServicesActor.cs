@@ -97,6 +97,11 @@ sealed class ServicesActor : Keeper
             if (Find("table") is { } table) table.Forward(get);
             else Sender.Tell(new TableHealth(LacksLeader: _hasTable));
         });
+        Receive<GetLocalTable>(get =>
+        {
+            if (Find("table") is { } table) table.Forward(get);
+            else Sender.Tell(new LocalTable(null, null));
+        });
         Receive<GetServerRows>(get => Find("table")?.Forward(get));
         Receive<LeaveTable>(leave =>
         {

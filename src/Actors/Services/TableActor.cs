@@ -104,6 +104,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Command<GetTableHealth>(_ => Sender.Tell(
             new TableHealth(_router.Leader is null, _router.SpaceProblem, BackupPlan.Of(_log.Rows))
             { Voters = RaftReplica.VotersOf(_log.Rows) ?? [], LongLivedTokens = TokenExpiry.LongLivedIn(_log.Rows) }));
+        Command<GetLocalTable>(_ => Sender.Tell(new LocalTable(_router.LocalRows, _router.Leader)));
         Command<GetServerRows>(_ => Sender.Tell(JoinService.ServersIn(_router.LocalRows)));
         Command<FlushDue>(_ => Flush());
     }

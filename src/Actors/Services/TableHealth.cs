@@ -1,5 +1,6 @@
 using Akka.Event;
 using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Wire;
@@ -21,3 +22,10 @@ sealed record TableHealth(bool LacksLeader, string? SpaceProblem = null, BackupP
 /// <summary>Asks for the servers that invitations have registered, as far as this replica knows without a quorum.
 /// </summary>
 sealed record GetServerRows;
+
+/// <summary>To /user/os. It needs no quorum, and does not start the table. Answer: <see cref="LocalTable"/>.</summary>
+sealed record GetLocalTable : IDeadLetterSuppression;
+
+/// <param name="Rows">They may be stale, or never commit; null if the table does not run.</param>
+[Secret]
+sealed record LocalTable(TableTransaction? Rows, Bytes32? Leader) : IDeadLetterSuppression;

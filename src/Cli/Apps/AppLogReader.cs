@@ -4,6 +4,7 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Pages through an app's log and prints it.</summary>
+/// <param name="app">Empty for the warnings of the nodes.</param>
 sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, string app)
 {
     string? _cursor;
@@ -12,6 +13,11 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
     public string App => app;
 
     public long? SinceSeconds { get; init; }
+
+    /// <summary>A timestamp.</summary>
+    public string? Until { get; init; }
+
+    public string? Grep { get; init; }
 
     public string? CallId { get; init; }
 
@@ -40,7 +46,7 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
         {
             page = await admin.CallAsync(NextPage(), cancel);
             foreach (var node in page.Unreachable.Except(_unreachable))
-                context.Complain($"quil: {node} did not respond, so its lines are missing");
+                context.Complain($"quil: {node} did not respond, so some of its lines may be missing");
             (_cursor, _unreachable) = (page.Cursor, page.Unreachable);
             LinesRead += page.Items.Count;
             foreach (var line in page.Items)
@@ -51,10 +57,12 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
 
     AdminRoute<AppLogPageView> NextPage()
     {
-        var limit = (SinceSeconds, CallId, _cursor) is (null, null, null) ? RecentLines : AppLogQuery.LimitMax;
-        return AppCallRoutes.ReadLog.With(AppRoutes.App, app).With(AppCallRoutes.Seconds, SinceSeconds)
-            .With(AppCallRoutes.Call, CallId).With(AppCallRoutes.Cursor, _cursor).With(AppCallRoutes.Limit, limit)
-            .With(AppProcessRoutes.Service, Service);
+        var isFiltered = (SinceSeconds, CallId, Grep, _cursor) is not (null, null, null, null);
+        var route = app.Length == 0 ? LogRoutes.Search : AppCallRoutes.ReadLog.With(AppRoutes.App, app)
+            .With(AppCallRoutes.Call, CallId).With(AppProcessRoutes.Service, Service);
+        return route.With(AppCallRoutes.Seconds, SinceSeconds).With(AppCallRoutes.Until, Until)
+            .With(AppCallRoutes.Grep, Grep).With(AppCallRoutes.Cursor, _cursor)
+            .With(AppCallRoutes.Limit, isFiltered ? AppLogQuery.LimitMax : RecentLines);
     }
 
     string Format(AppLogLineView line)

@@ -30,8 +30,8 @@ static class AuditCommand
             (AuditRoutes.Action, Text("--action", "a part of the action, such as iam: or DeleteBucket")),
             (AuditRoutes.Resource, Text("--resource", "a part of the resource")),
             (AuditRoutes.Source, Text("--source", "a part of the client's address")),
-            (AuditRoutes.Since, Time("--since", "the earliest time")),
-            (AuditRoutes.Until, Time("--until", "the latest time")),
+            (AuditRoutes.Since, TimeOption.Create("--since", "the earliest time")),
+            (AuditRoutes.Until, TimeOption.Create("--until", "the latest time")),
         ];
         var limit = NumberOption.Of("--limit", "how many of the newest records",
             1, AuditRoutes.Limit.Max, AuditRoutes.Limit.Default ?? 1, "-n");
@@ -56,7 +56,7 @@ static class AuditCommand
 
     static Command Verify(CliContext context)
     {
-        var since = Time("--since", "ignore findings before this time");
+        var since = TimeOption.Create("--since", "ignore findings before this time");
         const string what = "Detect edited or removed records by the hashes that are committed to the chain";
         return Verb.Ask(context, "verify", what, async (parsed, admin, print, cancel) =>
         {
@@ -99,19 +99,4 @@ static class AuditCommand
 
     static Option<string> Text(string name, string description)
         => new(name) { Description = description, HelpName = "text" };
-
-    static Option<string> Time(string name, string description) => new(name)
-    {
-        Description = $"{description}: an age such as 2h, or a timestamp",
-        HelpName = "time",
-        CustomParser = result =>
-        {
-            var text = result.Tokens[0].Value;
-            if (DurationOption.Parse(text) is { } age)
-                return $"{DateTimeOffset.UtcNow - age:O}";
-            if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time))
-                result.AddError($"{name} '{text}' is neither an age like 2h nor a time like 2026-03-01T12:00:00Z");
-            return $"{time:O}";
-        },
-    };
 }

@@ -1,11 +1,14 @@
+using QuilActors.Cli.Apps;
+
 namespace QuilActors.Cli.Log;
 
-/// <summary><c>quil log</c>: the newest lines of a node's log, from its memory.</summary>
+/// <summary><c>quil log</c>: the newest lines of a node's log, and the stored warnings of all members.
+/// </summary>
 static class LogCommand
 {
     public static Command Build(CliContext context) => Verb.Group("log", "Read the log of a running node",
         Verbs(context, "tail", "Print recent log lines, then new ones until Ctrl-C", follow: true),
-        Verbs(context, "peek", "Print recent log lines", follow: false));
+        Verbs(context, "peek", "Print recent log lines", follow: false), LogsVerb.BuildForNodes(context));
 
     static Command Verbs(CliContext context, string name, string description, bool follow)
     {

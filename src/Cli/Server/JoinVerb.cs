@@ -90,7 +90,8 @@ sealed class JoinVerb(CliContext context, ParseResult parsed, ServerSetup setup)
         context.Printer(parsed).One(
             status, AdminJson.Default.NodeStatus, ("joined as", name), ("servers", status.Redundancy!.Text));
         context.Say(parsed,
-            $"Add this server's address to the DNS records of {settings.Domain} and *.{settings.Domain}.");
+            $"Add this server's address to the DNS records of {settings.Domain} and *.{settings.Domain}, "
+            + "unless `quil dns status` shows a hook.");
     }
 
     static Multiaddr PeerAddressOf(IPAddress address) => Multiaddr.Tcp(address, (ushort)ServerHome.First.P2pPort);

@@ -67,8 +67,9 @@ static class MaintenanceVerbs
             throw new CliException(ExitCode.Conflict, "Resumed", $"{view.Server} was resumed during the drain");
         if (view.Pending.Count == 0)
             return;
-        throw new CliException(ExitCode.Conflict, "Incomplete",
-            $"no other server runs {string.Join("; ", view.Pending.Select(static one => $"{one.App} ({one.Reason})"))}",
+        var cause = view.Pending is [{ App: PendingAppView.Dns } dns] ? $"{view.Server} is still in DNS: {dns.Reason}"
+            : $"no other server runs {string.Join("; ", view.Pending.Select(one => $"{one.App} ({one.Reason})"))}";
+        throw new CliException(ExitCode.Conflict, "Incomplete", cause,
             $"correct that and repeat this command, or end the drain with `quil server resume {view.Server}`");
     }
 

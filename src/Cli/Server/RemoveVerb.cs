@@ -26,7 +26,8 @@ static class RemoveVerb
             var status = await admin.CallAsync(NodeRoutes.GetStatus, cancel);
             print.One(removal, JoinViewJson.Default.RemovalView, ("removed", names),
                 ("servers", status.Redundancy?.Text ?? $"{removal.Members}"));
-            context.Say(parsed, "Take its address out of DNS, and add a server with `quil server invite`.\n"
+            context.Say(parsed, "Take its address out of DNS unless a hook does, "
+                + "and add a server with `quil server invite`.\n"
                 + "If someone else may have its disk, run `quil account rotate --compromised` first.");
         }, servers, yes, force);
     }

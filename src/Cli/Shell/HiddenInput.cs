@@ -8,6 +8,11 @@ static class HiddenInput
     public static bool IsTerminal(CliContext context)
         => ReferenceEquals(context.Error, Console.Error) && !Console.IsInputRedirected;
 
+    /// <summary>Asks on a terminal, and otherwise reads the standard input.</summary>
+    public static async Task<string> ReadSecretAsync(
+        CliContext context, string subject, int charsMax, CancellationToken cancel) => IsTerminal(context)
+        ? Read(context, $"{subject}: ", subject) : (await context.ReadInputAsync(charsMax, cancel)).Trim();
+
     /// <param name="subject">What is asked for, for the error after Ctrl-C.</param>
     public static string Read(CliContext context, string prompt, string subject)
     {

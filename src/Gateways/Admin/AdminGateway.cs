@@ -45,7 +45,7 @@ public sealed class AdminGateway
             new AppJobEndpoints(context), new CommandJobEndpoints(context),
             new AppReceiptEndpoints(context), new StripeEndpoints(context),
             new AccountEndpoints(context), new BackupEndpoints(context), new AppForwardEndpoints(context),
-            mqtt,
+            new AlertEndpoints(context), new StoredLogEndpoints(context), mqtt,
         ], [.. new ProbeEndpoints(context).Handlers, .. mqtt.PublicHandlers]);
     }
 

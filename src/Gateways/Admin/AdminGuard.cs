@@ -13,8 +13,9 @@ public sealed class LocalSocketFeature;
 /// <summary>Authenticates admin requests. Without TLS, the Host header must name loopback, which prevents DNS
 /// rebinding. The API needs an admin token, or a session cookie obtained with a one-time token. With the cookie, a
 /// write also needs a CSRF header. Sessions are signed, not stored. One that an <see cref="AdminToken"/> has opened
-/// contains its hash, and so has its scope and ends with it.</summary>
-sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProvider time)
+/// contains its hash, and so has its scope and ends with it. All members accept such a session.</summary>
+/// <param name="issued">Null if this process has no service table.</param>
+sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProvider time, AdminTokenGuard? issued)
 {
     public const string CsrfHeader = "x-quil-csrf";
     static readonly TimeSpan _session = TimeSpan.FromHours(12);
@@ -42,9 +43,8 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     }
 
     /// <summary>Sets the request's <see cref="AdminCaller"/>.</summary>
-    /// <param name="issued">Null if this process has no service table.</param>
     /// <exception cref="AdminException">The caller is unknown, or may not make this request.</exception>
-    public async ValueTask CheckCallerAsync(HttpContext http, AdminTokenGuard? issued)
+    public async ValueTask CheckCallerAsync(HttpContext http)
     {
         var header = http.Request.Headers.Authorization.ToString();
         var given = (BearerIn(header) ?? BasicIn(http)?.Password)?.Trim();
@@ -55,7 +55,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         else if (given is not null && AdminToken.IsWellFormed(given))
             await Require(issued).AdmitSecretAsync(http, given);
         else if (header.Length == 0 && SessionIn(http) is { } cookie)
-            await CheckSessionAsync(http, cookie, issued);
+            await CheckSessionAsync(http, cookie);
         else
             throw AskForToken(http);
     }
@@ -81,15 +81,16 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     public OneTimeTokens Tokens { get; } = new(time);
 
     /// <summary>Exchanges a one-time token for a session cookie. Null if the token is not valid.</summary>
-    public SessionView? TryOpenSession(HttpContext http, string given)
+    public async Task<SessionView?> TryOpenSessionAsync(HttpContext http, string given)
     {
-        if (!Tokens.TryUse(given.Trim(), out var issuer))
+        if (!Tokens.TryUse(given.Trim(), out var issuer)
+            && (issued is null || (issuer = await issued.TryUseLinkAsync(given.Trim(), http.RequestAborted)) is null))
             return null;
         http.Features.Set(issuer);
         var expires = time.GetUtcNow() + _session;
         var text = expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)
             + (issuer?.Token is { } scoped ? $".{scoped.Hash}" : "");
-        var cookie = $"{text}.{Sign("session", text)}";
+        var cookie = $"{text}.{Sign("session", text, isShared: issuer?.Token is not null)}";
         http.Response.Cookies.Append(CookieName(http), cookie, new CookieOptions
         {
             HttpOnly = true,
@@ -149,7 +150,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         _ => true,
     };
 
-    async Task CheckSessionAsync(HttpContext http, string cookie, AdminTokenGuard? issued)
+    async Task CheckSessionAsync(HttpContext http, string cookie)
     {
         http.Features.Set(AdminCaller.Session);
         if (cookie.Split('.') is [_, var tokenHash, _])
@@ -172,15 +173,18 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     bool IsSession(string cookie)
     {
         var dot = cookie.LastIndexOf('.');
-        return dot > 0 && Same(cookie[(dot + 1)..], Sign("session", cookie[..dot]))
+        return dot > 0 && Same(cookie[(dot + 1)..], Sign("session", cookie[..dot], IsShared(cookie)))
             && long.TryParse(cookie.Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var expires)
             && time.GetUtcNow().ToUnixTimeSeconds() < expires;
     }
 
-    string Csrf(string cookie) => Sign("csrf", cookie);
+    string Csrf(string cookie) => Sign("csrf", cookie, IsShared(cookie));
 
-    string Sign(string purpose, string text)
-        => Convert.ToHexStringLower(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{purpose}\n{text}")));
+    /// <summary>The account's key signs only sessions that name an admin token, never the node's own.</summary>
+    static bool IsShared(string cookie) => cookie.Split('.') is [_, _, _];
+
+    string Sign(string purpose, string text, bool isShared) => Convert.ToHexStringLower(HMACSHA256.HashData(
+        isShared && issued is not null ? issued.SessionKey : _key, Encoding.UTF8.GetBytes($"{purpose}\n{text}")));
 
     internal static bool Same(string left, string right)
         => CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(left), Encoding.UTF8.GetBytes(right));

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
@@ -12,7 +13,8 @@ namespace QuilActors.Gateways.Admin;
 sealed class AdminPipeline(
     NodeToken token, bool allowWrite, bool hasCluster, bool isOpenToOthers, TimeProvider time, ILogger log)
 {
-    volatile AdminGuard _guard = new(token.Value, allowWrite, hasCluster, time);
+    readonly Lock _gate = new();
+    AdminGuard? _guard;
 
     /// <summary>Throws unless the id and secret are a valid access key. Null if no route accepts keys.</summary>
     public Func<HttpContext, string, string, Task>? AdmitKey { get; init; }
@@ -20,7 +22,17 @@ sealed class AdminPipeline(
     /// <summary>Null if this process has no service table.</summary>
     public AdminTokenGuard? IssuedTokens { get; init; }
 
-    AdminGuard Guard => _guard.Token == token.Value ? _guard : _guard = new(token.Value, allowWrite, hasCluster, time);
+    AdminGuard Guard
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _guard?.Token == token.Value ? _guard
+                    : _guard = new(token.Value, allowWrite, hasCluster, time, IssuedTokens);
+            }
+        }
+    }
 
     /// <summary>Adds the middleware. Call it before mapping any route.</summary>
     public void UseMiddleware(WebApplication app)
@@ -62,7 +74,7 @@ sealed class AdminPipeline(
             NodeRoutes.ListPalettes.Handle(_ => new ItemList<PaletteView>([.. palettes.Select(ViewOf)])),
             SessionRoutes.Open.Handle(OpenSessionAsync),
             SessionRoutes.Get.Handle(http => Guard.Session(http)),
-            SessionRoutes.CreateLink.Handle(http => IssueToken(http, dashboardUrl)),
+            SessionRoutes.CreateLink.Handle(http => IssueTokenAsync(http, dashboardUrl)),
         ];
         foreach (var handler in handlers)
             app.MapMethods(handler.Route.Path, [handler.Route.Method], handler.Handle).WithMetadata(handler);
@@ -119,7 +131,7 @@ sealed class AdminPipeline(
             await AdmitKey!(http, id, secret);
         else if (!right.IsAnonymous && http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is null)
         {
-            await Guard.CheckCallerAsync(http, IssuedTokens);
+            await Guard.CheckCallerAsync(http);
             (http.Request.Body as ClientBody)?.DrainsAll = true;
         }
         AdminHandler.Of(http)?.RequireFeature?.Invoke();
@@ -136,16 +148,19 @@ sealed class AdminPipeline(
         var request = await SessionRoutes.Open.ReadAsync(http);
         if (request?.Token is not { } token)
             throw AdminException.BadRequest("the body must be {\"token\":\"..\"}");
-        return Guard.TryOpenSession(http, token)
+        return await Guard.TryOpenSessionAsync(http, token)
             ?? throw new AdminException(401, AdminErrors.Denied,
                 "the dashboard token is invalid, expired or already used",
                 "`quil dashboard` prints a new address");
     }
 
-    DashboardLinkView IssueToken(HttpContext http, string localUrl)
+    async Task<DashboardLinkView> IssueTokenAsync(HttpContext http, string localUrl)
     {
         var dashboardUrl = http.Request.IsHttps ? $"https://{http.Request.Host}" : localUrl;
-        var (token, expires) = Guard.Tokens.Issue(AdminCaller.Of(http));
+        var caller = AdminCaller.Of(http);
+        var (token, expires) = caller.Token is { } issuer
+            && await IssuedTokens!.TryIssueLinkAsync(issuer, http.RequestAborted) is { } shared
+                ? (shared, time.GetUtcNow() + DashboardLinks.Lifetime) : Guard.Tokens.Issue(caller);
         return new DashboardLinkView(
             $"{dashboardUrl}/#token={token}", token, new Instant(expires.UtcTicks));
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Services;
@@ -20,6 +21,26 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
     /// <inheritdoc cref="AdminContext.TrustsNetworkTokens"/>
     public bool TrustsNetworkTokens { get; init; }
 
+    /// <inheritdoc cref="DashboardLinks.SessionKey"/>
+    public byte[] SessionKey => DashboardLinks.SessionKey(services.Account);
+
+    /// <returns>The secret of a link for all members; null until the upgrade to their level is finished.</returns>
+    public async Task<string?> TryIssueLinkAsync(AdminToken issuer, CancellationToken cancel)
+    {
+        var secret = DashboardLinks.NewSecret(services.Account, RandomNumberGenerator.GetBytes);
+        var answer = await services.AskAsync(AdminTokenCalls.AddLink(AdminToken.HashOf(secret), issuer.Hash), cancel);
+        if (answer.Code is Refusal.NoAction or Refusal.Invalid)
+            return null;
+        answer.Open();
+        return secret;
+    }
+
+    /// <returns>Who has asked for the link; null if it is not valid.</returns>
+    public async Task<AdminCaller?> TryUseLinkAsync(string secret, CancellationToken cancel)
+        => DashboardLinks.WasIssued(services.Account, secret)
+            && AdminTokenCalls.Read(await services.AskAsync(AdminTokenCalls.UseLink(AdminToken.HashOf(secret)), cancel))
+                .Tokens is [var issuer] ? CallerOf(issuer) : null;
+
     /// <inheritdoc cref="AdmitAsync"/>
     public Task AdmitSecretAsync(HttpContext http, string secret) => AdminToken.WasIssued(services.Account, secret)
         ? AdmitAsync(http, AdminToken.HashOf(secret))
@@ -31,8 +52,7 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
     {
         var lookup = await FindAsync(hash, http.RequestAborted);
         var token = lookup.Token ?? throw NotValid("the token was revoked, or has expired");
-        var isNodeOperator = TrustsNetworkTokens && token.Scope == AdminToken.All;
-        http.Features.Set(new AdminCaller($"token/{token.Name}") { Token = token, IsNodeOperator = isNodeOperator });
+        http.Features.Set(CallerOf(token));
         if (!IsValid(lookup))
         {
             throw NotValid(
@@ -77,6 +97,12 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
 
     static AdminException NotValid(string why, AdminToken? token = null)
         => new(401, AdminErrors.Denied, why, TokenExpiry.Remedy(token));
+
+    AdminCaller CallerOf(AdminToken token) => new($"token/{token.Name}")
+    {
+        Token = token,
+        IsNodeOperator = TrustsNetworkTokens && token.Scope == AdminToken.All,
+    };
 
     bool IsValid(Lookup lookup)
         => lookup.TableTime + time.GetElapsedTime(lookup.Asked).TotalMilliseconds < lookup.Token?.Expires;

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using QuilActors.Actors.Apps;
+using QuilActors.Actors.Logs;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
@@ -24,21 +25,24 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppLogPageView> LogsAsync(HttpContext http, AppPlatform apps)
     {
-        var app = await AppRequests.FindAsync(context, http, apps);
-        var query = new AppLogQuery(app.Name)
+        var name = AppRequests.Name(http);
+        // After a start without a majority, only this node's replica of the table knows the app.
+        var serial = apps.Client.Directory.Find(name)?.Serial
+            ?? AppRows.Find((await AlertEndpoints.ReadAsync(context)).Table, name)?.Serial
+            ?? (await AppRequests.FindAsync(context, http, apps)).Serial;
+        var query = StoredLogEndpoints.QueryOf(http, name) with
         {
-            Since = http.OptionalNumber(AppCallRoutes.Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             CallId = http.OptionalText(AppCallRoutes.Call) is { } id ? CallRules.ParseId(id) : null,
             Service = http.OptionalText(AppProcessRoutes.Service),
-            Cursor = http.OptionalText(AppCallRoutes.Cursor),
-            Limit = (int)http.Number(AppCallRoutes.Limit),
         };
-        var page = await apps.Client.ReadLogsAsync(query, http.RequestAborted);
+        var page = context.Actors.Logs is { IsEnabled: true } archive
+            ? await new LogQueries(archive).ReadLinesAsync(serial, query)
+            : await apps.Client.ReadLogsAsync(query, http.RequestAborted);
         // Members of 0.4.0 ignore this filter.
         page = page with { Lines = [.. page.Lines.Where(line => query.IsOfService(line.Text))] };
         // A service of a failed deploy has lines, although the app does not have it.
-        if (query is { Service: { } service, Cursor: null } && page.Lines is [])
-            ServiceTargets.Require(service, ServiceTargets.SourcesOf(app));
+        if (query is { Service: { } service, Cursor: null } && page is { Lines: [], HasMore: false })
+            ServiceTargets.Require(service, ServiceTargets.SourcesOf(await AppRequests.FindAsync(context, http, apps)));
         return AppViews.LogOf(page);
     }
 

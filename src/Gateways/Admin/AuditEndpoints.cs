@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using QuilActors.Actors.Audit;
 using QuilActors.Actors.Contracts;
@@ -6,7 +5,6 @@ using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -21,14 +19,8 @@ sealed class AuditEndpoints(AdminContext context) : ICommandPalette
     [
         AuditRoutes.Search.Handle(SearchAsync),
         AuditRoutes.Verify.Handle(async http => new ItemList<AuditCheckView>(
-            await AskAsync<AuditCheckView[]>(http, new VerifyAudit(TimeOf(http, AuditRoutes.Since))))),
+            await AskAsync<AuditCheckView[]>(http, new VerifyAudit(http.OptionalTime(AuditRoutes.Since))))),
     ];
-
-    static Instant? TimeOf(HttpContext http, RouteParameter parameter)
-        => http.OptionalText(parameter) is not { } text ? null
-            : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-                ? new Instant(time.UtcTicks)
-                : throw AdminException.BadRequest($"{parameter.Name} must be a time like 2026-03-01T12:00:00Z");
 
     Task<AuditPageView> SearchAsync(HttpContext http)
     {
@@ -37,7 +29,7 @@ sealed class AuditEndpoints(AdminContext context) : ICommandPalette
             throw AdminException.BadRequest($"kind must be one of {string.Join(", ", AuditKinds.All)}");
         var filter = new AuditFilter(
             http.Text(AuditRoutes.Principal), http.Text(AuditRoutes.Action), http.Text(AuditRoutes.Resource),
-            http.Text(AuditRoutes.Source), TimeOf(http, AuditRoutes.Since), TimeOf(http, AuditRoutes.Until));
+            http.Text(AuditRoutes.Source), http.OptionalTime(AuditRoutes.Since), http.OptionalTime(AuditRoutes.Until));
         return AskAsync<AuditPageView>(
             http, new SearchAudit(kind is null ? AuditKinds.All : [kind], filter, (int)http.Number(AuditRoutes.Limit)));
     }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Services.AdminTokens;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -7,10 +8,10 @@ namespace QuilActors.Gateways.Admin;
 sealed class OneTimeTokens(TimeProvider time)
 {
     /// <summary>The maximum number of unused tokens; one more evicts the oldest.</summary>
-    public const int WaitingMax = 64;
+    public const int WaitingMax = DashboardLinks.WaitingMax;
 
     /// <summary>How long a token is valid.</summary>
-    public static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
+    public static readonly TimeSpan Lifetime = DashboardLinks.Lifetime;
 
     readonly Lock _gate = new();
     readonly LinkedList<(string Token, DateTimeOffset Expires, AdminCaller? Issuer)> _waiting = [];

@@ -63,7 +63,29 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
         var server = Find(http, servers);
         var request = new DrainRequest(server.PublicKey, UnreadyAmong(servers), []);
         var states = FollowAsync(http, request, await ChangeAsync(http, server, DrainCalls.Begin(request)));
-        await JsonLines.AllAsync(http, states.Select(state => ViewOf(server, state)), ServerRoutes.Drain.Line);
+        await JsonLines.AllAsync(http, WithDnsAsync(http, server, states), ServerRoutes.Drain.Line);
+    }
+
+    /// <summary>Once the apps have left, the drain waits until no resolver has the server's address.</summary>
+    async IAsyncEnumerable<DrainView> WithDnsAsync(
+        HttpContext http, ServerView server, IAsyncEnumerable<DrainState> states)
+    {
+        await foreach (var state in states)
+        {
+            var view = ViewOf(server, state);
+            while (view is { IsDrained: true, Pending: [] }
+                && await AlertEndpoints.ReadAsync(context) is { Dns: { } dns } rows
+                && dns.MayLeadTo(server.Name, context.PolicyTime.GetUtcNow().ToUnixTimeMilliseconds()))
+            {
+                view = view with { IsDrained = rows.IsDrained(server.PublicKey) };
+                var reason = dns.Retry?.Error ?? "visitors may still get this server's address";
+                yield return view with { Pending = [new(PendingAppView.Dns, dns.Retry is not null, reason)] };
+                if (dns.Retry is not null)
+                    yield break;
+                await Task.Delay(Poll, context.Time, http.RequestAborted);
+            }
+            yield return view;
+        }
     }
 
     /// <summary>A refusal ends the stream early, and the client's next request reports it.</summary>

@@ -101,8 +101,9 @@ sealed class CertificateRenewer(
         var period = row.Certificate is not { } issued ? null : new CertificatePeriod($"for {row.Host}",
             DateTimeOffset.FromUnixTimeMilliseconds(issued.NotBefore),
             DateTimeOffset.FromUnixTimeMilliseconds(issued.NotAfter), fix);
-        return period?.IssueAt(now)
+        var issue = period?.IssueAt(now)
             ?? (row.Error is null ? null : Warning($"the last order of a certificate for {row.Host} failed", fix));
+        return issue is null ? null : issue with { Subject = row.Host };
     }
 
     CertificateView ViewOf(string host)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Http;
 
@@ -72,6 +73,13 @@ static class AdminRequest
             ? value
             : throw AdminException.BadRequest($"{parameter.Name} must be {parameter.Min} to {parameter.Max}");
     }
+
+    /// <exception cref="AdminException">It is not a timestamp.</exception>
+    public static Instant? OptionalTime(this HttpContext http, RouteParameter parameter)
+        => http.OptionalText(parameter) is not { } text ? null
+            : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+                ? new Instant(time.UtcTicks)
+                : throw AdminException.BadRequest($"{parameter.Name} must be a time like 2026-03-01T12:00:00Z");
 
     static AdminException Missing(RouteParameter parameter)
         => AdminException.BadRequest($"the query parameter '{parameter.Name}' is required");

@@ -36,6 +36,7 @@ static class HealthMetrics
         Gauge("quil_disk_free_bytes", now => now.Facts.Disk.Free, "Free space on the data folder's disk.");
         Gauge("quil_disk_size_bytes", now => now.Facts.Disk.Total, "Size of the data folder's disk.");
         Gauge("quil_stored_bytes", now => now.Space.BlobBytes, "Size of the stored blocks.");
+        Gauge("quil_stored_log_bytes", _ => feed.LogBytes, "Size of the stored logs and samples, including copies.");
         Gauge("quil_stored_blocks", now => now.Space.Blobs, "Stored blocks.");
         Gauge("quil_blocks_missing", now => now.Blocks.Missing, "Blocks that await repair from another member.");
         Gauge("quil_blocks_lost", now => now.Blocks.Lost, "Blocks of which no member has an intact copy.");

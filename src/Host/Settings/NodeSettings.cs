@@ -54,6 +54,8 @@ public sealed record NodeSettings(
 
     internal AuditSettings Audit { get; init; } = new();
 
+    internal DnsSettings Dns { get; init; } = new();
+
     internal EncryptionSettings Encryption { get; init; } = new();
 
     internal StewardSettings Steward { get; init; } = new();

@@ -70,6 +70,7 @@ public static class SettingsLoader
             Mix = MixReader.Read(quil.Child("mix"), problems),
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
             Audit = AuditReader.Read(quil.Child("audit")),
+            Dns = DnsSettings.Read(quil.Child("dns")),
             Tracing = TracingSettings.Read(quil.Child("tracing")),
             Encryption = EncryptionSettings.Read(quil.Child("encryption")),
             Queues = QueuesReader.Read(quil.Child("queues")),

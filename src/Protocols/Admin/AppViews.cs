@@ -103,7 +103,7 @@ sealed record AppLogLineView(Instant Time, string Node, string CallId, int Versi
 /// <summary>The merged log lines of all members, oldest first.</summary>
 /// <param name="Cursor">Selects the lines that follow these.</param>
 /// <param name="HasMore">Whether such lines exist already.</param>
-/// <param name="Unreachable">The members whose lines are missing.</param>
+/// <param name="Unreachable">The members that did not answer, whose lines may be missing.</param>
 sealed record AppLogPageView(
     IReadOnlyList<AppLogLineView> Items, string Cursor, bool HasMore, IReadOnlyList<string> Unreachable);
 

@@ -48,10 +48,13 @@ sealed record HealthFacts
     /// <summary>Why the node keeps failing to run apps; null if it does not.</summary>
     public string? AppsProblem { get; init; }
 
-    /// <summary>An instance of a process app that cannot run; null if there is none.</summary>
-    public string? ProcessProblem { get; init; }
+    /// <summary>Why logs cannot be stored; null if they can.</summary>
+    public string? LogProblem { get; init; }
 
-    /// <summary>Apps that cannot fail over, approach a limit, or lack a published port.</summary>
+    /// <summary>Channels that do not work, and failures of the DNS hook.</summary>
+    public IReadOnlyList<HealthIssue> AlertIssues { get; init; } = [];
+
+    /// <summary>Apps that fail, cannot fail over, approach a limit, or lack a published port.</summary>
     public IReadOnlyList<HealthIssue> AppIssues { get; init; } = [];
 
     /// <summary>The node's own ports on which it cannot listen.</summary>

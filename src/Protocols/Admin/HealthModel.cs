@@ -16,11 +16,13 @@ static class HealthModel
 
     public const string Settings = "settings", Token = "token";
     public const string Ports = "ports", Failover = "failover", Limits = "limits";
+    public const string Notify = "notify", Dns = "dns", Logs = "logs";
 
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
         Finality, Proofs, Release, Apps, Storage, Certificate, Audit, Backup, Settings, Token, Ports, Failover, Limits,
+        Notify, Dns, Logs,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -55,6 +57,10 @@ static class HealthModel
         $"an older release runs on {string.Join(", ", members)}, and cannot work with this network",
         "upgrade all members to the same release");
 
+    /// <summary>Whether a disk has so little space that the health warns of it.</summary>
+    public static bool IsLow((long Free, long Total) disk)
+        => disk.Total > 0 && disk.Free * 100 <= disk.Total * FreePercentLow;
+
     static bool IsCurrent(NodeStatus status) => status.Phase is NodePhase.Following or NodePhase.Leading;
 
     static IEnumerable<HealthIssue> OfNode(NodeStatus status, HealthFacts facts)
@@ -78,13 +84,13 @@ static class HealthModel
             yield return Warning(Finality, $"finality is delayed: {final.Reason}", "see `quil shard members`");
         if (facts.AppsProblem is { } problem)
             yield return Warning(Apps, problem, "check this machine's free memory and disk space; " + SeeLog);
-        else if (facts.ProcessProblem is { } failing)
-            yield return Warning(Apps, failing, "see `quil app ps` and `quil app logs` of that app");
         foreach (var issue in facts.PortIssues.Concat(facts.AppIssues).Concat(facts.Lifetime.Warnings()))
             yield return issue;
+        if (facts.LogProblem is { } unstored)
+            yield return Warning(Logs, $"logs cannot be stored: {unstored}", "check this machine's disk; " + SeeLog);
         if (facts.AuditProblem is { } unwritten)
             yield return Warning(Audit, unwritten, "check the disk space and the other members; " + SeeLog);
-        foreach (var issue in facts.SettingsIssues)
+        foreach (var issue in facts.SettingsIssues.Concat(facts.AlertIssues))
             yield return issue;
         if (facts.TokenExpires is { } end)
             yield return Warning(Token, $"an admin token expires on {end:u}", "find it in `quil admin-token ls`, "
@@ -142,11 +148,11 @@ static class HealthModel
     static IEnumerable<HealthIssue> OfStorage(HealthFacts facts)
     {
         var (free, total) = facts.Disk;
-        if (total > 0 && free * 100 <= total * FreePercentLow)
+        if (IsLow(facts.Disk))
             yield return new(Disk, free * 100 <= total * FreePercentMin,
                 $"the disk has {free * 100 / total} % free, more than {FreePercentMin} % are needed",
                 "free space on it; see `quil fs df`");
-        else if (facts.AppsDisk is { Total: > 0 } apps && apps.Free * 100 <= apps.Total * FreePercentLow)
+        else if (facts.AppsDisk is var apps && IsLow(apps))
             yield return Warning(Disk, $"the disk of data/apps has {apps.Free * 100 / apps.Total} % free",
                 "free space on it or enlarge it; `quil app ps` shows where an app runs meanwhile");
         if (facts.LostBlocks > 0)

@@ -12,4 +12,8 @@ public sealed record NodeHealth(IReadOnlyList<HealthIssue> Issues)
 /// <param name="IsFault">The node cannot serve. Otherwise this is a warning.</param>
 /// <param name="Message">The cause.</param>
 /// <param name="Fix">The remedy.</param>
-public sealed record HealthIssue(string Check, bool IsFault, string Message, string Fix);
+public sealed record HealthIssue(string Check, bool IsFault, string Message, string Fix)
+{
+    /// <summary>The app, host, channel or other server that it is about; absent for this node or the network.</summary>
+    public string? Subject { get; init; }
+}

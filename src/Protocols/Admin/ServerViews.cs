@@ -58,9 +58,12 @@ sealed record ServerUsage(
 /// <param name="Pending">The apps that do not run elsewhere yet.</param>
 sealed record DrainView(string Server, bool IsDrained, IReadOnlyList<PendingAppView> Pending);
 
-/// <summary>An app that a drain waits for.</summary>
+/// <summary>An app that a drain waits for, or <c>DNS</c> for the records.</summary>
 /// <param name="IsBlocked">Waiting will not help.</param>
-sealed record PendingAppView(string App, bool IsBlocked, string Reason);
+sealed record PendingAppView(string App, bool IsBlocked, string Reason)
+{
+    public const string Dns = "DNS";
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(HexConverter)])]

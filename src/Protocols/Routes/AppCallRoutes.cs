@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Routes;
@@ -6,7 +7,17 @@ namespace QuilActors.Protocols.Routes;
 /// <summary>The routes for the calls of apps, with their logs and receipts.</summary>
 static class AppCallRoutes
 {
+    const long WeekMinutes = 7 * TimeSpan.MinutesPerDay;
+
     public static readonly NumberParameter Seconds = new("seconds", "The greatest age of a line.", Max: int.MaxValue);
+    public static readonly RouteParameter Until = new("until", "The latest time of a line, as a timestamp.");
+
+    public static readonly RouteParameter Grep = new("grep", "Only the lines that contain this text, in any case.")
+    { IsPrivate = true };
+
+    public static readonly NumberParameter Minutes = new(
+        "minutes", "How far back the points reach.", Min: 1, Max: WeekMinutes, Default: WeekMinutes);
+
     public static readonly RouteParameter Call = new("call", "Only the lines of this call.");
 
     public static readonly RouteParameter Cursor = new(
@@ -27,9 +38,13 @@ static class AppCallRoutes
         "GET apps/{app}/logs", "Read an app's log from all members", AppViewJson.Default)
     {
         Commands = "quil app logs",
-        Parameters = [AppRoutes.App, Seconds, Call, AppProcessRoutes.Service, Cursor, Limit],
+        Parameters = [AppRoutes.App, Seconds, Until, Grep, Call, AppProcessRoutes.Service, Cursor, Limit],
         Right = AdminRight.ReadOrDeploy,
     };
+
+    public static readonly AdminRoute<AppMetricsView> ReadMetrics = new(
+        "GET apps/{app}/metrics", "Read an app's use of the last week", AppMetricsJson.Default)
+    { Parameters = [AppRoutes.App, Minutes], Right = AdminRight.Read };
 
     public static readonly AdminRoute<AppInvocationView> Invoke = new(
         "POST apps/{app}/invoke", "Call an app's code", AppViewJson.Default)

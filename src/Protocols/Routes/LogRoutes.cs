@@ -29,6 +29,15 @@ static class LogRoutes
         "GET logs", "List or follow recent log entries", AdminJson.Default)
     { Commands = "quil log peek, quil log tail", Parameters = [Level, Actor, Follow, Count], Right = AdminRight.Read };
 
+    public static readonly AdminRoute<AppLogPageView> Search = new(
+        "GET logs/stored", "Read the stored warnings and errors of all members", AppViewJson.Default)
+    {
+        Commands = "quil log search",
+        Parameters =
+            [AppCallRoutes.Seconds, AppCallRoutes.Until, AppCallRoutes.Grep, AppCallRoutes.Cursor, AppCallRoutes.Limit],
+        Right = AdminRight.Read,
+    };
+
     public static readonly FeedRoute<ItemList<DeadLetterView>, DeadLetterLine> ReadDeadLetters = new(
         "GET deadletters", "List or follow dead letters", AdminJson.Default)
     { Commands = "quil deadletters", Parameters = [Follow] };

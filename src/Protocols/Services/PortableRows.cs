@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services.AdminTokens;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Services.Graphs;
@@ -21,7 +22,7 @@ static class PortableRows
     public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(Includes);
 
     /// <summary>All rows except the Raft voters, the level, the named leases, admin tokens, invitations, servers,
-    /// the graph log and the progress of backups and restarts.</summary>
+    /// the graph log, events, the DNS hook and the progress of backups and restarts.</summary>
     public static bool Includes(Row row) => row.Key != RaftReplica.VotersKey
         && row.Key != TableTransaction.LevelKey
         && row.Key != BackupState.Key
@@ -29,6 +30,8 @@ static class PortableRows
         && !row.Key.StartsWith(LeaseService.Prefix, StringComparison.Ordinal)
         // A token may have been revoked since the rows were saved.
         && !row.Key.StartsWith(AdminTokenService.Prefix, StringComparison.Ordinal)
+        && !row.Key.StartsWith(DashboardLinks.Prefix, StringComparison.Ordinal)
+        && !row.Key.StartsWith(AlertService.StatePrefix, StringComparison.Ordinal)
         && !row.Key.StartsWith(JoinService.Prefix, StringComparison.Ordinal)
         && !row.Key.StartsWith(GraphLog.Prefix, StringComparison.Ordinal)
         && Alarms.KindOf(row.Key) != LeaseService.Alarm;

@@ -5,6 +5,7 @@ using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.AdminTokens;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Services.Certificates;
@@ -51,6 +52,7 @@ static class ServiceDispatcher
             (CertificateCalls.Service, _) => new CertificateService(tx, input).Run(call.Action),
             (AdminTokenCalls.Service, _) => new AdminTokenService(tx, input).Run(call.Action),
             (BackupCalls.Service, _) => new BackupService(tx, input).Run(call.Action),
+            (AlertCalls.Service, _) => new AlertService(tx, input).Run(call.Action),
             (JoinCalls.Service, _) => new JoinService(tx, input).Run(call.Action),
             (SettingsCalls.Service, _) => new SettingsService(tx, input).Run(call.Action),
             (CompromiseCalls.Service, _) => new CompromiseService(tx, input).Run(call.Action),
@@ -137,7 +139,7 @@ sealed partial class RowJson : JsonSerializerContext
         ?? IamJson.Default.GetTypeInfo(type) ?? ProcessJson.Default.GetTypeInfo(type)
         ?? CertificateJson.Default.GetTypeInfo(type) ?? AdminTokenJson.Default.GetTypeInfo(type)
         ?? BackupRowJson.Default.GetTypeInfo(type) ?? JoinJson.Default.GetTypeInfo(type)
-        ?? SettingsJson.Default.GetTypeInfo(type)
+        ?? SettingsJson.Default.GetTypeInfo(type) ?? AlertJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)

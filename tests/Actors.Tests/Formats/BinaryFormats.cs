@@ -10,6 +10,7 @@ using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Ownership;
@@ -70,6 +71,9 @@ static class BinaryFormats
         ["deal.bill"] = OfFields(DealBill.Read, bill => bill.Write),
         ["deal.log"] = Of(ReadDealLog),
         ["deal.state"] = Of(bytes => DealState.Decode(bytes), state => state.Encode()),
+        ["logs.lines"] = Of(bytes => new LogBatch(default, "", 0, 0, bytes).Entries(),
+            entries => LogBatch.Of(default, "", entries).Payload, isExact: false),
+        ["logs.sample"] = Of(bytes => new { Sample = AppSample.Decode(bytes) }, read => read.Sample!.Value.Encode()),
         ["market.deal"] = OfFields(ChainDeal.Read, deal => deal.Write),
         ["market.escrow"] = OfFields(Escrow.Read, escrow => escrow.Write),
         ["recovery.keys"] = Of(bytes => SealedKeys.Open(new OwnerKey(ClusterKey), bytes)?.All),

@@ -3,6 +3,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
@@ -20,6 +21,13 @@ public sealed class GoldenBinaryTests
     /// different value. An entry can be removed once it is stored.</summary>
     static readonly (string Format, object Value)[] Additions =
     [
+        ("1001:logs.batch/1", new LogBatch(new(default, 1, SeriesKind.Samples), "n1", 2, 3, [4]) { Offset = 5 }),
+        ("logs.lines", new AppLogEntry[]
+        {
+            new(1, 2, "", 3, "text", null),
+            new(4, 5, "call", 6, "é", new("GET /", CallOutcome.Trap, "detail", TimeSpan.FromSeconds(7), 8, 9, 500)),
+        }),
+        ("logs.sample", new AppSample(1, 2, 3, 4, 5, 6, 7, 8).Encode()),
         ("catalog.amendment", new AmendmentIntent(Bytes32.Zero, Bytes32.Zero, 1, 2, default) { IsProvisional = true }),
         ("catalog.checkpoint", new TrustedCheckpoint(default, new(8, default), new(2), [Bytes32.Zero])
         { Origin = new(1), Nodes = [Multiaddr.Tcp(IPAddress.Loopback, 1, PeerId.FromEd25519(new byte[32]))] }),

@@ -18,6 +18,10 @@ public sealed class AppCommandTests(RunningNetwork network)
         Assert.Contains("n1 Greeting world", await app.WaitForLogAsync(@"n3 Greeting \u001b[2J"));
         var call = await app.CommandAsync("logs", "--call", response.Headers.GetValues("x-quil-call").Single());
         Assert.Equal(["", "Ok"], call["items"]!.AsArray().Select(line => $"{line!["outcome"]}"));
+        Assert.Single((await app.CommandAsync("logs", "--grep", "greeting WORLD"))["items"]!.AsArray());
+        Assert.Empty((await app.CommandAsync("logs", "--until", "1d"))["items"]!.AsArray());
+        Assert.Contains("version 1 of the app cli-new", await network.MustAsync("events", "ls", "--subject", app.Name));
+        Assert.Equal("ok\n", await app.GetAsync("/.quil/ready"));
         Assert.Matches("cli-new +1 +public +3/3 +2 +0", await network.MustAsync("app", "ls"));
     }
 

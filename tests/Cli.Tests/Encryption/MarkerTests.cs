@@ -117,6 +117,7 @@ public sealed class MarkerTests
         [
             ["queue", "peek", text], ["kms", "ls"], ["audit", "--resource", text, "-o", "json"],
             ["hg", "query", $"SELECT ?o {{ <urn:{round}> ?p ?o }}"],
+            ["app", "logs", $"script-{round}", "--grep", text],
             ["app", "db", "shell", $"notes-{round}", "select * from notes"],
         ];
         foreach (var node in network.Layout.Nodes)

@@ -33,6 +33,7 @@ static class MetricCatalog
             new("quil_objects"),
             new("quil_stored_bytes", Remark: "Counted every 30 s, less often in a large store."),
             new("quil_stored_blocks"),
+            new("quil_stored_log_bytes"),
             new("quil_disk_free_bytes"),
             new("quil_disk_size_bytes"),
             new("quil_replication_lag_batches"),

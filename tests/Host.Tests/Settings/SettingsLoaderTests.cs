@@ -255,7 +255,7 @@ public sealed class SettingsLoaderTests : IDisposable
         [
             "encryption", "queues", "files.scrub", "gateway.domain", "gateway.region", "gateway.signature-v2",
             "gateway.trusted-proxies", "mqtt.subscriptions-max", "p2p.relay", "acme", "admin.tls-listen", "audit",
-            "tracing", "validator", "admin.trust-network-tokens",
+            "tracing", "validator", "admin.trust-network-tokens", "dns",
         ];
         Assert.Equal(
             Properties(typeof(NodeSettings), "")
@@ -294,6 +294,18 @@ public sealed class SettingsLoaderTests : IDisposable
         Assert.Equal(new(), SettingsLoader.Read(SettingsLoader.LoadTree([], [], _ => null)).Audit);
         var tree = SettingsLoader.LoadTree([], ["quil.audit.data-access=on", "quil.audit.max-size=2MiB"], _ => null);
         Assert.Equal(new(true, 2 << 20), SettingsLoader.Read(tree).Audit);
+    }
+
+    [Fact]
+    public void The_addresses_for_DNS_are_checked()
+    {
+        Assert.Null(Read("null"));
+        Assert.Equal(["192.0.2.1", "2001:db8::1"], Read("""["192.0.2.1", "2001:DB8:0::1"]""")!);
+        Assert.All(["[example.org]", "[\"0.0.0.0\"]", "[\"10.1\"]"],
+            list => Assert.Throws<SettingsException>(() => Read(list)));
+
+        static string[]? Read(string list) => SettingsLoader.Read(
+            SettingsLoader.LoadTree([], [$"quil.dns.addresses={list}"], _ => null)).Dns.Addresses;
     }
 
     [Fact]

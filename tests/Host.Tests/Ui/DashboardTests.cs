@@ -38,7 +38,7 @@ public class DashboardTests
         Assert.StartsWith("Unhandled/user/net", result.GetProperty("letter").GetString(), StringComparison.Ordinal);
         Assert.Equal("really stop?", result.GetProperty("armed").GetString());
         Assert.InRange(result.GetProperty("actors").GetInt32(), 7, 100);
-        Assert.Equal(17, result.GetProperty("linksBefore").GetInt32());
+        Assert.Equal(18, result.GetProperty("linksBefore").GetInt32());
         Assert.Equal("n1", result.GetProperty("nameOfBusy").GetString());
         AssertChain(result);
         Assert.Equal(

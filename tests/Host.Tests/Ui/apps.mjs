@@ -32,6 +32,13 @@ await withBrowser(async newPage => {
   assert.equal(await page.locator("main img").count(), 0);
   assert.doesNotMatch(await page.content(), /canary/);
 
+  await card("Usage").locator("canvas").nth(5).waitFor();
+  for (const [text, found] of [["no such <line>", "No line contains"], ["<IMG", markup], ["", markup]]) {
+    await card("Log").getByRole("searchbox").fill(text);
+    await page.keyboard.press("Enter");
+    await see("Log", found);
+  }
+
   for (const width of [390, 1280]) {
     await page.setViewportSize({ width, height: 900 });
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
@@ -58,5 +65,12 @@ await withBrowser(async newPage => {
     await see(name, /^No /);
   await page.goBack();
   await card("page-shop").waitFor();
+
+  await page.click("nav a[href='/events']");
+  await see("History", "version 2 of the app page-shop");
+  const event = { time: "2026-01-31T20:05:09Z", state: "opened", kind: markup, message: markup, fix: markup };
+  await page.route(/network-events/, route => route.fulfill({ json: { items: [event], open: [event] } }));
+  await see("Open incidents", markup);
+  assert.equal(await page.locator("main img").count(), 0);
   assert.deepEqual(errors, []);
 });

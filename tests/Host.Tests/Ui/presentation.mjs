@@ -24,7 +24,7 @@ async function checkLoadingAndFailure(page) {
   await page.waitForSelector(".query");
   await page.route(isData, async route => route.fulfill({ status: 503, json: { error: { message: await message } } }));
   for (const name of ["", "consensus", "earnings", "shards", "files", "chat", "services", "mesh", "actors", "journal",
-    "node", "apps", "storage", "market", "machines", "members"]) {
+    "node", "apps", "storage", "market", "machines", "events", "members"]) {
     respond("an earlier failure");
     hold();
     await open(page, name);

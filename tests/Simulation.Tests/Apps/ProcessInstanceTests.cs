@@ -1,4 +1,3 @@
-using QuilActors.Actors.Apps;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -21,7 +20,7 @@ public sealed class ProcessInstanceTests : ProcessTest
 
         Assert.Equal([1, 2, 4], starts.Zip(starts.Skip(1), (last, next) => (int)(next - last).TotalSeconds));
         Assert.Matches("^CrashLoop.*web.1 exited with code 3", Get(Via).Text);
-        Assert.Matches("web.1 .* shop", Net.Ask<AppsHealth>(new GetAppsHealth(), web.Node.Index).ProcessProblem);
+        Assert.Matches("web.1 .* shop", IssuesAt(web.Node.Index));
 
         Processes.Programs["serve"] = serve;
         Net.Run(40);

@@ -3,6 +3,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
+using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Apps;
 
@@ -12,8 +13,9 @@ public abstract class ProcessTest : IDisposable
 {
     private protected const string App = "shop";
 
-    private protected ProcessTest()
+    private protected ProcessTest(HouseSettings? house = null)
     {
+        Net = new(house: house);
         Processes.Programs["serve"] = async process =>
         {
             await process.SleepAsync(0.3);
@@ -38,7 +40,7 @@ public abstract class ProcessTest : IDisposable
     private protected static AppProcess WithWorker { get; }
         = Web with { Workers = new Dictionary<string, string> { ["worker"] = "work" } };
 
-    private protected AppNetwork Net { get; } = new();
+    private protected AppNetwork Net { get; }
 
     private protected World World => Net.World;
 

@@ -56,6 +56,16 @@ public sealed class StackTests : ProcessTest
     }
 
     [Fact]
+    public void A_service_that_has_failed_is_a_health_issue_of_its_app()
+    {
+        RollOut(Deploy(Stack(Site, Db with { Restart = RestartPolicy.No })));
+        var db = Find("db");
+        db.Exit(1);
+        Net.Run(1);
+        Assert.Contains("the service db of the app shop has failed", IssuesAt(db.Node.Index));
+    }
+
+    [Fact]
     public void An_unchanged_service_writes_on_through_deploys_and_all_that_it_answered_survives_its_node()
     {
         RollOut(Deploy(Stack(Site, Db)));

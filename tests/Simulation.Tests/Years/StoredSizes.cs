@@ -1,6 +1,7 @@
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Simulation.Tests.Mishaps;
@@ -22,6 +23,7 @@ sealed class StoredSizes
     /// <summary>Histories that the product cuts at a limit which takes a test long to reach.</summary>
     static readonly Dictionary<string, long> Limits = new()
     {
+        ["rows alert/event/*"] = NetworkEvents.EventsMax,
         ["rows app-data/*/job"] = 50,
         ["rows graph/log/*"] = GraphLogService.RetainedMax,
         ["rows join/invitation/*"] = JoinService.InvitationsMax,

@@ -12,13 +12,16 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
 
     readonly Lock _lock = new();
     readonly NetworkTime _time = NetworkTime.Of(system);
-    readonly AppLogs _logs = new((long)(NodeChance.Of(system).Random.Next() >> 2));
     readonly Dictionary<long, Counters> _counters = [];
     readonly RunnerHealth _runner = new();
     readonly AppDirectory _directory = ports.Directory;
     readonly TcpConnections _tcp = ports.Tcp;
     readonly SlotGate[] _gates =
         [.. Enum.GetValues<SlotPool>().Select(pool => new SlotGate(system, LimitsOf(pool, ports)))];
+
+    /// <summary>Its numbers are below those of stored logs, so a cursor from before their level skips nothing.
+    /// </summary>
+    public AppLogs Logs { get; } = new((long)(NodeChance.Of(system).Random.Next() >> 8));
 
     /// <inheritdoc cref="RunnerHealth.Problem"/>
     public string? RunnerProblem
@@ -37,7 +40,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         lock (_lock)
         {
             _ = CountersOf(app);
-            _logs.Add(app, _time.Now.UnixMilliseconds, callId, Cut(text, TextCharsMax), null);
+            Logs.Add(app, _time.Now.UnixMilliseconds, callId, Cut(text, TextCharsMax), null);
         }
     }
 
@@ -48,13 +51,14 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
             result.FuelUsed, result.MemoryBytes, status);
         lock (_lock)
         {
-            _logs.Add(request.App, time, call.CallId, result.Log, summary);
+            Logs.Add(request.App, time, call.CallId, result.Log, summary);
             var counters = CountersOf(request.App);
-            counters.Add(summary.OutcomeName, status);
+            counters.Add(summary.OutcomeName, status, call.Duration);
             counters.Fuel += result.FuelUsed;
-            counters.Time += call.Duration;
-            if (request.App.Manifest.Process is null)
-                _runner.OnResult(result, now - call.Duration, now);
+            if (request.App.Manifest.Process is not null)
+                return;
+            counters.Sample = counters.Sample.WithUsage(call.Duration, result.MemoryBytes);
+            _runner.OnResult(result, now - call.Duration, now);
         }
     }
 
@@ -74,11 +78,19 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
     {
         var outcome = new CallSummary("", CallOutcome.Ok, "", duration, 0, 0, status).OutcomeName;
         lock (_lock)
+            CountersOf(app).Add(outcome, status, duration);
+    }
+
+    /// <summary>What the apps have served since the last call, by serial.</summary>
+    public Dictionary<long, AppSample> TakeSamples()
+    {
+        var samples = new Dictionary<long, AppSample>();
+        lock (_lock)
         {
-            var counters = CountersOf(app);
-            counters.Add(outcome, status);
-            counters.Time += duration;
+            foreach (var (serial, counters) in _counters.Where(static one => one.Value.Sample.Requests > 0))
+                (samples[serial], counters.Sample) = (counters.Sample, default);
         }
+        return samples;
     }
 
     public List<(string App, int Status, long Count)> Responses()
@@ -101,7 +113,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
                 if (serial > newestSerial || _directory.Find(counters.App)?.Serial == serial)
                     continue;
                 _counters.Remove(serial);
-                _logs.Remove(serial);
+                Logs.Remove(serial);
             }
         }
     }
@@ -109,10 +121,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
     public AppLogSlice ReadLog(AppLogRequest request)
     {
         var serial = _directory.Find(request.Query.App)?.Serial ?? -1;
-        AppLogSlice all;
-        lock (_lock)
-            all = _logs.After(serial, request.Position);
-        return all.Select(request.Query, _time.Now.UnixMilliseconds);
+        return Logs.After(serial, request.Position).Select(request.Query, _time.Now.UnixMilliseconds);
     }
 
     /// <param name="name">Empty for all apps.</param>
@@ -167,10 +176,14 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
 
         public long Fuel { get; set; }
 
-        public TimeSpan Time { get; set; }
+        public TimeSpan Time { get; private set; }
 
-        public void Add(string? outcome, int? status)
+        public AppSample Sample { get; set; }
+
+        public void Add(string? outcome, int? status, TimeSpan? duration = null)
         {
+            Time += duration.GetValueOrDefault();
+            Sample = Sample.WithRequest(isError: outcome is not (null or nameof(CallOutcome.Ok)), duration);
             if (outcome is not null)
                 Calls[outcome] = Calls.GetValueOrDefault(outcome) + 1;
             if (status is { } sent)

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>What the members' last reports mean for this node's health. Thread-safe.</summary>
-sealed class AppFindings(AppScope scope, OwnReport own, MemberQueries queries)
+sealed class AppFindings(AppScope scope, LocalApps apps, OwnReport own, MemberQueries queries)
 {
     volatile ReportingMember[] _members = [];
     volatile TcpPortStatus[] _closed = [];
@@ -18,13 +18,17 @@ sealed class AppFindings(AppScope scope, OwnReport own, MemberQueries queries)
     IEnumerable<TcpPortStatus> Unbound
         => scope.Ports.Tcp.Statuses.Where(static port => port is { Address: not null, Problem: not null });
 
-    IEnumerable<string> WarningsOfOthers => _members.Where(static one => !one.IsSelf)
-        .SelectMany(static one => one.Report?.Warnings ?? [], static (one, warning) => $"on {one.Name}, {warning}");
+    IEnumerable<HealthIssue> WarningsOfOthers =>
+        from member in _members
+        where !member.IsSelf
+        from warning in member.Report?.Warnings ?? []
+        select AppWarning($"on {member.Name}, {warning}", member.Name);
 
     public IReadOnlyList<HealthIssue> Issues() =>
     [
-        .. own.Warnings.Concat(WarningsOfOthers).Select(static warning
-            => new HealthIssue(HealthModel.Apps, false, warning, "see `quil app ps` and `quil app logs` of that app")),
+        .. apps.Failures.Select(static one => AppWarning(one.Problem, one.App)),
+        .. own.Warnings.Select(static warning => AppWarning(warning, subject: null)),
+        .. WarningsOfOthers,
         .. ReportRules.WithoutFailover(scope.Ports.Directory.All(), _members)
             .Select(static one => new HealthIssue(HealthModel.Failover, false, one.Message, one.Causes)),
         .. Unbound.Intersect(_closed).Select(static port => new HealthIssue(HealthModel.Ports,
@@ -44,4 +48,8 @@ sealed class AppFindings(AppScope scope, OwnReport own, MemberQueries queries)
             .SelectMany(static one => one.Apps ?? []).SelectMany(static app => app.Tcp ?? []).ToList();
         _closed = Array.FindAll(unbound, port => !others.Exists(port.StandsByFor));
     }
+
+    static HealthIssue AppWarning(string message, string? subject)
+        => new(HealthModel.Apps, false, message, "see `quil app ps` and `quil app logs` of that app")
+        { Subject = subject };
 }

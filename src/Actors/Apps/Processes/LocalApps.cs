@@ -21,16 +21,24 @@ sealed class LocalApps(ActorSystem system, AppPorts ports, AppMembers members)
 
     public IEnumerable<LocalInstance> Instances => All.SelectMany(app => app.Instances);
 
-    /// <summary>For the node's health: an app that keeps failing here, or that no member can run; otherwise null.
-    /// </summary>
-    public string? Problem => (
+    /// <summary>For the node's health: what keeps failing here, and what no member can run.</summary>
+    public IEnumerable<(string App, string Problem)> Failures
+        => FailedServices.Concat(FailedInstances).DistinctBy(static one => one.App);
+
+    IEnumerable<(string App, string Problem)> FailedInstances =>
         from app in All
         let plan = app.Current?.Plan
         from instance in plan?.Instances ?? []
         where instance.Member is null ? !plan.Members().Any()
             : instance.Member == members.Self && InstanceBackoff.IsCrashLoop(instance.Status)
-        select $"{instance.Name} of the app {app.Name} " + (instance.Member is null ? "has no member" : "keeps failing")
-    ).FirstOrDefault();
+        let problem = instance.Member is null ? "has no member" : "keeps failing"
+        select (app.Name, $"{instance.Name} of the app {app.Name} {problem}");
+
+    IEnumerable<(string App, string Problem)> FailedServices =>
+        from app in All
+        from service in app.Stack?.Statuses ?? []
+        where service.Trouble is not null
+        select (app.Name, $"the service {service.Name} of the app {app.Name} {service.Trouble}");
 
     /// <summary>The services and instances that approach their disk limit.</summary>
     public IEnumerable<string> DiskWarnings =>

@@ -48,7 +48,7 @@ export interface AppDetail {
   database?: AppDatabase; volume?: AppDatabase; ports?: AppPort[]; schedules?: AppSchedule[];
 }
 export interface AppLogLine { time: string; node: string; callId: string; text: string; outcome?: string }
-export interface AppLogPage { items: AppLogLine[]; unreachable: string[] }
+export interface AppLogPage { cursor: string; hasMore: boolean; items: AppLogLine[]; unreachable: string[] }
 export interface AppActor { class: string; id: string; keys: number; bytes: number; alarm?: string }
 export interface AppJob {
   id: string; state: string; over: string; round: number; rounds: number; mapped: number; objects: number;

@@ -5,21 +5,45 @@ import { time } from "./format";
 
 const linesShown = 200;
 
-/** The newest log lines of an app, from all nodes. */
+/** The newest log lines of an app, from all nodes, or the first ones that contain a text. */
 export class AppLog {
   private readonly lines = el("ol", { tabindex: "0", "aria-label": "log lines" }, el("li", {}, placeholder()));
   private readonly note = el("p", { class: "warn", role: "status" });
-  readonly root = card("Log", "app-log wide", this.lines, this.note);
+  private readonly search = el("input", { type: "search", placeholder: "Search the week", "aria-label": "search" });
+  readonly root = card("Log", "app-log wide", el("div", { class: "app-tools" }, this.search), this.lines, this.note);
   private shown = "";
+  private grep = "";
 
-  constructor(private readonly app: string) {}
+  constructor(private readonly app: string) {
+    this.search.addEventListener("change", () => {
+      [this.grep, this.shown] = [this.search.value, ""];
+      this.lines.replaceChildren();
+      void this.fetch(this.grep);
+    });
+  }
 
+  /** A search reads the whole log, so it is not repeated. */
   async load(): Promise<void> {
+    if (this.grep === "")
+      await this.fetch("");
+  }
+
+  private async fetch(grep: string): Promise<void> {
     try {
-      const { items, unreachable } = await get<AppLogPage>(`apps/${this.app}/logs?limit=${linesShown}`);
-      text(this.note, unreachable.length === 0 ? "" : `Lines are missing: no response from ${unreachable.join(", ")}.`);
+      const path = `apps/${this.app}/logs?limit=${linesShown}${grep && `&grep=${encodeURIComponent(grep)}`}`;
+      let page = await get<AppLogPage>(path);
+      const items = page.items;
+      while (page.hasMore && items.length < linesShown && grep === this.grep) {
+        page = await get<AppLogPage>(`${path}&cursor=${page.cursor}`);
+        items.push(...page.items);
+      }
+      if (grep !== this.grep)
+        return;
+      const silent = page.unreachable.join(", ");
+      text(this.note, (silent && `Lines may be missing: no response from ${silent}. `)
+        + (page.hasMore ? "Later lines match too; `quil app logs` prints them all." : ""));
       this.root.dataset.state = "ready";
-      this.show(items.slice(-linesShown));
+      this.show(grep === "" ? items.slice(-linesShown) : items);
     } catch (error) {
       text(this.note, describe(error));
       this.root.dataset.state = "failed";
@@ -37,7 +61,8 @@ export class AppLog {
       return;
     }
     this.shown = json;
-    list.replaceChildren(...items.length > 0 ? items.map(row) : [el("li", { class: "dim" }, "No log lines yet.")]);
+    const empty = this.grep === "" ? "No log lines yet." : "No line contains this text.";
+    list.replaceChildren(...items.length > 0 ? items.map(row) : [el("li", { class: "dim" }, empty)]);
     list.scrollTop = list.scrollHeight;
   }
 }

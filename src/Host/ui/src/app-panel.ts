@@ -4,6 +4,7 @@ import { jobsOf } from "./app-jobs";
 import { AppLog } from "./app-log";
 import { DatabaseCard, instancesOf } from "./app-processes";
 import { portsOf, schedulesOf, servicesOf } from "./app-stacks";
+import { AppUsage } from "./app-usage";
 import { card, el, stat, table } from "./dom";
 import { bytes, duration, group, time } from "./format";
 import { call, Listing, ServiceCard } from "./service-card";
@@ -23,6 +24,7 @@ export class AppPanel {
   private readonly settings = table(["setting", "value"], "");
   private readonly triggers = table(["kind", "source", "state"], "No triggers.");
   private readonly log: AppLog;
+  private readonly usage: AppUsage;
   private readonly database = new DatabaseCard("Database");
   private readonly volume = new DatabaseCard("Volume");
   private readonly lists: Record<ListName, ServiceCard<unknown>>;
@@ -31,6 +33,7 @@ export class AppPanel {
 
   constructor(readonly name: string, private readonly reload: () => void) {
     this.log = new AppLog(name);
+    this.usage = new AppUsage(name);
     const detail = () => this.detail!;
     const { instances, services, ports, schedules, versions, actors, letters, jobs } = this.lists = {
       instances: new ServiceCard(instancesOf(name, detail, reload)),
@@ -45,14 +48,14 @@ export class AppPanel {
     this.root = el("div", { class: "app-panel" },
       card(name, "app-summary", el("div", { class: "stats" }, ...this.stats.map(one => one.root)),
         el("p", { class: "dim" }, "Each node counts calls from its last start.")),
-      card("Nodes", "", this.nodes.root), ...optional, this.log.root, versions.root,
+      card("Nodes", "", this.nodes.root), this.usage.root, ...optional, this.log.root, versions.root,
       card("Settings", "app-settings", this.settings.root), card("Triggers", "", this.triggers.root),
       actors.root, letters.root, jobs.root);
   }
 
-  /** The log is loaded independently, because it needs no quorum. */
+  /** The log and the plots are loaded independently, because they need no quorum. */
   async load(): Promise<void> {
-    await Promise.all([this.log.load(), this.loadDetail()]);
+    await Promise.all([this.log.load(), this.usage.load(), this.loadDetail()]);
   }
 
   private async loadDetail(): Promise<void> {

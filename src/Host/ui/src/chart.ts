@@ -1,6 +1,7 @@
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 import { el, placeholder } from "./dom";
+import { time } from "./format";
 
 export interface Series { label: string; unit: string; color: string; empty: string; bars?: boolean }
 
@@ -117,6 +118,62 @@ export class YearChart extends Chart {
       }))],
     };
   }
+}
+
+export interface Mark { at: number; isFailure: boolean }
+
+/** One value over time, with a vertical line for each mark. Times are seconds since 1970. */
+export class TimeChart extends Chart {
+  private marks: Mark[] = [];
+
+  constructor(private readonly title: string) {
+    super();
+  }
+
+  set(times: number[], values: (number | null)[], marks: Mark[]): void {
+    [this.data, this.marks] = [[times, values], marks];
+    this.caption.replaceChildren();
+    this.draw(true);
+  }
+
+  protected options(color: Color, axis: uPlot.Axis): Options {
+    const line = color("--accent");
+    return {
+      title: this.title, legend: { show: false }, cursor: { show: false },
+      scales: {
+        // The newest marks come after the last point.
+        x: { range: (_u, first, last) => [first, last + (last - first) / 25] },
+        y: { range: (_u, _least, most) => [0, most * 1.1 || 1] },
+      },
+      axes: [{ ...axis, size: 26, space: 44, values: (_u, ticks) => ticks.map(tick) },
+        { ...axis, size: 44, values: (_u, ticks) => ticks.map(short) }],
+      series: [{}, {
+        stroke: line, width: 1.4, fill: `${line}22`,
+        // A value between two gaps has no line.
+        points: { show: [...this.data[1]].includes(null), size: 3, fill: line },
+      }],
+      hooks: { drawAxes: [plot => this.drawMarks(plot, color)] },
+    };
+  }
+
+  private drawMarks(plot: uPlot, color: Color): void {
+    const { ctx, bbox } = plot;
+    ctx.save();
+    ctx.lineWidth = 1.5 * devicePixelRatio;
+    for (const { at, isFailure } of this.marks) {
+      const x = plot.valToPos(at, "x", true);
+      ctx.strokeStyle = color(isFailure ? "--bad" : "--blue");
+      ctx.setLineDash(isFailure ? [] : [4, 3]);
+      ctx.stroke(new Path2D(`M${x} ${bbox.top}v${bbox.height}`));
+    }
+    ctx.restore();
+  }
+}
+
+/** The day at midnight, and otherwise the time. */
+function tick(seconds: number): string {
+  const full = time(new Date(1000 * seconds).toISOString());
+  return full.endsWith("00:00:00") ? full.slice(5, 10) : full.slice(11, 16);
 }
 
 function short(value: number): string {

@@ -5,6 +5,7 @@ import { Chat } from "./chat";
 import { Consensus } from "./consensus";
 import { el, svg, text } from "./dom";
 import { Earnings as EarningsPage } from "./earnings";
+import { Events } from "./events";
 import { Journal } from "./journal";
 import { Live } from "./live";
 import { Machines } from "./machines";
@@ -58,6 +59,7 @@ class App {
     this.menu.add("Build", "/query", "Query", new Query());
     this.menu.add("Build", "/chat", "Chat", new Chat());
     this.menu.add("Operate", "/members", "Members", new Members());
+    this.menu.add("Operate", "/events", "Events", new Events());
     this.menu.add("Operate", "/storage", "Storage", new Storage());
     this.menu.add("Operate", "/shards", "Shards", new Shards());
     this.menu.add("Earn", "/earnings", "Earnings", this.earnings);

@@ -37,5 +37,6 @@ sealed record AdminToken(string Name, string Hash, string Scope, long Created, l
         => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));
 
     /// <summary>A theft ends earlier tokens as soon as a node learns of it, whatever the node has cached.</summary>
-    static Account Issuer(Account account) => account.InEpoch(account.Keys.Current.History.CompromisedEpoch);
+    public static Account Issuer(Account account)
+        => account.InEpoch(account.Keys.Current.History.CompromisedEpoch);
 }

@@ -28,6 +28,12 @@ static class AdminTokenCalls
 
     public static Call Revoke(string name) => Call.Of(Service, nameof(Revoke), new() { ["Name"] = name });
 
+    /// <param name="token">The hash of the admin token that asks for the link.</param>
+    public static Call AddLink(string hash, string token)
+        => Call.Of(Service, nameof(AddLink), new() { ["Hash"] = hash, ["Token"] = token }).Idempotent();
+
+    public static Call UseLink(string hash) => Call.Of(Service, nameof(UseLink), new() { ["Hash"] = hash });
+
     /// <exception cref="Refusal">The call was refused.</exception>
     public static AdminTokenList Read(Answer answer) => answer.Code == Refusal.NoAction
         ? throw TableTransaction.LevelTooLow(AdminTokenService.Level, "an admin token")
@@ -40,4 +46,5 @@ sealed record AdminTokenList(IReadOnlyList<AdminToken> Tokens, long Now);
 /// <summary>Property names are a stored format.</summary>
 [JsonSourceGenerationOptions(IgnoreReadOnlyProperties = true, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(AdminTokenList))]
+[JsonSerializable(typeof(DashboardLink))]
 sealed partial class AdminTokenJson : JsonSerializerContext;

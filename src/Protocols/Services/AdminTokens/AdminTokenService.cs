@@ -19,6 +19,9 @@ sealed class AdminTokenService(TableTransaction tx, Input input)
         nameof(AdminTokenCalls.Find) => Find() is { } token ? [token] : [],
         nameof(AdminTokenCalls.List) => [.. All().OrderBy(static one => one.Name, StringComparer.Ordinal)],
         nameof(AdminTokenCalls.Revoke) => [Revoke(input.Required("Name"))],
+        nameof(AdminTokenCalls.AddLink) => AddLink(),
+        nameof(AdminTokenCalls.UseLink) => DashboardLinks.Use(tx, input.Required("Hash")) is { } hash
+            && tx.Get<AdminToken>(Prefix + hash) is { } issuer ? [issuer] : [],
         _ => throw Refusal.UnknownAction(action),
     }, tx.Now));
 
@@ -45,6 +48,12 @@ sealed class AdminTokenService(TableTransaction tx, Input input)
         tx.RequireAdminSpace();
         tx.Put(Prefix + token.Hash, token);
         return token;
+    }
+
+    AdminToken[] AddLink()
+    {
+        DashboardLinks.Add(tx, input.Required("Hash"), input.Required("Token"));
+        return [];
     }
 
     AdminToken Revoke(string name)

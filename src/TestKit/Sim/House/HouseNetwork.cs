@@ -287,6 +287,8 @@ public sealed class HouseNetwork
             TableSlackBytes = _settings.TableSlackBytes,
             Mix = _settings.Mix,
             Audit = _settings.Audit,
+            Alerts = _settings.Alerts?.Invoke(context.Node),
+            Logs = _settings.Logs,
             Storage = _settings.Storage,
             Scrub = _settings.Scrub,
             OpenBackups = (_, _) => Backups.Until(() => !context.Node.IsUp || context.Node.Starts != life),
@@ -308,6 +310,9 @@ public sealed class HouseNetwork
                 Identity = identity,
                 Version = "sim",
                 Turn = _settings.AdminTurn,
+                // Reporters must agree on the names.
+                Names = _identities.Where(_ => _settings.Alerts is not null).DistinctBy(static one => one.Address)
+                    .ToDictionary(static one => one.Address, static one => one.Name),
                 Disk = () => context.Node.Blobs.Room,
             },
             Indexes = _settings.FlushBytes is { } bytes ? new(null, context.Node.Indexes, bytes) : IndexStore.InMemory,

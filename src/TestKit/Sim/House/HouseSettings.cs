@@ -1,7 +1,9 @@
+using QuilActors.Actors;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Vdf;
@@ -83,6 +85,12 @@ public sealed record HouseSettings
 
     /// <summary>Null for nodes without an audit log.</summary>
     internal AuditSettings? Audit { get; init; }
+
+    /// <summary>Null for nodes that report no incidents.</summary>
+    internal Func<SimNode, IAlertPorts>? Alerts { get; init; }
+
+    /// <summary>Null for nodes that keep logs only in memory.</summary>
+    internal LogRetention? Logs { get; init; }
 
     /// <summary>The code of apps, which need <see cref="HasServices"/>; null for nodes that run none.</summary>
     internal SimApps? Apps { get; init; }

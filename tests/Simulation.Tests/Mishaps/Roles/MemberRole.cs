@@ -1,6 +1,8 @@
 using QuilActors.Actors;
 using QuilActors.Protocols.Admin;
+using QuilActors.Simulation.Tests.Alerts;
 using QuilActors.TestKit.Sim.Apps;
+using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
@@ -13,7 +15,14 @@ sealed class MemberRole : Role
 
     public MemberRole(
         ulong seed, SimApps apps, Func<HouseSettings, HouseSettings>? adjust = null, int backupsKept = 500)
-        : base(seed, 3, HouseSettings.FastAging with { Apps = apps, Talks = true, Audit = new() }, adjust)
+        : this(seed, apps, new OutsideServices(), adjust, backupsKept)
+    {
+    }
+
+    MemberRole(
+        ulong seed, SimApps apps, OutsideServices outside, Func<HouseSettings, HouseSettings>? adjust, int backupsKept)
+        : base(seed, 3, HouseSettings.FastAging with
+        { Apps = apps, Talks = true, Audit = new(), Logs = new(), Alerts = outside.PortsOf }, adjust)
     {
         (_apps, _objects) = (apps, new ObjectPart("objects", Cluster));
         Parts.AddRange([
@@ -23,7 +32,8 @@ sealed class MemberRole : Role
             new ProcessPart("volumes", Cluster, apps, new() { Web = "gallery", Volumes = ["/files"] }),
             new ProcessPart("stacks", Cluster, apps, SimServices.Stack(SimServices.Of("blog", "blog"))),
             new ChainPart(Cluster), new KeyEpochPart(this), new AuditPart(Cluster), new ChatPart(Cluster),
-            new BackupPart(Cluster, backupsKept), new SettingsPart(Cluster),
+            new BackupPart(Cluster, backupsKept), new SettingsPart(Cluster), new AlertPart(Cluster, outside),
+            new LogPart(Cluster),
         ]);
         Commands["quil fs check"] = _ => UploadLostObjectsAsync();
     }

@@ -42,8 +42,9 @@ sealed class AppLogMerge
         var hasMore = false;
         foreach (var member in answered)
             hasMore |= Advance(member, page.Count(one => one.Member == member));
-        return new AppLogPage([.. page.SelectMany(static one => LinesOf(one.Member, one.Entry))], Cursor(), hasMore,
-            [.. members.Except(answered).Select(static member => member.Name)]);
+        var lines = page.SelectMany(static one => LinesOf(one.Member, one.Entry)).Where(_query.Shows);
+        return new AppLogPage(
+            [.. lines], Cursor(), hasMore, [.. members.Except(answered).Select(static member => member.Name)]);
     }
 
     /// <summary>Orders by time, but keeps the order of each member's entries if its clock went back.</summary>

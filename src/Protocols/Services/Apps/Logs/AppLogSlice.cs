@@ -6,14 +6,22 @@ namespace QuilActors.Protocols.Services.Apps;
 sealed record AppLogSlice(IReadOnlyList<AppLogEntry> Entries, long Next, bool HasMore, bool HasGap)
 {
     /// <summary>Keeps a slice within one peer message even if JSON escapes every character.</summary>
-    const int BytesMax = 2 << 20;
+    public const int BytesMax = 2 << 20;
+
+    /// <summary>Joins the answers to one query from several copies of a log, each of which may lack entries.</summary>
+    public static AppLogSlice Union(IReadOnlyList<AppLogSlice> slices)
+    {
+        var cut = slices.Where(static one => one.HasMore).Min(static one => (long?)one.Next);
+        var entries = slices.SelectMany(static one => one.Entries).Where(entry => !(entry.Sequence > cut))
+            .DistinctBy(static entry => entry.Sequence).OrderBy(static entry => entry.Sequence);
+        return new([.. entries], cut ?? slices.Max(static one => one.Next), HasMore: cut is not null,
+            slices.Any(static one => one.HasGap));
+    }
 
     /// <summary>The entries that match a query and fit into a page.</summary>
     public AppLogSlice Select(AppLogQuery query, long now)
     {
-        var oldest = now - query.Since?.TotalMilliseconds ?? double.MinValue;
-        var matches = Entries.Where(entry => entry.Time >= oldest && (query.CallId ?? entry.CallId) == entry.CallId)
-            .Where(entry => query.IsOfService(entry.Text)).ToList();
+        var matches = Entries.Where(entry => query.Matches(entry, now)).ToList();
         if (query.WantsNewest)
             return this with { Entries = matches[^CountFitting(Enumerable.Reverse(matches), query.Limit)..] };
         var count = CountFitting(matches, query.Limit);

@@ -8,19 +8,35 @@ sealed record AppLogQuery(string App)
     /// <summary>The greatest age of a line.</summary>
     public TimeSpan? Since { get; init; }
 
+    /// <summary>The latest time of a line, in milliseconds since 1970.</summary>
+    public long? Until { get; init; }
+
+    /// <summary>Text that a line contains, in any case.</summary>
+    public string? Grep { get; init; }
+
     public string? CallId { get; init; }
 
     /// <summary>A service, a process type or an instance.</summary>
     public string? Service { get; init; }
 
     /// <summary>From the previous page, to get the lines that follow it. Without it, the page has the newest lines,
-    /// or the oldest ones that match <see cref="Since"/> or <see cref="CallId"/>.</summary>
+    /// or the oldest ones that match <see cref="Since"/>, <see cref="Grep"/> or <see cref="CallId"/>.</summary>
     public string? Cursor { get; init; }
 
     /// <summary>A page ends with the call that reaches this number of lines.</summary>
     public int Limit { get; init; } = 1_000;
 
-    public bool WantsNewest => Cursor is null && Since is null && CallId is null;
+    public bool WantsNewest => Cursor is null && Since is null && CallId is null && Grep is null;
+
+    public double OldestAt(long now) => now - Since?.TotalMilliseconds ?? double.MinValue;
+
+    public bool Matches(AppLogEntry entry, long now) => entry.Time >= OldestAt(now) && !(entry.Time > Until)
+        && (CallId ?? entry.CallId) == entry.CallId && IsOfService(entry.Text)
+        && (Grep is null || entry.Lines("").Any(Shows));
+
+    /// <summary>An entry can have several lines, and a member of 0.5.0 ignores these filters.</summary>
+    public bool Shows(AppLogLine line)
+        => !(line.Time > Until) && (Grep is null || line.Text.Contains(Grep, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether a line, such as <c>[web.1] ready</c>, passes the filter <see cref="Service"/>.</summary>
     public bool IsOfService(string text)

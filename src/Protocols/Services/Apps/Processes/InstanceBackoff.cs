@@ -6,15 +6,19 @@ sealed class InstanceBackoff
     /// <summary>An instance that has been ready for this long has recovered.</summary>
     public static readonly TimeSpan SteadyAfter = TimeSpan.FromSeconds(30);
 
-    const string CrashLoop = "CrashLoop";
+    public const string CrashLoop = "CrashLoop";
+
     const int CrashLoopFailures = 3, PauseSecondsMax = 30;
 
     int _failures;
 
     public TimeSpan Pause => TimeSpan.FromSeconds(Math.Clamp(Math.Pow(2, _failures - 1), 1, PauseSecondsMax));
 
+    public static bool IsCrashLoop(InstanceStatus status) => CodeOf(status.Error) == CrashLoop;
+
     /// <summary>An instance's error is stored as its code, a colon and a message.</summary>
-    public static bool IsCrashLoop(InstanceStatus status) => status.Error?.Split(':', 2) is [CrashLoop, _];
+    public static string? CodeOf(string? error)
+        => error?.Split(':', 2) is [var code, _] && code.All(char.IsAsciiLetter) ? code : null;
 
     /// <returns>The error to report.</returns>
     public string OnFailure(string error) => ++_failures < CrashLoopFailures ? error

@@ -33,6 +33,7 @@ static class ProcessRows
         tx.ClearAlarm(CommandScheduler.AlarmOf(before) ?? 0, Alarm, $"{name}/commands");
         if (CommandScheduler.AlarmOf(plan) is { } due)
             tx.SetAlarm(due, Alarm, $"{name}/commands");
+        AppAlerts.CommandsEnded(tx, serial, before, plan);
         MemberLeases.Track(tx, serial, before, plan);
         if (before.Primary() is { } old && (old.Id, old.Member) != (plan.Primary()?.Id, plan.Primary()?.Member))
             AppLeases.Revoke(tx, serial);

@@ -41,6 +41,11 @@ sealed record ServiceStatus(string Name, ServiceState State)
     /// <summary>Null while no process runs.</summary>
     public SandboxUsage? Usage { get; init; }
 
+    /// <summary>Why it needs attention, without any of its output; null if it does not.</summary>
+    public string? Trouble => State == ServiceState.Failed ? "has failed"
+        : State == ServiceState.Unhealthy ? "fails its health check"
+        : InstanceBackoff.CodeOf(Error) == InstanceBackoff.CrashLoop ? "keeps failing" : null;
+
     /// <summary>Whether its last process exited with code 0, and no other has started.</summary>
     public bool HasSucceeded => State is ServiceState.Completed or ServiceState.Restarting && Error is null;
 }

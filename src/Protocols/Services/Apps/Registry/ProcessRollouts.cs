@@ -144,6 +144,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     {
         if (Plan.Rollout?.Generation is not var (id, number, _, _))
             return;
+        AppAlerts.DeployFailed(tx, App.Name, number, error);
         error += VolumeRules.UndoHint(Plan.Rollout, Log) + VolumeRules.FirstDeployHint(Plan, Log);
         // The standby's copy lacks the discarded changes, so the old version needs no restore there.
         if (HoldsVolume && Plan is { Standby.IsReady: true, Rollout.Step: > RolloutStep.Stopping })

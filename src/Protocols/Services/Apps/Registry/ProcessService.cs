@@ -37,6 +37,9 @@ sealed class ProcessService(TableTransaction tx, Input input)
         if (MemberLeases.NextExpired(tx, member) is not { } serial)
             return;
         var rollouts = new ProcessRollouts(tx, serial);
+        if (rollouts.Plan.Instances.Exists(one
+            => one.Member == member && one.Goal == InstanceGoal.Run && !one.IsOneOff))
+            AppAlerts.FailedOver(tx, rollouts.App.Name);
         foreach (var instance in rollouts.Plan.Instances.Where(one => one.Member == member))
         {
             if (RolloutRules.OwesRelease(rollouts.Plan, instance))
@@ -121,7 +124,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
     JsonObject Cancel()
     {
         if (_request.Id == 0 || _request.Id == Plan.Rollout?.Generation.Id)
-            Rollouts.Fail("Cancelled: the rollout was cancelled");
+            Rollouts.Fail($"{AppAlerts.Cancelled}: the rollout was cancelled");
         return Commit(Plan);
     }
 

@@ -23,6 +23,7 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
             AppRows.Retire(tx, app.Serial, app.Version);
         tx.Put(AppRows.VersionKey(app.Serial, version.Number), version);
         var saved = AppFeed.Save(tx, app with { Version = version.Number });
+        AppAlerts.Deployed(tx, app.Name, version.Number);
         VersionRetention.Apply(tx, saved);
         TriggerSetup.Apply(tx, app.Serial, _old, manifest);
         ActorSetup.Apply(tx, app.Serial, _old, manifest);

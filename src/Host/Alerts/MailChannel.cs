@@ -1,0 +1,43 @@
+using MailKit.Net.Smtp;
+using MailKit.Security;
+using MimeKit;
+using QuilActors.Protocols.Alerts;
+using QuilActors.Protocols.Services.Alerts;
+
+namespace QuilActors.Host.Alerts;
+
+/// <summary>Sends a message as plain-text mail. TLS is required, except to a relay on loopback.</summary>
+static class MailChannel
+{
+    const int SubmissionPort = 587, TlsPort = 465, BodyBytesMax = 64 << 10;
+
+    public static async Task SendAsync(
+        AlertChannel channel, string network, AlertMessage message, CancellationToken cancel)
+    {
+        var url = new Uri(channel.Url);
+        var (security, port) = url.Scheme == "smtps" ? (SecureSocketOptions.SslOnConnect, TlsPort)
+            : (url.IsLoopback ? SecureSocketOptions.None : SecureSocketOptions.StartTls, SubmissionPort);
+        using var mail = Compose(channel, network, message);
+        // As for HTTPS: a revocation list that cannot be fetched must not hold back an alarm.
+        using var client = new SmtpClient { CheckCertificateRevocation = false, LocalDomain = network };
+        await client.ConnectAsync(url.IdnHost, url.Port > 0 ? url.Port : port, security, cancel);
+        if (url.UserInfo.Split(':', 2) is [var user, var password])
+            await client.AuthenticateAsync(Uri.UnescapeDataString(user), Uri.UnescapeDataString(password), cancel);
+        await client.SendAsync(mail, cancel);
+        await client.DisconnectAsync(quit: true, cancel);
+    }
+
+    static MimeMessage Compose(AlertChannel channel, string network, AlertMessage message)
+    {
+        var mail = new MimeMessage
+        {
+            From = { new MailboxAddress("QuilActors", channel.From!) },
+            Subject = AlertText.Title(network, message),
+            MessageId = $"{message.Id}.{channel.Name}@{network}",
+            Body = new TextPart("plain") { Text = AlertText.Body(network, message, BodyBytesMax) },
+            Headers = { { "Auto-Submitted", "auto-generated" } },
+        };
+        mail.To.AddRange(channel.To!.Select(static address => new MailboxAddress("", address)));
+        return mail;
+    }
+}

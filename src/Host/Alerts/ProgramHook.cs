@@ -1,0 +1,48 @@
+using System.Diagnostics;
+using QuilActors.Protocols.Services.Alerts;
+
+namespace QuilActors.Host.Alerts;
+
+/// <summary>Runs the operator's own program, with the serving addresses as its arguments.</summary>
+static class ProgramHook
+{
+    const int OutputCharsMax = 2 * DnsHook.CredentialCharsMax;
+
+    /// <param name="program">From this machine's settings, since an administrator must not choose what runs here.
+    /// </param>
+    public static async Task RunAsync(string? program, DnsUpdate update, CancellationToken cancel)
+    {
+        var start = new ProcessStartInfo(
+            program ?? throw new SendException("quil.dns.hook is not set on every server"), update.Add);
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        start.Environment.Clear();
+        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
+        start.Environment["QUIL_DNS_NAMES"] = string.Join(' ', update.Hook.Names);
+        start.Environment["QUIL_DNS_REMOVE"] = string.Join(' ', update.Remove);
+        start.Environment["QUIL_DNS_TTL"] = $"{update.Hook.TtlSeconds}";
+        start.Environment["QUIL_DNS_CREDENTIAL"] = update.Hook.Credential;
+        using var process = Process.Start(start)!;
+        try
+        {
+            process.StandardInput.Close();
+            var outputs = await Task.WhenAll(
+                ReadStartAsync(process.StandardError, cancel), ReadStartAsync(process.StandardOutput, cancel));
+            await process.WaitForExitAsync(cancel);
+            var said = update.Hook.Credential is [_, ..] secret ? outputs[0].Replace(secret, "***") : outputs[0];
+            if (process.ExitCode != 0)
+                throw new SendException($"{program} exited with code {process.ExitCode}: {said.Trim()}");
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
+    }
+
+    static async Task<string> ReadStartAsync(StreamReader output, CancellationToken cancel)
+    {
+        var text = new char[OutputCharsMax];
+        var length = await output.ReadBlockAsync(text, cancel);
+        await output.BaseStream.CopyToAsync(Stream.Null, cancel);
+        return new(text, 0, length);
+    }
+}

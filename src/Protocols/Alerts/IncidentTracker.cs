@@ -1,0 +1,73 @@
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Alerts;
+
+namespace QuilActors.Protocols.Alerts;
+
+/// <summary>Turns surveys into incidents, which are keyed by check and subject. The table has the open ones. This only
+/// remembers since when an issue has been present or absent, so a new reporter waits anew.</summary>
+sealed class IncidentTracker
+{
+    public static readonly TimeSpan OpenAfter = TimeSpan.FromMinutes(1), CloseAfter = TimeSpan.FromMinutes(2);
+
+    static readonly TimeSpan DrainedOpenAfter = TimeSpan.FromMinutes(30);
+
+    /// <summary>The warnings that a lost server causes on the others.</summary>
+    static readonly string[] Consequences =
+        [HealthModel.Quorum, HealthModel.Finality, HealthModel.Failover, HealthModel.Proofs];
+
+    /// <summary>The warnings that all members have at once.</summary>
+    static readonly string[] OfNetwork =
+    [
+        HealthModel.Quorum, HealthModel.Finality, HealthModel.Failover, HealthModel.Backup, HealthModel.Token,
+        HealthModel.Limits, HealthModel.Storage, HealthModel.Release, HealthModel.Services, HealthModel.Dns,
+    ];
+
+    Dictionary<string, TimeSpan> _presentSince = [], _absentSince = [];
+
+    /// <param name="now">Monotonic.</param>
+    /// <returns>The events to record. They are returned again until the open incidents reflect them.</returns>
+    public NetworkEvent[] Observe(IReadOnlyList<SurveyedServer> servers, NetworkEvent[] open, TimeSpan now)
+    {
+        var lost = servers.Where(static one => one is { IsReady: false, MayBeAway: false }).ToList();
+        var isExplained = lost.Count > 0 || open.Any(static one => one.Kind == NetworkEvent.Server);
+        var found = lost.Select(LossOf).Concat(servers.Where(static one => one.IsReady).SelectMany(WarningsOf))
+            .Where(one => !IsSuppressed(one)).Select(static one => one.Sanitized()).DistinctBy(KeyOf).ToList();
+        var gone = open.ExceptBy(found.Select(KeyOf), KeyOf)
+            .Where(one => !IsSuppressed(one) && !lost.Exists(server => server.Name == one.Subject)).ToList();
+        _presentSince = found.ToDictionary(KeyOf, one => _presentSince.GetValueOrDefault(one.Key, now));
+        _absentSince = gone.ToDictionary(KeyOf, one => _absentSince.GetValueOrDefault(one.Key, now));
+        return
+        [
+            .. gone.Where(one => now - _absentSince[one.Key] >= CloseAfter).Select(one => EndOf(one, servers)),
+            .. found.ExceptBy(open.Select(KeyOf), KeyOf).Where(one => now - _presentSince[one.Key] >= DelayOf(one))
+                .Select(static one => one with { State = EventState.Opened }),
+        ];
+
+        bool IsSuppressed(NetworkEvent one) => isExplained && Consequences.Contains(one.Kind);
+
+        TimeSpan DelayOf(NetworkEvent one)
+            => lost.Exists(server => server.IsDrained && server.Name == one.Subject) ? DrainedOpenAfter : OpenAfter;
+    }
+
+    static string KeyOf(NetworkEvent one) => one.Key;
+
+    /// <summary>Silence and all faults are one incident, since a server that returns goes through several.</summary>
+    static NetworkEvent LossOf(SurveyedServer server)
+        => server.Health?.Issues.First(static one => one.IsFault) is { } fault
+            ? new(NetworkEvent.Server, server.Name, $"{server.Name} cannot serve: {fault.Message}", fault.Fix)
+            : new(NetworkEvent.Server, server.Name, $"{server.Name} does not answer",
+                $"start it, or check its network; after a permanent loss, run `quil server remove {server.Name}`");
+
+    static IEnumerable<NetworkEvent> WarningsOf(SurveyedServer server) => server.Health!.Issues.Select(issue
+        => issue.Subject is not null || OfNetwork.Contains(issue.Check)
+            ? new NetworkEvent(issue.Check, issue.Subject ?? "", issue.Message, issue.Fix)
+            : new NetworkEvent(issue.Check, server.Name, $"on {server.Name}, {issue.Message}", issue.Fix));
+
+    static NetworkEvent EndOf(NetworkEvent incident, IReadOnlyList<SurveyedServer> servers)
+    {
+        var message = incident.Kind != NetworkEvent.Server ? incident.Message
+            : servers.Any(one => one.Name == incident.Subject && one.IsReady) ? $"{incident.Subject} serves again"
+            : $"{incident.Subject} is no longer an active member";
+        return new(incident.Kind, incident.Subject, message) { State = EventState.Resolved };
+    }
+}

@@ -1,0 +1,34 @@
+using QuilActors.Protocols.Services.Alerts;
+
+namespace QuilActors.Protocols.Alerts;
+
+/// <summary>Decides which servers belong in DNS. One enters after two good answers in a row, and leaves after three bad
+/// or missing ones, or when it is drained.</summary>
+sealed class ServingTracker
+{
+    const int GoodAnswers = 2, BadAnswers = 3;
+
+    Dictionary<string, (bool IsReady, int Count)> _streaks = [];
+
+    /// <summary>From a single survey.</summary>
+    public static DnsServer[] AtOnce(IReadOnlyList<SurveyedServer> servers, DnsServer[] known)
+        => Decide(servers, known, static _ => true);
+
+    /// <param name="known">As the table has them.</param>
+    public DnsServer[] Observe(IReadOnlyList<SurveyedServer> servers, DnsServer[] known)
+    {
+        _streaks = servers.DistinctBy(static one => one.Name).ToDictionary(static one => one.Name, one => (one.IsReady,
+            _streaks.TryGetValue(one.Name, out var last) && last.IsReady == one.IsReady ? last.Count + 1 : 1));
+        return Decide(servers, known, one => _streaks[one.Name].Count >= (one.IsReady ? GoodAnswers : BadAnswers));
+    }
+
+    static DnsServer[] Decide(
+        IReadOnlyList<SurveyedServer> servers, DnsServer[] known, Func<SurveyedServer, bool> isSteady) =>
+    [
+        .. from server in servers
+           let before = Array.Find(known, one => one.Name == server.Name)
+           let isServing = isSteady(server) ? server.IsReady : before?.IsServing == true
+           select new DnsServer(
+               server.Name, server.Health?.Addresses ?? before?.Addresses, isServing && !server.IsDrained),
+    ];
+}

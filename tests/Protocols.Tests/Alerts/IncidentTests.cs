@@ -1,0 +1,92 @@
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Alerts;
+using QuilActors.Protocols.Services.Alerts;
+
+namespace QuilActors.Protocols.Tests.Alerts;
+
+public sealed class IncidentTests
+{
+    static readonly HealthIssue Quorum = Warning(HealthModel.Quorum), Disk = Warning(HealthModel.Disk);
+    static readonly SurveyedServer Silent = new("n2", null);
+
+    readonly IncidentTracker _tracker = new();
+    readonly List<NetworkEvent> _open = [];
+    TimeSpan _now;
+
+    [Fact]
+    public void A_loss_with_its_effects_and_its_recovery_is_one_incident()
+    {
+        var survivor = Up("n1", Quorum, Warning(HealthModel.Finality));
+        Assert.Equal("", Run(60, survivor, Silent));
+        Assert.Equal("Opened server/n2", Run(600, survivor, Silent));
+        Assert.Equal("", Run(600, survivor, Up("n2", new HealthIssue(HealthModel.Chain, true, "behind", "wait"))));
+        Assert.Equal("", Run(120, survivor, Up("n2")));
+        Assert.Equal("Resolved server/n2", Run(600, Up("n1"), Up("n2")));
+    }
+
+    [Fact]
+    public void Issues_are_told_apart_by_check_and_subject_and_not_by_text()
+    {
+        var (backup, app) = (Warning(HealthModel.Backup), Warning(HealthModel.Apps) with { Subject = "shop" });
+        Assert.Equal("Opened disk/n1, Opened backup/, Opened apps/shop, Opened disk/n2",
+            Run(65, Up("n1", Disk, backup, app), Up("n2", Disk, backup, app)));
+        Assert.Equal("", Run(600, Up("n1", Disk with { Message = "worse" }, backup), Up("n2", Disk, app)));
+    }
+
+    [Fact]
+    public void The_incidents_of_a_silent_server_stay_open_until_it_is_removed()
+    {
+        Run(65, Up("n2", Disk));
+        Assert.Equal("Opened server/n2", Run(600, Silent));
+        Assert.Equal("Resolved disk/n2, Resolved server/n2", Run(125, Up("n1")));
+    }
+
+    [Fact]
+    public void A_drained_server_gets_half_an_hour()
+    {
+        Assert.Equal("", Run(1_800, Up("n1", Quorum), Silent with { IsDrained = true }));
+        Assert.Equal("Opened server/n2", Run(5, Up("n1", Quorum), Silent with { IsDrained = true }));
+    }
+
+    [Fact]
+    public void A_server_leaves_DNS_after_three_bad_answers_and_enters_after_two_good_ones()
+    {
+        var (tracker, known) = (new ServingTracker(), ServingTracker.AtOnce([Up("n2")], []));
+        var serving = "--+---+-++d+".Select(answer => (known = tracker.Observe(
+            [answer == '-' ? Silent : Up("n2") with { IsDrained = answer == 'd' }], known))[0].IsServing ? '1' : '0');
+        Assert.Equal("111110000101", string.Concat(serving));
+    }
+
+    [Fact]
+    public void A_former_address_is_removed_twice_and_the_last_one_never()
+    {
+        DnsServer first = new("n1", ["192.0.2.1"], true), second = new("n2", ["192.0.2.2"], true);
+        var plan = new DnsPlan(new(DnsHook.Program, ["example.org"], 30, ""), 1, [first, second], []).With([first]);
+        Assert.Equal(["192.0.2.2"], plan.After(new("refused"), 1).After(null, 2).ToUpdate()!.Remove);
+        Assert.Empty(plan.After(null, 1).After(null, 2).ToUpdate()!.Remove);
+        Assert.Null(plan.With([first with { IsServing = false }]).ToUpdate());
+
+        var drained = plan.With([first, second with { IsServing = false }]).After(null, 1_000);
+        Assert.Equal((true, false), (drained.MayLeadTo("n2", 30_999), drained.MayLeadTo("n2", 31_000)));
+    }
+
+    static HealthIssue Warning(string check) => new(check, false, "cause", "remedy");
+
+    static SurveyedServer Up(string name, params HealthIssue[] issues)
+        => new(name, new(issues, ["192.0.2.1"], HasProgram: false, HasTable: true, HasChannels: true));
+
+    string Run(int seconds, params SurveyedServer[] servers)
+    {
+        var events = new List<NetworkEvent>();
+        for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end; _now += TimeSpan.FromSeconds(5))
+        {
+            foreach (var one in _tracker.Observe(servers, [.. _open], _now))
+            {
+                events.Add(one);
+                if (_open.RemoveAll(open => open.Key == one.Key) == 0)
+                    _open.Add(one);
+            }
+        }
+        return string.Join(", ", events.Select(one => $"{one.State} {one.Key}"));
+    }
+}
