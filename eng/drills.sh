@@ -32,6 +32,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" open-compute market,jobs eng/open-compute.py
   "$1" ledger-upgrade upgrades,market eng/ledger-upgrade.py "$old"
   "$1" three-servers servers,backup,consensus eng/servers/drill.py
+  "$1" outages servers,alerts,certificates eng/servers/drill.py --outages
   "$1" servers-upgrade servers,upgrades eng/servers/drill.py --upgrade-from "$old"
   "$1" manual-setup servers eng/manual-setup.sh
   "$1" load-balancer s3 env SIZE="$(size 128 256)" eng/load-balancer.sh

@@ -2,6 +2,7 @@
 """Runs the commands of docs/operations/three-servers.md on servers that are namespaces of this machine. The part `age`
 starts from the old home of the last release, and needs x86-64. The others share a new first server with a stack.
 It needs root on Debian, a system-wide .NET, Pebble, MinIO, docker-registry, skopeo, BusyBox, and what stacks need.
+--outages also needs BIND, dig, iptables and Debian's python3-aiosmtpd.
 ../databases/network.py lists the environment variables."""
 import argparse
 import base64
@@ -25,12 +26,15 @@ from images import publish
 from layers import registry
 from machines import Computer, Server
 from network import QUIL, require, say, wait_for
+from outages import PARTS as OUTAGES
+from outages import Outages
 from providers import ADDRESS, DIRECTORY, DIRECTORY_AN_HOUR_AHEAD, Providers
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "second", "grow", "drain", "restore", "age")
 OLD_HOME = CHECKOUT / "tests/Samples/FifthRelease"
 REGISTRY_PORT = 5000
+MIRROR = f"QUIL_REGISTRY_MIRROR=http://127.0.0.1:{REGISTRY_PORT}"
 COMMANDS_MAX = 12
 USAGE, NOT_FOUND, DENIED, CONFLICT = 2, 3, 4, 5
 
@@ -77,6 +81,12 @@ class Drill:
             getattr(self, part.replace("-", "_"))()
             say(f"{part} passed")
 
+    def outages(self, parts: list[str]) -> None:
+        self.set_up()
+        self.fill_up()
+        with registry(self.work / "images", REGISTRY_PORT):
+            Outages(self.servers, self.laptop, self.providers, self.customers, MIRROR).run(parts)
+
     def start_over(self, install: str) -> None:
         for server in self.servers:
             server.destroy()
@@ -120,7 +130,7 @@ class Drill:
         shutil.copytree(Path(__file__).with_name("shop"), self.laptop.folder / "shop")
         publish(["busybox"], self.work, self.work / "images", REGISTRY_PORT)
         with registry(self.work / "images", REGISTRY_PORT):
-            self.laptop.run(f"QUIL_REGISTRY_MIRROR=http://127.0.0.1:{REGISTRY_PORT} {DEPLOY[1]}")
+            self.laptop.run(f"{MIRROR} {DEPLOY[1]}")
         self.customers.verify(self.first)
         find("cost the majority", self.first.run("quil server drain", code=CONFLICT))
 
@@ -301,11 +311,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     what = parser.add_mutually_exclusive_group()
     what.add_argument("--parts", nargs="*", choices=PARTS, default=PARTS)
+    what.add_argument("--outages", nargs="*", choices=OUTAGES, help="make servers fall silent instead")
     what.add_argument("--upgrade-from", metavar="PROGRAM", help="upgrade servers of the last release instead")
     parser.add_argument("--work", type=Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.work is None:
-        for tool in ["pebble", "pebble-challtestsrv", *(["minio"] if {"restore", "age"} & {*options.parts} else [])]:
+        needs_bucket = {"restore", "age"} & {*options.parts}
+        tools = ["named", "dig", "iptables"] if options.outages is not None else ["minio"] if needs_bucket else []
+        for tool in ["pebble", "pebble-challtestsrv", *tools]:
             require(shutil.which(tool), f"{tool} is not installed")
         isolate()
         return
@@ -315,6 +328,8 @@ def main() -> None:
     drill = Drill(options.work)
     if options.upgrade_from:
         drill.upgrade(str(build_of(options.upgrade_from)))
+    elif options.outages is not None:
+        drill.outages(options.outages or list(OUTAGES))
     else:
         drill.run(options.parts)
     say("PASSED")

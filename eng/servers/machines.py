@@ -83,12 +83,25 @@ class Server(Computer):
         self.run(line.replace("apt install", "dpkg --no-triggers --install"))
         self.run(f"mount --bind -o ro {shlex.quote(build)} /usr/lib/quil")
 
-    def restart(self, build: str = "") -> None:
+    def restart(self, build: str = "", pause: int = 0) -> None:
         """With a build, it upgrades the program meanwhile."""
-        self.run(f"start-stop-daemon --stop --retry 90 --pidfile /run/quil-{self.name}.pid")
+        self.run(f"start-stop-daemon --stop --retry 90 --pidfile /run/quil-{self.name}.pid; sleep {pause}")
         if build:
             self.run(f"mount --bind -o ro {shlex.quote(build)} /usr/lib/quil")
         self.run("quil server init --yes --quiet")
+
+    def drop_packets(self, *others: "Server") -> None:
+        """Those from and to these servers, or else all. No sender is told."""
+        peers = ",".join(one.address for one in others) or "0.0.0.0/0"
+        self.run(f"iptables -A INPUT -i eth0 -s {peers} -j DROP; iptables -A OUTPUT -o eth0 -d {peers} -j DROP")
+
+    def reconnect(self) -> None:
+        self.run("iptables -F")
+
+    def kill(self) -> None:
+        """As in a power cut, its connections are not closed."""
+        self.drop_packets()
+        self.run(f"start-stop-daemon --stop --signal KILL --pidfile /run/quil-{self.name}.pid")
 
     def destroy(self) -> None:
         """The others are not told, not even by a closed connection."""

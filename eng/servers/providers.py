@@ -43,8 +43,8 @@ class Providers(Computer):
     def start_dns(self, settings: Path) -> None:
         settings.write_text(f"nameserver {ADDRESS}\n")
         subprocess.run(["mount", "--bind", settings, "/etc/resolv.conf"], check=True)
-        self.start(f"pebble-challtestsrv -dns01 {ADDRESS}:53 -management 127.0.0.1:{DNS_CONTROL_PORT} "
-                   "-defaultIPv6= -http01= -https01= -tlsalpn01= >dns.log 2>&1")
+        self.dns = self.start(f"pebble-challtestsrv -dns01 {ADDRESS}:53 -management 127.0.0.1:{DNS_CONTROL_PORT} "
+                              "-defaultIPv6= -http01= -https01= -tlsalpn01= >dns.log 2>&1")
         wait_for("the DNS", lambda: self.point_domain_at(ADDRESS))
         for host in ("ca.example.net", "s3.example.net"):
             request(DNS_CONTROL_PORT, "/add-a", json.dumps({"host": host, "addresses": [ADDRESS]}).encode())
