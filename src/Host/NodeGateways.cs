@@ -92,7 +92,8 @@ sealed class NodeGateways(
             : cluster.Gateway.Apps;
         platform.Advertised = () => tls.Advertised(appsPorts);
         ports.Feed.PortIssues = () => (appsPorts?.Issues(hasApps: apps.Ports.Directory.Count > 0) ?? [])
-            .Concat(mqttPorts.Select(static port => port?.IssueOf(isNeeded: false)).OfType<HealthIssue>());
+            .Concat(mqttPorts.Select(static port => port?.IssueOf(isNeeded: false)).OfType<HealthIssue>()
+                .Select(static issue => issue with { Subject = "MQTT" }));
         apps.TcpPorts.Start(() => platform.Tunnels);
         tls.Renewer?.Start();
         follower?.Start(settings.Reload!.RestartAsync, line => system.Log.Info("{0}", line));

@@ -1,4 +1,5 @@
 using QuilActors.Actors.Services;
+using QuilActors.Protocols.Alerts;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Alerts;
 
@@ -12,6 +13,9 @@ sealed class AlertSender(TableClient table, IAlertPorts ports)
 
     public Task RecordAsync(NetworkEvent[] events) => CallAsync(AlertCalls.Raise([.. events.Take(EventsPerCallMax)]));
 
+    public async Task RecordAsync(TableOutage ended) => await RecordAsync(ended.Events(
+        (await table.ReadAsync()).View?.Table ?? throw new Refusal(Refusal.Unavailable, "the table cannot be read")));
+
     public async Task DeliverAsync(AlertChannel channel)
     {
         var message = AlertCalls.Read<AlertMessage>(await table.AskAsync(AlertCalls.Claim(channel.Name)));
@@ -21,7 +25,7 @@ sealed class AlertSender(TableClient table, IAlertPorts ports)
 
     public async Task BeatAsync(AlertChannel channel, ChannelOutbox outbox)
     {
-        await RecordAsync([]);
+        await CallAsync(AlertCalls.Raise());
         var failure = await SendAsync(channel, new("", []));
         if (failure is not null || outbox.Retry is not null)
             await CallAsync(AlertCalls.EndDelivery(channel.Name, 0, failure));

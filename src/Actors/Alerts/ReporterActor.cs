@@ -143,10 +143,10 @@ sealed class ReporterActor : ReceiveActor, IWithTimers
 
     void EndOutage()
     {
-        if (_outage?.Events() is not [_, ..] events)
+        if (_outage is not { Message: not null } outage)
             _outage = null;
         else if (!_rows!.Channels.Any(one => _running.Contains(one.Channel.Name)))
-            BeginCalls(RecordJob, () => _sender.RecordAsync(events), () => _outage = null);
+            BeginCalls(RecordJob, () => _sender.RecordAsync(outage), () => _outage = null);
     }
 
     void BeginCalls(string job, Func<Task> run, Action? then = null)

@@ -18,8 +18,9 @@ static class MailChannel
         var (security, port) = url.Scheme == "smtps" ? (SecureSocketOptions.SslOnConnect, TlsPort)
             : (url.IsLoopback ? SecureSocketOptions.None : SecureSocketOptions.StartTls, SubmissionPort);
         using var mail = Compose(channel, network, message);
+        using var client = message.Events is [{ Kind: NetworkEvent.Test }] ? new SmtpClient() : new LenientClient();
         // As for HTTPS: a revocation list that cannot be fetched must not hold back an alarm.
-        using var client = new SmtpClient { CheckCertificateRevocation = false, LocalDomain = network };
+        (client.CheckCertificateRevocation, client.LocalDomain) = (false, network);
         await client.ConnectAsync(url.IdnHost, url.Port > 0 ? url.Port : port, security, cancel);
         if (url.UserInfo.Split(':', 2) is [var user, var password])
             await client.AuthenticateAsync(Uri.UnescapeDataString(user), Uri.UnescapeDataString(password), cancel);
@@ -39,5 +40,18 @@ static class MailChannel
         };
         mail.To.AddRange(channel.To!.Select(static address => new MailboxAddress("", address)));
         return mail;
+    }
+
+    /// <summary>A deleted mailbox must not keep the message from the other recipients.</summary>
+    sealed class LenientClient : SmtpClient
+    {
+        const int PermanentFailure = 500;
+
+        protected override void OnRecipientNotAccepted(
+            MimeMessage message, MailboxAddress mailbox, SmtpResponse response)
+        {
+            if ((int)response.StatusCode < PermanentFailure)
+                base.OnRecipientNotAccepted(message, mailbox, response);
+        }
     }
 }

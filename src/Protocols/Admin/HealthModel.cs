@@ -57,6 +57,11 @@ static class HealthModel
         $"an older release runs on {string.Join(", ", members)}, and cannot work with this network",
         "upgrade all members to the same release");
 
+    /// <summary>Whether visitors should go elsewhere. Apps still answer with a full disk, read-only storage, or a
+    /// closed port that is not for HTTP, and all servers tend to have those faults at once.</summary>
+    public static bool StopsVisitors(HealthIssue issue)
+        => issue is { IsFault: true, Subject: null, Check: not (Disk or Storage) };
+
     /// <summary>Whether a disk has so little space that the health warns of it.</summary>
     public static bool IsLow((long Free, long Total) disk)
         => disk.Total > 0 && disk.Free * 100 <= disk.Total * FreePercentLow;

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Services.Alerts;
 namespace QuilActors.Protocols.Alerts;
 
 /// <summary>Turns surveys into incidents, which are keyed by check and subject. The table has the open ones. This only
-/// remembers since when an issue has been present or absent, so a new reporter waits anew.</summary>
+/// remembers how long an issue has been present or absent, so a new reporter waits anew.</summary>
 sealed class IncidentTracker
 {
     public static readonly TimeSpan OpenAfter = TimeSpan.FromMinutes(1), CloseAfter = TimeSpan.FromMinutes(2);
@@ -22,7 +22,14 @@ sealed class IncidentTracker
         HealthModel.Limits, HealthModel.Storage, HealthModel.Release, HealthModel.Services, HealthModel.Dns,
     ];
 
-    Dictionary<string, TimeSpan> _presentSince = [], _absentSince = [];
+    /// <summary>Short gaps do not reset the total, so a crash loop adds up.</summary>
+    readonly Dictionary<string, (TimeSpan Total, TimeSpan LastSeen)> _present = [];
+
+    /// <summary>The servers that have answered with a fault during their incident. Their silence is news.</summary>
+    readonly HashSet<string> _faulty = [];
+
+    Dictionary<string, TimeSpan> _absentSince = [];
+    TimeSpan _lastSurvey;
 
     /// <param name="now">Monotonic.</param>
     /// <returns>The events to record. They are returned again until the open incidents reflect them.</returns>
@@ -30,16 +37,19 @@ sealed class IncidentTracker
     {
         var lost = servers.Where(static one => one is { IsReady: false, MayBeAway: false }).ToList();
         var isExplained = lost.Count > 0 || open.Any(static one => one.Kind == NetworkEvent.Server);
+        // A server with a fault opens no further incident, but ends none either.
+        var lasting = lost.SelectMany(WarningsOf).Select(static one => one.Sanitized().Key);
         var found = lost.Select(LossOf).Concat(servers.Where(static one => one.IsReady).SelectMany(WarningsOf))
+            .Concat(FindSilenced(lost, open))
             .Where(one => !IsSuppressed(one)).Select(static one => one.Sanitized()).DistinctBy(KeyOf).ToList();
-        var gone = open.ExceptBy(found.Select(KeyOf), KeyOf)
+        var gone = open.ExceptBy(found.Select(KeyOf).Concat(lasting), KeyOf)
             .Where(one => !IsSuppressed(one) && !lost.Exists(server => server.Name == one.Subject)).ToList();
-        _presentSince = found.ToDictionary(KeyOf, one => _presentSince.GetValueOrDefault(one.Key, now));
+        Count(found, now);
         _absentSince = gone.ToDictionary(KeyOf, one => _absentSince.GetValueOrDefault(one.Key, now));
         return
         [
             .. gone.Where(one => now - _absentSince[one.Key] >= CloseAfter).Select(one => EndOf(one, servers)),
-            .. found.ExceptBy(open.Select(KeyOf), KeyOf).Where(one => now - _presentSince[one.Key] >= DelayOf(one))
+            .. found.ExceptBy(open.Select(KeyOf), KeyOf).Where(one => _present[one.Key].Total >= DelayOf(one))
                 .Select(static one => one with { State = EventState.Opened }),
         ];
 
@@ -49,16 +59,36 @@ sealed class IncidentTracker
             => lost.Exists(server => server.IsDrained && server.Name == one.Subject) ? DrainedOpenAfter : OpenAfter;
     }
 
+    void Count(List<NetworkEvent> found, TimeSpan now)
+    {
+        foreach (var old in _present.Where(one => now - one.Value.LastSeen >= CloseAfter))
+            _present.Remove(old.Key);
+        foreach (var key in found.Select(KeyOf))
+        {
+            var continues = _present.TryGetValue(key, out var before) && before.LastSeen == _lastSurvey;
+            _present[key] = (before.Total + (continues ? now - _lastSurvey : default), now);
+        }
+        _lastSurvey = now;
+    }
+
+    IEnumerable<NetworkEvent> FindSilenced(List<SurveyedServer> lost, NetworkEvent[] open)
+    {
+        _faulty.UnionWith(lost.Where(static one => one.Health is not null).Select(static one => one.Name));
+        _faulty.IntersectWith(open.Where(static one => one.Kind == NetworkEvent.Server).Select(one => one.Subject));
+        return lost.Where(one => one.Health is null && _faulty.Contains(one.Name))
+            .Select(static one => LossOf(one) with { Kind = NetworkEvent.Silence });
+    }
+
     static string KeyOf(NetworkEvent one) => one.Key;
 
     /// <summary>Silence and all faults are one incident, since a server that returns goes through several.</summary>
     static NetworkEvent LossOf(SurveyedServer server)
-        => server.Health?.Issues.First(static one => one.IsFault) is { } fault
+        => server.Health?.Issues.First(HealthModel.StopsVisitors) is { } fault
             ? new(NetworkEvent.Server, server.Name, $"{server.Name} cannot serve: {fault.Message}", fault.Fix)
             : new(NetworkEvent.Server, server.Name, $"{server.Name} does not answer",
                 $"start it, or check its network; after a permanent loss, run `quil server remove {server.Name}`");
 
-    static IEnumerable<NetworkEvent> WarningsOf(SurveyedServer server) => server.Health!.Issues.Select(issue
+    static IEnumerable<NetworkEvent> WarningsOf(SurveyedServer server) => (server.Health?.Issues ?? []).Select(issue
         => issue.Subject is not null || OfNetwork.Contains(issue.Check)
             ? new NetworkEvent(issue.Check, issue.Subject ?? "", issue.Message, issue.Fix)
             : new NetworkEvent(issue.Check, server.Name, $"on {server.Name}, {issue.Message}", issue.Fix));

@@ -40,7 +40,7 @@ sealed record SurveyedServer(string Name, ServerHealth? Health)
     /// <summary>It is paused, joining or leaving, so its absence is no incident.</summary>
     public bool MayBeAway { get; init; }
 
-    public bool IsReady => Health?.Issues.Any(static issue => issue.IsFault) == false;
+    public bool IsReady => Health?.Issues.Any(HealthModel.StopsVisitors) == false;
 }
 
 [JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,

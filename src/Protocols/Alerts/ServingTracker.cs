@@ -3,7 +3,7 @@ using QuilActors.Protocols.Services.Alerts;
 namespace QuilActors.Protocols.Alerts;
 
 /// <summary>Decides which servers belong in DNS. One enters after two good answers in a row, and leaves after three bad
-/// or missing ones, or when it is drained.</summary>
+/// or missing ones, or when it is drained. If none is ready, any answer is good.</summary>
 sealed class ServingTracker
 {
     const int GoodAnswers = 2, BadAnswers = 3;
@@ -17,10 +17,15 @@ sealed class ServingTracker
     /// <param name="known">As the table has them.</param>
     public DnsServer[] Observe(IReadOnlyList<SurveyedServer> servers, DnsServer[] known)
     {
+        if (!servers.Any(static one => one is { IsReady: true, IsDrained: false }))
+            servers = [.. servers.Select(WithoutIssues)];
         _streaks = servers.DistinctBy(static one => one.Name).ToDictionary(static one => one.Name, one => (one.IsReady,
             _streaks.TryGetValue(one.Name, out var last) && last.IsReady == one.IsReady ? last.Count + 1 : 1));
         return Decide(servers, known, one => _streaks[one.Name].Count >= (one.IsReady ? GoodAnswers : BadAnswers));
     }
+
+    static SurveyedServer WithoutIssues(SurveyedServer server)
+        => server.Health is { } health ? server with { Health = health with { Issues = [] } } : server;
 
     static DnsServer[] Decide(
         IReadOnlyList<SurveyedServer> servers, DnsServer[] known, Func<SurveyedServer, bool> isSteady) =>

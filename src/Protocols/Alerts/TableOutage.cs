@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
 
 namespace QuilActors.Protocols.Alerts;
@@ -9,6 +10,8 @@ sealed class TableOutage(string self, TimeSpan began)
 {
     /// <summary>By channel; null once the message has arrived.</summary>
     readonly Dictionary<string, RetryState?> _attempts = [];
+
+    long _lastEvent;
 
     /// <summary>Null until this member has to speak.</summary>
     public AlertMessage? Message { get; private set; }
@@ -31,6 +34,7 @@ sealed class TableOutage(string self, TimeSpan began)
                 $"bring back {absent}, or check the network of {self}")
             : ($"{self} reaches all servers, but the service table takes no writes", "run `quil status` on each");
         var opened = new NetworkEvent(NetworkEvent.Majority, self, cause, fix) { State = EventState.Opened };
+        _lastEvent = lastEvent;
         Message = new($"{self}-{lastEvent}", [opened.Sanitized() with { Time = now }]);
     }
 
@@ -40,14 +44,18 @@ sealed class TableOutage(string self, TimeSpan began)
     public void OnSent(string channel, SendFailure? failure, long now) => _attempts[channel]
         = failure is null ? null : RetryState.After(_attempts.GetValueOrDefault(channel), failure, now);
 
-    /// <summary>What to record afterwards. The end is sent only if somebody has heard of the beginning.</summary>
-    public NetworkEvent[] Events() => Message is not { Events: [var opened] } ? [] :
-    [
-        opened with { IsSilent = true },
-        new(NetworkEvent.Majority, self, $"{self} has a majority again")
-        {
-            State = EventState.Resolved,
-            IsSilent = !_attempts.ContainsValue(null),
-        },
-    ];
+    /// <summary>What to record afterwards. A message that has not reached all channels is then sent again, unless the
+    /// others have had a majority, and have reported this member.</summary>
+    public NetworkEvent[] Events(TableTransaction current)
+    {
+        var isReported = NetworkEvents.After(current, _lastEvent).Concat(NetworkEvents.Incidents(current))
+            .Any(one => one.Kind == NetworkEvent.Server && one.Subject == self);
+        var arrived = _attempts.Values.Count(static retry => retry is null);
+        var end = new NetworkEvent(NetworkEvent.Majority, self, $"{self} has a majority again");
+        return
+        [
+            Message!.Events[0] with { IsSilent = isReported || (arrived > 0 && arrived == _attempts.Count) },
+            end with { State = EventState.Resolved, IsSilent = isReported && arrived == 0 },
+        ];
+    }
 }

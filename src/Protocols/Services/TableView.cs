@@ -18,6 +18,8 @@ public sealed class TableView
 
     internal IReadOnlyList<Bytes32> Voters => RaftReplica.VotersOf(_turn.Rows) ?? [];
 
+    internal TableTransaction Table => _turn;
+
     internal Rows Rows => _turn.Rows;
 
     internal long LeaderTerm => _turn.LeaderClock.Term;

@@ -68,6 +68,26 @@ public sealed class AlertServiceTests
     }
 
     [Fact]
+    public void A_message_about_the_majority_that_was_lost_comes_later_unless_the_others_have_reported_the_server()
+    {
+        var outage = new TableOutage("n1", default);
+        outage.Observe([new("n2", null)], isReporter: true, lastEvent: 0, _now);
+        outage.OnSent(Ops.Name, new("no route"), _now);
+        Assert.Equal([false, false], outage.Events(Table).Select(one => one.IsSilent));
+        Do(AlertCalls.Raise(new NetworkEvent(NetworkEvent.Server, "n1", "silent") { State = EventState.Opened }));
+        Assert.Equal([true, true], outage.Events(Table).Select(one => one.IsSilent));
+    }
+
+    [Fact]
+    public void A_heartbeat_may_fail_for_ten_minutes()
+    {
+        _now += TimeSpan.MillisecondsPerDay;
+        Do(AlertCalls.EndDelivery(Ops.Name, 0, new("503")));
+        Assert.Empty(new AlertRows(Table).Issues(_now + 599_999));
+        Assert.Single(new AlertRows(Table).Issues(_now + 600_000));
+    }
+
+    [Fact]
     public void A_restore_has_the_channels_but_does_not_take_over_the_DNS_records()
     {
         Do(AlertCalls.Raise(Failed));

@@ -42,6 +42,29 @@ public sealed class IncidentTests
     }
 
     [Fact]
+    public void A_crash_loop_adds_up() => Assert.Equal(
+        ["", "", "Opened server/n2"], [Run(50, Silent), Run(10, Up("n2")), Run(50, Silent)]);
+
+    [Fact]
+    public void A_fault_ends_no_other_incident_and_does_not_hide_a_later_death()
+    {
+        var port = Warning(HealthModel.Ports) with { IsFault = true, Subject = "shop" };
+        Assert.Equal("Opened ports/shop", Run(65, Up("n2", port)));
+        Assert.Equal("Opened server/n2", Run(600, Up("n2", port, Quorum with { IsFault = true })));
+        Assert.Equal("Opened silence/n2", Run(65, Silent));
+        Assert.Equal("Resolved server/n2, Resolved silence/n2", Run(125, Up("n2", port)));
+    }
+
+    [Fact]
+    public void If_no_server_is_ready_those_that_answer_stay_in_DNS()
+    {
+        var (tracker, known) = (new ServingTracker(), ServingTracker.AtOnce([Up("n1"), Up("n2")], []));
+        for (var i = 0; i < 3; i++)
+            known = tracker.Observe([Up("n1", Quorum with { IsFault = true }), Silent], known);
+        Assert.Equal([true, false], known.Select(one => one.IsServing));
+    }
+
+    [Fact]
     public void A_drained_server_gets_half_an_hour()
     {
         Assert.Equal("", Run(1_800, Up("n1", Quorum), Silent with { IsDrained = true }));
@@ -65,6 +88,11 @@ public sealed class IncidentTests
         Assert.Equal(["192.0.2.2"], plan.After(new("refused"), 1).After(null, 2).ToUpdate()!.Remove);
         Assert.Empty(plan.After(null, 1).After(null, 2).ToUpdate()!.Remove);
         Assert.Null(plan.With([first with { IsServing = false }]).ToUpdate());
+
+        DnsServer[] mixed = [first with { IsServing = false }, second with { Addresses = ["2001:db8::2"] }];
+        Assert.Equal(["192.0.2.2"], plan.With(mixed).ToUpdate()!.Remove);
+        Assert.False(plan.After(new("refused"), 1).With(mixed).Retry!.Waits(1));
+        Assert.True(plan.After(new("429", RetryAfterMs: 9), 1).With(mixed).Retry!.Waits(9));
 
         var drained = plan.With([first, second with { IsServing = false }]).After(null, 1_000);
         Assert.Equal((true, false), (drained.MayLeadTo("n2", 30_999), drained.MayLeadTo("n2", 31_000)));

@@ -16,7 +16,7 @@ public sealed class ReporterTests : ProcessTest
     }
 
     ReporterTests(OutsideServices outside)
-        : base(new() { Alerts = outside.PortsOf, AdminTurn = TimeSpan.FromSeconds(1) })
+        : base(new() { Alerts = outside.PortsOf, KnowsNames = true, AdminTurn = TimeSpan.FromSeconds(1) })
     {
         _outside = outside;
         Net.Call(AlertCalls.AddChannel(OutsideServices.Ops)).Open();

@@ -34,7 +34,7 @@ sealed class AppFindings(AppScope scope, LocalApps apps, OwnReport own, MemberQu
         .. Unbound.Intersect(_closed).Select(static port => new HealthIssue(HealthModel.Ports,
             !IPAddress.IsLoopback(IPEndPoint.Parse(port.Address!).Address),
             $"the port {port.Port} of the app {port.App} is closed: {port.Problem}",
-            "free that port, or publish another one")),
+            "free that port, or publish another one") { Subject = port.App }),
     ];
 
     public async Task RefreshAsync()

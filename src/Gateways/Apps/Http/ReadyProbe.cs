@@ -12,7 +12,7 @@ static class ReadyProbe
     {
         if (http.Request.Path.Value != Path)
             return next(http);
-        var isServing = feed is { IsDrained: false, Status.Health.Ready: true };
+        var isServing = !feed.IsDrained && feed.Status?.Health?.Issues.Any(HealthModel.StopsVisitors) == false;
         (http.Response.StatusCode, http.Response.ContentType) = (isServing ? 200 : 503, "text/plain");
         http.Response.Headers.CacheControl = "no-store";
         return http.Response.WriteAsync(isServing ? "ok\n" : "not ready\n", http.RequestAborted);

@@ -30,8 +30,10 @@ static class DashboardLinks
         => secret.Length == 2 * (RandomBytes + MacBytes) && secret.All(char.IsAsciiHexDigitLower)
             && AdminToken.Issuer(account).HasValidMac(MacPurpose, Convert.FromHexString(secret), MacBytes);
 
-    /// <summary>Signs the sessions that these links open.</summary>
-    public static byte[] SessionKey(Account account) => AdminToken.Issuer(account).WithMac("dashboard session", [], 32);
+    /// <summary>Signs the sessions that these links open. A former member has the tokens' hashes and the earlier keys,
+    /// so each rotation ends them.</summary>
+    public static byte[] SessionKey(Account account)
+        => account.InEpoch(account.Keys.Current.Epoch).WithMac("dashboard session", [], 32);
 
     public static void Add(TableTransaction tx, string hash, string token)
     {

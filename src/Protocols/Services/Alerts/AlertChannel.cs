@@ -57,7 +57,8 @@ sealed record AlertMessage(string Id, NetworkEvent[] Events);
 sealed record SendFailure(string Error, long RetryAfterMs = 0);
 
 /// <summary>Exponential backoff after failures in a row. Times are milliseconds since 1970.</summary>
-sealed record RetryState(string Error, int Failures, long FailedAt, long PauseMs)
+/// <param name="AskedMs">The part of the pause that the service has asked for.</param>
+sealed record RetryState(string Error, int Failures, long FailedAt, long PauseMs, long AskedMs)
 {
     const long FirstPauseMs = 5_000, PauseMsMax = 5 * TimeSpan.MillisecondsPerMinute;
 
@@ -65,8 +66,8 @@ sealed record RetryState(string Error, int Failures, long FailedAt, long PauseMs
     {
         var earlier = before?.Failures ?? 0;
         var backoff = Math.Min(FirstPauseMs << Math.Min(earlier, 16), PauseMsMax);
-        return new(NetworkEvent.LineOf(failure.Error), earlier + 1, now,
-            Math.Clamp(failure.RetryAfterMs, backoff, TimeSpan.MillisecondsPerDay));
+        var asked = Math.Clamp(failure.RetryAfterMs, 0, TimeSpan.MillisecondsPerDay);
+        return new(NetworkEvent.LineOf(failure.Error), earlier + 1, now, Math.Max(asked, backoff), asked);
     }
 
     /// <summary>A clock that goes back does not prolong the pause.</summary>

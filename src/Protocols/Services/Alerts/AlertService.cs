@@ -82,7 +82,11 @@ sealed class AlertService(TableTransaction tx, Input input)
         Save(ChannelOutbox.Prefix + channel, outbox, _step switch
         {
             { Number: > 0 } when _step.Number != outbox.Claimed => outbox,
-            { Failure: { } failure } => outbox with { Retry = RetryState.After(outbox.Retry, failure, tx.Now) },
+            { Failure: { } failure } => outbox with
+            {
+                Retry = RetryState.After(outbox.Retry, failure, tx.Now),
+                ClaimedAt = outbox is { Claimed: 0, Retry: null } ? tx.Now : outbox.ClaimedAt,
+            },
             { Number: 0 } => outbox with { Retry = null },
             _ => new(outbox.Claimed),
         });

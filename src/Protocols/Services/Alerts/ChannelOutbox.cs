@@ -12,6 +12,7 @@ sealed record ChannelOutbox(long Sent)
     /// <summary>The last event of the message that is being sent; 0 if there is none.</summary>
     public long Claimed { get; init; }
 
+    /// <summary>Since when the channel has had something to send.</summary>
     public long ClaimedAt { get; init; }
 
     /// <summary>Null unless the last attempt has failed.</summary>

@@ -74,9 +74,16 @@ sealed record DnsPlan(DnsHook Hook, long Revision, DnsServer[] Servers, string[]
 
     public RetryState? Retry { get; init; }
 
+    /// <summary>The last addresses of a family stay too, since resolvers may cache their absence for hours.</summary>
     /// <returns>Null if no address would be left.</returns>
-    public DnsUpdate? ToUpdate() => AddressesOf(Servers.Where(static one => one.IsServing)) is [_, ..] serving
-        ? new(Hook, serving, [.. AddressesOf(Servers).Concat(Former).Except(serving)]) : null;
+    public DnsUpdate? ToUpdate()
+    {
+        var serving = AddressesOf(Servers.Where(static one => one.IsServing));
+        var replaced = AddressesOf(Servers).Where(one => serving.Any(other => IsIPv6(other) == IsIPv6(one)));
+        return serving is [] ? null : new(Hook, serving, [.. replaced.Concat(Former).Except(serving)]);
+
+        static bool IsIPv6(string address) => address.Contains(':');
+    }
 
     public bool Has(DnsServer[] servers)
         => servers.Length == Servers.Length && servers.Zip(Servers).All(static two => two.First.Matches(two.Second));
@@ -87,7 +94,7 @@ sealed record DnsPlan(DnsHook Hook, long Revision, DnsServer[] Servers, string[]
         Servers = servers,
         Former = [.. Former.Concat(AddressesOf(Servers)).Except(AddressesOf(servers)).TakeLast(FormerMax)],
         AppliedAt = 0,
-        Retry = ToUpdate() is null ? null : Retry,
+        Retry = Retry is null ? null : Retry with { PauseMs = Retry.AskedMs },
     };
 
     /// <summary>Runs are not fenced, so former addresses are forgotten only after a repetition.</summary>

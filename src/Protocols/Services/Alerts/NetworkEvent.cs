@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Services.Alerts;
 /// <param name="Fix">The remedy; empty if none is needed.</param>
 sealed record NetworkEvent(string Kind, string Subject, string Message, string Fix = "")
 {
-    public const string Server = "server", Majority = "majority", Test = "test", Deploy = "deploy",
+    public const string Server = "server", Majority = "majority", Silence = "silence", Test = "test", Deploy = "deploy",
         DeployFailed = "deploy-failed", AppFailover = "app-failover", CommandFailed = "command-failed";
 
     const int TextCharsMax = 500;

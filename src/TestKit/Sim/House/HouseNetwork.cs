@@ -310,8 +310,7 @@ public sealed class HouseNetwork
                 Identity = identity,
                 Version = "sim",
                 Turn = _settings.AdminTurn,
-                // Reporters must agree on the names.
-                Names = _identities.Where(_ => _settings.Alerts is not null).DistinctBy(static one => one.Address)
+                Names = _identities.Where(_ => _settings.KnowsNames).DistinctBy(static one => one.Address)
                     .ToDictionary(static one => one.Address, static one => one.Name),
                 Disk = () => context.Node.Blobs.Room,
             },

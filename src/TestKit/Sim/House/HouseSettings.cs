@@ -89,6 +89,9 @@ public sealed record HouseSettings
     /// <summary>Null for nodes that report no incidents.</summary>
     internal Func<SimNode, IAlertPorts>? Alerts { get; init; }
 
+    /// <summary>Whether nodes call each other by name, and not by address.</summary>
+    internal bool KnowsNames { get; init; }
+
     /// <summary>Null for nodes that keep logs only in memory.</summary>
     internal LogRetention? Logs { get; init; }
 
