@@ -71,7 +71,9 @@ class Outages:
     def bring_back(self, *servers: Server) -> None:
         for server in servers:
             server.reconnect()
-            server.run("quil server init --yes --quiet")
+        for starting in [server.start("quil server init --yes --quiet") for server in servers]:
+            output, _ = starting.communicate()
+            require(starting.returncode == 0, output)
         self.await_ready()
         self.await_records(self.servers)
 
@@ -99,8 +101,10 @@ class Outages:
         say("any-member passed")
 
     def short_restart(self) -> None:
-        self.reporter().restart(pause=20)
+        server, began = self.reporter(), time.monotonic()
+        server.restart(pause=10)
         self.await_ready()
+        say(f"the restart took {time.monotonic() - began:.0f} s; a minute would rightly be an incident")
         time.sleep(130)
         self.inbox.expect()
 
