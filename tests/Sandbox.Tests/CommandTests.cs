@@ -53,6 +53,30 @@ public sealed class CommandTests
     }
 
     [Fact]
+    public async Task A_failure_keeps_the_end_of_both_streams()
+    {
+        var module = ModuleOf("""
+            (call $write (i32.const 1) (i32.const 99999)) (call $write (i32.const 1) (i32.const 10))
+            (call $write (i32.const 2) (i32.const 3)) unreachable
+            """);
+        var result = await RunAsync(module, TaskOf(module));
+        Assert.Equal(TaskLimits.LogBytesMax, result.Printed.Length);
+        Assert.Equal("out\n--- standard output ---\nstdout", result.Transcript(runesEach: 6));
+    }
+
+    [Fact]
+    [Trait("speed", "slow")]
+    public async Task The_largest_module_runs()
+    {
+        var (code, module) = (ModuleOf(""), new byte[TaskLimits.ModuleBytesMax]);
+        code.CopyTo(module, 0);
+        // The rest is a custom section: its kind, its length in four bytes, and zeros.
+        using (var section = new BinaryWriter(new MemoryStream(module, code.Length + 1, 4)))
+            section.Write7BitEncodedInt(module.Length - code.Length - 5);
+        Assert.Equal(WasiOutcome.Ok, (await RunAsync(module, TaskOf(module))).Outcome);
+    }
+
+    [Fact]
     public async Task The_largest_input_and_output_pass_through_the_runner()
     {
         var module = ModuleOf("(drop (call $resize (call $create (i32.const 5)) (i64.const 0x4000000)))");
@@ -77,6 +101,7 @@ public sealed class CommandTests
     [InlineData("""(import "js" "eval" (func))""", "'eval' from 'js', which tasks do not have, and it does not export")]
     [InlineData("""(func (export "_start"))""", "does not export its memory")]
     [InlineData("""(memory (export "memory") 1) (func (export "_start")) (start 0)""", "start section")]
+    [InlineData("""(memory (export "memory") 1) (func (export "_start")) (tag)""", "WebAssembly exceptions")]
     [InlineData("""(memory (export "memory") 1) (func (export "_start"))""", "incomplete", 1)]
     public async Task Other_modules_are_refused(string fields, string reason, int bytesCut = 0)
     {

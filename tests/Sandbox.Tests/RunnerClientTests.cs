@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Sandbox.Tests;
@@ -73,6 +74,27 @@ public sealed class RunnerClientTests : IAsyncLifetime
         Assert.Contains("5 s overdue", result.Detail, StringComparison.Ordinal);
         _guest.CallLimits = null;
         await _guest.ValueAsync();
+    }
+
+    [Fact]
+    [Trait("speed", "slow")]
+    public async Task An_overdue_call_fails_at_once_but_its_runner_first_finishes_compiling_a_command()
+    {
+        await _guest.ValueAsync();
+        var hung = ProcessId;
+        await Tool.RunAsync("sh", "-c", $"kill -STOP {hung}");
+        await Eventually.TrueAsync(async () => (await Tool.RunAsync("sh", "-c", $"cat /proc/{hung}/task/*/stat"))
+            .Contains("(guest) T", StringComparison.Ordinal));
+        var module = Wasmtime.Module.ConvertText("""(module (memory (export "memory") 1) (func (export "_start")))""");
+        var compiling = _guest.Runner.Tasks.CompileAsync(
+            new(SHA256.HashData(module)), () => Task.FromResult(module), default);
+        _guest.CallLimits = _guest.Limits with { Time = TimeSpan.FromMilliseconds(1) };
+        await _guest.ExpectAsync(CallOutcome.RunnerLost);
+
+        await Tool.RunAsync("sh", "-c", $"kill -CONT {hung}");
+        await compiling.WaitAsync(Hang.Limit);
+        Assert.Null(_guest.Runner.ProcessId);
+        await Eventually.TrueAsync(() => Task.FromResult(!Directory.Exists($"/proc/{hung}")));
     }
 
     [Fact]

@@ -63,7 +63,7 @@ sealed class AppsSupervisor : Keeper, IInspectable
         Keep(SignalWatcher.Name, () => SignalWatcher.Props(_runtime.Scope));
         if (_runtime.Scope.Ports is { Tasks: { } runner, JobSlots: var slots })
         {
-            var (scope, local) = (_runtime.Scope, new LocalPlacement(runner, slots));
+            var (scope, local) = (_runtime.Scope, new LocalPlacement(Context.System, runner, slots));
             Keep(TaskSupervisor.Name, () => TaskSupervisor.Props(scope, local));
             Keep(MarketPlacement.Name, () => TaskSupervisor.Props(scope, new MarketPlacement(scope, local)));
         }

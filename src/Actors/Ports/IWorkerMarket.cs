@@ -22,7 +22,7 @@ interface IWorkerMarket
 
     /// <summary>Asks the market for the smallest deal with a worker, unless there is one.</summary>
     /// <returns>Why there will be none; null if it is under way.</returns>
-    Task<string?> RentAsync(JobWorker worker);
+    Task<WorkAttempt?> RentAsync(JobWorker worker);
 
     Task<WorkPayment> PayAsync(PayForWork payment);
 

@@ -10,7 +10,7 @@ sealed class CommandJobOptions
     const string Extension = ".wasm";
 
     /// <summary>A module that is too large is still read, since its size may not be its main problem.</summary>
-    const int ReadBytesMax = 8 * AppLimits.CodeBytesMax;
+    const int ReadBytesMax = 2 * TaskLimits.ModuleBytesMax;
 
     readonly Argument<string[]> _arguments = new("arguments")
     {
@@ -64,7 +64,7 @@ sealed class CommandJobOptions
         if (!File.Exists(path) || new FileInfo(path).Length > ReadBytesMax)
         {
             throw new CliException(ExitCode.Usage, "Usage",
-                $"'{path}' is neither an app name nor a file of up to {AppLimits.CodeBytesMax >> 20} MiB",
+                $"'{path}' is neither an app name nor a file of up to {TaskLimits.ModuleBytesMax >> 20} MiB",
                 "name a deployed app, or a .wasm file on this machine");
         }
         var module = await File.ReadAllBytesAsync(path, cancel);

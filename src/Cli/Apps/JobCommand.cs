@@ -25,6 +25,8 @@ static class JobCommand
         return Verb.Ask(context, "run", "Start a job and show its progress", async (parsed, admin, print, cancel) =>
         {
             var job = await StartAsync(parsed, admin, cancel);
+            if (job.Warning is { } warning)
+                context.Complain($"warning: {Plain.Line(warning)}");
             if (parsed.GetValue(detach))
                 Print(context, print, job);
             else
@@ -120,7 +122,7 @@ static class JobCommand
             ("input", job.Over), ("output", job.Out),
             ("started", print.Time(job.Started)), ("ended", job.Ended is { } ended ? print.Time(ended) : null),
             ("result", job.Result), ("error", JobProgress.ErrorOf(job)), ("all errors", command?.Errors),
-            .. MarketJobReport.Lines(job.Market),
+            ("warnings", command?.Logs), .. MarketJobReport.Lines(job.Market),
         ];
         print.One(job, Json.AppJobView,
             [.. lines.Where(line => line.Value is not null).Select(line => (line.Name, line.Value!))]);

@@ -37,16 +37,22 @@ sealed class CommandJobEndpoints(AdminContext context) : ICommandPalette
         spec.Check();
         CommandModule.Check(request.Name, request.Module);
         await context.Services!.RequireLevelAsync(ChainLevel.Resilience, JobService.CommandFeature, cancel);
+        if (request.Module.Length > AppLimits.CodeBytesMax)
+        {
+            await context.Services.RequireLevelAsync(
+                ChainLevel.Longevity, $"a module above {AppLimits.CodeBytesMax >> 20} MiB", cancel);
+        }
         if (await platform.Objects.ListAsync(IAppObjects.Root, spec.Over.Bucket, spec.Over.Prefix, null, cancel) is [])
             throw spec.Over.NoObjects();
-        if (command.Market is not null)
-            await MarketJobs.RequireWorkersAsync(context, command, platform.Tasks.Engine);
+        var warning = command.Market is null ? null
+            : await MarketJobs.CheckAsync(context, command, platform.Tasks.Engine);
         var shared = await ReadSharedAsync(request, spec, platform.Objects, cancel);
         await platform.Tasks.CompileAsync(command.ModuleHash, () => Task.FromResult(request.Module), cancel);
         await AppJobEndpoints.CreateOutputAsync(context, spec, cancel);
         spec = spec with { Command = command with { Shared = shared?.File } };
-        return DetailsOf(await platform.Deployer.StoreAsync(shared is null ? [module] : [module, shared],
-            lease => AskAsync<JobRow>(http, JobCalls.Start(new(spec, lease))), cancel));
+        var job = await platform.Deployer.StoreAsync(shared is null ? [module] : [module, shared],
+            lease => AskAsync<JobRow>(http, JobCalls.Start(new(spec, lease))), cancel);
+        return DetailsOf(job) with { Warning = warning };
     }
 
     static CommandSpec CommandOf(CommandJobRequest request, AppFile module)
@@ -96,6 +102,7 @@ sealed class CommandJobEndpoints(AdminContext context) : ICommandPalette
             Arguments = job.Spec.Command!.Arguments,
             Failures = job.Failures?.Select(static one => new TaskFailureView(one.Key, one.Error, one.Log)).ToList(),
             Errors = job.Failed == 0 ? null : $"{job.Spec.Out.Bucket}/{TaskKeys.ErrorsOf(job.Spec)}",
+            Logs = job.HasLogs ? $"{job.Spec.Out.Bucket}/{TaskKeys.LogsOf(job.Spec)}" : null,
         };
         return summary with { Command = command, Market = MarketJobs.ViewOf(job) };
     }

@@ -20,8 +20,9 @@ static class MarketJobs
             request.CheckRate ?? MarketSpec.DefaultCheckRate),
     };
 
+    /// <returns>A warning if the account cannot pay the whole budget.</returns>
     /// <exception cref="Refusal">The job would find no workers.</exception>
-    public static async Task RequireWorkersAsync(AdminContext context, CommandSpec command, Bytes32 engine)
+    public static async Task<string?> CheckAsync(AdminContext context, CommandSpec command, Bytes32 engine)
     {
         var answer = await context.Actors.Storage.Ask<object>(new GetJoinedMarket(), StorageCommand.Timeout);
         if (answer is StorageRefused(var kind, var message))
@@ -32,6 +33,8 @@ static class MarketJobs
             throw new Refusal(Refusal.Unavailable, $"the market cannot be read: {read.Failure}");
         if (new WorkerChoice(read.Value.Offers, OfferAddresses.Of(market.File), command, engine).Problem is { } problem)
             throw new Refusal(AppCalls.Conflict, problem);
+        return await market.Client.AccountAsync(market.Account) is { Value: { } position }
+            ? new FreeMoney(position, market.File.Terms, market.BudgetUnits).WarningFor(command.Market!.Budget) : null;
     }
 
     public static JobMarketView? ViewOf(JobRow job)

@@ -12,8 +12,10 @@ static class AdminRequest
     /// <exception cref="AdminException">It is larger than the route allows.</exception>
     public static Task<T?> ReadAsync<T, TResponse>(this AdminRoute<T, TResponse> route, HttpContext http)
         where T : class
-        => ReadJsonAsync(
-            http.Request.Body, route.Request, route.RequestBytesMax, http.RequestAborted, AuditedRequest.Of(http));
+    {
+        var bytesMax = (int)Math.Min(route.RequestBytesMax, http.Request.ContentLength ?? long.MaxValue);
+        return ReadJsonAsync(http.Request.Body, route.Request, bytesMax, http.RequestAborted, AuditedRequest.Of(http));
+    }
 
     /// <inheritdoc cref="ReadAsync"/>
     public static async Task<T?> ReadJsonAsync<T>(

@@ -23,7 +23,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly TaskCompletionSource<AppPlatform> _platform = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly Meter _meter = new("quil.apps");
     readonly NodeSettings _settings;
-    readonly Lazy<RunnerClient> _runner;
+    readonly Lazy<RunnerClient> _runner, _taskRunner;
     readonly Lazy<IProcessSandbox> _sandbox;
     readonly Lazy<IVolumeFiles> _volumes;
     readonly Func<long> _spareBytes;
@@ -50,8 +50,8 @@ sealed class NodeApps : IAsyncDisposable
         NodeSandbox.DeleteLeftovers(settings, FolderOf("processes"));
         foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(LastCopies.In(FolderOf("volumes"))))
             warn($"{kept} is kept in plain text, as its log was unreadable; delete it once the app runs elsewhere");
-        _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
-            async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn));
+        // Separate processes, so that a task that ends its runner fails no call of an app.
+        (_runner, _taskRunner) = (new(() => NewRunner(warn)), new(() => NewRunner(text => warn($"jobs: {text}"))));
         _members = new(
             settings, () => Ports!.Directory.All(), FetchMembersAsync, Dns.GetHostAddressesAsync, TimeProvider.System);
         _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes"), _members));
@@ -64,7 +64,7 @@ sealed class NodeApps : IAsyncDisposable
         {
             Slots = settings.Apps.Slots,
             JobSlots = Math.Max(1, Environment.ProcessorCount / 2),
-            Tasks = new(() => _runner.Value.Tasks),
+            Tasks = new(() => _taskRunner.Value.Tasks),
             Processes = new(() => new(_sandbox.Value, deferred, deferred, MachineMemory.Available)
             {
                 IsDiskFull = () => DiskPolicy.IsExhausted(Disk()),
@@ -124,6 +124,8 @@ sealed class NodeApps : IAsyncDisposable
             await _streams.DisposeAsync();
         if (_runner is { IsValueCreated: true, Value: IAsyncDisposable runner })
             await runner.DisposeAsync();
+        if (_taskRunner.IsValueCreated)
+            await _taskRunner.Value.DisposeAsync();
         if (_volumes is { IsValueCreated: true, Value: IAsyncDisposable volumes })
             await volumes.DisposeAsync();
         if (_sandbox is { IsValueCreated: true, Value: IAsyncDisposable sandbox })
@@ -132,6 +134,9 @@ sealed class NodeApps : IAsyncDisposable
         DeletePlainCopies("volumes", "uploads", "processes/archives");
         _meter.Dispose();
     }
+
+    RunnerClient NewRunner(Action<string> warn) => new(RunnerClient.CacheFolder(FolderOf("code")),
+        async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn);
 
     async Task<IReadOnlyList<AppMember>> FetchMembersAsync()
         => await (await _platform.Task).Client.FindMembersAsync() is { } directory

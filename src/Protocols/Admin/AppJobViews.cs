@@ -11,7 +11,7 @@ sealed record AppJobRequest(string Over, string Out, int? Rounds = null);
 
 /// <summary>A request to run a WASI command once for each object.</summary>
 /// <param name="Name">The program's name, which it gets before its arguments.</param>
-/// <param name="Module">The WebAssembly module, of up to 32 MiB, in Base64.</param>
+/// <param name="Module">The WebAssembly module, of up to 128 MiB, in Base64.</param>
 /// <param name="Over">The input, as <c>BUCKET</c> or <c>BUCKET/PREFIX</c>.</param>
 /// <param name="Out">Where the outputs go, in the same form. The bucket is created if it is missing.</param>
 sealed record CommandJobRequest(string Name, byte[] Module, string Over, string Out)
@@ -38,7 +38,7 @@ sealed record CommandJobRequest(string Name, byte[] Module, string Over, string 
 /// <summary>A task that has failed.</summary>
 /// <param name="Key">The key of its object.</param>
 /// <param name="Error">The error's name and its cause.</param>
-/// <param name="Log">The end of its error output.</param>
+/// <param name="Log">The end of its error output, and then that of its standard output.</param>
 sealed record TaskFailureView(string Key, string Error, string Log);
 
 /// <summary>The command of a job, and what its tasks have done.</summary>
@@ -58,6 +58,9 @@ sealed record JobCommandView(string Name, string Sha256, bool IsListed, int Reus
 
     /// <summary>Bucket and prefix of the failed tasks' errors; absent in a list.</summary>
     public string? Errors { get; init; }
+
+    /// <summary>Bucket and prefix of the error output of successful tasks; absent in a list, or without any.</summary>
+    public string? Logs { get; init; }
 }
 
 /// <summary>A job and its progress.</summary>
@@ -87,6 +90,9 @@ sealed record AppJobView(
 
     /// <summary>The key of the object that the error concerns.</summary>
     public string? ErrorKey { get; init; }
+
+    /// <summary>Why it may not finish; only in the answer to its start.</summary>
+    public string? Warning { get; init; }
 
     /// <summary>Absent for the job of an app.</summary>
     public JobCommandView? Command { get; init; }

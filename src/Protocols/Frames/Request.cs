@@ -33,6 +33,7 @@ public enum RequestKind : byte
     ReplaceKey = 24,
     RaiseLevel = 25,
     Redeem = 26,
+    ReleaseAllowance = 27,
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>

@@ -11,7 +11,7 @@ static class CommandJobRoutes
     {
         Commands = "quil app job run",
         RequiredFields = ["name", "module", "over", "out"],
-        RequestBytesMax = (AppLimits.CodeBytesMax / 3 * 4) + (1 << 20),
+        RequestBytesMax = (TaskLimits.ModuleBytesMax / 3 * 4) + (1 << 20),
         IsLongRunning = true,
     };
 

@@ -55,6 +55,20 @@ sealed class ConnectionPool(IRunnerHandle runner)
             return _open.Count == 0 ? 0 : _open.Max(connection => connection.CheckOverdue());
     }
 
+    /// <summary>If a command is being compiled, fails all other requests.</summary>
+    /// <returns>Whether one is.</returns>
+    public bool TryKeepOnlyCompilations()
+    {
+        lock (_gate)
+        {
+            if (!_open.Any(static connection => connection.IsCompiling))
+                return false;
+            foreach (var other in _open.Where(static connection => !connection.IsCompiling).ToList())
+                other.Abort();
+            return true;
+        }
+    }
+
     public void CloseIdle(TimeSpan idleTime)
     {
         lock (_gate)

@@ -14,6 +14,9 @@ sealed class RunnerConnection(FrameChannel channel) : IDisposable
     /// <summary>Whether the runner may have received the current call.</summary>
     public bool HasSentCall { get; private set; }
 
+    /// <summary>It loads a command, which can take minutes, and is not overdue.</summary>
+    public bool IsCompiling { get => field && _overdueChecks == 0; private set; }
+
     public long IdleSince { get; set; }
 
     /// <summary>Returns how many checks in a row have found that the runner owes a frame past the deadline.</summary>
@@ -23,16 +26,17 @@ sealed class RunnerConnection(FrameChannel channel) : IDisposable
     /// <exception cref="Refusal">The program cannot be loaded.</exception>
     public async Task<LoadedProgram> LoadAsync(ProgramSource source)
     {
-        _deadline = After(2 * Compiler.TimeMax);
+        (_deadline, IsCompiling) = (After(2 * Compiler.TimeMax), source.IsCommand);
         await channel.Write(source).SendAsync();
         var frame = await channel.ReceiveAsync();
         return frame.Kind == FrameKind.Refused ? throw frame.ReadRefusal() : frame.ReadLoaded();
     }
 
     /// <summary>Returns null if the program is not loaded.</summary>
-    public async Task<GuestResult?> RunAsync(CallRequest request, IGuestHost? host, CancellationToken cancel)
+    public async Task<GuestResult?> RunAsync(
+        CallRequest request, IGuestHost? host, TimeSpan grace, CancellationToken cancel)
     {
-        (_deadline, _overdueChecks, HasSentCall) = (After(request.Limits.Time), 0, false);
+        (_deadline, _overdueChecks, HasSentCall) = (After(request.Limits.Time + grace), 0, false);
         await channel.Write(request).SendAsync();
         HasSentCall = true;
         var frame = await channel.ReceiveAsync(cancel);
@@ -41,6 +45,9 @@ sealed class RunnerConnection(FrameChannel channel) : IDisposable
         _deadline = NoDeadline;
         return frame.Kind == FrameKind.NotLoaded ? null : frame.ReadResult();
     }
+
+    /// <inheritdoc cref="FrameChannel.Abort"/>
+    public void Abort() => channel.Abort();
 
     public void Dispose() => channel.Dispose();
 

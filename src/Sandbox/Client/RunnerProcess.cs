@@ -55,15 +55,16 @@ sealed class RunnerProcess
 
     /// <summary>Returns null if the call did not start, because the program is not loaded or the runner was gone.
     /// </summary>
+    /// <param name="grace">How long after its time limit the call becomes overdue.</param>
     /// <param name="cancel">Closes the connection, which stops a task.</param>
     public async Task<GuestResult?> TryRunAsync(
-        CallRequest request, IGuestHost? host, CancellationToken cancel = default)
+        CallRequest request, IGuestHost? host, TimeSpan grace = default, CancellationToken cancel = default)
     {
         var (connection, isReusable) = (_connections.TakeIdle(), false);
         try
         {
             connection ??= await _connections.ConnectAsync();
-            var result = await connection.RunAsync(request, host, cancel);
+            var result = await connection.RunAsync(request, host, grace, cancel);
             isReusable = true;
             return result;
         }
@@ -96,6 +97,9 @@ sealed class RunnerProcess
         await using var checks = new Timer(_ => Check(), null, CheckInterval, CheckInterval);
         await Task.WhenAny(process.Exited, _endReason.Task);
         End("ended");
+        // The next runner finds the compiled code in the cache.
+        while (!process.Exited.IsCompleted && !stop.IsCancellationRequested && _connections.TryKeepOnlyCompilations())
+            await Task.WhenAny(process.Exited, Task.Delay(CheckInterval, stop));
         var exit = await process.StopAsync();
         _connections.Close();
         if (!stop.IsCancellationRequested)

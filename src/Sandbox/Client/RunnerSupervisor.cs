@@ -12,6 +12,9 @@ sealed class RunnerSupervisor(StartRunner start, Action<string> warn) : IAsyncDi
     Task<RunnerProcess>? _starting;
     volatile RunnerProcess? _latest;
 
+    // An earlier runner may still be finishing a compilation.
+    Task[] _ends = [];
+
     public RunnerProcess? Current => _latest is { IsAlive: true } runner ? runner : null;
 
     /// <exception cref="Refusal">The runner did not start.</exception>
@@ -37,8 +40,7 @@ sealed class RunnerSupervisor(StartRunner start, Action<string> warn) : IAsyncDi
         await _stop.CancelAsync();
         if (_starting is Task starting)
             await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_latest is { } runner)
-            await runner.Ended;
+        await Task.WhenAll(_ends);
     }
 
     async Task<RunnerProcess> StartAsync()
@@ -46,7 +48,9 @@ sealed class RunnerSupervisor(StartRunner start, Action<string> warn) : IAsyncDi
         try
         {
             await Task.Delay(_backoff.NextDelay(_age.Elapsed), _stop.Token);
-            return _latest = await RunnerProcess.StartAsync(start, warn, _stop.Token);
+            var runner = await RunnerProcess.StartAsync(start, warn, _stop.Token);
+            _ends = [.. _ends.Where(static end => !end.IsCompleted), runner.Ended];
+            return _latest = runner;
         }
         catch (Exception) when (_stop.IsCancellationRequested)
         {

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Sandbox;
 
@@ -9,10 +8,14 @@ sealed class TaskRunner(RunnerSupervisor runners, Func<ProgramSource, Task<Loade
 {
     const int LoadsMax = 2;
 
-    /// <summary>All tasks together get the processor share of one app.</summary>
+    /// <summary>Stands for the app in the runner's scheduler.</summary>
     const string Share = "_tasks";
 
     const string ModuleName = "the module";
+
+    /// <summary>Nobody waits for a task as for a request, and ending the runner would fail those of other jobs.
+    /// </summary>
+    static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
     readonly LoadQueue _loads = new(new(2));
 
@@ -30,7 +33,8 @@ sealed class TaskRunner(RunnerSupervisor runners, Func<ProgramSource, Task<Loade
             new(task.Fuel, task.MemoryBytes, timeout), task.ComputeId(), WasiTask.StartedAt, IsFresh: true, Share);
         for (var loads = 0; ; loads++)
         {
-            if (runners.Current is { } runner && await runner.TryRunAsync(request, host: null, cancel) is { } result)
+            if (runners.Current is { } runner
+                && await runner.TryRunAsync(request, host: null, Grace, cancel) is { } result)
                 return ResultOf(result);
             if (loads == LoadsMax)
                 throw new Refusal(Refusal.Unavailable, "the app runner could not keep the module loaded");
@@ -46,7 +50,7 @@ sealed class TaskRunner(RunnerSupervisor runners, Func<ProgramSource, Task<Loade
 
     static WasiResult ResultOf(GuestResult call) => call.Outcome switch
     {
-        CallOutcome.Ok when Canonical.TryRead<WasiResult>(call.Output.Bytes.Span, out var result) => result,
+        CallOutcome.Ok when WasiResult.Decode(call.Output.Bytes.Span) is { } result => result,
         CallOutcome.Ok => WasiResult.Failure(WasiOutcome.RunnerLost, "the app runner sent a malformed result"),
         _ => WasiResult.Failure(WasiOutcome.RunnerLost, call.Detail),
     };

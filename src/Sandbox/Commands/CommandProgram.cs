@@ -58,7 +58,8 @@ sealed class CommandProgram : IGuestProgram
         });
         var ended = call.WithUsage(failure ?? new(CallOutcome.Ok)) with { Log = files.Log };
         var result = failure is null && call.ExitCode == 0 ? files.Collect() : FailureOf(task, ended, call.ExitCode);
-        return result with { ExitCode = call.ExitCode, Fuel = ended.FuelUsed, Log = ended.Log };
+        var printed = result.Outcome == WasiOutcome.Ok ? "" : files.Printed;
+        return result with { ExitCode = call.ExitCode, Fuel = ended.FuelUsed, Log = ended.Log, Printed = printed };
     }
 
     /// <summary>Initial data is mapped on some systems and copied on others, which must not affect the result. No code

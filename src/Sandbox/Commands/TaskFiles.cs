@@ -16,8 +16,9 @@ sealed class TaskFiles
         (_output, _errors) = (_files.NewNode(NodeType.Stream), _files.NewNode(NodeType.Stream));
     }
 
-    public string Log
-        => Encoding.UTF8.GetString(_errors.Content.Span[^Math.Min(_errors.Content.Length, TaskLimits.LogBytesMax)..]);
+    public string Log => EndOf(_errors);
+
+    public string Printed => EndOf(_output);
 
     /// <exception cref="GuestFault">There are too many folders.</exception>
     public void Mount(WasiTask task, Linker linker)
@@ -55,6 +56,9 @@ sealed class TaskFiles
             : WasiResult.Failure(WasiOutcome.BadOutput, $"a path in /out may have {TaskFile.PathBytesMax} bytes, no "
                 + $"backslashes or control characters, and not the name of standard output: {bad}");
     }
+
+    static string EndOf(MemoryNode stream)
+        => Encoding.UTF8.GetString(stream.Content.Span[^Math.Min(stream.Content.Length, TaskLimits.LogBytesMax)..]);
 
     /// <summary>A folder whose path is too long counts as a file, which bounds the recursion and fails the task.
     /// </summary>

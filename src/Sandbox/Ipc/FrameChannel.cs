@@ -10,7 +10,7 @@ namespace QuilActors.Sandbox;
 /// methods and the node the asynchronous ones. All throw <see cref="IOException"/> when the peer is gone.</summary>
 sealed class FrameChannel(NetworkStream stream) : IDisposable
 {
-    const int HeaderBytes = 5, BufferBytes = 32 << 10, PayloadBytesMax = TaskLimits.EncodedBytesMax;
+    const int HeaderBytes = 5, BufferBytes = 32 << 10, PayloadBytesMax = TaskLimits.ModuleBytesMax + (1 << 20);
 
     readonly byte[] _input = new byte[BufferBytes];
     ArrayBufferWriter<byte> _output = new();
@@ -56,6 +56,19 @@ sealed class FrameChannel(NetworkStream stream) : IDisposable
         if (!missing.IsEmpty)
             await stream.ReadExactlyAsync(missing, cancel);
         return frame;
+    }
+
+    /// <summary>Fails the request that is under way, as if the peer were gone.</summary>
+    public void Abort()
+    {
+        try
+        {
+            stream.Socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (SocketException)
+        {
+            // The peer is gone already.
+        }
     }
 
     public void Dispose() => stream.Dispose();

@@ -7,7 +7,7 @@ namespace QuilActors.Sandbox;
 /// <summary>Compiles a module in a process of its own, because a compilation cannot be interrupted.</summary>
 static class Compiler
 {
-    const int InvalidModuleExit = 2, MemoryGibibytesMax = 4;
+    const int InvalidModuleExit = 2, TooSlowExit = 3, MemoryGibibytesMax = 4;
 
     /// <summary>Processor time. A slow machine needs a third of this rate for a module that is all code.</summary>
     const int SecondsPerMebibyte = 15, SecondsAtLeast = 120;
@@ -35,6 +35,8 @@ static class Compiler
         {
             0 => code.ToArray(),
             InvalidModuleExit when isUserCode => throw new Refusal(IGuestRunner.InvalidCode, $"{name}: {reason}"),
+            TooSlowExit when isUserCode => throw new Refusal(IGuestRunner.InvalidCode, $"{name}: {reason}")
+            { Reason = IGuestRunner.FaultOfNode },
             var exit => throw new Refusal(Refusal.Unavailable, $"compiling {name} failed: {reason} (exit code {exit})"),
         };
     }
@@ -78,7 +80,9 @@ static class Compiler
         parent.Start();
         while (!parent.Join(TimeSpan.FromMilliseconds(200)))
         {
-            if (ExceededLimit(Environment.CpuUsage.TotalTime, Environment.WorkingSet, moduleBytes) is { } limit)
+            if (ExceededLimit(Environment.CpuUsage.TotalTime, memoryBytes: 0, moduleBytes) is { } time)
+                Exit(TooSlowExit, $"compiling takes more than {time} here; use a smaller module or a faster machine");
+            if (ExceededLimit(TimeSpan.Zero, Environment.WorkingSet, moduleBytes) is { } limit)
                 Exit(InvalidModuleExit, $"compiling takes more than {limit}; build a smaller, optimized module");
             if (age.Elapsed > TimeMax)
                 Exit(1, "the machine is too busy");

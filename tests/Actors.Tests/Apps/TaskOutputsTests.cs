@@ -43,7 +43,7 @@ public sealed class TaskOutputsTests
             [.. Enumerable.Range(0, files).Select(number => new TaskFile($"{name}-{number}", new byte[] { 1 }))]);
         var outputs = OutputsWith(leaseChecks);
         await outputs.LoadAsync();
-        await outputs.StoreAsync(TaskRecord.Of(name, new(result)), result.Files);
+        await outputs.StoreAsync(TaskRecord.Of(name, new(result)), result.Files, log: "");
     }
 
     /// <param name="leaseChecks">How often the lease is still found to be held.</param>

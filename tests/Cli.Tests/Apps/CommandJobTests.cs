@@ -39,6 +39,8 @@ public sealed class CommandJobTests(RunningNetwork network)
         var (exit, output, error) = await network.RunAsync("", run);
         Assert.True(exit == ExitCode.Failed, error);
         Assert.Contains("b: ExitError: the program exited with status 1\n  bad", output, StringComparison.Ordinal);
+        Assert.Contains("--- standard output ---\n  bad", output, StringComparison.Ordinal);
+        Assert.Contains("echo-out/.quil-tasks/logs/", output, StringComparison.Ordinal);
 
         await PutAsync("b", "better");
         var id = $"{JsonNode.Parse(await network.MustAsync([.. run, "--detach", "-o", "json"]))!["id"]}";

@@ -1,6 +1,7 @@
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Peers;
@@ -28,6 +29,15 @@ public sealed class VoucherRulesTests
     Escrow Holder => _market.EscrowOf(_holder);
 
     ChainDeal Deal => _market.DealOf(_account, _holder);
+
+    [Fact]
+    public void No_allowance_is_released_before_its_level()
+    {
+        var request = new PricedRequest(new ReleaseAllowance(_account.Key, _holder.Key, 0, Allowance))
+            .ToRequest(default, 0, 1, _account.Key);
+        Assert.False(MarketRules.IsWellFormed(request, ChainLevel.Resilience, SignatureScheme.Ed25519));
+        Assert.True(MarketRules.IsWellFormed(request, ChainLevel.Longevity, SignatureScheme.Ed25519));
+    }
 
     [Fact]
     public void A_voucher_pays_only_what_it_adds_once_a_period_and_up_to_the_allowance()

@@ -1,6 +1,7 @@
 using System.Text;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Services;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
@@ -26,7 +27,7 @@ public sealed class CommandJobTests : IDisposable
             var input = Encoding.UTF8.GetString(task.Input.Span);
             _runs.Add((node, input));
             return input == "bad" ? WasiResult.Failure(WasiOutcome.Trap, "why") with { Log = "last words" }
-                : new(WasiOutcome.Ok, 0, 10, [new(input, task.Input)]);
+                : new(WasiOutcome.Ok, 0, 10, [new(input, task.Input)]) { Log = input == "odd" ? "a warning" : "" };
         };
         foreach (var name in "abcd")
             Put($"in/{name}", $"{name}");
@@ -69,6 +70,17 @@ public sealed class CommandJobTests : IDisposable
 
         Assert.Equal((JobState.Succeeded, 104, null), (job.State, job.Mapped, job.Error));
         Assert.DoesNotContain(_runs, run => run.Node.Index == 1);
+    }
+
+    [Fact]
+    public void A_member_that_compiles_too_slowly_tries_once_and_leaves_the_tasks_to_the_others()
+    {
+        var (usual, tries) = (_net.Apps.Command, 0);
+        _net.Apps.TaskTime = TimeSpan.FromSeconds(20);
+        _net.Apps.Command = (node, task) => node.Index != 1 ? usual(node, task)
+            : throw new Refusal(IGuestRunner.InvalidCode, $"try {++tries}") { Reason = IGuestRunner.FaultOfNode };
+
+        Assert.Equal((JobState.Succeeded, "a/a b/b c/c d/d", 1), (Run().State, Outputs, tries));
     }
 
     [Fact]
@@ -152,6 +164,17 @@ public sealed class CommandJobTests : IDisposable
         Put("in/a", "good");
         Assert.Equal((JobState.Succeeded, "good"), (Run().State, Computed));
         Assert.Empty(List(TaskKeys.ErrorsOf(failed.Spec)));
+    }
+
+    [Fact]
+    public void The_error_output_of_a_successful_task_stays_as_long_as_its_outputs()
+    {
+        Put("in/a", "odd");
+        Assert.Equal((true, true), (Run().HasLogs, Run().HasLogs));
+        Put("in/a", "bad");
+        Assert.Equal("a warning".Length, Assert.Single(List(TaskKeys.LogsOf(Run().Spec))).Size);
+        Put("in/a", "good");
+        Assert.Empty(List(TaskKeys.LogsOf(Run().Spec)));
     }
 
     [Fact]

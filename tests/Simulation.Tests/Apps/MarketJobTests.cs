@@ -17,11 +17,12 @@ namespace QuilActors.Simulation.Tests.Apps;
 public sealed class MarketJobTests : IDisposable
 {
     const int Objects = 24;
-    const ulong TaskCost = 20;
+    const ulong TaskCost = 20, RentBudget = 20 * SimMarket.RentPerMiB;
 
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
     static readonly MarketSpec Unchecked = new(Budget: 10_000, Copies: 1, CheckRate: 0);
 
+    readonly SimApps _apps = new();
     readonly RecoveryWorld _sim;
     readonly SimWorkers _workers;
     readonly SimMarket _market;
@@ -29,8 +30,7 @@ public sealed class MarketJobTests : IDisposable
 
     public MarketJobTests()
     {
-        var apps = new SimApps();
-        (_workers, _sim) = (new(apps), new(intervalSeconds: 600, holders: 0, apps: apps));
+        (_workers, _sim) = (new(_apps), new(intervalSeconds: 600, holders: 0, apps: _apps));
         _market = new(_sim.World, _sim.Network) { Workers = _workers };
     }
 
@@ -55,14 +55,86 @@ public sealed class MarketJobTests : IDisposable
         Assert.NotEqual(DealEnd.None, _market.State.DealOf(Account, liar.Identity.PublicKey)?.End);
     }
 
-    void Open()
+    [Fact]
+    public void Cancelled_jobs_free_their_workers_and_their_allowances_return()
+    {
+        Open();
+        var usual = _apps.TaskTime;
+        _apps.TaskTime = TimeSpan.FromMinutes(14);
+        for (var round = 1; round <= 10; round++)
+        {
+            Start(SpecOf("long", Unchecked));
+            Until($"all workers compute in round {round}", () => _workers.Runs.Count == 3 * round);
+            _sim.Serve(JobCalls.Cancel(CommandSpec.App, _jobs[^1].Spec.Id));
+        }
+        _apps.TaskTime = usual;
+        Until("there is a notice", () => _market.State.Deals.Any(static deal => deal.Vouchers.ReleasedAt > 0));
+        Run("next", Unchecked);
+        Until("nothing is locked", () => _market.State.EscrowOf(Account).Vouchers.Locked == 0);
+        Assert.Contains(_market.State.Deals, static deal => deal.End == DealEnd.None);
+    }
+
+    [Fact]
+    public void A_job_that_runs_dry_says_why_and_no_result_is_paid_twice_after_a_top_up()
+    {
+        Open(funds: 10);
+        Assert.Contains("lacks money", Run(SpecOf("dry", Unchecked), JobState.Failed).Error, StringComparison.Ordinal);
+
+        Await(() => _market.PayAsync(Account, RentBudget + 350));
+        var dry = Run(Cheap(SpecOf("dry", Unchecked)), JobState.Failed);
+        Assert.Contains("lacks money", dry.Error, StringComparison.Ordinal);
+        Assert.InRange(dry.Mapped, 1, Objects - 1);
+        Assert.InRange(_market.State.EscrowOf(Account).Unlocked, RentBudget, UInt128.MaxValue);
+
+        Await(() => _market.PayAsync(Account, 1_000_000));
+        Run("dry", Unchecked);
+        Assert.Equal((0, Objects), (WrongOutputs(), _jobs.Sum(PaidTasks)));
+    }
+
+    [Fact]
+    public void Slow_objects_and_a_full_disk_cost_one_result_each()
+    {
+        Open();
+        var honest = _apps.Command;
+        _apps.Command = (node, task) => honest(node, task) is var result && task.Input.Length == 1
+            ? WasiResult.Failure(WasiOutcome.TimedOut, "") : result;
+        var job = Run(SpecOf("slow", Unchecked), JobState.Failed);
+        Assert.Equal((14, 10, Objects), (job.Mapped, job.Failed, PaidTasks(job)));
+
+        // Now only the member misses the limit, and then only the workers, more often than they have advances.
+        var late = WasiResult.Failure(WasiOutcome.TimedOut, "");
+        _apps.Command = (node, task) => node == _sim.Member ? late : honest(node, task);
+        Assert.Equal(10, PaidTasks(Run("slow", Unchecked)));
+        _apps.Command = (node, task)
+            => node != _sim.Member && task.Input.Span is [< (byte)'7'] ? late : honest(node, task);
+        Run("tight", Unchecked);
+
+        _apps.Command = (node, task) => honest(node, task) with { Log = "a warning" };
+        _workers.Runs.Clear();
+        Start(SpecOf("full", Unchecked));
+        Until("a worker computes", () => _workers.Runs.Count > 0);
+        _sim.Member.Blobs.IsAtReserve = true;
+        _sim.Run(60);
+        _sim.Member.Blobs.IsAtReserve = false;
+        Assert.Equal(Objects, PaidTasks(Finish(JobState.Succeeded)));
+        Assert.All(Enumerable.Range(0, Objects),
+            i => Assert.Equal("a warning", _sim.Get(new TaskKeys(_jobs[^1].Spec, $"in/{i}").Log)));
+    }
+
+    static int PaidTasks(JobRow job) => job.Work!.Workers.Sum(static one => one.Tasks);
+
+    /// <summary>Makes the advances small.</summary>
+    static JobSpec Cheap(JobSpec spec)
+        => spec with { Command = spec.Command! with { Limits = TaskLimits.Default with { Fuel = SimWorkers.Fuel } } };
+
+    void Open(ulong funds = 1_000_000)
     {
         Await(_market.OpenAsync);
         for (var i = 0; i < 3; i++)
             Await(_market.AddSellerAsync);
-        Await(() => _market.PayAsync(Account, 1_000_000));
+        Await(() => _market.PayAsync(Account, funds));
         Until("all have offers", () => _market.State.Offers.Count == 3);
-        _sim.Storage<PurchaseView>(new JoinMarket(_market.File.ToJson(), 20 * SimMarket.RentPerMiB));
+        _sim.Storage<PurchaseView>(new JoinMarket(_market.File.ToJson(), RentBudget));
         _sim.MakeBucket(AppNames.Bucket);
         for (var i = 0; i < Objects; i++)
             _sim.Put($"in/{i}", $"{i}");
@@ -79,11 +151,10 @@ public sealed class MarketJobTests : IDisposable
 
     void StopAtTheBudget()
     {
-        var spec = SpecOf("short", Unchecked with { Budget = 150 });
-        var limits = TaskLimits.Default with { Fuel = SimWorkers.Fuel };
-        var job = Run(spec with { Command = spec.Command! with { Limits = limits } }, JobState.Failed);
+        var job = Run(Cheap(SpecOf("short", Unchecked with { Budget = 150 })), JobState.Failed);
         Assert.Contains("budget is spent", job.Error, StringComparison.Ordinal);
         Assert.Equal(150UL, job.Work!.Cost);
+        Assert.Equal(Objects, PaidTasks(job) + PaidTasks(Run("short", Unchecked)));
     }
 
     void RetryWithoutBlame()
@@ -131,18 +202,25 @@ public sealed class MarketJobTests : IDisposable
 
     JobRow Run(JobSpec spec, JobState expected)
     {
-        var os = _sim.Actors.Files;
-        _jobs.Add(_sim.World.Await(
-            () => SimCommandJobs.StartAsync(spec, new SimAppObjects(() => os), AskAsync), Patience));
+        Start(spec);
+        return Finish(expected);
+    }
+
+    void Start(JobSpec spec) => _jobs.Add(_sim.World.Await(
+        () => SimCommandJobs.StartAsync(spec, new SimAppObjects(() => _sim.Actors.Files), AskAsync), Patience));
+
+    JobRow Finish(JobState expected)
+    {
+        var spec = _jobs[^1].Spec;
         Until($"{spec.Out} is complete", () => !(_jobs[^1] = Get()).IsActive);
         Assert.True(_jobs[^1].State == expected, $"{_jobs[^1]}");
         return _jobs[^1];
 
-        Task<Answer> AskAsync(Call call) => new TableClient(os).AskAsync(call, default);
-
         JobRow Get() => JobJson.Default.Decode<JobRow>(
             _sim.World.Await(() => AskAsync(JobCalls.Get(spec.App, spec.Id)), Patience));
     }
+
+    Task<Answer> AskAsync(Call call) => new TableClient(_sim.Actors.Files).AskAsync(call, default);
 
     int WrongOutputs() => Enumerable.Range(0, Objects)
         .Count(i => _sim.Get(new TaskKeys(_jobs[^1].Spec, $"in/{i}").Folder + WasiResult.StandardOutput) != $"{i}");

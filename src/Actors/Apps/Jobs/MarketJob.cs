@@ -19,7 +19,13 @@ sealed class MarketJob(AppScope scope, IWorkerMarket market, WorkerPool pool, Wo
 
     static readonly TimeSpan DrawInterval = TimeSpan.FromMinutes(1);
 
+    /// <summary>After this time without money or a result, the job fails.</summary>
+    static readonly TimeSpan MoneyPatience = TimeSpan.FromMinutes(5);
+
     readonly Lock _gate = new();
+    (Instant Since, ulong Cost)? _unfunded;
+    Task<byte[]>? _module;
+    int _computing;
     Instant _drawDue;
     volatile string? _drawFailure;
 
@@ -27,23 +33,65 @@ sealed class MarketJob(AppScope scope, IWorkerMarket market, WorkerPool pool, Wo
 
     public Instant UsedAt { get; private set; }
 
+    /// <summary>This member has compiled the module, so it can check results.</summary>
+    public bool IsCompiled { get; set; }
+
     Instant Now => Clock.Steady(scope.System);
 
     /// <returns>At least one result, and one for each copy if enough workers can be had.</returns>
-    /// <exception cref="Refusal">No worker took the task, or the budget is spent.</exception>
+    /// <exception cref="Refusal">No worker took the task, or the budget or the money is spent.</exception>
     public async Task<List<WorkerResult>> ComputeAsync(JobRow job, WorkOrder order, CancellationToken cancel)
     {
         UsedAt = Now;
         pool.Observe(job.Work!);
         await books.DismissLiarsAsync();
-        List<JobWorker> ofTask = [];
-        var copies = await Task.WhenAll(Enumerable.Range(0, order.Command.Market!.Copies)
-            .Select(_ => ComputeCopyAsync(job, order, ofTask, cancel)));
+        var copies = await ComputeCopiesAsync(job, order with { ReadModule = () => ShareAsync(order) }, cancel);
         if (copies.OfType<WorkerResult>().ToList() is [_, ..] results)
             return results;
+        cancel.ThrowIfCancellationRequested();
+        if (HasRunDry())
+        {
+            throw new Refusal(Refusal.OverLimit, "the account lacks money beyond a term's budget for storage; "
+                + "send QUIL to the address in `quil account status`, and run it again");
+        }
         throw pool.Work.IsSpent
             ? new Refusal(Refusal.OverLimit, "its budget is spent; run it again with a further --budget")
             : new Refusal(Refusal.Unavailable, $"waiting for workers: {_drawFailure ?? pool.Explain()}");
+    }
+
+    /// <summary>The job's cost shows whether any member has paid a worker meanwhile.</summary>
+    bool HasRunDry()
+    {
+        lock (_gate)
+        {
+            var cost = pool.Work.Cost;
+            _unfunded = !pool.LacksMoney() ? null : _unfunded?.Cost == cost ? _unfunded : (Now, cost);
+            return Now - _unfunded?.Since >= MoneyPatience;
+        }
+    }
+
+    /// <summary>The tasks that run at the same time send one copy of the module.</summary>
+    Task<byte[]> ShareAsync(WorkOrder order)
+    {
+        lock (_gate)
+            return _module is { IsFaulted: false, IsCanceled: false } ? _module : _module = order.ReadModule();
+    }
+
+    async Task<WorkerResult?[]> ComputeCopiesAsync(JobRow job, WorkOrder order, CancellationToken cancel)
+    {
+        List<JobWorker> ofTask = [];
+        lock (_gate)
+            _computing++;
+        try
+        {
+            return await Task.WhenAll(Enumerable.Range(0, order.Command.Market!.Copies)
+                .Select(_ => ComputeCopyAsync(job, order, ofTask, cancel)));
+        }
+        finally
+        {
+            lock (_gate)
+                _module = --_computing == 0 ? null : _module;
+        }
     }
 
     async Task<WorkerResult?> ComputeCopyAsync(
@@ -51,7 +99,8 @@ sealed class MarketJob(AppScope scope, IWorkerMarket market, WorkerPool pool, Wo
     {
         for (var started = Now; !pool.Work.IsSpent && Now - started < WorkerPool.WaitMax;)
         {
-            cancel.ThrowIfCancellationRequested();
+            if (cancel.IsCancellationRequested)
+                break;
             await HireIfDueAsync(job, order);
             if (pool.Take(ofTask, Now, scope.RandomBytes.Invoke) is { } worker)
             {
@@ -71,9 +120,9 @@ sealed class MarketJob(AppScope scope, IWorkerMarket market, WorkerPool pool, Wo
     {
         var taken = Now;
         WorkAttempt attempt = new WorkAttempt.Unpaid();
+        WorkerDeal? deal = null;
         try
         {
-            WorkerDeal? deal = null;
             while (attempt is WorkAttempt.Unpaid)
             {
                 (deal, var obstacle)
@@ -87,6 +136,12 @@ sealed class MarketJob(AppScope scope, IWorkerMarket market, WorkerPool pool, Wo
         catch (Refusal refusal) when (refusal.Code == Refusal.Unavailable)
         {
             attempt = new WorkAttempt.Waiting(refusal.Message);
+            return null;
+        }
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested && deal is not null)
+        {
+            await books.WriteOffAsync(worker, deal);
+            attempt = new WorkAttempt.Busy();
             return null;
         }
         finally

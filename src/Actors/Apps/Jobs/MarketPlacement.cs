@@ -7,13 +7,16 @@ using QuilActors.Protocols.Stripes;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>Runs tasks on rented holders, and some of them again on this member (experimental).</summary>
-sealed class MarketPlacement(AppScope scope, ITaskPlacement local) : ITaskPlacement
+sealed class MarketPlacement(AppScope scope, LocalPlacement local) : ITaskPlacement
 {
     /// <summary>That of its <see cref="TaskSupervisor"/>.</summary>
     public const string Name = "_market-tasks";
 
     /// <summary>More than can be active.</summary>
     const int JobsKept = 16;
+
+    /// <summary>For a check whose outcome depends on the machine, and differs from all workers'.</summary>
+    const int OwnRunsMax = 3;
 
     readonly ConcurrentDictionary<string, MarketJob> _jobs = [];
 
@@ -30,6 +33,10 @@ sealed class MarketPlacement(AppScope scope, ITaskPlacement local) : ITaskPlacem
     public async Task<PlacedResult> RunAsync(JobPart part, WasiTask task, ReadModule read, CancellationToken cancel)
     {
         var (job, order) = (await JobOfAsync(part.Job), new WorkOrder(task, part.Job.Spec.Command!, read));
+        // A member that cannot check results must not buy any.
+        if (!job.IsCompiled)
+            await local.CompileAsync(task, read, cancel);
+        job.IsCompiled = true;
         var copies = await job.ComputeAsync(part.Job, order, cancel);
         var firsts = copies.Where(copy => job.Books.Work.Find(copy.Worker.Key) is { Checks: 0 })
             .Select(copy => (part.Job.Spec.Id, copy.Worker.Key)).Where(key => _firstChecks.TryAdd(key, true)).ToList();
@@ -39,13 +46,21 @@ sealed class MarketPlacement(AppScope scope, ITaskPlacement local) : ITaskPlacem
             if (SpotChecks.IsDue(order.Command.Market!, results, firsts.Count > 0, scope.RandomBytes.Invoke))
                 return await CheckAsync(job.Books, part, order, copies, cancel);
             await Task.WhenAll(copies.Select(copy => job.Books.SettleAsync(copy, task, isChecked: false)));
-            return new(results[0], SpotChecks.LabelOf(copies.Select(static copy => copy.Worker)));
+            return Unchecked(copies);
         }
         finally
         {
             firsts.ForEach(key => _firstChecks.TryRemove(key, out _));
         }
     }
+
+    static PlacedResult Unchecked(List<WorkerResult> copies)
+        => new(copies[0].Signed.Result, SpotChecks.LabelOf(copies.Select(static copy => copy.Worker)));
+
+    /// <summary>For a task that the workers could finish, and this member cannot.</summary>
+    static bool MayStayUnchecked(MarketSpec market, List<WorkerResult> copies)
+        => market.CheckRate < 1 && copies.Count == market.Copies && copies[0].Signed.Result.Outcome == WasiOutcome.Ok
+            && copies.DistinctBy(static copy => copy.Signed.Result.ComputeHash()).Count() == 1;
 
     async Task<MarketJob> JobOfAsync(JobRow row)
     {
@@ -58,11 +73,30 @@ sealed class MarketPlacement(AppScope scope, ITaskPlacement local) : ITaskPlacem
         return _jobs.GetOrAdd(row.Spec.Id, new MarketJob(scope, market, pool, new(scope, market, pool, row)));
     }
 
-    /// <summary>An outcome that depends on the machine, here or there, is neither paid nor blamed.</summary>
+    /// <summary>An outcome that depends on the machine is never blamed. If this member has one too, the task is at
+    /// fault, so it is paid for and not sent out again.</summary>
     async Task<PlacedResult> CheckAsync(
         WorkerBooks books, JobPart part, WorkOrder order, List<WorkerResult> copies, CancellationToken cancel)
     {
-        var own = await RunHereAsync(part, order, cancel);
+        PlacedResult? own = null;
+        try
+        {
+            own = await DecideAsync(part, order, copies, cancel);
+        }
+        finally
+        {
+            if (own is null or { Result.Outcome: WasiOutcome.RunnerLost })
+                await Task.WhenAll(copies.Select(copy => books.WriteOffAsync(copy.Worker, copy.Deal)));
+        }
+        if (own.Result.Outcome is WasiOutcome.TimedOut or WasiOutcome.StackOverflow)
+        {
+            var finished = copies.FindAll(static copy => copy.Signed.Result.Outcome != WasiOutcome.RunnerLost);
+            await Task.WhenAll(finished.Select(copy => books.SettleAsync(copy, order.Task, isChecked: false)));
+            finished.ForEach(copy => books.Excuse(copy.Worker));
+            return MayStayUnchecked(order.Command.Market!, copies) ? Unchecked(copies) : own with { IsFinal = true };
+        }
+        await Task.WhenAll(copies.Where(static copy => copy.Signed.Result.Outcome == WasiOutcome.TimedOut)
+            .Select(books.ForgiveTimeoutAsync));
         var actual = own.Result.ComputeHash();
         await Task.WhenAll(
             from copy in copies
@@ -72,6 +106,18 @@ sealed class MarketPlacement(AppScope scope, ITaskPlacement local) : ITaskPlacem
                 : books.ExpelAsync(copy.Worker, new(part.Object!.Key, $"{order.TaskId}", $"{claimed}", $"{actual}",
                     Convert.ToHexStringLower(copy.Signed.Signature))));
         return own;
+    }
+
+    async Task<PlacedResult> DecideAsync(
+        JobPart part, WorkOrder order, List<WorkerResult> copies, CancellationToken cancel)
+    {
+        for (var runs = 1; ; runs++)
+        {
+            var own = await RunHereAsync(part, order, cancel);
+            if (own.Result.IsDeterministic || runs == OwnRunsMax
+                || copies.Exists(copy => copy.Signed.Result.Outcome == own.Result.Outcome))
+                return own;
+        }
     }
 
     async Task<PlacedResult> RunHereAsync(JobPart part, WorkOrder order, CancellationToken cancel)

@@ -42,10 +42,14 @@ sealed class TaskOutputs(
     }
 
     /// <summary>Replaces the outputs. It deletes only what the last run has recorded and nobody has changed.</summary>
-    public async Task StoreAsync(TaskRecord record, IReadOnlyList<TaskFile> files)
+    public async Task StoreAsync(TaskRecord record, IReadOnlyList<TaskFile> files, string log)
     {
         await requireLease();
         await DeleteSurplusAsync(record);
+        if (record.HasLog)
+            await PutAsync(keys.Log, Encoding.UTF8.GetBytes(log));
+        else if (_record is { HasLog: true })
+            await objects.DeleteAsync(IAppObjects.Root, bucket, keys.Log, cancel);
         // If this run is interrupted, the next one must know which files it has left.
         if (files.Count > 1)
             await PutAsync(keys.Record, (record with { Fingerprint = null }).Encode());
@@ -65,7 +69,7 @@ sealed class TaskOutputs(
     {
         await requireLease();
         var failed = new TaskRecord(Fingerprint: null, _record?.Outputs ?? new Dictionary<string, string>());
-        await PutAsync(keys.Record, failed.Encode());
+        await PutAsync(keys.Record, (failed with { HasLog = _record is { HasLog: true } }).Encode());
         await PutAsync(keys.Error, Encoding.UTF8.GetBytes(text));
     }
 

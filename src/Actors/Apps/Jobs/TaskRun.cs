@@ -9,6 +9,12 @@ sealed class TaskRun(AppScope scope, JobPart part, ITaskPlacement placement, Com
 {
     const string BadInput = nameof(BadInput);
 
+    /// <summary>How often a paid result is written: while the store is unavailable, and after another refusal.
+    /// </summary>
+    const int OutageWritesMax = 120, WritesMax = 3;
+
+    static readonly TimeSpan WritePause = TimeSpan.FromSeconds(5);
+
     readonly JobSpec _spec = part.Job.Spec;
     readonly CommandSpec _command = part.Job.Spec.Command!;
     readonly IAppObjects _objects = scope.Ports.Objects;
@@ -21,7 +27,12 @@ sealed class TaskRun(AppScope scope, JobPart part, ITaskPlacement placement, Com
         }
         catch (Refusal refusal)
         {
-            var status = refusal.Code == Refusal.Unavailable ? PartStatus.Postponed : PartStatus.Failed;
+            var status = refusal.Code switch
+            {
+                Refusal.Unavailable => PartStatus.Postponed,
+                Refusal.OverQuota => PartStatus.Fatal,
+                _ => PartStatus.Failed,
+            };
             return part.ReportOf(status, FailureText.Of(refusal.Message));
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
@@ -43,7 +54,7 @@ sealed class TaskRun(AppScope scope, JobPart part, ITaskPlacement placement, Com
         if (outputs.Keys.Problem is { } problem)
             return part.ReportOf(PartStatus.Rejected, $"{BadInput}: {problem}") with { Task = new() };
         if (await outputs.LoadAsync() is { } stored && IsCurrent(stored, item))
-            return part.ReportOf(PartStatus.Done) with { Task = new(IsReused: true) };
+            return part.ReportOf(PartStatus.Done) with { Task = new(IsReused: true) { HasLog = stored.HasLog } };
         var shared = await files.ReadSharedAsync(_command, cancel);
         AppObject input;
         try
@@ -80,7 +91,32 @@ sealed class TaskRun(AppScope scope, JobPart part, ITaskPlacement placement, Com
         {
             return part.ReportOf(PartStatus.Fatal, FailureText.Of(refusal.Message));
         }
-        return await StoreAsync(input.Info, placed, outputs);
+        return await (placement.Place == JobPlace.Market
+            ? StorePaidAsync(input.Info, placed, outputs, cancel) : StoreAsync(input.Info, placed, outputs));
+    }
+
+    /// <summary>Repeats only the write, since another attempt at the task would buy the result again.</summary>
+    async Task<PartReport> StorePaidAsync(
+        AppObjectInfo input, PlacedResult placed, TaskOutputs outputs, CancellationToken cancel)
+    {
+        for (var writes = 1; ; writes++)
+        {
+            try
+            {
+                return await StoreAsync(input, placed, outputs);
+            }
+            catch (Refusal refusal) when (refusal.Code != Refusal.OverQuota)
+            {
+                var isOutage = refusal.Code is Refusal.Unavailable or Refusal.DiskFull;
+                if (writes >= (isOutage ? OutageWritesMax : WritesMax))
+                {
+                    return part.ReportOf(
+                        isOutage ? PartStatus.Postponed : PartStatus.Fatal, FailureText.Of(refusal.Message));
+                }
+            }
+            await scope.System.Delay(WritePause);
+            cancel.ThrowIfCancellationRequested();
+        }
     }
 
     async Task RequireLeaseAsync()
@@ -96,17 +132,17 @@ sealed class TaskRun(AppScope scope, JobPart part, ITaskPlacement placement, Com
             : placed.Result;
         if (result.Outcome != WasiOutcome.Ok)
         {
-            var status = result.IsDeterministic ? PartStatus.Rejected : PartStatus.Failed;
-            return await FailAsync(outputs, status, $"{result.Outcome}: {result.Detail}", result.Fuel, result.Log);
+            var status = result.IsDeterministic || placed.IsFinal ? PartStatus.Rejected : PartStatus.Failed;
+            return await FailAsync(outputs, status, $"{result.Outcome}: {result.Detail}", result);
         }
-        await outputs.StoreAsync(TaskRecord.Of(_command.FingerprintOf(input), placed), result.Files);
-        return part.ReportOf(PartStatus.Done) with { Task = new(result.Fuel) };
+        var record = TaskRecord.Of(_command.FingerprintOf(input), placed);
+        await outputs.StoreAsync(record, result.Files, result.Log);
+        return part.ReportOf(PartStatus.Done) with { Task = new(result.Fuel) { HasLog = record.HasLog } };
     }
 
-    async Task<PartReport> FailAsync(
-        TaskOutputs outputs, PartStatus status, string error, long fuel = 0, string log = "")
+    async Task<PartReport> FailAsync(TaskOutputs outputs, PartStatus status, string error, WasiResult? result = null)
     {
-        await outputs.StoreErrorAsync($"{error}\n{log}");
-        return part.ReportOf(status, FailureText.Of(error)) with { Task = TaskSummary.OfFailure(fuel, log) };
+        await outputs.StoreErrorAsync($"{error}\n{result?.Transcript()}");
+        return part.ReportOf(status, FailureText.Of(error)) with { Task = TaskSummary.OfFailure(result) };
     }
 }

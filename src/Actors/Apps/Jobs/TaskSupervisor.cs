@@ -40,16 +40,3 @@ sealed class TaskSupervisor : SignalWorker
         }
     }
 }
-
-/// <summary>Runs tasks on this member.</summary>
-sealed class LocalPlacement(Lazy<ITaskRunner> runner, int slots) : ITaskPlacement
-{
-    public JobPlace Place => JobPlace.Members;
-
-    public int Slots => slots;
-
-    public bool Trusts(JobRow job, string worker) => false;
-
-    public async Task<PlacedResult> RunAsync(JobPart part, WasiTask task, ReadModule read, CancellationToken cancel)
-        => new(await runner.Value.RunAsync(task, read, part.Job.Spec.Command!.Limits.Time, cancel));
-}

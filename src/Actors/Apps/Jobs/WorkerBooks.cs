@@ -16,8 +16,10 @@ readonly record struct PaidDeal(WorkerDeal? Deal, WorkAttempt? Obstacle = null);
 /// Totals are cumulative, so the next payment makes up for one that a crash has interrupted. Thread-safe.</summary>
 sealed class WorkerBooks(AppScope scope, IWorkerMarket market, WorkerPool pool, JobRow job)
 {
-    /// <summary>An allowance stays locked after the job, so it covers at most this many tasks for each core.</summary>
+    /// <summary>An allowance outlasts the job, so it covers at most this many tasks for each core.</summary>
     const int ReservedTasksMax = 32;
+
+    const int TimeoutsForgiven = 2;
 
     static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2), Patience = TimeSpan.FromMinutes(1);
     static readonly WorkAttempt.Waiting Opening = new("its deal is being opened");
@@ -25,6 +27,7 @@ sealed class WorkerBooks(AppScope scope, IWorkerMarket market, WorkerPool pool, 
     readonly ConcurrentDictionary<string, WorkerDeal> _deals = [];
     readonly ConcurrentDictionary<string, (Instant At, WorkAttempt State)> _rentals = [];
     readonly ConcurrentDictionary<string, bool> _dismissed = [];
+    readonly ConcurrentDictionary<string, int> _timeouts = [];
     readonly CommandSpec _command = job.Spec.Command!;
 
     public JobWork Work => pool.Work;
@@ -44,7 +47,7 @@ sealed class WorkerBooks(AppScope scope, IWorkerMarket market, WorkerPool pool, 
             return paid;
         if (!_rentals.TryGetValue(worker.Key, out var rental) || Now - rental.At > Patience)
         {
-            WorkAttempt state = await market.RentAsync(worker) is { } reason ? new WorkAttempt.Failed(reason) : Opening;
+            var state = await market.RentAsync(worker) ?? Opening;
             _rentals[worker.Key] = rental = (Now, state);
         }
         return new(null, rental.State);
@@ -65,14 +68,38 @@ sealed class WorkerBooks(AppScope scope, IWorkerMarket market, WorkerPool pool, 
     {
         var (worker, deal, signed) = copy;
         var cost = WorkCost.Of(task, signed.Result, worker.FuelPrice);
-        var due = await RecordAsync(WorkerCalls.Settle(new(job.Spec.Id, deal, cost, isChecked)));
+        ulong due;
+        try
+        {
+            due = await RecordAsync(WorkerCalls.Settle(new(job.Spec.Id, deal, cost, isChecked)));
+        }
+        catch (Refusal refusal) when (refusal.Code == Refusal.Unavailable)
+        {
+            // The call may have taken effect, so neither it nor the task is repeated. The advance covers the result.
+            await WriteOffAsync(worker, deal);
+            return;
+        }
         // If this gives up, the worker has its advance.
         for (var end = Now + Patience; Now < end; await scope.System.Delay(RetryDelay))
         {
-            if (await DeliverAsync(worker, deal.OpenedAt, due) is not { Obstacle: { } obstacle } || obstacle == Opening)
+            var (_, obstacle) = await DeliverAsync(worker, deal.OpenedAt, due);
+            if (obstacle is null or WorkAttempt.NoMoney || obstacle == Opening)
                 return;
         }
     }
+
+    /// <summary>For a task that the account has given up. If this fails, the advance is renewed within a day.</summary>
+    public Task WriteOffAsync(JobWorker worker, WorkerDeal deal)
+        => scope.AskTableAsync(WorkerCalls.WriteOff(new(job.Spec.Id, deal, worker.CostMax(_command))));
+
+    /// <summary>For a timeout that this member did not have. The worker may be slow or may lie, so its advance is
+    /// renewed only a few times in a job, and once more for each confirmed result.</summary>
+    public Task ForgiveTimeoutAsync(WorkerResult copy)
+        => _timeouts.AddOrUpdate(copy.Worker.Key, 1, static (_, count) => count + 1)
+            <= TimeoutsForgiven + copy.Worker.Checks ? WriteOffAsync(copy.Worker, copy.Deal) : Task.CompletedTask;
+
+    /// <inheritdoc cref="WorkerPool.Excuse"/>
+    public void Excuse(JobWorker worker) => pool.Excuse(worker);
 
     public async Task ExpelAsync(JobWorker worker, Mismatch mismatch)
     {
@@ -114,7 +141,7 @@ sealed class WorkerBooks(AppScope scope, IWorkerMarket market, WorkerPool pool, 
         {
             PaymentState.NoDeal => Opening,
             PaymentState.Reserving => new WorkAttempt.Waiting("its pay is being reserved on the market"),
-            PaymentState.NoMoney => new WorkAttempt.Waiting("the account lacks money; see `quil account status`"),
+            PaymentState.NoMoney => new WorkAttempt.NoMoney(),
             _ => new WorkAttempt.Failed("it or the steward does not answer"),
         });
     }

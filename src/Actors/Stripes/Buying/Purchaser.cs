@@ -167,8 +167,8 @@ sealed class Purchaser(
         foreach (var request in requests)
         {
             var refusal = await market.SubmitAsync(request, position);
-            // Anyone can send the account a coin that is not worth its fee.
-            if (refusal is null || request is FundEscrow)
+            // Anyone can send the account a coin that is not worth its fee, and an older ledger releases nothing.
+            if (refusal is null || request is FundEscrow or ReleaseAllowance)
                 _planner.Pending.Add(request, position.Head);
             else
                 failure ??= refusal;

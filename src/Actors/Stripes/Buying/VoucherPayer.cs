@@ -30,7 +30,8 @@ sealed class VoucherPayer(IStewardPorts ports, Func<AccountKeys> keys)
                 _book = new VoucherBook(market.Filter, market.Terms, position);
             _book.Observe(position);
             _book.Load(budget, records);
-            return _book.Plan();
+            // A steward of version 0.5.0 would not withdraw a notice.
+            return ports.Level.Now < ChainLevel.Longevity ? _book.Plan() with { Unused = [] } : _book.Plan();
         }
     }
 

@@ -16,6 +16,7 @@ sealed class HolderWorker
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     static readonly WasiResult NoResult = WasiResult.Failure(WasiOutcome.RunnerLost, "");
 
+    readonly Dictionary<AdmittedTask, CancellationTokenSource> _running = [];
     readonly ActorSystem _system;
     readonly HolderOptions _options;
     readonly ITaskRunner _runner;
@@ -36,6 +37,7 @@ sealed class HolderWorker
     {
         WorkRequest.Stage stage => HolderStep.Success(Core.Stage(deal, stage, Now).Write),
         WorkRequest.Fetch fetch => HolderStep.Success(writer => writer.Raw(Core.Fetch(deal, fetch, Now).Span)),
+        WorkRequest.Cancel cancel => new HolderStep.Update(() => Cancel(deal, cancel)),
         _ => Poll(deal, (WorkRequest.Run)request, PausesMax),
     };
 
@@ -43,6 +45,13 @@ sealed class HolderWorker
     {
         Core.Expire(Now);
         return HolderStep.Done;
+    }
+
+    HolderStep Cancel(HeldDeal deal, WorkRequest.Cancel cancel)
+    {
+        if (Core.Cancel(deal, cancel) is { } task)
+            _running.GetValueOrDefault(task)?.Cancel();
+        return HolderStep.Success(new WorkStatus(WorkState.Declined).Write);
     }
 
     HolderStep Poll(HeldDeal deal, WorkRequest.Run order, int pausesLeft)
@@ -56,34 +65,41 @@ sealed class HolderWorker
     async Task RunAsync(AdmittedTask admitted)
     {
         var work = new FinishedWork(default, admitted.Order.CostMax);
+        var stop = _running[admitted] = CancellationTokenSource.CreateLinkedTokenSource(Background.Stopping);
         try
         {
             // Leaves the actor's thread.
             await _system.Delay(TimeSpan.Zero);
             if (admitted.Decode() is { } task)
-                work = await ComputeAsync(admitted, task);
+                work = await ComputeAsync(admitted, task, stop.Token);
         }
         finally
         {
             _resume(new HolderStep.Update(() =>
             {
+                _running.Remove(admitted);
+                stop.Dispose();
                 Core.Finish(admitted, work, Now);
                 return HolderStep.Done;
             }));
         }
     }
 
-    async Task<FinishedWork> ComputeAsync(AdmittedTask admitted, WasiTask task)
+    /// <param name="cancel">Does not end a compilation, whose time must count against the account.</param>
+    async Task<FinishedWork> ComputeAsync(AdmittedTask admitted, WasiTask task, CancellationToken cancel)
     {
-        var (order, module, started) = (admitted.Order, admitted.Module, Now);
+        var (order, module, started, compiling) = (admitted.Order, admitted.Module, Now, TimeSpan.Zero);
         try
         {
             if (!module.IsCompiled)
                 await _runner.CompileAsync(task.Module, ReadAsync, Background.Stopping);
-            (module.IsCompiled, var compiling) = (true, Now - started);
-            var result = await _runner.RunAsync(task, ReadAsync, order.Time, Background.Stopping);
-            var isLate = result.Outcome == WasiOutcome.TimedOut;
-            return Signed(result, isLate ? order.CostMax : WorkCost.Of(task, result, order.FuelPrice), compiling);
+            (module.IsCompiled, compiling) = (true, Now - started);
+            var result = await _runner.RunAsync(task, ReadAsync, order.Time, cancel);
+            return Signed(result, WorkCost.Of(task, result, order.FuelPrice), compiling);
+        }
+        catch (OperationCanceledException) when (admitted.IsCancelled)
+        {
+            return new(default, Cost: 0, compiling);
         }
         catch (Refusal refusal)
         {

@@ -23,7 +23,22 @@ sealed class WorkExchange(
     Instant _deadline = Clock.Steady(system) + CompileTime + order.Command.Limits.Time;
     (int Blob, int Offset) _unsent;
 
+    /// <summary>A cancellation follows the answer to the last request, since a waiting order would admit the task anew.
+    /// </summary>
     public async Task<WorkAttempt> RunAsync()
+    {
+        try
+        {
+            return await ExchangeAsync();
+        }
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+        {
+            await scope.Holders.WorkAsync(_address, new WorkRequest.Cancel(_ticket));
+            throw;
+        }
+    }
+
+    async Task<WorkAttempt> ExchangeAsync()
     {
         var run = NewRun();
         for (WorkRequest? request = run; request is not null;)
@@ -31,6 +46,8 @@ sealed class WorkExchange(
             if (IsLate())
                 return Late;
             var answer = await scope.Holders.WorkAsync(_address, request);
+            if (answer.Failure?.Fault == HolderFault.Malformed && run.Module.Length > AppLimits.CodeBytesMax)
+                return new WorkAttempt.Failed($"its version takes modules of up to {AppLimits.CodeBytesMax >> 20} MiB");
             if (!answer.IsOk)
                 return new WorkAttempt.Failed(answer.Failure.Reason);
             var isAdmitted = _unsent != default;

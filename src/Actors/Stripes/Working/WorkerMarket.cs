@@ -26,25 +26,29 @@ sealed class WorkerMarket(ActorSystem system, IActorRef storage, StorageScope sc
             .Candidates(work, rented, vacancies, scope.Ports.RandomBytes.Invoke);
     }
 
-    public async Task<string?> RentAsync(JobWorker worker)
+    public async Task<WorkAttempt?> RentAsync(JobWorker worker)
     {
         var market = await JoinedAsync();
         var (position, terms) = (Require(await market.Client.AccountAsync(market.Account)), market.File.Terms);
         if (position.Deals.FirstOrDefault(deal => deal.Holder == worker.PublicKey) is { } known)
-            return known.End == DealEnd.None ? null : "its deal has ended";
+            return known.End == DealEnd.None ? null : Failed("its deal has ended");
         // Its prices may have risen since it was drawn.
         var offers = Require(await market.Client.OffersAsync()).Offers;
         if (offers.FirstOrDefault(one => one.Holder == worker.PublicKey) is not { IsLeaving: false } offer
             || offer.ComparedPrice > OfferDraw.PriceMax(offers))
-            return "it has withdrawn its offer";
+            return Failed("it has withdrawn its offer");
         var leastRent = position.Deals.Where(static deal => deal.End == DealEnd.None).Select(static deal => deal.Price)
             .Append(offer.Price)
             .Aggregate(UInt128.Zero, (sum, one) => sum + terms.RentPerTerm(terms.DealBytesMin, one));
         if (leastRent > market.BudgetUnits)
-            return "the budget for rent covers no further deal; raise it with `quil account join --budget`";
+            return Failed("the budget for rent covers no further deal; raise it with `quil account join --budget`");
+        if (new FreeMoney(position, terms, market.BudgetUnits).ForJobs < terms.Deposit(position.Head.Totals.BondPerTiB))
+            return new WorkAttempt.NoMoney();
         var epoch = scope.Ports.Genesis.AccountEpoch;
         var request = new SetDeal(market.Account, offer.Holder, epoch, offer.Price, terms.DealBytesMin);
-        return await market.SubmitAsync(request with { ReadPrice = offer.ReadPrice }, position);
+        return Failed(await market.SubmitAsync(request with { ReadPrice = offer.ReadPrice }, position));
+
+        static WorkAttempt? Failed(string? reason) => reason is null ? null : new WorkAttempt.Failed(reason);
     }
 
     public async Task<WorkPayment> PayAsync(PayForWork payment)

@@ -26,7 +26,8 @@ sealed class DealRules(ChainState chain, MarketState market, ulong frame, Market
         // Accruing rounds down, so a new allowance alone must not do it, or jobs would change the emission.
         var keepsAccrual = set.UsesVouchers && set.LimitBytes == old?.LimitBytes;
         var deal = keepsAccrual ? market.DealOf(set.Account, set.Holder)! : old ?? Open(set);
-        var vouchers = deal.Vouchers with { Allowance = Math.Max(deal.Vouchers.Allowance, set.Allowance) };
+        var vouchers = set.Allowance > deal.Vouchers.Allowance
+            ? deal.Vouchers with { Allowance = set.Allowance, ReleasedAt = 0 } : deal.Vouchers;
         var next = market.With(escrow with { Epoch = epoch, FeesPaid = escrow.FeesPaid + fee })
             .With(deal with { LimitBytes = set.LimitBytes, Vouchers = vouchers }, terms);
         escrow = next.EscrowOf(set.Account);
@@ -110,6 +111,23 @@ sealed class DealRules(ChainState chain, MarketState market, ulong frame, Market
         return market.With(account with { Vouchers = account.Vouchers.WithPaid(pay) })
             .With(holder with { Vouchers = holder.Vouchers.WithEarned(pay), FeesPaid = holder.FeesPaid + fee })
             .With(deal with { Vouchers = vouchers, IdlePeriods = idlePeriods }, terms);
+    }
+
+    public MarketOutcome Release(ReleaseAllowance release, UInt128 fee)
+    {
+        if (CheckAccount(release.Account, release.Epoch) is { } failure)
+            return failure;
+        if (market.DealOf(release.Account, release.Holder) is not { } deal)
+            return RequestResult.UnknownDeal;
+        if (HasEnded(deal))
+            return RequestResult.DealEnded;
+        var (vouchers, escrow) = (deal.Vouchers, market.EscrowOf(release.Account));
+        if (deal.IsReleasing || vouchers.Allowance != release.Allowance || vouchers.Locked <= deal.ReadReserve)
+            return RequestResult.NoChange;
+        if (fee > escrow.Unlocked)
+            return RequestResult.EscrowTooLow;
+        return market.With(escrow with { FeesPaid = escrow.FeesPaid + fee })
+            .With(deal with { Vouchers = vouchers with { ReleasedAt = frame + terms.VoucherGraceFrames } }, terms);
     }
 
     bool SignsVouchers(Bytes32 key, Bytes32 account)

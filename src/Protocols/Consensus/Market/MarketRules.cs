@@ -60,6 +60,7 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
             ProveDeal proof => deals.Prove(proof),
             EndDeal end => deals.End(end),
             Redeem redeem => deals.Redeem(redeem.Voucher, FeeOf(request)),
+            ReleaseAllowance release when before.Level >= LevelOf(release) => deals.Release(release, FeeOf(request)),
             FundEscrow fund => Fund(fund, signer, FeeOf(request)),
             WithdrawEscrow withdraw => Withdraw(withdraw, signer, request),
             ReplaceKey replace when before.Level >= LevelOf(replace) => Replace(replace, request),
@@ -75,7 +76,8 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
     }
 
     static int LevelOf(IMarketRequest body)
-        => UsesVouchers(body) ? ChainLevel.Resilience
+        => body is ReleaseAllowance ? ChainLevel.Longevity
+            : UsesVouchers(body) ? ChainLevel.Resilience
             : body is IValidatorRequest or ReplaceKey or CommitManifest { Signer: not null } ? ChainLevel.Safety
             : ChainLevel.Market;
 

@@ -33,6 +33,8 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
     /// <summary>Set in the encoded <see cref="End"/> if <see cref="Vouchers"/> ends the record.</summary>
     const byte VouchersFlag = 0x80;
 
+    const ulong ReadReserveBytesMin = 1 << 30;
+
     static readonly TaggedHash Tag = new("qa/market/deal"), KeyTag = new("qa/market/key");
 
     /// <summary>The most that the account pays for; zero once the deal has ended.</summary>
@@ -78,6 +80,13 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
 
     public ulong PaidBytes => Math.Min(Content.Bytes, LimitBytes);
 
+    /// <summary>The notice of a <see cref="ReleaseAllowance"/> is running.</summary>
+    internal bool IsReleasing => End == DealEnd.None && Vouchers.ReleasedAt > 0;
+
+    /// <summary>The price of reading all that it stores, and at least a GiB.</summary>
+    internal UInt128 ReadReserve
+        => (UInt128)Math.Max(PaidBytes, ReadReserveBytesMin) * Vouchers.ReadPrice / MarketTerms.TiB;
+
     /// <summary>The first half of the account's address, and the second half of a hash of both keys.</summary>
     public static Bytes32 KeyOf(Bytes32 account, Bytes32 holder)
     {
@@ -116,6 +125,13 @@ sealed record ChainDeal(Bytes32 Account, Bytes32 Holder, ulong Price, UInt128 De
         LimitBytes = 0,
         Vouchers = Vouchers with { ReleasedAt = Vouchers.Locked > 0 ? AccruedAt + terms.VoucherGraceFrames : 0 },
     };
+
+    /// <summary>Ends the notice, and keeps only the <see cref="ReadReserve"/> locked.</summary>
+    public ChainDeal Released()
+    {
+        var allowance = Vouchers.Redeemed.Sum + (ulong)UInt128.Min(Vouchers.Locked, ReadReserve);
+        return this with { Vouchers = Vouchers with { Allowance = allowance, ReleasedAt = 0 } };
+    }
 
     public Bytes32 ValueHash() => Tag.Of(output => Write(new CanonicalWriter(output)));
 

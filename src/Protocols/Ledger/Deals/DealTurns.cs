@@ -62,6 +62,8 @@ static class DealTurns
     {
         if (deal.OpenChallenge is { } missed)
             market = market with { Totals = market.Totals.WithForfeit(missed.Pay.EmissionUnits) };
+        if (deal.IsReleasing && deal.AccruedAt >= deal.Vouchers.ReleasedAt)
+            deal = deal.Released();
         var awaitsVouchers = deal.Vouchers.Locked > 0 && deal.AccruedAt < deal.Vouchers.ReleasedAt;
         if (deal.End != DealEnd.None && deal.Accrued.IsEmpty && !awaitsVouchers)
             return market.Without(deal, terms);

@@ -5,9 +5,9 @@ namespace QuilActors.Protocols.Ledger.Deals;
 /// <summary>The part of a <see cref="ChainDeal"/> that concerns vouchers. It is encoded only if it is not the default.
 /// </summary>
 /// <param name="ReadPrice">Units for reading one TiB. It never changes.</param>
-/// <param name="Allowance">The highest total that the chain pays. It never falls.</param>
+/// <param name="Allowance">The highest total that the chain pays. It falls only after a notice.</param>
 /// <param name="RedeemableAt">The earliest frame of the next <see cref="Redeem"/>.</param>
-/// <param name="ReleasedAt">Once the deal has ended, the frame from which the locked money can return.</param>
+/// <param name="ReleasedAt">After the deal's end or a notice, the frame from which the locked money can return.</param>
 readonly record struct DealVouchers(
     ulong ReadPrice, ulong Allowance, VoucherTotal Redeemed, ulong RedeemableAt, ulong ReleasedAt)
 {

@@ -93,3 +93,27 @@ sealed record Redeem(Voucher Voucher) : IMarketRequest, ICanonical<Redeem>
 
     public static Redeem Read(ref CanonicalReader reader) => new(Voucher.Read(ref reader));
 }
+
+/// <summary>The account gives notice that it takes back the unredeemed allowance of an open deal, as in the unilateral
+/// close of a payment channel. The holder has as long to redeem as after the deal's end.</summary>
+/// <param name="Allowance">That of the deal, so that a delayed request does not undo a raise.</param>
+sealed record ReleaseAllowance(Bytes32 Account, Bytes32 Holder, uint Epoch, ulong Allowance)
+    : IMarketRequest, ICanonical<ReleaseAllowance>
+{
+    public RequestKind Kind => RequestKind.ReleaseAllowance;
+
+    public Bytes32 Subject => Holder;
+
+    public byte[] ToArray() => Canonical.ToArray(this);
+
+    public void Write(CanonicalWriter writer)
+    {
+        writer.B32(Account);
+        writer.B32(Holder);
+        writer.U32(Epoch);
+        writer.U64(Allowance);
+    }
+
+    public static ReleaseAllowance Read(ref CanonicalReader reader)
+        => new(reader.B32(), reader.B32(), reader.U32(), reader.U64());
+}

@@ -81,17 +81,20 @@ sealed class DealPlanner(Bytes32 account, uint epoch, MarketTerms terms, int pie
             var open = portfolio.Position.Deals.First(one => one.Holder == holder);
             requests.Add(new SetDeal(account, holder, epoch, open.Price, open.LimitBytes) { Allowance = allowance });
         }
-        requests.AddRange(Funding(portfolio.Position, portfolio.Budget));
+        requests.AddRange(portfolio.Vouchers.Unused.Select(
+            one => new ReleaseAllowance(account, one.Holder, epoch, one.Vouchers.Allowance)));
+        requests.AddRange(Funding(portfolio.Position, portfolio.Budget, portfolio.Vouchers.JobsLackMoney));
         UpdateQuotas(portfolio, budget, changes.ToDictionary(static one => one.Slot.Holder, static one => one.Limit));
         return [.. requests.DistinctBy(static request => request.Subject).Where(request => !Pending.Contains(request))];
     }
 
-    /// <summary>Moves the account's coins to its escrow. After a withdrawal they stay unless the rent needs them.
+    /// <summary>Moves the account's coins to its escrow. After a withdrawal they stay unless rent or a job needs them.
     /// </summary>
-    public IEnumerable<FundEscrow> Funding(MarketPosition position, UInt128 budget)
+    public IEnumerable<FundEscrow> Funding(MarketPosition position, UInt128 budget, bool jobsLackMoney = false)
     {
         var escrow = position.Escrow;
         return (budget > 0 && escrow.Withdrawn == 0) || escrow.Balance < UInt128.Max(budget, escrow.Reserved)
+            || jobsLackMoney
             ? position.Coins.Select(coin => new FundEscrow(coin.Id, escrow.Owner)).Where(one => !Pending.Contains(one))
             : [];
     }

@@ -2,6 +2,7 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
+using static QuilActors.Protocols.Stripes.FreeMoney;
 
 namespace QuilActors.Protocols.Stripes;
 
@@ -13,6 +14,12 @@ sealed record VoucherPlan(
     IReadOnlyDictionary<Bytes32, ulong> Allowances, IReadOnlyList<Bytes32> Workers, VoucherView? View)
 {
     public static VoucherPlan None { get; } = new(new Dictionary<Bytes32, ulong>(), [], null);
+
+    /// <summary>The deals in which ended jobs have left money locked.</summary>
+    public IReadOnlyList<ChainDeal> Unused { get; init; } = [];
+
+    /// <summary>A job has recently asked for a deal or for pay that the escrow does not cover.</summary>
+    public bool JobsLackMoney { get; init; }
 }
 
 /// <summary>Decides an account's vouchers and allowances. It pays for the bytes that the members have counted, never
@@ -24,17 +31,19 @@ sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition posit
     /// <summary>This many bytes from one holder are paid at once, well before its credit ends.</summary>
     public const ulong PromptBytes = ReadCredit.Bytes / 4;
 
-    /// <summary>An allowance covers reading all that a deal stores, and at least this much.</summary>
-    const ulong ReservedBytesMin = 16 * ReadCredit.Bytes;
-
     const ulong WorkLastsFrames = 4 * PendingRequests.Frames;
 
     readonly Dictionary<Bytes32, VoucherRecord> _records = [];
     readonly Dictionary<Bytes32, (ulong Due, ulong Ceiling, ulong Until)> _work = [];
 
+    // Raises for jobs that may be under way. The position does not show their money as locked yet.
+    readonly Dictionary<Bytes32, (ulong Allowance, ulong Until)> _planned = [];
+
     // In units times 2^40, so that small reads add up.
     readonly Dictionary<Bytes32, UInt128> _owed = [];
+    readonly ulong _firstFrame = position.Head.Frame;
     UInt128 _budget;
+    ulong _lacksMoneyUntil;
 
     public Bytes32 Market => market;
 
@@ -52,14 +61,11 @@ sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition posit
 
     UInt128 ReadBudgetLeft => Less(ReadBudget, TermReads);
 
-    /// <summary>The rest of the free money is left for fees, and for the rent that accrues until a raise is executed.
-    /// </summary>
-    UInt128 Reservable => Less(Position.Escrow.Available - (Position.Escrow.Available / 8),
-        Sum(OpenDeals, deal => terms.Rent((UInt128)terms.Billed(deal.PaidBytes) * terms.PeriodFrames, deal.Price)));
+    FreeMoney Free => new(Position, terms, _budget);
 
     /// <summary>The most that one deal reserves for reads. Rent cannot take it, so most of the money stays free.
     /// </summary>
-    UInt128 ReadShare => UInt128.Min(ReadBudgetLeft, Reservable / 4) / (uint)Math.Max(1, PricedDeals.Count());
+    UInt128 ReadShare => UInt128.Min(ReadBudgetLeft, Free.Reservable / 4) / (uint)Math.Max(1, PricedDeals.Count());
 
     bool LeavesReadsUnpaid
         => ReadShare == 0 && PricedDeals.Any(deal => ReadBudgetLeft == 0 || OwedTo(deal.Holder) > HeadroomOf(deal));
@@ -77,6 +83,8 @@ sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition posit
                 _owed.Remove(deal.Holder);
             if (hasEnded || _work.GetValueOrDefault(deal.Holder).Until <= newest.Head.Frame)
                 _work.Remove(deal.Holder);
+            if (hasEnded || _planned.GetValueOrDefault(deal.Holder).Until <= newest.Head.Frame)
+                _planned.Remove(deal.Holder);
         }
     }
 
@@ -108,6 +116,10 @@ sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition posit
     /// <summary>Notes what a job needs of the allowance.</summary>
     public void Expect(PayForWork work)
     {
+        var needed = DealWith(work.Holder) is { } open ? Shortfall(open, work.WorkUnits)
+            : terms.Deposit(Position.Head.Totals.BondPerTiB);
+        if (needed > Free.ForJobs)
+            _lacksMoneyUntil = Position.Head.Frame + PendingRequests.Frames;
         if (DealWith(work.Holder) is not { } deal || !Concerns(work, deal))
             return;
         var known = _work.GetValueOrDefault(work.Holder);
@@ -127,7 +139,7 @@ sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition posit
     {
         if (DealWith(deal.Holder)?.OpenedAt != deal.OpenedAt)
             return null;
-        if (work is not null && Concerns(work, deal) && Shortfall(deal, work.WorkUnits) == 0)
+        if (work is not null && Concerns(work, deal) && !deal.IsReleasing && Shortfall(deal, work.WorkUnits) == 0)
             Adopt(deal, new VoucherTotal(0, work.WorkUnits));
         var (record, owed) = (_records[deal.Holder], OwedTo(deal.Holder));
         var affordable = UInt128.Min(owed, ReadBudgetLeft);
@@ -150,36 +162,54 @@ sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition posit
         var shortfall = Shortfall(deal, work.WorkUnits);
         var state = !Concerns(work, deal) ? PaymentState.NoDeal
             : held?.Work >= work.WorkUnits ? PaymentState.Paid
-            : shortfall > Reservable ? PaymentState.NoMoney
-            : shortfall > 0 ? PaymentState.Reserving
+            : shortfall > Free.ForJobs ? PaymentState.NoMoney
+            : shortfall > 0 || deal.IsReleasing ? PaymentState.Reserving
             : PaymentState.Unavailable;
         return new WorkPayment(state, deal.OpenedAt, _records[work.Holder].Total.Work, HeadroomOf(deal));
     }
 
-    public VoucherPlan Plan() => new(Allowances(), [.. _work.Keys], ToView());
+    public VoucherPlan Plan() => new(Allowances(), [.. _work.Keys], ToView())
+    {
+        // A new steward has yet to hear of running jobs.
+        Unused = Position.Head.Frame < _firstFrame + WorkLastsFrames ? [] : [.. OpenDeals.Where(IsUnused)],
+        JobsLackMoney = Position.Head.Frame < _lacksMoneyUntil,
+    };
+
+    bool IsUnused(ChainDeal deal)
+        => !deal.IsReleasing && !_work.ContainsKey(deal.Holder) && HeadroomOf(deal) > 2 * deal.ReadReserve;
 
     /// <summary>One is raised when half of what it should cover is used, so the number of requests does not depend on
     /// that of the payments.</summary>
     Dictionary<Bytes32, ulong> Allowances()
     {
-        var (raised, funds, readShare) = (new Dictionary<Bytes32, ulong>(), Reservable, ReadShare);
+        var (raised, funds, readShare) = (new Dictionary<Bytes32, ulong>(), Free.Reservable, ReadShare);
         foreach (var deal in OpenDeals)
         {
             var (total, work) = (_records[deal.Holder].Total, _work.GetValueOrDefault(deal.Holder));
             var workDue = Math.Max(total.Work, work.Due);
             var due = total.Reads + workDue + UInt128.Min(OwedTo(deal.Holder), readShare);
-            var fullRead = (UInt128)Math.Max(deal.PaidBytes, ReservedBytesMin) * deal.Vouchers.ReadPrice;
-            var ahead = UInt128.Min(fullRead / MarketTerms.TiB, readShare) + Less(work.Ceiling, workDue);
+            var ahead = UInt128.Min(deal.ReadReserve, readShare) + Less(work.Ceiling, workDue);
             var (allowance, least) = (deal.Vouchers.Allowance, due + (ahead / 2));
+            var hasJob = _work.ContainsKey(deal.Holder);
+            var usable = hasJob ? UInt128.Min(funds, Less(Free.ForJobs, PlannedBeside(deal))) : funds;
             // If the money is short, only a payment that waits is worth a further request.
-            var target = Units(UInt128.Min(due + ahead, allowance + funds));
-            if (allowance >= least || target < (allowance < due ? due : least))
-                continue;
-            raised[deal.Holder] = target;
-            funds -= target - allowance;
+            var target = Units(UInt128.Min(due + ahead, allowance + usable));
+            if (allowance < least && target >= (allowance < due ? due : least))
+                (raised[deal.Holder], funds) = (target, funds - (target - allowance));
+            // Any raise withdraws the notice.
+            else if (hasJob && deal.IsReleasing)
+                raised[deal.Holder] = allowance + 1;
+            if (hasJob && raised.TryGetValue(deal.Holder, out var next))
+            {
+                _planned[deal.Holder] = (Math.Max(next, _planned.GetValueOrDefault(deal.Holder).Allowance),
+                    Position.Head.Frame + PendingRequests.Frames);
+            }
         }
         return raised;
     }
+
+    UInt128 PlannedBeside(ChainDeal deal) => Sum(OpenDeals.Where(other => other.Holder != deal.Holder),
+        other => Less(_planned.GetValueOrDefault(other.Holder).Allowance, other.Vouchers.Allowance));
 
     VoucherView? ToView()
     {
@@ -204,8 +234,6 @@ sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition posit
     static bool Concerns(PayForWork work, ChainDeal deal) => work.WorkUnits == 0 || work.OpenedAt == deal.OpenedAt;
 
     static ulong Units(UInt128 units) => (ulong)UInt128.Min(units, VoucherTotal.UnitsMax);
-
-    static UInt128 Less(UInt128 units, UInt128 taken) => units - UInt128.Min(units, taken);
 
     static UInt128 Sum<T>(IEnumerable<T> items, Func<T, UInt128> units)
         => items.Aggregate(UInt128.Zero, (sum, item) => sum + units(item));

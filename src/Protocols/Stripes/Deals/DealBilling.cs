@@ -93,6 +93,10 @@ sealed class DealBilling(HolderLog log, SignatureScheme signatures)
         {
             if (!offered.IsFor(_deal) || offered.Signer != _signer || offered.Total.Sum > Terms.Allowance)
                 return HolderFault.Conflict;
+            // It might not be redeemed before the allowance returns.
+            if (_deal.IsReleasing
+                && (offered.Total.Work > Paid.Work || offered.Total.Reads > Terms.Redeemed.Reads + _deal.ReadReserve))
+                return HolderFault.Conflict;
             if (!offered.IsSigned(_market, signatures))
                 return HolderFault.Malformed;
             var forReads = offered.Total.Reads - Paid.Reads;

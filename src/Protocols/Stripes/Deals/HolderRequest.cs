@@ -33,6 +33,7 @@ abstract record HolderRequest
         Run,
         Stage,
         Fetch,
+        Cancel,
     }
 
     /// <summary>Bytes that follow the encoded fields without being copied.</summary>
@@ -77,6 +78,7 @@ abstract record HolderRequest
             Kind.Stage => new WorkRequest.Stage(
                 reader.B32(), reader.U8(), (int)reader.U32(), bytes[^reader.Raw(reader.Remaining).Length..]),
             Kind.Fetch => new WorkRequest.Fetch(reader.B32()),
+            Kind.Cancel => new WorkRequest.Cancel(reader.B32()),
             _ => null,
         };
         return reader.Complete ? request : null;

@@ -41,7 +41,7 @@ abstract record WorkRequest(Bytes32 Ticket) : HolderRequest
         public static Run Read(ref CanonicalReader reader)
         {
             var run = new Run(WorkBlob.Read(ref reader, TaskLimits.EncodedBytesMax),
-                WorkBlob.Read(ref reader, AppLimits.CodeBytesMax),
+                WorkBlob.Read(ref reader, TaskLimits.ModuleBytesMax),
                 WorkBlob.Read(ref reader, TaskLimits.EncodedBytesMax),
                 reader.B32(), reader.U64(), reader.I64(), TimeSpan.FromSeconds(reader.U16()));
             if (run.Task.Length + run.Shared.Length > TaskLimits.EncodedBytesMax
@@ -77,6 +77,17 @@ abstract record WorkRequest(Bytes32 Ticket) : HolderRequest
             writer.B32(Ticket);
             writer.U8(Blob);
             writer.U32((uint)Offset);
+        }
+    }
+
+    /// <summary>Stops a task and forgets its ticket. Answer: <see cref="WorkStatus"/>. Version 0.5.0 answers that it is
+    /// malformed.</summary>
+    internal sealed record Cancel(Bytes32 Ticket) : WorkRequest(Ticket)
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Cancel);
+            writer.B32(Ticket);
         }
     }
 

@@ -29,6 +29,9 @@ sealed class AdmittedTask(HeldDeal deal, WorkRequest.Run order, StagedBlob[] blo
 
     public WorkState State { get; set; } = WorkState.Staging;
 
+    /// <summary>Its account wants no result. It keeps its core until it has stopped.</summary>
+    public bool IsCancelled { get; set; }
+
     /// <summary>The part of the signed result that has not been fetched.</summary>
     public ReadOnlyMemory<byte> Unsent { get; set; }
 

@@ -11,6 +11,8 @@ sealed record SignedResult(WasiResult Result, byte[] Signature)
 {
     static readonly TaggedHash Tag = new("qa/work/result");
 
+    long Bytes => Result.OutputBytes + Result.Log.Length;
+
     public static SignedResult Issue(Bytes32 task, WasiResult result, HolderOptions worker)
         => new(result, worker.Signatures.Sign(worker.Seed.Span, DigestOf(task, result)));
 
@@ -20,10 +22,10 @@ sealed record SignedResult(WasiResult Result, byte[] Signature)
     public bool IsSignedBy(Bytes32 worker, Bytes32 task, SignatureScheme signatures)
         => signatures.Verify(worker.ToArray(), DigestOf(task, Result), Signature);
 
-    public ReadOnlyMemory<byte> Encode() => TaskFile.Encode(Result.OutputBytes, Result.Files.Count, writer =>
+    public ReadOnlyMemory<byte> Encode() => TaskFile.Encode(Bytes, Result.Files.Count, writer =>
     {
-        // The signature does not cover these texts, and they may tell of the worker's machine.
-        (Result with { Detail = "", Log = "" }).Write(writer);
+        // The detail may tell of the worker's machine.
+        (Result with { Detail = "" }).Write(writer);
         writer.Raw(Signature);
     });
 

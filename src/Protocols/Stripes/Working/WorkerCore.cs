@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
@@ -15,9 +16,9 @@ sealed record FinishedWork(ReadOnlyMemory<byte> Result, ulong Cost, TimeSpan Com
 sealed class WorkerCore(ComputeOffer offer, Action<AdmittedTask> start)
 {
     /// <summary>For modules and shared files that no task uses at present.</summary>
-    public const int CacheBytesMax = 128 << 20, CachedBlobsMax = 64;
+    public const int CacheBytesMax = TaskLimits.ModuleBytesMax + TaskLimits.DataBytesMax, CachedBlobsMax = 64;
 
-    /// <summary>An upload that is given up costs one part in this many of the task's limit.</summary>
+    /// <summary>A task that is given up costs one part in this many of its limit.</summary>
     const int AbandonedShare = 8;
 
     /// <summary>Compiling is not paid for, so an account gets one part in this many of each window for it.</summary>
@@ -83,28 +84,45 @@ sealed class WorkerCore(ComputeOffer offer, Action<AdmittedTask> start)
         return chunk;
     }
 
+    /// <returns>The task if it is running. It should be stopped, and <see cref="Finish"/> must still follow.</returns>
+    /// <exception cref="HolderDiskException">The charge could not be stored.</exception>
+    public AdmittedTask? Cancel(HeldDeal deal, WorkRequest.Cancel cancel)
+    {
+        if (Find(deal, cancel) is not { } task)
+            return null;
+        task.IsCancelled = true;
+        if (task.State == WorkState.Running)
+            return task;
+        Drop(task);
+        return null;
+    }
+
     /// <exception cref="HolderDiskException">The charge could not be stored.</exception>
     public void Finish(AdmittedTask task, FinishedWork work, Instant now)
     {
         (task.State, task.Unsent, task.TransferFrom, task.AdvancedAt) = (WorkState.Done, work.Result, now, now);
         _compiled[task.Deal] = _compiled.GetValueOrDefault(task.Deal, now) + (CompileShare * work.Compiling);
         _finished++;
-        task.Deal.Core.Billing.Charge(work.Cost);
+        if (task.IsCancelled)
+            _tasks.Remove(task);
+        task.Deal.Core.Billing.Charge(task.IsCancelled ? task.Order.CostMax / AbandonedShare : work.Cost);
     }
 
     /// <summary>Drops what its account has left behind.</summary>
     /// <exception cref="HolderDiskException">A charge could not be stored.</exception>
     public void Expire(Instant now)
     {
-        foreach (var task in _tasks.FindAll(one => IsOverdue(one, now)))
-        {
-            _tasks.Remove(task);
-            if (task.State == WorkState.Staging)
-                task.Deal.Core.Billing.Charge(task.Order.CostMax / AbandonedShare);
-        }
+        _tasks.FindAll(one => IsOverdue(one, now)).ForEach(Drop);
         foreach (var (deal, _) in _compiled.Where(one => one.Value <= now))
             _compiled.Remove(deal);
         TrimCache(now);
+    }
+
+    void Drop(AdmittedTask task)
+    {
+        _tasks.Remove(task);
+        if (task.State == WorkState.Staging)
+            task.Deal.Core.Billing.Charge(task.Order.CostMax / AbandonedShare);
     }
 
     static bool IsOverdue(AdmittedTask task, Instant now) => task.State != WorkState.Running

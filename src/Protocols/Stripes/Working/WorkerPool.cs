@@ -10,6 +10,9 @@ abstract record WorkAttempt
     /// <param name="Signed">Its signature has been verified.</param>
     internal sealed record Computed(SignedResult Signed) : WorkAttempt;
 
+    /// <summary>The account cannot pay for its deal or its advance.</summary>
+    internal sealed record NoMoney : WorkAttempt;
+
     internal sealed record Busy : WorkAttempt;
 
     internal sealed record Unpaid : WorkAttempt;
@@ -79,11 +82,28 @@ sealed class WorkerPool(JobWork work, OfferAddresses addresses)
             var pause = attempt switch
             {
                 WorkAttempt.Busy => Pause,
-                WorkAttempt.Waiting => 3 * Pause,
+                WorkAttempt.Waiting or WorkAttempt.NoMoney => 3 * Pause,
                 _ => (now - taken) + (++standing.Failures > FailuresMax ? PauseMax : Pause * (1 << standing.Failures)),
             };
             standing.PausedUntil = now + pause;
         }
+    }
+
+    /// <summary>Ends the pause of a worker whose task has failed on this member too.</summary>
+    public void Excuse(JobWorker worker)
+    {
+        lock (_gate)
+        {
+            var standing = Of(worker);
+            (standing.Failures, standing.IdleSince, standing.PausedUntil) = (0, null, default);
+        }
+    }
+
+    /// <summary>Whether a worker waits for money that the account lacks.</summary>
+    public bool LacksMoney()
+    {
+        lock (_gate)
+            return Work.Usable.Any(worker => Of(worker).Last is WorkAttempt.NoMoney);
     }
 
     /// <summary>Whether a worker that could take a copy of the task is only occupied.</summary>
@@ -143,6 +163,7 @@ sealed class WorkerPool(JobWork work, OfferAddresses addresses)
         public string Reason => Last switch
         {
             WorkAttempt.Waiting waiting => waiting.Reason,
+            WorkAttempt.NoMoney => "the account lacks money; see `quil account status`",
             WorkAttempt.Failed failed => failed.Reason,
             _ => Failures > 0 ? "it could not finish a task" : "its cores are busy",
         };

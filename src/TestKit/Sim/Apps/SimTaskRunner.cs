@@ -30,8 +30,7 @@ sealed class SimTaskRunner(SimApps apps, SimNode node, ActorSystem system) : ITa
     {
         await CompileAsync(task.Module, read, cancel);
         var (result, isLate) = (apps.Command(node, task), apps.TaskTime > timeout);
-        await system.Delay(isLate ? timeout : apps.TaskTime);
-        cancel.ThrowIfCancellationRequested();
+        await system.Delay(isLate ? timeout : apps.TaskTime).WaitAsync(cancel);
         return isLate ? WasiResult.Failure(WasiOutcome.TimedOut, "the task took too long") : result;
     }
 }

@@ -49,7 +49,8 @@ static class MarketChecks
                 if (now.Header.Number < was.ReleasedAt && paid < was.Locked)
                     return "has released an allowance early";
             }
-            else if (deal.Vouchers.Allowance < Math.Max(was.Allowance, deal.Vouchers.Redeemed.Sum))
+            else if (deal.Vouchers.Allowance < Math.Max(
+                old.IsReleasing && now.Header.Number >= was.ReleasedAt ? 0 : was.Allowance, deal.Vouchers.Redeemed.Sum))
                 return "has lowered or exceeded an allowance";
             else if (deal.Vouchers.Redeemed != was.Redeemed
                 && deal.Vouchers.RedeemableAt < was.RedeemableAt + terms.PeriodFrames)

@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -104,7 +103,7 @@ public sealed class CommandJobServiceTests
     public void Neither_a_result_nor_an_input_can_lead_out_of_the_output(string path, bool isAllowed)
     {
         var result = new WasiResult(WasiOutcome.Ok, 0, 0, [new(path, default)]);
-        Assert.Equal(isAllowed, Canonical.TryRead<WasiResult>(result.Encode().Span, out _));
+        Assert.Equal(isAllowed, WasiResult.Decode(result.Encode().Span) is not null);
         Assert.Equal(isAllowed, new TaskKeys(Spec, $"in/{path}").Problem is null);
     }
 

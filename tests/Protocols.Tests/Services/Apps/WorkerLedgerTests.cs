@@ -25,6 +25,40 @@ public sealed class WorkerLedgerTests
     }
 
     [Fact]
+    public void A_task_that_the_account_gives_up_allows_one_more_advance()
+    {
+        Start("1");
+        Advance("1", Advance("1", 0));
+        Assert.Equal(2 * Limit, Ask(WorkerCalls.WriteOff(new("1", new(Workers[0].Key, 7, 2 * Limit), Limit))).Due);
+        Assert.Equal([3 * Limit, 3 * Limit], [Advance("1", 2 * Limit), Advance("1", 3 * Limit)]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_job_that_must_stop_waits_for_its_running_tasks_and_starts_no_others(bool isReported)
+    {
+        Start("1");
+        var page = new JobPage([.. "abc".Select(name => new AppObjectInfo($"in/{name}", "", 1))], ListAfter: null);
+        _world.Do(JobCalls.Report(Claim()!.ReportOf(PartStatus.Done) with { Page = page }));
+        var (first, second) = (Claim()!, Claim()!);
+        _world.Do(JobCalls.Report(first, PartStatus.Fatal, "why"));
+        _world.Sqs.Skip(2);
+        Assert.Equal((JobState.Running, null), (Job().State, Claim()));
+
+        if (isReported)
+            _world.Do(JobCalls.Report(second.ReportOf(PartStatus.Done) with { Task = new() }));
+        else
+            _world.Sqs.Skip(JobScheduler.LeaseMs / 1_000);
+        Assert.Equal((JobState.Failed, "why", isReported ? 1 : 0), (Job().State, Job().Error, Job().Mapped));
+
+        JobPart? Claim() => JobJson.Default
+            .Decode<ClaimResponse>(_world.Ask(JobCalls.Claim(CommandSpec.Serial, JobPlace.Market))).Part;
+
+        JobRow Job() => JobJson.Default.Decode<JobRow>(_world.Ask(JobCalls.Get(CommandSpec.App, "1")));
+    }
+
+    [Fact]
     public void Payments_continue_from_the_signed_total_and_end_at_the_budget()
     {
         Assert.Single(Start("1", budget: 1_000).Workers);

@@ -93,6 +93,24 @@ public sealed class VoucherBookTests
     }
 
     [Fact]
+    public void Jobs_leave_the_budget_of_a_term_unlocked()
+    {
+        _market.Apply(_account, new WithdrawEscrow(Position.Escrow.Available - (10 * Budget), 0));
+        _book.Observe(Position);
+        _book.Load(5 * Budget, []);
+        for (var round = 0; round < 5; round++)
+        {
+            Pay(Deal.Vouchers.Allowance + 1, reserve: 100 * Budget);
+            Reserve();
+        }
+        Assert.InRange(Position.Escrow.Unlocked, 5 * Budget, 7 * Budget);
+        Assert.Equal(PaymentState.NoMoney, Pay(Deal.Vouchers.Allowance + Budget).State);
+        Assert.True(_book.Plan().JobsLackMoney);
+        Assert.Contains("less than --budget", new FreeMoney(Position, TestMarket.Terms, 5 * Budget).WarningFor(Budget));
+        Assert.Null(new FreeMoney(Position, TestMarket.Terms, Budget).WarningFor(Budget));
+    }
+
+    [Fact]
     public void An_account_without_records_continues_from_what_was_redeemed()
     {
         Reserve();

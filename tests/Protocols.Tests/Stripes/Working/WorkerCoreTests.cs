@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
@@ -15,7 +16,7 @@ public sealed class WorkerCoreTests
     static readonly WasiTask Job
         = new(default, JoinedHash.Of(Module), ["program"], TaskLimits.Default.Fuel, 1 << 20, default, []);
 
-    readonly TestHolder _holder = new(level: ChainLevel.Resilience);
+    readonly TestHolder _holder = new(level: ChainLevel.Longevity);
     readonly List<AdmittedTask> _started = [];
     readonly WorkerCore _core;
 
@@ -43,6 +44,38 @@ public sealed class WorkerCoreTests
         Assert.Equal([0, 5, 0],
             new[] { other, deal, deal }.Select(one => _core.Fetch(one, new(NameOf(1)), default).Length));
         Assert.Equal((4, 980), (Upload(other, OrderOf(3)), deal.Core.Billing.WorkBalance));
+    }
+
+    [Fact]
+    public void Only_its_account_cancels_a_task_which_keeps_its_core_until_it_stops_and_costs_an_eighth()
+    {
+        var (deal, other) = (DealWith(1_000), DealWith(1_000));
+        Upload(deal, OrderOf(1));
+        Run(deal, OrderOf(2));
+        Assert.Equal([null, null, _started[0]], [
+            _core.Cancel(other, new(NameOf(1))), _core.Cancel(deal, new(NameOf(2))), _core.Cancel(deal, new(NameOf(1))),
+        ]);
+        Assert.Equal(1, _core.View.Running);
+
+        _core.Finish(_started[0], new(new byte[5], Cost: 200), default);
+        Assert.Equal((0, 1_000 - (2 * 26)), (_core.View.Running, deal.Core.Billing.WorkBalance));
+        Assert.True(_core.Fetch(deal, new(NameOf(1)), default).IsEmpty);
+    }
+
+    [Fact]
+    public void No_advance_is_taken_from_an_allowance_that_is_about_to_return()
+    {
+        var account = _holder.Chain.Party();
+        _holder.Chain.Apply(
+            account, TestMarket.Limit(account, _holder.Party, 8) with { Allowance = 1_000, ReadPrice = 5 << 10 });
+        _holder.Chain.Apply(account, new ReleaseAllowance(account.Key, _holder.Party.Key, 0, 1_000));
+        _holder.Send(account, new HolderRequest.Status(default));
+        _holder.Run(1);
+        Assert.Equal([HolderFault.Conflict, HolderFault.Conflict, HolderFault.None],
+            [Pay(reads: 0, work: 5), Pay(reads: 6, work: 0), Pay(reads: 5, work: 0)]);
+
+        HolderFault Pay(ulong reads, ulong work) => _holder.Send(
+            account, new HolderRequest.Pay(_holder.Chain.VoucherOf(account, _holder.Party, reads, work)));
     }
 
     [Fact]
@@ -79,7 +112,7 @@ public sealed class WorkerCoreTests
         var (deal, now) = (DealWith(1_000), default(Instant));
         for (byte i = 1; i < 7; i++)
         {
-            _core.Run(deal, OrderOf(i) with { Module = new(NameOf(i), AppLimits.CodeBytesMax) }, now);
+            _core.Run(deal, OrderOf(i) with { Module = new(NameOf(i), TaskLimits.DataBytesMax) }, now);
             _core.Stage(deal, new(NameOf(i), 0, 0, new byte[1]), now += WorkerCore.Patience);
             _core.Expire(now += TimeSpan.FromSeconds(1));
         }
@@ -104,8 +137,10 @@ public sealed class WorkerCoreTests
     public void An_order_beyond_the_limits_is_malformed()
     {
         var (account, order) = (_holder.Account(), OrderOf(1));
-        Assert.Equal(HolderFault.None, _holder.Send(account, order));
+        var largest = new WorkBlob(default, TaskLimits.ModuleBytesMax);
+        Assert.Equal(HolderFault.None, _holder.Send(account, order with { Module = largest }));
         WorkRequest[] bad = [order with { Fuel = -1 }, order with { Time = TimeSpan.FromHours(1) },
+            order with { Module = new(default, largest.Length + 1) },
             order with { Module = new(default, -1) }, order with { Shared = new(default, TaskLimits.EncodedBytesMax) }];
         Assert.All(bad, one => Assert.Equal(HolderFault.Malformed, _holder.Send(account, one)));
     }

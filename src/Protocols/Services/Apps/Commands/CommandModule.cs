@@ -8,7 +8,8 @@ namespace QuilActors.Protocols.Services.Apps;
 static class CommandModule
 {
     const string Wasi = "wasi_snapshot_preview1";
-    const byte ImportSection = 2, ExportSection = 7, StartSection = 8, FunctionKind = 0, MemoryKind = 2;
+    const byte ImportSection = 2, ExportSection = 7, StartSection = 8, TagSection = 13;
+    const byte FunctionKind = 0, MemoryKind = 2;
     const int HeaderBytes = 8, NameBytesShown = 80;
 
     /// <param name="name">What the error message calls it.</param>
@@ -20,9 +21,9 @@ static class CommandModule
             throw new Refusal(IGuestRunner.InvalidCode, $"{name} is not a WASI command: {problem}; "
                 + "use a program with a main function, built for WASI preview 1 (wasm32-wasip1)");
         }
-        if (module.Length > AppLimits.CodeBytesMax)
+        if (module.Length > TaskLimits.ModuleBytesMax)
         {
-            throw new Refusal(IGuestRunner.InvalidCode, $"{name} has more than {AppLimits.CodeBytesMax >> 20} MiB; "
+            throw new Refusal(IGuestRunner.InvalidCode, $"{name} has more than {TaskLimits.ModuleBytesMax >> 20} MiB; "
                 + "strip its debug information, or pass its data with --with");
         }
     }
@@ -34,7 +35,7 @@ static class CommandModule
         if (module[4..] is [_, _, 1, 0, ..])
             return "it is a component";
         var reader = new CanonicalReader(module[HeaderBytes..]);
-        string? imports = null, start = null, exports = ExportProblem([]);
+        string? imports = null, feature = null, exports = ExportProblem([]);
         while (reader.Remaining > 0)
         {
             var kind = reader.U8();
@@ -44,11 +45,13 @@ static class CommandModule
             else if (kind == ExportSection)
                 exports = ExportProblem(section);
             else if (kind == StartSection)
-                start = "it has a start section, which would run before _start";
+                feature = "it has a start section, which would run before _start";
+            else if (kind == TagSection)
+                feature = "it uses WebAssembly exceptions, which tasks do not have";
         }
         if (reader.Failed)
             return "it is incomplete or damaged";
-        return imports is not null && exports is not null ? $"{imports}, and {exports}" : imports ?? exports ?? start;
+        return imports is not null && exports is not null ? $"{imports}, and {exports}" : imports ?? exports ?? feature;
     }
 
     static string? ImportProblem(ReadOnlySpan<byte> section)

@@ -41,6 +41,9 @@ sealed record WasiResult(WasiOutcome Outcome, int ExitCode, long Fuel, IReadOnly
     /// <summary>The end of the error output. It is not hashed.</summary>
     public string Log { get; init; } = "";
 
+    /// <summary>After a failure, the end of standard output. It is neither hashed nor sent by workers.</summary>
+    public string Printed { get; init; } = "";
+
     /// <summary>False if the outcome depends on the machine, so that another one may succeed.</summary>
     public bool IsDeterministic
         => Outcome is not (WasiOutcome.StackOverflow or WasiOutcome.TimedOut or WasiOutcome.RunnerLost);
@@ -68,7 +71,29 @@ sealed record WasiResult(WasiOutcome Outcome, int ExitCode, long Fuel, IReadOnly
         TaskFile.WriteHashes(writer, Files);
     }));
 
-    public ReadOnlyMemory<byte> Encode() => TaskFile.Encode(OutputBytes + Log.Length, Files.Count, Write);
+    /// <summary>The ends of both streams, for the user.</summary>
+    public string Transcript(int runesEach = int.MaxValue)
+    {
+        return Printed is "" ? EndOf(Log)
+            : $"{EndOf(Log)}{(Log is "" or [.., '\n'] ? "" : "\n")}--- standard output ---\n{EndOf(Printed)}";
+
+        string EndOf(string text) => string.Concat(text.EnumerateRunes().TakeLast(runesEach));
+    }
+
+    /// <summary>The form in which a runner answers its node.</summary>
+    public ReadOnlyMemory<byte> Encode() => TaskFile.Encode(OutputBytes + Log.Length, Files.Count, writer =>
+    {
+        Write(writer);
+        writer.Text(Printed);
+    });
+
+    /// <returns>Null unless the bytes are those of <see cref="Encode"/>.</returns>
+    public static WasiResult? Decode(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new CanonicalReader(bytes);
+        var result = Read(ref reader) with { Printed = reader.Text(TextBytesMax) };
+        return reader.Complete ? result : null;
+    }
 
     public void Write(CanonicalWriter writer)
     {

@@ -11,8 +11,10 @@ static class WorkCost
     /// <summary>Keeps sums from overflowing at any price.</summary>
     const ulong UnitsMax = 1UL << 52;
 
-    public static ulong Of(WasiTask task, WasiResult result, ulong price)
-        => Of(Math.Min(result.Fuel, task.Fuel), task.Input.Length + result.OutputBytes, price);
+    /// <summary>A timeout costs the most, since the fuel that it has used cannot be checked.</summary>
+    public static ulong Of(WasiTask task, WasiResult result, ulong price) => result.Outcome == WasiOutcome.TimedOut
+        ? Highest(task.Fuel, price)
+        : Of(Math.Min(result.Fuel, task.Fuel), task.Input.Length + result.OutputBytes, price);
 
     /// <summary>The cost of a task that reaches all its limits.</summary>
     public static ulong Highest(long fuelLimit, ulong price) => Of(fuelLimit, 2L * TaskLimits.DataBytesMax, price);

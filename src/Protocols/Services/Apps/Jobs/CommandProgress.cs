@@ -31,6 +31,8 @@ sealed class CommandProgress(TableTransaction tx, JobStore store)
     {
         tx.Remove(store.ObjectKey(job, report.Part));
         job = job with { Fuel = long.CreateSaturating((Int128)job.Fuel + task.Fuel) };
+        if (task.HasLog)
+            job = job with { HasLogs = true };
         if (report.Status == PartStatus.Done)
         {
             var isFromEarlierJob = task.IsReused && job.Round == 1;

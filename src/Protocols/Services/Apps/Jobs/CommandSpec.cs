@@ -61,13 +61,17 @@ sealed record JobPage(IReadOnlyList<AppObjectInfo> Objects, string? ListAfter)
 }
 
 /// <summary>What the table learns of a task.</summary>
-/// <param name="Log">After a failure: the end of its error output.</param>
+/// <param name="Log">After a failure: the end of what it printed.</param>
 sealed record TaskSummary(long Fuel = 0, bool IsReused = false, string? Log = null)
 {
     const int LogRunesMax = 800;
 
-    public static TaskSummary OfFailure(long fuel, string log)
-        => new(fuel, Log: string.Concat(log.EnumerateRunes().TakeLast(LogRunesMax)));
+    /// <summary>See <see cref="TaskRecord.HasLog"/>.</summary>
+    public bool HasLog { get; init; }
+
+    /// <param name="result">Null if the task did not run.</param>
+    public static TaskSummary OfFailure(WasiResult? result)
+        => new(result?.Fuel ?? 0, Log: result?.Transcript(LogRunesMax) ?? "");
 }
 
 /// <param name="Key">That of its object.</param>

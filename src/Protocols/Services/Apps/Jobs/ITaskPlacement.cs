@@ -6,7 +6,8 @@ namespace QuilActors.Protocols.Services.Apps;
 enum JobPlace { Members, Market }
 
 /// <param name="Worker">Who computed it, unless a member has computed or checked it.</param>
-sealed record PlacedResult(WasiResult Result, string? Worker = null);
+/// <param name="IsFinal">It is not tried again, even if its outcome depends on the machine.</param>
+sealed record PlacedResult(WasiResult Result, string? Worker = null, bool IsFinal = false);
 
 /// <summary>Gets the results of the tasks that this node has claimed. Thread-safe.</summary>
 interface ITaskPlacement

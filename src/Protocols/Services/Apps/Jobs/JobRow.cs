@@ -125,6 +125,12 @@ sealed record JobRow(JobSpec Spec, long Serial, int Version, long Number, long C
 
     public long Fuel { get; init; }
 
+    /// <summary>A successful task has left error output.</summary>
+    public bool HasLogs { get; init; }
+
+    /// <summary>Why it will fail once its running tasks have stored their results, which are paid for.</summary>
+    public string? StopReason { get; init; }
+
     /// <summary>Makes it pass over all objects again before it ends, because it no longer trusts some results.
     /// </summary>
     public bool NeedsAnotherRound { get; init; }

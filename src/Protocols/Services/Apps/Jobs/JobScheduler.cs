@@ -34,8 +34,17 @@ sealed class JobScheduler(TableTransaction tx, long serial)
             tx.Put(_store.LeaseKey(job, lease.Part), lease with { Until = tx.Now + LeaseMs });
         else if (lease.Token == report.Token)
             Fail(job with { Error = report.Error, ErrorKey = ObjectOf(job, lease.Part)?.Key }, lease, report);
+        EndIfStopped(report.Job);
         UpdateSignal(job.Spec.Place);
         return new(IsObsolete: false);
+    }
+
+    /// <summary>Fails a job that has a <see cref="JobRow.StopReason"/> once none of its tasks runs.</summary>
+    public void EndIfStopped(string id)
+    {
+        if (_store.Find(id) is { IsActive: true, StopReason: { } reason } job
+            && _store.LeasesOf(job).All(lease => lease.Token == 0 || IsExpired(lease)))
+            _store.End(job with { Error = reason, ErrorKey = null }, JobState.Failed);
     }
 
     /// <returns>Whether a part can be claimed.</returns>
@@ -51,7 +60,8 @@ sealed class JobScheduler(TableTransaction tx, long serial)
 
     (JobRow Job, PartLease Lease)? Next(JobPlace place)
     {
-        var running = _store.Active.Where(job => job.State == JobState.Running && job.Spec.Place == place);
+        var running = _store.Active.Where(
+            job => job is { State: JobState.Running, StopReason: null } && job.Spec.Place == place);
         foreach (var job in serial == CommandSpec.Serial ? running.OrderBy(job => job.Changed) : running)
         {
             if (_store.LeasesOf(job).FirstOrDefault(IsExpired) is { } expired)
@@ -87,9 +97,10 @@ sealed class JobScheduler(TableTransaction tx, long serial)
     void Fail(JobRow job, PartLease lease, PartReport report)
     {
         var failures = lease.Failures + (report.Status == PartStatus.Failed ? 1 : 0);
-        if (report.Status is PartStatus.Failed or PartStatus.Postponed && failures < FailuresMax)
+        var stops = report.Status == PartStatus.Fatal && job.Spec.Place == JobPlace.Market;
+        if (stops || (report.Status is PartStatus.Failed or PartStatus.Postponed && failures < FailuresMax))
         {
-            _store.Save(job);
+            _store.Save(stops ? job with { StopReason = job.StopReason ?? report.Error ?? "" } : job);
             tx.Put(_store.LeaseKey(job, lease.Part), new PartLease(lease.Part, 0, tx.Now + RetryMs, failures));
         }
         else if (report.Task is not null)

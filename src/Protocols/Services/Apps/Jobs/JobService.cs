@@ -33,7 +33,9 @@ sealed class JobService(TableTransaction tx, Input input)
             store.End(job with { Error = "the listing of its objects was interrupted; run it again" }, JobState.Failed);
             return;
         }
-        new JobScheduler(tx, serial).UpdateSignal(job.Spec.Place);
+        var scheduler = new JobScheduler(tx, serial);
+        scheduler.EndIfStopped(job.Spec.Id);
+        scheduler.UpdateSignal(job.Spec.Place);
         tx.SetAlarm(tx.Now + (IsPaused(tx, serial) ? JobScheduler.LeaseMs : CheckMs), Alarm, name);
     }
 
@@ -49,6 +51,7 @@ sealed class JobService(TableTransaction tx, Input input)
         nameof(WorkerCalls.Hire) => Json.ToOutput(Workers.Hire(Json.Decode<WorkerHire>(input))),
         nameof(WorkerCalls.Advance) => Json.ToOutput(Workers.Advance(Json.Decode<WorkerCharge>(input))),
         nameof(WorkerCalls.Settle) => Json.ToOutput(Workers.Settle(Json.Decode<WorkerCharge>(input))),
+        nameof(WorkerCalls.WriteOff) => Json.ToOutput(Workers.WriteOff(Json.Decode<WorkerCharge>(input))),
         nameof(WorkerCalls.Expel) => Json.ToOutput(Workers.Expel(Json.Decode<WorkerLie>(input))),
         _ => throw Refusal.UnknownAction(action),
     };

@@ -17,12 +17,16 @@ sealed class TaskKeys(JobSpec spec, string inputKey)
 
     public string Error => $"{ErrorsOf(spec)}{_name}.txt";
 
+    public string Log => $"{LogsOf(spec)}{_name}.txt";
+
     /// <summary>Why the object can have no output; null if it can. Clients resolve dots when they download.</summary>
     public string? Problem => _name.Split('/', '\\').Any(static part => part is "." or "..")
         ? "its key has '.' or '..' as a folder, which could lead out of the output; rename it"
         : LengthProblem(Record);
 
     public static string ErrorsOf(JobSpec spec) => $"{spec.Folder}{Bookkeeping}errors/";
+
+    public static string LogsOf(JobSpec spec) => $"{spec.Folder}{Bookkeeping}logs/";
 
     /// <summary>Leaves out the bookkeeping of other jobs, so that one job can read the output of another.</summary>
     public static bool IsInput(AppObjectInfo item)

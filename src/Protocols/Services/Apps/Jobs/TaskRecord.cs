@@ -16,11 +16,19 @@ sealed record TaskRecord(string? Fingerprint, IReadOnlyDictionary<string, string
     /// <summary>See <see cref="PlacedResult.Worker"/>.</summary>
     public string? Worker { get; init; }
 
+    /// <summary>The run that wrote the outputs has left error output in <see cref="TaskKeys.Log"/>.</summary>
+    public bool HasLog { get; init; }
+
     public static TaskRecord Of(string fingerprint, PlacedResult placed)
     {
         var outputs = placed.Result.Files.ToDictionary(
             static file => file.Path, static file => Convert.ToHexStringLower(MD5.HashData(file.Content.Span)));
-        return new(fingerprint, outputs) { Fuel = placed.Result.Fuel, Worker = placed.Worker };
+        return new(fingerprint, outputs)
+        {
+            Fuel = placed.Result.Fuel,
+            Worker = placed.Worker,
+            HasLog = placed.Result.Log.Length > 0,
+        };
     }
 
     /// <summary>Null if a user has replaced it with something else.</summary>

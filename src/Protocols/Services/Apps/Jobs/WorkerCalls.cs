@@ -27,5 +27,7 @@ static class WorkerCalls
 
     public static Call Settle(WorkerCharge charge) => JobCalls.Of(nameof(Settle), charge);
 
+    public static Call WriteOff(WorkerCharge charge) => JobCalls.Of(nameof(WriteOff), charge);
+
     public static Call Expel(WorkerLie lie) => JobCalls.Of(nameof(Expel), lie).Idempotent();
 }

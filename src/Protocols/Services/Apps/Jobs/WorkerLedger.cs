@@ -94,6 +94,17 @@ sealed class WorkerLedger(TableTransaction tx)
             row with { Due = row.Due + paid, Ahead = row.Ahead - Math.Min(row.Ahead, charge.Units - paid) });
     }
 
+    /// <summary>Lets a worker ask for a new advance in place of one that a task has used which the account gave up.
+    /// </summary>
+    public WorkUpdate WriteOff(WorkerCharge charge)
+    {
+        var (job, row) = (Require(charge.Job), RowOf(charge.Deal));
+        var key = WorkerPrefix + charge.Deal.Worker;
+        if (tx.Get<WorkerRow>(key)?.OpenedAt == row.OpenedAt)
+            tx.Put(key, row with { Ahead = row.Ahead - Math.Min(row.Ahead, charge.Units) });
+        return new(job.Work!, row.Due);
+    }
+
     /// <summary>Bars a worker from all jobs. Those that are running compute its unchecked results again.</summary>
     public WorkUpdate Expel(WorkerLie lie)
     {
