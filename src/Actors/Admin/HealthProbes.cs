@@ -126,6 +126,7 @@ sealed class HealthProbes(
             AppsDisk = settings.AppsDisk(),
             MissingBlocks = _blocks.Missing,
             LostBlocks = _blocks.Lost,
+            SweeperLag = _blocks.SweeperLag,
             Fence = FenceStatus.Of(system).Fence is { } fence ? (fence.Reason, fence.Remedy) : null,
             StorageProblems = feed.Storage.Fence is null ? feed.Storage.Problems : feed.Storage.Market?.Problems ?? [],
             BackupProblem = _backups is { } plan ? BackupStatus.Problems(plan, Clock.Now(system)).FirstOrDefault()

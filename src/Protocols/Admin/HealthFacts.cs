@@ -87,6 +87,9 @@ sealed record HealthFacts
 
     public int LostBlocks { get; init; }
 
+    /// <summary>How long released blocks have held up purges.</summary>
+    public TimeSpan SweeperLag { get; init; }
+
     /// <summary>Problems of holders and stripes, the most serious first.</summary>
     public IReadOnlyList<string> StorageProblems { get; init; } = [];
 

@@ -34,8 +34,8 @@ static class HealthModel
     static readonly TimeSpan ElectionMax = TimeSpan.FromSeconds(5);
     static readonly TimeSpan LagMax = TimeSpan.FromSeconds(30), HeadAheadMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>Compaction ordinarily takes less.</summary>
-    static readonly TimeSpan CompactionWaitMax = TimeSpan.FromMinutes(2);
+    /// <summary>Compaction and the sweeper ordinarily take less.</summary>
+    static readonly TimeSpan CompactionWaitMax = TimeSpan.FromMinutes(2), SweeperLagMax = TimeSpan.FromMinutes(15);
 
     /// <summary>Adds the health to a status, and lists what is broken among its degraded parts.</summary>
     public static NodeStatus Apply(NodeStatus status, HealthFacts facts)
@@ -160,6 +160,9 @@ static class HealthModel
         else if (facts.AppsDisk is var apps && IsLow(apps))
             yield return Warning(Disk, $"the disk of data/apps has {apps.Free * 100 / apps.Total} % free",
                 "free space on it or enlarge it; `quil app ps` shows where an app runs meanwhile");
+        if (facts.SweeperLag > SweeperLagMax)
+            yield return Warning(Disk, $"blocks of deleted objects have waited {(long)facts.SweeperLag.TotalMinutes}"
+                + " min for their removal, which delays purges", "check the load on the disk; " + SeeLog);
         if (facts.LostBlocks > 0)
             yield return Warning(Blocks, $"{CountOf(facts.LostBlocks)} lost: no member has an intact copy",
                 "`quil fs check` names the objects; upload them again or delete them");

@@ -36,6 +36,7 @@ public sealed class HealthModelTests
         Expect(true, "disk", new() { Disk = (500, 1000), AppsDisk = (100, 1000) });
         Expect(true, null, new() { Disk = (500, 1000), AppsDisk = (101, 1000) });
         Expect(true, "blocks", new() { LostBlocks = 1 });
+        Expect(true, "disk", new() { SweeperLag = 20 * Minute });
         Expect(true, "blocks", new() { MissingBlocks = 1 });
         Expect(true, "repairs", new() { RecentRepairs = 1 });
         Expect(true, "release", new() { OlderMembers = ["n2"] });

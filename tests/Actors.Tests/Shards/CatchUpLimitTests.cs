@@ -107,8 +107,25 @@ public sealed class CatchUpLimitTests
         backlog.OnTold(2 * FeedBacklog.FactsPerProbe, [ActorRefs.Nobody], default);
         Assert.True(backlog.Refuses(FeedBacklog.CatchUpBatches, default));
         Assert.False(backlog.Refuses(FeedBacklog.CatchUpBatches - 1, default));
+        Assert.False(backlog.Refuses(FeedBacklog.CatchUpBatches, default, isCatchUp: false));
+        Assert.True(backlog.Refuses(1, default, isCatchUp: true));
         backlog.OnDrained(ActorRefs.Nobody);
         Assert.False(backlog.IsBehind);
+    }
+
+    [Theory]
+    [InlineData(100, 100, 40, false)]
+    [InlineData(100, 100, 0, true)]
+    [InlineData(100, 2, 100, true)]
+    [InlineData(2, 2, 0, false)]
+    public void A_catch_up_is_a_backlog_for_which_no_write_waits(ulong logged, ulong sent, ulong awaited, bool expected)
+    {
+        var links = new AppendLinks();
+        links.SetPeers([Address(1)]);
+        links.OnJournalled(logged);
+        links.Wait(ticket: 1, awaited, default);
+        Assert.True(links.TryTakeSend(default, out var send));
+        Assert.Equal(expected, FeedBacklog.IsCatchUp(send, sent, links.FirstAwaited(send)));
     }
 
     static Bytes32 Address(int number) => JoinedHash.Of(BitConverter.GetBytes(number));

@@ -180,8 +180,10 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         await GoOnAsync(async () => await SnapshotAsync() is PagedSnapshot);
     }
 
-    [Fact]
-    public async Task Tombstones_stay_while_the_sweeper_has_a_backlog()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Tombstones_stay_while_the_sweeper_has_a_backlog_but_not_for_ever(bool backlogStays)
     {
         var backlog = new SweeperBacklog();
         Node.Tune = settings =>
@@ -200,9 +202,11 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         Assert.InRange((await OpsAsync()).Length, Few, int.MaxValue);
         Assert.Equal("true", await PurgesWaitingAsync(), ignoreCase: true);
 
-        backlog.IsLarge = false;
+        (backlog.IsLarge, backlog.PauseMax) = (backlogStays, backlogStays ? TimeSpan.Zero : backlog.PauseMax);
         await GoOnAsync(async () => await OpsAsync() is []);
         Assert.Equal("false", await PurgesWaitingAsync(), ignoreCase: true);
+        var health = await Asking.Ask<BlockHealth>(Node.Shards, new GetBlockHealth(), Hang.Limit);
+        Assert.Equal(backlogStays, health.SweeperLag > TimeSpan.Zero);
 
         async Task<string> PurgesWaitingAsync()
             => (await Inspector.Of(Node.System).Details("/user/shards/0", Hang.Limit))!

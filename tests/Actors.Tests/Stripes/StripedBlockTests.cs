@@ -157,7 +157,7 @@ public sealed class StripedBlockTests
 
     static async Task RequireNoDamageAsync(TestNode node)
     {
-        var (missing, lost, repaired, _) = await node.AskShardsAsync<BlockHealth>(new GetBlockHealth());
+        var (missing, lost, repaired, _, _) = await node.AskShardsAsync<BlockHealth>(new GetBlockHealth());
         Assert.Equal((0, 0, 0L), (missing, lost, repaired));
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
@@ -10,7 +11,7 @@ sealed class FeedBacklog
 {
     public const int FactsPerProbe = 1024;
 
-    /// <summary>An append of this many batches is part of a catch-up.</summary>
+    /// <summary>An append of this many batches is part of a catch-up, unless its sender knows better.</summary>
     public const int CatchUpBatches = 64;
 
     public static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(5);
@@ -27,7 +28,15 @@ sealed class FeedBacklog
     public bool IsFull(Instant now) => IsBehind && now - _probedAt >= DelayMax;
 
     /// <summary>Whether to refuse an append of so many batches.</summary>
-    public bool Refuses(int batches, Instant now) => batches >= CatchUpBatches ? IsBehind : IsFull(now);
+    /// <param name="isCatchUp">The sender's mark, if it has one.</param>
+    public bool Refuses(int batches, Instant now, bool? isCatchUp = null)
+        => (isCatchUp ?? batches >= CatchUpBatches) ? IsBehind : IsFull(now);
+
+    /// <summary>The sender's mark: the replica is far behind, and no write waits for these batches.</summary>
+    /// <param name="last">The last batch that fits into the append.</param>
+    /// <param name="awaited">The first one for which a write waits.</param>
+    public static bool IsCatchUp(SendAppend send, ulong last, ulong awaited)
+        => last < awaited && (last < send.To || last + 1 >= send.From + CatchUpBatches);
 
     /// <param name="facts">All that the feed has sent so far.</param>
     public void OnTold(long facts, IEnumerable<IActorRef> projections, Instant now)

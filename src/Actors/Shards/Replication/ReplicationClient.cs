@@ -46,13 +46,19 @@ sealed class ReplicationClient(
     static readonly HgReply BlobsUnavailable = new HgRefused(HgRefusal.Unavailable, "blobs");
 
     /// <summary>Sends own batches; answer: <see cref="AppendAnswered"/>.</summary>
-    public void Append(SendAppend send, ulong view)
+    /// <param name="awaited">The first batch for which a write waits; null while replicas may not know the mark.
+    /// </param>
+    public void Append(SendAppend send, ulong view, ulong? awaited)
     {
         var page = replica.Batches(settings.Signer.PublicKey, send.From, PageBytesMax);
         var append = new AppendBatches(replica.Shard.Number, [.. page.Take(ReplicationLimits.BatchesPerPageMax)
             .Select(batch => batch.Bytes)]);
         var sent = Math.Max(send.From + (ulong)append.Batches.Count - 1, replica.Past[settings.Signer.PublicKey]);
-        var request = new FencedAppend(view, append) { Blobs = settings.Outbox.Of(page.Take(append.Batches.Count)) };
+        var request = new FencedAppend(view, append)
+        {
+            Blobs = settings.Outbox.Of(page.Take(append.Batches.Count)),
+            IsCatchUp = awaited is { } first ? FeedBacklog.IsCatchUp(send, sent, first) : null,
+        };
         Background.Pipe(() => client.AskAsync(send.Peer, request), shard,
             success: reply => new AppendAnswered(send.Peer, reply, sent));
     }

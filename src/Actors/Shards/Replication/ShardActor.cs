@@ -6,6 +6,7 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -55,6 +56,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     bool _isCommitting;
     bool _isLeaving;
     bool _isClosed;
+    bool _awaitsSweeper;
     (SnapshotReceiver Gatherer, uint Next)? _base;
     IReadOnlyList<Bytes32> _members = [];
     ulong _view;
@@ -105,19 +107,19 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         => NodeProps.Of(() => new ShardActor(Isolated(settings.For(shard)), shard, lease, blobs));
 
     public IReadOnlyDictionary<string, object?> Inspect() => ShardViews.StateOf(
-        _replica, _entries.Proposer, _plan, _members, Own, _askers.Writers, _askers.Readers, AwaitsSweeper);
+        _replica, _entries.Proposer, _plan, _members, Own, _askers.Writers, _askers.Readers, _awaitsSweeper);
 
     public void WriteState(IBufferWriter<byte> to) => ShardViews.WriteLogs(_replica, new CanonicalWriter(to));
 
     static Instant Now => Clock.Steady(Context.System);
+
+    static bool MarksCatchUps => LevelStatus.Of(Context.System).Level >= ChainLevel.Longevity;
 
     Bytes32 Own => _settings.Signer.PublicKey;
 
     LogTips Tips => new([.. _replica.Ends]);
 
     bool LacksBase => _placement.Generation > 0 && !Heritage.HasBase(_replica.Versions);
-
-    bool AwaitsSweeper => _settings.Unswept.IsLarge || _holds.LeavingSinceRecovery >= SweeperBacklog.BlobsMin;
 
     // A replay for inspection must leave the files of the running shard alone.
     static ShardSettings Isolated(ShardSettings settings)
@@ -136,6 +138,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     {
         _replica.State.Index.Close();
         _trie.Close();
+        _settings.Unswept.Forget(this);
         base.PostStop();
     }
 
@@ -270,7 +273,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             switch (message.Request)
             {
                 case AppendBatches append when _backlog.Refuses(append.Batches.Count, Now):
-                case FencedAppend fenced when _backlog.Refuses(fenced.Append.Batches.Count, Now):
+                case FencedAppend fenced when _backlog.Refuses(fenced.Append.Batches.Count, Now, fenced.IsCatchUp):
                     Answer(Sender, new HgRefused(HgRefusal.Unavailable, "this replica's indexes are catching up"));
                     break;
                 case AppendBatches append:
@@ -554,7 +557,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _links.OnDeadline(now);
         _plan.OnDeadline(now);
         while (_links.TryTakeSend(now, out var send))
-            _replication.Append(send, _view);
+            _replication.Append(send, _view, MarksCatchUps ? _links.FirstAwaited(send) : null);
         while (_links.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
         if (!_backlog.IsBehind && _plan.TryTakePull(now, _replica.Versions, out var pull))
@@ -622,7 +625,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     {
         var began = Now;
         var isEarly = began < _compactsFrom || _entries.IsTrieBehind;
-        var mayPurge = _entries.IsAgreed && began >= _purgesFrom && !AwaitsSweeper;
+        _awaitsSweeper = _settings.Unswept.Pauses(
+            this, _settings.Unswept.IsLarge || _holds.LeavingSinceRecovery >= SweeperBacklog.BlobsMin, began);
+        var mayPurge = _entries.IsAgreed && began >= _purgesFrom && !_awaitsSweeper;
         var forgotten = isEarly ? [] : _compactor.OnHead(head, [.. _members.Select(member
             => (member, member == Own ? _replica.Versions : _plan.VersionsOf(member)))], mayPurge);
         foreach (var content in forgotten)

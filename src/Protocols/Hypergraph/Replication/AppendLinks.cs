@@ -175,6 +175,10 @@ public sealed class AppendLinks
         }
     }
 
+    /// <summary>The first batch after what the peer holds for which a write waits; the maximum if none does.</summary>
+    internal ulong FirstAwaited(SendAppend send) => _waiters.Select(static waiter => waiter.Sequence)
+        .Where(sequence => sequence >= send.From).DefaultIfEmpty(ulong.MaxValue).Min();
+
     /// <summary>What the peer is known to hold of our log.</summary>
     public ulong HeldBy(Bytes32 peer) => _links.TryGetValue(peer, out var link) ? link.Held : 0;
 

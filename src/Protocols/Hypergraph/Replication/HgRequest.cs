@@ -51,6 +51,7 @@ public abstract record HgRequest
             20 => new GetReplicaState(reader.U32()),
             21 => FencedAppend.Read(ref reader),
             41 => FencedAppend.ReadWithBlobs(ref reader),
+            42 => FencedAppend.ReadWithBlobs(ref reader, isMarked: true),
             22 => new GetLogRange(reader.U32()),
             23 => new GetBlockBacklog(),
             24 => new ForwardRead(reader.Bytes(ForwardRead.BytesMax).ToArray()),

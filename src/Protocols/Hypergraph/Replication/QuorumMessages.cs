@@ -68,26 +68,32 @@ sealed record FencedAppend(ulong View, AppendBatches Append) : HgRequest
     /// <summary>Small blobs that the batches name, for the same commit. Only from chain level 5 on.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Blobs { get; init; } = [];
 
+    /// <summary>Whether it is part of a backlog for which no write waits. Null before chain level 7.</summary>
+    public bool? IsCatchUp { get; init; }
+
     private protected override int BytesEstimate
         => 32 + Append.Batches.Concat(Blobs).Sum(static bytes => sizeof(uint) + bytes.Length);
 
     public static FencedAppend Read(ref CanonicalReader reader)
         => new(reader.U64(), new AppendBatches(reader.U32(), Pages.Read(ref reader)));
 
-    public static FencedAppend? ReadWithBlobs(ref CanonicalReader reader)
+    public static FencedAppend? ReadWithBlobs(ref CanonicalReader reader, bool isMarked = false)
     {
-        var append = Read(ref reader);
+        var append = Read(ref reader) with { IsCatchUp = isMarked ? reader.Flag() : null };
         var blobs = reader.List<ReadOnlyMemory<byte>>(BlobsMax, 4, static (ref r) => r.Bytes(BlobBytesMax).ToArray());
-        return blobs.Length == 0 || blobs.Any(static blob => blob.IsEmpty) ? null : append with { Blobs = blobs };
+        return (blobs.Length == 0 && !isMarked) || blobs.Any(static blob => blob.IsEmpty) ? null
+            : append with { Blobs = blobs };
     }
 
     internal override void Write(ref CanonicalWriter writer)
     {
-        writer.U8(Blobs.Count == 0 ? (byte)21 : (byte)41);
+        writer.U8(IsCatchUp is not null ? (byte)42 : Blobs.Count == 0 ? (byte)21 : (byte)41);
         writer.U64(View);
         writer.U32(Append.Shard);
         Pages.Write(ref writer, Append.Batches);
-        if (Blobs.Count > 0)
+        if (IsCatchUp is { } isCatchUp)
+            writer.Flag(isCatchUp);
+        if (Blobs.Count > 0 || IsCatchUp is not null)
             Pages.Write(ref writer, Blobs);
     }
 }

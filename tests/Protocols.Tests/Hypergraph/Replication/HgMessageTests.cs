@@ -20,6 +20,8 @@ public sealed class HgMessageTests
         new GetPast(1, Vector, 5), new GetVersions(3), new GetStage(3),
         new GetReplicaState(3), new GetLogRange(1), new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])),
         new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])) { Blobs = [new byte[] { 2, 3 }] },
+        new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])) { IsCatchUp = true },
+        new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])) { IsCatchUp = false, Blobs = [new byte[] { 2 }] },
     ];
 
     static readonly HgReply[] Replies =
