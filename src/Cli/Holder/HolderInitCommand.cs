@@ -3,6 +3,7 @@ using System.Text;
 using QuilActors.Hocon;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Market;
@@ -16,6 +17,9 @@ namespace QuilActors.Cli.Holder;
 /// </summary>
 sealed class HolderInitCommand(CliContext context)
 {
+    const string NeedsFile = "get a current one from a source that you trust (`quil market file` prints it), "
+        + "and check this machine's clock";
+
     readonly Option<string?> _genesis = Text("--genesis", "file", "the account's genesis.json; default: the home's");
     readonly Option<string?> _account = Text("--account", "key", "the account's public key, instead of --genesis");
     readonly Option<string?> _market = Text("--market", "file",
@@ -65,14 +69,30 @@ sealed class HolderInitCommand(CliContext context)
             throw new CliException(ExitCode.Conflict, "Exists", $"{config} exists with other settings",
                 "edit that file, or create another holder with --name");
         }
+        var expiry = ExpiryOf(market);
+        if (expiry is not null && !(File.Exists(config) && File.Exists(copy)))
+            throw new CliException(ExitCode.Failed, "MarketFileExpired", expiry, NeedsFile);
         files.Write();
-        if (network is not null)
+        // A holder that has run may have a newer checkpoint, so a script can repeat this command before each start.
+        if (expiry is not null)
+            context.Complain($"warning: {expiry}, so the holder keeps its own; {NeedsFile}");
+        else if (network is not null)
             SettingsFile.Write(copy, network);
-        if (market is not null)
+        if (market is not null && expiry is null)
             ExplainOffer(parsed, files, market);
         if (files.IsListening && IPAddress.IsLoopback(files.Listen.Address) && parsed.GetValue(_listen) is null)
             context.Say(parsed, $"only this machine can reach {files.Listen}; for others, set p2p.listen in {config}");
         context.Print($"quil run --config {ShellWord.Quote(config)}");
+    }
+
+    static string? ExpiryOf(MarketFile? market)
+    {
+        var now = new Instant(TimeProvider.System.GetUtcNow().UtcTicks);
+        if (market is not { Checkpoint: { } checkpoint, Genesis.Profile: var profile }
+            || !checkpoint.IsExpired(profile, now))
+            return null;
+        var end = new DateTime((checkpoint.Time + TrustedCheckpoint.Lifetime(profile)).Ticks, DateTimeKind.Utc);
+        return $"the market's file expired on {end:u}";
     }
 
     /// <summary>Another file of the same market replaces the copy, since such files expire.</summary>

@@ -64,6 +64,31 @@ public sealed class HolderSetupTests : IDisposable
             set => Assert.Throws<SettingsException>(() => SettingsOf("h1", $"quil.holder.{set}")));
     }
 
+    [Fact]
+    public async Task Init_refuses_an_expired_market_file_and_an_existing_holder_keeps_its_own()
+    {
+        var (file, member) = (Path.Combine(_layout.Home, "m.json"), SettingsOf("n1").Node);
+        var node = new Multiaddr(HostKind.Ip4, "127.0.0.1", 8336).WithPeer(NodeKeys.PeerOf(member.KeyFile));
+        var (exit, said) = await InitWithFileOfAsync(2020);
+        Assert.Equal((ExitCode.Failed, false), (exit, Directory.Exists(Path.Combine(_layout.Home, "h1"))));
+        Assert.Contains("expired on 2020-01-01", said, StringComparison.Ordinal);
+
+        Assert.Equal(ExitCode.Ok, (await InitWithFileOfAsync(2200)).Exit);
+        (exit, said) = await InitWithFileOfAsync(2020);
+        Assert.Equal((ExitCode.Ok, false), (exit, said.Contains("bond", StringComparison.Ordinal)));
+        Assert.Equal(2200UL, MarketSetup.Read(SettingsOf("h1").Holder.MarketFile!).Checkpoint!.At.Number);
+
+        async Task<(int Exit, string Said)> InitWithFileOfAsync(int year)
+        {
+            var market = new MarketFile(GenesisSetup.Read(member.GenesisFile), [node])
+            {
+                Checkpoint = new(default, new((ulong)year, default), new(new DateTime(year, 1, 1).Ticks), [default]),
+            };
+            await File.WriteAllTextAsync(file, market.ToJson());
+            return await InitAsync("--market", file, "--size", "2TiB", "--price", "3");
+        }
+    }
+
     [Theory]
     [InlineData("--price", "3", "needs --market")]
     [InlineData("--read-price", "3", "needs --market")]
