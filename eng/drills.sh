@@ -29,6 +29,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" theft keys eng/theft-drill.sh
   "$1" node-keys keys,consensus eng/node-keys-drill.sh
   "$1" open-consensus market,consensus eng/open-consensus.sh "$QUIL"
+  "$1" peer-scores network eng/peer-scores.py
   "$1" open-compute market,jobs eng/open-compute.py
   "$1" ledger-upgrade upgrades,market eng/ledger-upgrade.py "$old"
   "$1" three-servers servers,backup,consensus eng/servers/drill.py

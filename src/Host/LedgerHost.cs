@@ -6,6 +6,7 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Root;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Validating;
+using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Market;
@@ -91,12 +92,19 @@ sealed class LedgerHost(
             // The binding of the key detects a copy, and knows a planned one.
             StateMarker = new StateMarkerFile(settings.Node.KeyFile, data: null),
             Keep = settings.Journal.Keep,
+            Probe = ProbeAsync,
         };
         // The new threads and timers must not inherit the calling actor's ownership of tasks.
         Task starting;
         using (ExecutionContext.SuppressFlow())
             starting = Task.Run(() => StartActors(new EventStoresSetup(store.Database), ports, exchange));
         await starting;
+    }
+
+    async Task<bool> ProbeAsync(Multiaddr address)
+    {
+        await using var transport = Node.Transport(settings, _folder.NewKey());
+        return await HandshakeProbe.RunAsync(transport, address);
     }
 
     void StartActors(EventStoresSetup stores, LedgerPorts ports, LedgerExchange exchange)

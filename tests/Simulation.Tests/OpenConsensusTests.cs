@@ -72,6 +72,7 @@ public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
         MoveAllUnannounced();
         MoveAsPlanned();
         LoseChoice();
+        AnnounceClosedPort();
         SetClockAhead();
         StayAwayUntilExpiry();
         YieldToAnotherCopy();
@@ -112,6 +113,16 @@ public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
         ExpectProblem(holder, "`quil validator init`");
         Ask<ValidatorStatusRead>(holder, "validator", new GetValidatorStatus(Choice: ValidatorChoice.Validate));
         ExpectFinality();
+    }
+
+    void AnnounceClosedPort()
+    {
+        var holder = Minor();
+        var closed = $"{SimNetwork.AddressOf(holder.Validator!.Node) with { Port = 9 }}";
+        holder.Validator.Announced = closed;
+        ExpectProblem(holder, $"cannot be reached at {closed}");
+        holder.Validator.Announced = null;
+        Until("it is reached again", () => StatusOf(holder).View.Problem is null);
     }
 
     void SetClockAhead()

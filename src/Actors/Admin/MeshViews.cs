@@ -33,24 +33,14 @@ public sealed class MeshViews(AdminSettings settings)
     public ScoreView ScoreOf(PeerScore score, ScoreThresholds thresholds)
     {
         var report = score.Report;
-        var keys = report.Keys;
-        return new ScoreView(score.Peer.ToString(), report.Score,
-        [
-            new("P1 time in mesh", keys.Sum(key => key.Weight * key.P1)),
-            new("P2 first deliveries", keys.Sum(key => key.Weight * key.P2)),
-            new("P3 mesh deliveries", keys.Sum(key => key.Weight * (key.P3 + key.P3b))),
-            new("P4 invalid messages", keys.Sum(key => key.Weight * key.P4)),
-            new("P5 application", report.P5),
-            new("P6 shared address", report.P6),
-            new("P7 behaviour", report.P7),
-        ])
+        return new ScoreView(score.Peer.ToString(), report.Score, ScoreParts.Of(report))
         {
             Name = NameOf(score.Peer),
             Connected = score.Connected,
             Standing = StandingOf(report.Score, thresholds),
             Behaviour = report.Behaviour,
             KeysSum = report.KeysSum,
-            Keys = keys,
+            Keys = report.Keys,
         };
     }
 

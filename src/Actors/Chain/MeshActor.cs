@@ -69,7 +69,7 @@ sealed class MeshActor : ReceiveActor, IInspectable
             if (score.Peer.TryGetPublicKey(out var key) && key.Type == KeyType.Ed25519
                 && NodeIdentity.AddressOf(new Bytes32(key.Data.Span)) is var address
                 && address != _settings.Identity.Address && head.State.Ring.IsActive(Bytes32.Zero, address))
-                entries[address] = score.Report.Quantised;
+                entries[address] = MeshEpoch.Reported(score.Report, head.State.Level);
         }
         var report = new MeshReport(
             _settings.Genesis.Filter, epoch, _settings.Identity.Address,

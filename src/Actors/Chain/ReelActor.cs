@@ -7,6 +7,8 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
@@ -163,11 +165,22 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             topic.Tell(new Validated(ticket, Verdict.Ignore));
         else if (candidate.Data.Length > FrameLimits.GossipBytesMax
             || Frame.TryRead(candidate.Data.Span, out _) is not { } frame)
+        {
+            Score(candidate.From, WorkFinding.WrongFrame);
             topic.Tell(new Validated(ticket, Verdict.Reject));
+        }
         else
-            Validate(new JudgeFrame(frame, candidate.From) { IsUnsolicited = true }, judged
-                => topic.Tell(new Validated(ticket, judged.Verdict)));
+            Validate(new JudgeFrame(frame, candidate.From) { IsUnsolicited = true }, judged =>
+            {
+                if (judged is { Joined: true, Verdict: Verdict.Accept } && candidate.Author.Ed25519Key() is { } key
+                    && NodeIdentity.AddressOf(key) == frame.Header.Prover)
+                    Score(candidate.Author, WorkFinding.ValidProof);
+                topic.Tell(new Validated(ticket, judged.Verdict));
+            });
     }
+
+    static void Score(PeerId peer, WorkFinding finding)
+        => Context.System.EventStream.Publish(new WorkVerified(peer, finding));
 
     void Validate(JudgeFrame request, Action<FrameJudged> answer)
     {
@@ -181,8 +194,16 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
         if (!_asked.TryGetValue(key, out var asked))
             _asked[key] = asked = [];
-        asked.Add((frame, answer));
+        asked.Add((frame, ScoreAndAnswer));
         Decide((judge, now) => judge.On(request, now));
+
+        // Other reasons can depend on this node's version or on its recovery file.
+        void ScoreAndAnswer(FrameJudged judged)
+        {
+            if (judged.Reject is FrameReject.BadSignature or FrameReject.BadVdf && request.Source is { } sender)
+                Score(sender, WorkFinding.WrongFrame);
+            answer(judged);
+        }
     }
 
     void OnVerified(VdfVerified verified)

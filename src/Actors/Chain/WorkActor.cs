@@ -7,6 +7,7 @@ using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
@@ -118,7 +119,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         foreach (var early in _early.Where(early => early.Proof.Selector == node.Selector).ToArray())
         {
             _early.Remove(early);
-            Answer(early.Ticket, early.Topic, VerdictOf(Take(early.Proof)));
+            Answer(early.Ticket, early.Topic, Judge(early.Proof, early.From));
         }
     }
 
@@ -171,16 +172,17 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     {
         if (!Canonical.TryRead<WorkProof>(candidate.Data.Span, out var proof) || proof.Segments.Count != 1)
         {
+            Context.System.EventStream.Publish(new WorkVerified(candidate.From, WorkFinding.WrongProof));
             Answer(candidate.Ticket, Sender, Verdict.Reject);
             return;
         }
         if (!_nodes.ContainsKey(proof.Selector) && _early.Count < EarlyMax)
         {
-            _early.Add(new Early(proof, candidate.Ticket, Sender, Clock.Steady(Context.System) + EarlyTime));
+            _early.Add(new(proof, candidate.From, candidate.Ticket, Sender, Clock.Steady(Context.System) + EarlyTime));
             Timers.StartSingleTimer(nameof(DropEarly), DropEarly.Instance, EarlyTime);
             return;
         }
-        Answer(candidate.Ticket, Sender, VerdictOf(Take(proof)));
+        Answer(candidate.Ticket, Sender, Judge(proof, candidate.From));
     }
 
     void ForgetEarly()
@@ -222,12 +224,19 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     bool IsNeeded(WorkProof proof)
         => _needs.Count > 0 && proof.Summary() is var summary && _needs.Values.Any(need => need.Misses(summary));
 
-    static Verdict VerdictOf(WorkReject reject) => reject switch
+    /// <summary>A valid proof counts for its prover. A wrong one counts against its sender, which should have checked
+    /// it.</summary>
+    Verdict Judge(WorkProof proof, PeerId sender)
     {
-        WorkReject.None => Verdict.Accept,
-        WorkReject.Late or WorkReject.Duplicate => Verdict.Ignore,
-        _ => Verdict.Reject,
-    };
+        var (reject, events) = (Take(proof), Context.System.EventStream);
+        if (reject is WorkReject.Late or WorkReject.Duplicate)
+            return Verdict.Ignore;
+        if (reject != WorkReject.None)
+            events.Publish(new WorkVerified(sender, WorkFinding.WrongProof));
+        else if (PeerOf(proof.Prover, _nodes[proof.Selector]) is { } prover)
+            events.Publish(new WorkVerified(prover, WorkFinding.ValidProof));
+        return reject == WorkReject.None ? Verdict.Accept : Verdict.Reject;
+    }
 
     static void Answer(long ticket, IActorRef topic, Verdict verdict) => topic.Tell(new Validated(ticket, verdict));
 
@@ -326,7 +335,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         foreach (var summary in need.Missing.DistinctBy(summary => summary.BodyDigest))
         {
             var digest = summary.BodyDigest;
-            var peers = Askable(PeerOf(summary, need.Require.Challenge), need.Require.Source);
+            var peers = Askable(PeerOf(summary.Prover, need.Require.Challenge), need.Require.Source);
             need.Asked.Add(digest);
             Background.Pipe(
                 () => _settings.Net.Ask<object>(PeerProtocols.Sync.Request(peers[turn % peers.Count],
@@ -341,9 +350,9 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     List<PeerId> Askable(PeerId? prover, PeerId? source)
         => [.. _peers.OrderBy(peer => peer == prover ? 0 : peer == source ? 1 : 2)];
 
-    /// <summary>The prover's peer id; null if the summary, which is not validated yet, names no member.</summary>
-    static PeerId? PeerOf(WorkSummary summary, FrameNode challenge)
-        => challenge.State.Ring.Find(Bytes32.Zero, summary.Prover) is { } member
+    /// <summary>The prover's peer id; null if it is no member.</summary>
+    static PeerId? PeerOf(Bytes32 prover, FrameNode challenge)
+        => challenge.State.Ring.Find(Bytes32.Zero, prover) is { } member
             ? PeerId.FromEd25519(member.Member.PublicKey.ToArray())
             : null;
 
@@ -387,7 +396,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         need.ReplyTo.Tell(new WorkRequired(need.Require.HeaderHash, reject, missing) { Audit = need.Audit });
     }
 
-    sealed record Early(WorkProof Proof, long Ticket, IActorRef Topic, Instant Until);
+    sealed record Early(WorkProof Proof, PeerId From, long Ticket, IActorRef Topic, Instant Until);
 
     sealed class PendingBodies(RequireWork require, IActorRef replyTo)
     {

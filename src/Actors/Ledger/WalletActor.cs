@@ -23,7 +23,7 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
     readonly Bytes32 _filter;
     readonly OpSigner _signer;
     readonly BranchReader _reader;
-    readonly OrderStore _store = new(Context.System.Events().Journal!);
+    readonly NewestEvent<OrderBook> _store = OrderStore.In(Context.System.Events().Journal!);
     readonly ILoggingAdapter _log = Context.GetLogger();
     OrderBook _book = new();
     bool _isLoaded, _isReading, _isStale;
@@ -86,7 +86,7 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
             return null;
         try
         {
-            var book = await _store.LoadAsync();
+            var book = await _store.LoadAsync(new());
             if (book is null)
                 _log.Warning("the stored orders are damaged and are no longer followed; see `quil token balance`");
             (_book, _isLoaded) = (book ?? _book, true);

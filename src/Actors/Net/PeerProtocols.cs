@@ -100,6 +100,11 @@ static class PeerProtocols
         ClockMessage.ProtocolId, Peers, ClockMessage.Bytes, ClockReply.BytesMax,
         static request => request, static bytes => ClockReply.Read(bytes.Span));
 
+    /// <summary>A validator's empty request, answered with whether one of its registered addresses was reached.
+    /// </summary>
+    public static readonly PeerProtocol<RequestParts, bool?> Reachability = new("/quilactors/reach/1", Peers, 1, 1,
+        static request => request, static bytes => bytes.Span is [<= 1 and var flag] ? flag == 1 : null);
+
     /// <summary>Finds the peers that are closest to a key.</summary>
     public static readonly PeerProtocol<ReadOnlyMemory<byte>, KadMessage?> Discovery = new(
         "/quilactors/kad/1.0.0", Peers, KadLimits.MessageBytesMax, KadLimits.MessageBytesMax,
@@ -140,6 +145,7 @@ static class PeerProtocols
     [
         Replication, Steward, Table, Apps, AppHttp, Audit, Keys, Witness, Sync, Clock, Discovery, DuplicateKey, Locate,
         Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage, Payments, Evict, Join, Health, Logs,
+        Reachability,
         .. Enumerable.Range(ChainLevel.Initial + 1, ChainLevel.Highest - ChainLevel.Initial).Select(Level),
     ]).ToFrozenDictionary(static protocol => protocol.Id);
 

@@ -33,6 +33,8 @@ sealed record LedgerPorts(NodeIdentity Identity, MarketFile Market, ITransport T
 
     public required KeepRule Keep { get; init; }
 
+    public required AddressProbe Probe { get; init; }
+
     public int ReelFrames { get; init; } = ConsensusLimits.ReelFrames;
 
     public int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
@@ -53,6 +55,8 @@ static class LedgerSupervisor
         var topics = system.ActorOf(TopicsManager.Props(identity, ports.Topics with { Signatures = signatures }, net,
             unchecked((int)NodeChance.Of(system).Random.Next())), "topics");
         system.ActorOf(ScoresActor.Props(topics, ports.Topics.ScoresInterval), "scores");
+        system.ActorOf(PenaltyActor.Props(
+            topics, ports.Topics.Router.Score, genesis, () => exchange.Report.Final?.State.Level ?? 0), "penalties");
         var chain = new ChainSettings
         {
             Genesis = genesis,
@@ -77,6 +81,7 @@ static class LedgerSupervisor
         };
         system.ActorOf(RollbackSupervisor.Props(guard, net, consensus), "rollback");
         var market = system.ActorOf(MarketServer.Props(genesis, identity, net, consensus), "market");
-        system.ActorOf(SeatActor.Props(chain, OfferAddresses.Of(ports.Market), exchange, consensus, market), "seats");
+        system.ActorOf(SeatActor.Props(
+            chain, OfferAddresses.Of(ports.Market), ports.Probe, exchange, consensus, market), "seats");
     }
 }

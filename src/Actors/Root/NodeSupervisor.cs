@@ -55,6 +55,8 @@ public static class NodeSupervisor
             ports.Identity, ports.Topics with { Signatures = ports.Signatures }, net,
             unchecked((int)NodeChance.Of(system).Random.Next())), "topics");
         system.ActorOf(ScoresActor.Props(topics, ports.Topics.ScoresInterval), "scores");
+        system.ActorOf(PenaltyActor.Props(
+            topics, ports.Topics.Router.Score, ports.Genesis, () => LevelStatus.Of(system).Level), "penalties");
         var verifiers = system.ActorOf(ports.VdfVerifiers, "verifiers");
         var consensus = system.ActorOf(ConsensusSupervisor.Props(Chain(ports, net, topics, verifiers)), "consensus");
         system.ActorOf(ClockActor.Props(net, consensus, ports.Identity.PeerId, ports.Genesis), "clock");
@@ -135,6 +137,7 @@ public static class NodeSupervisor
         system.Events().Register(KeyJournal.Codec);
         ChainCodecs.Register(system);
         system.Events().Register(OrderStore.Codec);
+        system.Events().Register(PenaltyActor.Codec);
         system.Events().Register(AuditStore.Codec);
         system.Events().Register(LogStore.Codec);
         CheckpointCodecs.Register(system);

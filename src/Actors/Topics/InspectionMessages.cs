@@ -33,11 +33,23 @@ public sealed record TopicState(
 public sealed record GetScores;
 
 /// <summary>Every tracked peer by id. On the event stream it is published by /user/scores.</summary>
-public sealed record ScoreList(IReadOnlyList<PeerScore> Items, ScoreThresholds Thresholds, Instant At);
+public sealed record ScoreList(IReadOnlyList<PeerScore> Items, ScoreThresholds Thresholds, Instant At)
+{
+    /// <summary>Null until this run of the router has got <see cref="RestorePenalties"/>.</summary>
+    internal IReadOnlyList<Penalty>? Penalties { get; init; }
+}
+
+/// <summary>To /user/topics: the penalties from before a restart.</summary>
+sealed record RestorePenalties(IReadOnlyList<Penalty> Items);
+
+/// <summary>On the event stream: this node has verified something that a peer sent. It changes that peer's P5.
+/// </summary>
+sealed record WorkVerified(PeerId Peer, WorkFinding Finding);
 
 /// <summary>One peer's score with every term.</summary>
 /// <param name="Connected">False for a score kept of a peer that is gone.</param>
 public sealed record PeerScore(PeerId Peer, bool Connected, ScoreReport Report);
 
-/// <summary>To /user/topics: sets a peer's application score (P5); the default range is -200 to 10.</summary>
+/// <summary>To /user/topics: sets what is added to a peer's verified work in its application score (P5). The default
+/// range is -200 to 10.</summary>
 public sealed record SetApplicationScore(PeerId Peer, double Value);

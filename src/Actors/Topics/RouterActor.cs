@@ -4,6 +4,7 @@ using Akka.Event;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
 
@@ -26,7 +27,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
     readonly Queue<(FrameReceived Frame, Instant Until)> _held = new();
     readonly SignatureChecks _checks;
     Instant? _armed;
-    bool _mustReconnect, _flushing;
+    bool _mustReconnect, _flushing, _hasPenalties;
 
     public RouterActor(
         NodeIdentity identity, TopicsSettings settings, IActorRef net, IActorRef verifiers, int seed)
@@ -39,6 +40,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
             : MessageSigner.None(identity.PeerId);
         _router = new Router(settings.Router, signer, new Random(seed), now);
         ReceiveOwnNode();
+        ReceiveScores();
         ReceiveNet();
         Receive<SignaturesVerified>(OnVerified);
         Receive<VerdictsReached>(OnVerdicts);
@@ -49,6 +51,9 @@ sealed class RouterActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>For the invariants of a simulation.</summary>
+    public PeerScores Scores => _router.Scores;
+
     static Instant Now => Clock.Steady(Context.System);
 
     protected override void PreStart()
@@ -57,6 +62,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
         Context.System.EventStream.Subscribe(Self, typeof(PeerDisconnected));
         Context.System.EventStream.Subscribe(Self, typeof(PeerReconnected));
         Context.System.EventStream.Subscribe(Self, typeof(PeerIdentified));
+        Context.System.EventStream.Subscribe(Self, typeof(WorkVerified));
         foreach (var version in WireVersion.All)
             _net.Tell(new RegisterChannelHandler(version.ProtocolId, Self, _settings.Router.RpcBytesMax));
         _net.Tell(new GetPeers());
@@ -84,15 +90,27 @@ sealed class RouterActor : ReceiveActor, IWithTimers
             Give(new RouterInput.Leave(leave.Key));
         });
         Receive<PublishKey>(publish => Give(_askers.Add(publish, Sender)));
-        Receive<SetApplicationScore>(set => Give(new RouterInput.ApplicationScored(set.Peer, set.Value)));
         Receive<AwaitPeers>(wait =>
         {
             _askers.Add(wait, Sender, Now);
             FlushSoon();
         });
         Receive<GetTopics>(_ => Sender.Tell(RouterLists.TopicsOf(_router)));
-        Receive<GetScores>(_ => Sender.Tell(
-            RouterLists.ScoresOf(_router, Now) with { At = Clock.Now(Context.System) }));
+    }
+
+    void ReceiveScores()
+    {
+        Receive<SetApplicationScore>(set => Give(new RouterInput.ApplicationScored(set.Peer, set.Value)));
+        Receive<WorkVerified>(verified => _router.Scores.Verified(verified.Peer, verified.Finding, Now));
+        Receive<RestorePenalties>(restore =>
+        {
+            _router.Scores.Restore(restore.Items, _settings.Router.KeyScore, Now);
+            _hasPenalties = true;
+        });
+        Receive<GetScores>(_ => Sender.Tell(RouterLists.ScoresOf(_router, Clock.Now(Context.System)) with
+        {
+            Penalties = _hasPenalties ? _router.Scores.Penalties() : null,
+        }));
     }
 
     void ReceiveNet()

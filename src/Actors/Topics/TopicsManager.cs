@@ -49,6 +49,7 @@ public sealed class TopicsManager : ReceiveActor
         Receive<ValidatorStopped>(OnValidatorStopped);
         Receive<GetTopics>(query => _router.Forward(query));
         Receive<GetScores>(query => _router.Forward(query));
+        Receive<RestorePenalties>(restore => _router.Forward(restore));
         Receive<SetApplicationScore>(set => _router.Forward(set));
     }
 

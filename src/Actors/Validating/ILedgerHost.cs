@@ -69,4 +69,7 @@ sealed record LedgerReport(LedgerView View)
     public string? Failure { get; init; }
 
     public string? Problem { get; init; }
+
+    /// <summary>Set while others cannot reach the node.</summary>
+    public string? AddressProblem { get; init; }
 }

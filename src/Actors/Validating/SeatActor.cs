@@ -24,14 +24,18 @@ sealed class SeatActor : ReceiveActor, IWithTimers
     readonly ChainSettings _chain;
     readonly OfferAddresses _rule;
     readonly LedgerExchange _exchange;
-    readonly IActorRef _consensus, _market, _clock;
+    readonly IActorRef _consensus, _market, _clock, _reachability;
     string? _failure;
 
-    SeatActor(ChainSettings chain, OfferAddresses rule, LedgerExchange exchange, IActorRef consensus, IActorRef market)
+    SeatActor(
+        ChainSettings chain, OfferAddresses rule, AddressProbe probe, LedgerExchange exchange, IActorRef consensus,
+        IActorRef market)
     {
         (_chain, _rule, _exchange, _consensus, _market) = (chain, rule, exchange, consensus, market);
         _clock = Context.ActorOf(
             NodeProps.Of(() => new SeatClockActor(chain.Net, chain.Genesis.Profile.StampAheadMax)), "clock");
+        _reachability = Context.ActorOf(
+            NodeProps.Of(() => new ReachabilityActor(chain.Net, rule, probe)), "reachability");
         Receive<RoundDue>(_ => Background.Pipe(ObserveAsync, Self));
         Receive<Observed>(OnObserved);
         Receive<Status.Failure>(_ => EndRound(exchange.Report with { Problem = "its chain does not answer" }));
@@ -48,8 +52,9 @@ sealed class SeatActor : ReceiveActor, IWithTimers
     StateVerdict Verdict => RollbackStatus.Of(_system).Verdict;
 
     public static Props Props(
-        ChainSettings chain, OfferAddresses rule, LedgerExchange exchange, IActorRef consensus, IActorRef market)
-        => NodeProps.Of(() => new SeatActor(chain, rule, exchange, consensus, market));
+        ChainSettings chain, OfferAddresses rule, AddressProbe probe, LedgerExchange exchange, IActorRef consensus,
+        IActorRef market)
+        => NodeProps.Of(() => new SeatActor(chain, rule, probe, exchange, consensus, market));
 
     protected override void PreStart()
     {
@@ -70,12 +75,13 @@ sealed class SeatActor : ReceiveActor, IWithTimers
             (await _market.Ask<FinalMarketRead>(new GetFinalMarket(), AskTimeout)).Final,
             guide.Trusted is { At: var at }
                 && await _consensus.Ask<object>(new GetFrame(at.Number), AskTimeout) is ChainFrame own
-                && own.Selector != at.Selector);
+                && own.Selector != at.Selector,
+            await _reachability.Ask<Reachability>(new CheckReachability(standing.Validators, peers), AskTimeout));
     }
 
     void OnObserved(Observed seen)
     {
-        var (guide, status, standing, peers, clocks, final, isDiverged) = seen;
+        var (guide, status, standing, peers, clocks, final, isDiverged, reachability) = seen;
         var isBehind = standing.Head < guide.Trusted?.At.Number;
         SeatDialer.Connect(_chain.Net, NodeChance.Of(_system).Random, standing, peers, _rule, guide.Nodes, isBehind);
         var isCurrent = !isBehind && !isDiverged && status.Phase is ChainPhase.Following or ChainPhase.Leading;
@@ -92,6 +98,7 @@ sealed class SeatActor : ReceiveActor, IWithTimers
             Final = isCurrent ? final : null,
             Validators = standing.Validators,
             Problem = clocks.Problem ?? ProblemOf(seen, isCurrent),
+            AddressProblem = reachability.Problem,
         });
     }
 
@@ -148,5 +155,5 @@ sealed class SeatActor : ReceiveActor, IWithTimers
     /// <param name="IsDiverged">Its branch has another frame in the place of the trusted checkpoint.</param>
     sealed record Observed(
         LedgerGuide Guide, ChainStatus Status, MemberStanding Standing, PeerList Peers, SeatClocks Clocks,
-        FinalMarket? Final, bool IsDiverged);
+        FinalMarket? Final, bool IsDiverged, Reachability Reachability);
 }

@@ -178,7 +178,7 @@ sealed class ValidatorAgent(
         TrustedUntil = trusted?.Time + TrustedCheckpoint.Lifetime(_profile),
         VotesForLevel = _level > 0 ? _level : null,
         Problem = _hostProblem ?? Join(Suspension, _isReplaced ? null : _copy.Problem, _isWiped ? Wiped : null,
-            _ledger.Report?.Problem, _marketProblem),
+            _ledger.Report?.Problem, _ledger.Report?.AddressProblem, _marketProblem),
     };
 
     static string? Join(params string?[] problems)

@@ -49,7 +49,7 @@ static class NodeCommand
             Description = "peer id or name; defaults to all peers",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var explain = new Option<bool>("--explain") { Description = "show every term of the score, by topic and mask" };
+        var explain = new Option<bool>("--explain") { Description = "show every term with its cause, and by topic" };
         return Verb.Ask(context, "score", "Show the gossip scores of peers", async (parsed, admin, print, cancel) =>
         {
             var scores = (await admin.CallAsync(NodeRoutes.ListScores, cancel)).Items;
@@ -72,6 +72,7 @@ static class NodeCommand
                 new("SCORE", s => s.Total.ToString("0.00", CultureInfo.InvariantCulture), Right: true),
                 new("STANDING", s => s.Standing),
                 new("CONNECTED", s => s.Connected ? "yes" : "no"),
+                new("WORST TERM", s => s.Parts.MinBy(p => p.Points) is { Points: < 0 } worst ? worst.Cause : "-"),
                 new("TERMS", s => string.Join("  ", s.Parts.Select(p =>
                     string.Create(CultureInfo.InvariantCulture, $"{p.Name} {p.Points:0.00}"))), WideOnly: true));
         }, peer, explain);

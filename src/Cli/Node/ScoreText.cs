@@ -9,7 +9,7 @@ static class ScoreText
         Line(output, $"{(score.Name.Length > 0 ? score.Name + "  " : "")}{score.Peer}");
         Line(output, $"  score {Points(score.Total):0.00}  ({state})");
         foreach (var part in score.Parts)
-            Line(output, $"    {part.Name,-20} {Points(part.Points),10:0.00}");
+            Line(output, $"    {part.Name,-20} {Points(part.Points),10:0.00}  {part.Cause}");
         Line(output, $"    {"all keys, uncapped",-20} {Points(score.KeysSum),10:0.00}");
         Line(output, $"    {"behaviour counter",-20} {Points(score.Behaviour),10:0.00}");
         foreach (var key in score.Keys)

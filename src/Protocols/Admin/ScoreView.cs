@@ -30,4 +30,8 @@ public sealed record ScoreView(string Peer, double Total, IReadOnlyList<ScorePar
 
 /// <param name="Name">E.g. <c>P2 first deliveries</c>.</param>
 /// <param name="Points">Weight times value.</param>
-public sealed record ScorePartView(string Name, double Points);
+public sealed record ScorePartView(string Name, double Points)
+{
+    /// <summary>What the node has observed. Counts decay, so they need not be whole.</summary>
+    public string Cause { get; init; } = "";
+}

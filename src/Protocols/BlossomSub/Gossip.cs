@@ -106,7 +106,7 @@ sealed class Gossip(RouterState state, SeenCache seen, MessageCache cache, Targe
         {
             state.Counters.Add(RouterCount.BrokenPromise, broken);
             if (state.Peers.Find(id) is { } peer)
-                state.Misbehaved(peer, broken, "broken promise");
+                state.Misbehaved(peer, broken, "broken promise", mayBeHonest: true);
         }
     }
 

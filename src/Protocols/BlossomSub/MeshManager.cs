@@ -54,7 +54,8 @@ sealed class MeshManager(RouterState state, Gossip gossip)
         if (state.Backoff.IsBroken(key, peer.Id, now, out var since, out var duration))
         {
             state.Counters.Add(RouterCount.BackoffViolation);
-            state.Misbehaved(peer, since < Settings.GraftFloodThreshold ? 2 : 1, "graft in backoff");
+            state.Misbehaved(peer, since < Settings.GraftFloodThreshold ? 2 : 1, "graft in backoff",
+                mayBeHonest: peer.GraftedEarly.Add(key));
             // Renew the same duration: the GRAFT may have crossed an unsubscribe PRUNE, whose backoff is only 10 s.
             SendPrune(peer, key, duration, exchange: false, now);
         }
@@ -68,6 +69,7 @@ sealed class MeshManager(RouterState state, Gossip gossip)
         }
         else
         {
+            peer.GraftedEarly.Remove(key);
             // A GRAFT says that the peer subscribes, even if its announcement got lost.
             state.Peers.Subscribe(peer, key);
             Add(mesh, peer, now);

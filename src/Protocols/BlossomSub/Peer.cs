@@ -21,6 +21,10 @@ sealed class Peer(PeerId id, bool outbound, bool direct, Reach reach)
     /// <summary>Topics and one-bit masks it subscribes.</summary>
     public HashSet<Key> Subscribed { get; } = [];
 
+    /// <summary>The keys for which it has been reminded of its backoff. Before that, its GRAFT may have crossed the
+    /// PRUNE, or followed a restart.</summary>
+    public HashSet<Key> GraftedEarly { get; } = [];
+
     public int SubscribedBytes { get; set; }
 
     public UnwantedIds Unwanted { get; } = new();

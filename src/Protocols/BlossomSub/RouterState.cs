@@ -93,9 +93,12 @@ sealed class RouterState(RouterSettings settings, PeerId self, Random random)
     public void Note(RouterNote note, PeerId peer, string key = "", string reason = "")
         => _effects.Enqueue(new RouterEffect.Noted(note, peer, key, reason));
 
-    public void Misbehaved(Peer peer, double count, string reason)
+    public void Misbehaved(Peer peer, double count, string reason, bool mayBeHonest)
     {
-        Scores.Misbehaved(peer.Id, count);
+        if (mayBeHonest)
+            Scores.Lapsed(peer.Id, count);
+        else
+            Scores.Misbehaved(peer.Id, count);
         Note(RouterNote.Misbehaved, peer.Id, "", reason);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
@@ -27,6 +28,10 @@ public sealed class MeshEpoch
 
     /// <summary>The scores that apply in this epoch, by member, 0 to 255. A missing member has 0.</summary>
     public ImmutableSortedDictionary<Bytes32, byte> Medians { get; }
+
+    /// <summary>What a member reports of a peer. Verified work counts only once all members count it.</summary>
+    internal static byte Reported(ScoreReport score, int level) => level >= ChainLevel.Longevity ? score.Quantised
+        : ScoreReport.Quantise(score.ScoreForEarnings - score.WorkPoints);
 
     /// <summary>The lower median of ring 0's reports on a peer, excluding its own; 0 if fewer than three, or fewer than
     /// two thirds of the ring, reported. A dishonest third cannot move it outside the honest values.</summary>

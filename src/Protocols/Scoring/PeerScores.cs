@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Scoring;
 /// recomputed when read after a change or a tick. An unknown peer has score 0.</summary>
 public sealed class PeerScores(PeerScoreSettings settings)
 {
-    readonly Dictionary<PeerId, PeerRecord> _peers = [];
+    readonly Dictionary<PeerId, ScoredPeer> _peers = [];
     readonly Dictionary<string, KeyScoreSettings> _keys = [];
     readonly IpColocation _addresses = new();
     Instant? _nextTick;
@@ -47,7 +47,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
         _nextTick ??= now + Settings.DecayInterval;
         if (!_peers.TryGetValue(id, out var peer))
         {
-            _peers.Add(id, peer = new PeerRecord());
+            _peers.Add(id, peer = new ScoredPeer());
         }
         else if (!peer.Connected)
         {
@@ -157,7 +157,40 @@ public sealed class PeerScores(PeerScoreSettings settings)
         peer.Changed = true;
     }
 
-    /// <summary>P5: set, not added; clamped to the configured range.</summary>
+    /// <summary>P7 for what a slow line or a restart can cause too. It costs at most three quarters of the way to the
+    /// publish threshold.</summary>
+    internal void Lapsed(PeerId id, double count)
+    {
+        var most = Settings.BehaviourThreshold
+            + Math.Sqrt(Math.Abs(0.75 * Thresholds.Publish / Settings.BehaviourWeight));
+        if (_peers.TryGetValue(id, out var peer))
+            Misbehaved(id, Math.Clamp(most - peer.Behaviour, 0, count));
+    }
+
+    /// <summary>P5. Wrong data also counts against a peer that has disconnected since.</summary>
+    internal void Verified(PeerId id, WorkFinding finding, Instant now)
+    {
+        var peer = finding == WorkFinding.ValidProof ? _peers.GetValueOrDefault(id) : Retain(id, now);
+        if (peer is not null && (peer.Connected || finding != WorkFinding.ValidProof))
+            (peer.Work, peer.Changed) = (peer.Work.With(finding), true);
+    }
+
+    /// <summary>What should outlast a restart: the penalties of the peers with the lowest scores.</summary>
+    internal List<Penalty> Penalties() => [.. _peers.SelectMany(peer => peer.Value.Penalties(peer.Key, Settings, _keys))
+        .OrderBy(one => Score(one.Peer)).ThenBy(static one => one.Peer).Take(Penalty.StoredMax)];
+
+    /// <param name="unjoined">The parameters of a key until it is joined again.</param>
+    internal void Restore(IEnumerable<Penalty> penalties, KeyScoreSettings unjoined, Instant now)
+    {
+        foreach (var penalty in penalties)
+        {
+            if (penalty.Kind == PenaltyKind.InvalidMessages && !_keys.ContainsKey(penalty.Key))
+                SetKey(penalty.Key, unjoined);
+            Retain(penalty.Peer, now)?.Restore(penalty);
+        }
+    }
+
+    /// <summary>The part of P5 beside verified work: set, not added; clamped to the configured range.</summary>
     public void SetApplication(PeerId id, double value)
     {
         if (!_peers.TryGetValue(id, out var peer))
@@ -201,8 +234,20 @@ public sealed class PeerScores(PeerScoreSettings settings)
     internal double Recompute(PeerId id)
         => _peers.TryGetValue(id, out var peer) ? Compute(peer, Crowding(peer)).Score : 0;
 
+    /// <summary>Finds a peer, or records it as disconnected if the settings allow that.</summary>
+    ScoredPeer? Retain(PeerId id, Instant now)
+    {
+        if (!_peers.ContainsKey(id))
+        {
+            AddPeer(id, now);
+            RemovePeer(id, now);
+        }
+        return _peers.GetValueOrDefault(id);
+    }
+
     void DecayAll(Instant tick)
     {
+        var workDecay = VerifiedWork.DecayPer(Settings.DecayInterval);
         foreach (var peer in _peers.Values)
         {
             if (!peer.Connected)
@@ -213,6 +258,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
                 if (counters.IsIdle)
                     peer.Keys.Remove(key);
             }
+            peer.Work = peer.Work.Decayed(workDecay, Settings.DecayToZero);
             peer.Behaviour = Decay.Step(peer.Behaviour, Settings.BehaviourDecay, Settings.DecayToZero);
             peer.Changed = true;
         }
@@ -246,7 +292,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
 
     /// <summary>Refreshes the cached score. P6 changes as other peers on the same address come and go, so it is
     /// compared on each read instead of invalidating all of them.</summary>
-    PeerRecord Fresh(PeerRecord peer)
+    ScoredPeer Fresh(ScoredPeer peer)
     {
         var crowding = Crowding(peer);
         if (peer.Changed || peer.Crowding != crowding)
@@ -259,7 +305,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
         return peer;
     }
 
-    ScoreTerms Compute(PeerRecord peer, double crowding)
+    ScoreTerms Compute(ScoredPeer peer, double crowding)
     {
         var sum = 0.0;
         foreach (var (key, counters) in peer.Keys)
@@ -267,7 +313,9 @@ public sealed class PeerScores(PeerScoreSettings settings)
             var one = OfKey(key, counters);
             sum += one.Weight * one.Sum();
         }
-        return ScoreFormula.Of(Settings, sum, peer.Application, crowding, peer.Behaviour);
+        var application = peer.Work == default ? peer.Application
+            : Math.Clamp(peer.Application + peer.Work.Value, Settings.ApplicationMin, Settings.ApplicationMax);
+        return ScoreFormula.Of(Settings, sum, application, crowding, peer.Behaviour);
     }
 
     KeyScore OfKey(string key, KeyCounters counters)
@@ -277,7 +325,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
     }
 
     /// <summary>Built on demand, since the router's frequent reads need only the score.</summary>
-    ScoreReport ReportOf(PeerRecord peer)
+    ScoreReport ReportOf(ScoredPeer peer)
     {
         if (Fresh(peer).Report is { } made)
             return made;
@@ -292,11 +340,13 @@ public sealed class PeerScores(PeerScoreSettings settings)
             P5 = terms.P5,
             P6 = terms.P6,
             P7 = terms.P7,
+            Work = peer.Work,
+            WorkPoints = terms.P5 - (Settings.ApplicationWeight * peer.Application),
         };
     }
 
     /// <summary>P6 before its weight.</summary>
-    double Crowding(PeerRecord peer)
+    double Crowding(ScoredPeer peer)
     {
         var sum = 0.0;
         foreach (var net in peer.Nets)
@@ -304,14 +354,14 @@ public sealed class PeerScores(PeerScoreSettings settings)
         return sum;
     }
 
-    void Forget(PeerId id, PeerRecord peer)
+    void Forget(PeerId id, ScoredPeer peer)
     {
         _peers.Remove(id);
         _retained--;
         LeaveAddresses(peer);
     }
 
-    void LeaveAddresses(PeerRecord peer)
+    void LeaveAddresses(ScoredPeer peer)
     {
         foreach (var net in peer.Nets)
             _addresses.Leave(net);
@@ -321,29 +371,5 @@ public sealed class PeerScores(PeerScoreSettings settings)
     {
         var (id, peer) = _peers.Where(p => !p.Value.Connected).MinBy(p => p.Value.ExpiresAt);
         Forget(id, peer);
-    }
-
-    sealed class PeerRecord
-    {
-        public Dictionary<string, KeyCounters> Keys { get; } = [];
-
-        public AddressNet[] Nets { get; set; } = [];
-
-        /// <summary>The unweighted P6 with which <see cref="Score"/> was computed.</summary>
-        public double Crowding { get; set; }
-
-        public bool Connected { get; set; }
-
-        public Instant ExpiresAt { get; set; }
-
-        public double Application { get; set; }
-
-        public double Behaviour { get; set; }
-
-        public bool Changed { get; set; } = true;
-
-        public double Score { get; set; }
-
-        public ScoreReport? Report { get; set; }
     }
 }

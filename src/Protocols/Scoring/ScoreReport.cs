@@ -22,6 +22,11 @@ public sealed record ScoreReport
 
     public required double P7 { get; init; }
 
+    internal VerifiedWork Work { get; init; }
+
+    /// <summary>The part of <see cref="P5"/> that comes from <see cref="Work"/>.</summary>
+    internal double WorkPoints { get; init; }
+
     public double Score => KeysCapped + P5 + P6 + P7;
 
     /// <summary>Without P7, which is for routing: what earnings may use.</summary>

@@ -2,9 +2,13 @@ using System.Net;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
@@ -40,6 +44,10 @@ public sealed class GoldenBinaryTests
         ("1001:hg.snapshot.page/1", SnapshotPage.Of(new([new(default, 1, default)], 2, default, OpSequence.Of([])))),
         ("1001:hg.snapshot/1", new PagedSnapshot([(3, Hashes.Sha256([4])), (5, Hashes.Sha256([6]))])),
         ("recovery.segment", new RecoverySegment { Omitted = { "docs/a" }, Removed = { 1, 2 } }),
+        ("1001:qa.penalties/1", new PenaltyRecord(
+            7, new(1), [new(PeerId.FromEd25519(new byte[32]), PenaltyKind.InvalidMessages, "topic", 2.5, 0.75)])),
+        ("market.ReleaseAllowance", Canonical.ToArray(new PricedRequest(new ReleaseAllowance(
+            Hashes.Sha256([1]), Hashes.Sha256([2]), 3, 4)).ToRequest(default, 0, 5, default).Signed(new byte[32]))),
         ("catalog.fence", AccountFence.OfMarket),
         ("database.round", new DatabaseRound(new("shop", 1, 2), new(
             new(3, 4, new(512, 5, 6)), 1, PageChunk.Encode([2], [7, .. new byte[511]]), new("db/", 8, 9))).Encode()),

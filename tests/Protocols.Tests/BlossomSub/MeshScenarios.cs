@@ -204,6 +204,22 @@ public class MeshScenarios
     }
 
     [Fact]
+    public void A_peer_that_keeps_restarting_and_forgets_its_backoff_is_not_graylisted()
+    {
+        var bench = new RouterBench(joined: Topic);
+        var peer = bench.Connect(subscribed: Topic);
+        bench.Heartbeats();
+        bench.On(new RouterInput.ApplicationScored(peer.Id, -1));
+        bench.Heartbeats();
+        for (var start = 0; start < 20; start++)
+        {
+            peer.Subscribe(Topic);
+            peer.Graft(Topic);
+        }
+        Assert.InRange(peer.Score, -400, -100);
+    }
+
+    [Fact]
     public void S24_a_graylisted_peer_is_not_heard_at_all_and_a_direct_one_always()
     {
         var direct = new RouterBench().Connect().Id;

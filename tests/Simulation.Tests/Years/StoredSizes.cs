@@ -1,6 +1,7 @@
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Joining;
@@ -28,6 +29,8 @@ sealed class StoredSizes
         ["rows graph/log/*"] = GraphLogService.RetainedMax,
         ["rows join/invitation/*"] = JoinService.InvitationsMax,
         ["rows user-deleted/*"] = 10_000,
+        ["events penalties"] = 2,
+        ["events penalties" + InBytes] = Penalty.StoredMax * 100,
         ["events keys"] = 9,
         ["events keys" + InBytes] = 9 * KeyHistory.BytesMax,
         ["events audit/change" + InBytes] = new AuditSettings().BytesMax,

@@ -1,5 +1,9 @@
 using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
@@ -42,7 +46,7 @@ sealed class BlobSearch(Bytes32 hash, BlobDamage damage)
 }
 
 /// <summary>Copies blobs from other nodes, many in each request.</summary>
-sealed class BlobFetcher(HgClient client, LocalBlobs local, IScheduler clock)
+sealed class BlobFetcher(HgClient client, LocalBlobs local, IScheduler clock, EventStream events)
 {
     const int RequestsMax = 4;
 
@@ -106,7 +110,8 @@ sealed class BlobFetcher(HgClient client, LocalBlobs local, IScheduler clock)
         }
         catch (BlobStoreException e) when (e.Fault == BlobFault.Integrity)
         {
-            // The source sent other bytes.
+            // A source verifies what it reads, so a damaged disk is no excuse.
+            events.Publish(new WorkVerified(PeerId.FromEd25519(source.ToArray()), WorkFinding.WrongBlock));
             return;
         }
         catch (BlobStoreException e)

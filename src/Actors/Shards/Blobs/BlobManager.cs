@@ -62,7 +62,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         _client = new HgClient(settings.Net, settings.RequestDeadline);
         _transfers = new BlobTransfers(_client, Context.System, Self);
         _local = new LocalBlobs(settings, _region, Self);
-        _fetcher = new BlobFetcher(_client, _local, Context.System.Scheduler);
+        _fetcher = new BlobFetcher(_client, _local, Context.System.Scheduler, Context.System.EventStream);
         _striped = new StripedBlobs(settings, Context.System);
         _admission = new BlobAdmission(settings, Context.System);
         OnMembers(settings.CurrentMembers);
@@ -172,8 +172,8 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         });
         Receive<InventoryTaken>(_ => _hasInventory = true);
         Receive<ScrubProgress>(progress => _scrub = progress);
-        Receive<GetBlockHealth>(_
-            => Sender.Tell(new BlockHealth(Missing.Count - Missing.Lost, Missing.Lost, _repairs.Repaired, _scrub)));
+        Receive<GetBlockHealth>(_ => Sender.Tell(new BlockHealth(Missing.Count - Missing.Lost, Missing.Lost,
+            _repairs.Repaired, _scrub, _settings.Unswept.Age(Clock.Steady(Context.System)))));
         Receive<CountMissingBlocks>(message =>
         {
             Context.Child("inventory").Tell(new CompleteInventory());

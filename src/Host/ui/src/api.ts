@@ -115,7 +115,7 @@ export interface ScoreKey {
 }
 export interface Score {
   peer: string; name: string; total: number; standing: string; connected: boolean; behaviour: number; keysSum: number;
-  parts: { name: string; points: number }[]; keys: ScoreKey[];
+  parts: { name: string; points: number; cause: string }[]; keys: ScoreKey[];
 }
 export interface Machine {
   name: string; address: string; roles: string[]; state: string; epoch: number; started: string; load: number;

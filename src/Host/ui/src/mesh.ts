@@ -14,11 +14,15 @@ export class Mesh {
   private readonly graphTitle = el("code", {}, "");
   private readonly scores = table(["peer", "score", "standing", "P1", "P2", "P3", "P4", "P5", "P6", "P7"],
     "No peer has a score yet.", "numbers");
+  private readonly causesTitle = el("code", {}, "");
+  private readonly causes = table(["term", "points", "cause"], "No peer has a score yet.");
   private readonly feed = table(["time", "change", "peer", "topic or mask", "reason"],
     "None since this page was opened.");
   private readonly changes: MeshChange[] = [];
   private meshes: MeshKey[] = [];
   private chosen = "";
+  private peers: Score[] = [];
+  private explained = "";
 
   constructor() {
     const head = el("tr");
@@ -30,6 +34,7 @@ export class Mesh {
       card("Mesh", "picture", this.graphTitle, this.graph,
         el("p", { class: "dim" }, "Solid: in the mesh. Dashed: subscribes only, repaired by gossip.")),
       card("Scores by term", "scores", this.scores.root),
+      card("Causes of a score", "causes", this.causesTitle, this.causes.root),
       card("Grafts and prunes", "changes", this.feed.root));
     this.keys.addEventListener("click", event => {
       const key = (event.target as Element).closest("tr")?.dataset.key;
@@ -37,6 +42,10 @@ export class Mesh {
         return;
       this.chosen = key;
       this.draw();
+    });
+    this.scores.root.addEventListener("click", event => {
+      this.explained = (event.target as Element).closest("tr")?.querySelector("button")?.value ?? this.explained;
+      this.drawCauses();
     });
     this.drawFeed();
   }
@@ -47,11 +56,12 @@ export class Mesh {
     if (!this.meshes.some(mesh => mesh.key === this.chosen))
       this.chosen = this.meshes[0]?.key ?? "";
     this.draw();
+    this.peers = scores.items;
+    this.drawCauses();
     this.scores.rows(scores.items.map(score => [
-      el("span", { title: score.peer }, score.name === "" ? shortPeer(score.peer) : score.name),
+      el("button", { type: "button", title: score.peer, value: score.peer }, nameOf(score)),
       number(score.total), score.connected ? score.standing : `${score.standing}, disconnected`,
-      ...score.parts.map(part => el("span", { title: part.name, class: part.points < 0 ? "warn" : "" },
-        number(part.points))),
+      ...score.parts.map(part => points(part)),
     ]));
   }
 
@@ -59,6 +69,14 @@ export class Mesh {
     this.changes.unshift(change);
     this.changes.length = Math.min(this.changes.length, feedMax);
     this.drawFeed();
+  }
+
+  /** Explains the chosen peer, or else the one with the lowest score. */
+  private drawCauses(): void {
+    const lowest = Math.min(...this.peers.map(one => one.total));
+    const score = this.peers.find(one => one.peer === this.explained) ?? this.peers.find(one => one.total === lowest);
+    text(this.causesTitle, score === undefined ? "" : nameOf(score));
+    this.causes.rows(score?.parts.map(part => [part.name, points(part), part.cause]) ?? []);
   }
 
   private drawFeed(): void {
@@ -99,6 +117,15 @@ export class Mesh {
     });
     return [...lines, ...nodes, node(middle, middle, this.self, "", "self")];
   }
+}
+
+function nameOf(score: Score): string {
+  return score.name === "" ? shortPeer(score.peer) : score.name;
+}
+
+function points(part: Score["parts"][number]): HTMLElement {
+  return el("span", { title: `${part.name}: ${part.cause}`, class: part.points < 0 ? "warn" : "" },
+    number(part.points));
 }
 
 function node(x: number, y: number, name: string, score: string, kind: string): SVGElement {

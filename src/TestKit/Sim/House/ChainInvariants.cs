@@ -2,6 +2,10 @@ using Akka.Actor;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Topics;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Scoring;
 
 namespace QuilActors.TestKit.Sim.House;
 
@@ -9,8 +13,11 @@ namespace QuilActors.TestKit.Sim.House;
 /// only the actor that just ran, and messages as they are delivered.</summary>
 sealed class ChainInvariants
 {
-    public const string PoolsAreBounded = "pools-are-bounded";
+    public const string PoolsAreBounded = "pools-are-bounded", HonestPeersAreHeard = "honest-peers-are-heard";
 
+    static readonly TimeSpan ScoresInterval = TimeSpan.FromSeconds(5);
+
+    readonly Dictionary<SimNode, TimeSpan> _scoresDue = [];
     readonly World _world;
 
     public ChainInvariants(World world, HouseNetwork network)
@@ -26,6 +33,27 @@ sealed class ChainInvariants
     public FinalityChecks Finality { get; }
 
     public EquivocationChecks Signed { get; }
+
+    /// <summary>The nodes that a test makes send wrong data.</summary>
+    public HashSet<PeerId> Dishonest { get; } = [];
+
+    void CheckScores(SimNode node, PeerScores scores, HouseNetwork network)
+    {
+        if (_world.Now < _scoresDue.GetValueOrDefault(node))
+            return;
+        _scoresDue[node] = _world.Now + ScoresInterval;
+        foreach (var (peer, _, report) in scores.All())
+        {
+            // Members that disagree on a recovery reject each other's messages.
+            var score = report.Score - report.Keys.Sum(static key => key.Weight * key.P4);
+            if ((score < scores.Thresholds.Graylist || report.P5 < 0) && !Dishonest.Contains(peer)
+                && _world.Core.FirstOrDefault(one => network.IdentityOf(one).PeerId == peer) is { } honest)
+            {
+                _world.Break(HonestPeersAreHeard, $"{node.Name} gives {honest.Name} {report.Score:0} points: "
+                    + string.Join("; ", ScoreParts.Of(report).Select(static part => part.Cause)));
+            }
+        }
+    }
 
     void WatchTurns(ReelChecks reels, HouseNetwork network)
     {
@@ -50,6 +78,8 @@ sealed class ChainInvariants
                 reels.Look(node, reel, held);
             else if (actor is RewardLedger ledger)
                 ledgers.Look(node, ledger);
+            else if (actor is RouterActor router)
+                CheckScores(node, router.Scores, network);
         };
     }
 }

@@ -222,6 +222,8 @@ public sealed class HouseNetwork
         VdfProver = VdfProver,
         VdfVerifiers = VdfVerifiers,
         RandomBytes = context.RandomBytes,
+        Probe = address => Task.FromResult(_world.Nodes.Any(node => node.IsUp
+            && SimNetwork.AddressOf(node) == address.WithPeer(null) && !_world.Net.IsBlocked(context.Node, node))),
         StateMarker = context.Node.StateMarker,
         Keep = Keep,
         ReelFrames = _settings.ReelFrames,

@@ -43,7 +43,10 @@ sealed class SimValidator : ILedgerHost, ISigningStore
 
     public bool FollowsAlways => false;
 
-    public IReadOnlyList<string> Addresses => [$"{SimNetwork.AddressOf(Node)}"];
+    /// <summary>Replaces the address on which it listens.</summary>
+    public string? Announced { get; set; }
+
+    public IReadOnlyList<string> Addresses => [Announced ?? $"{SimNetwork.AddressOf(Node)}"];
 
     public bool HasRun { get; private set; }
 

@@ -31,6 +31,7 @@ sealed class MemberRole : Role
             new ProcessPart("app databases", Cluster, apps, new() { Web = "journal", HasDatabase = true }),
             new ProcessPart("volumes", Cluster, apps, new() { Web = "gallery", Volumes = ["/files"] }),
             new ProcessPart("stacks", Cluster, apps, SimServices.Stack(SimServices.Of("blog", "blog"))),
+            new PenaltyPart(Cluster),
             new ChainPart(Cluster), new KeyEpochPart(this), new AuditPart(Cluster), new ChatPart(Cluster),
             new BackupPart(Cluster, backupsKept), new SettingsPart(Cluster), new AlertPart(Cluster, outside),
             new LogPart(Cluster),
