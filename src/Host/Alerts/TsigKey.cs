@@ -21,13 +21,13 @@ sealed partial class TsigKey(string name, string algorithm, byte[] secret)
         | key \s+ "?(?<name>[\w.-]+)"? \s* \{
           \s* algorithm \s+ "?(?<algorithm>[\w-]+)"?; \s* secret \s+ "(?<secret>\S+)"
         """, RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Syntax { get; }
+    private static partial Regex Syntax();
 
     /// <param name="text">The output of <c>tsig-keygen</c>, or <c>[algorithm:]name:secret</c>.</param>
     /// <exception cref="SendException">It is neither.</exception>
     public static TsigKey Parse(string text)
     {
-        var parts = Syntax.Match(text.Trim()).Groups;
+        var parts = Syntax().Match(text.Trim()).Groups;
         var (name, secret) = (parts["name"].Value.TrimEnd('.'), parts["secret"].Value);
         var algorithm = parts["algorithm"].Success ? parts["algorithm"].Value.ToLowerInvariant() : "hmac-sha256";
         return DnsHook.IsName(name) && Base64.IsValid(secret)
