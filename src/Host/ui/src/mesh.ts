@@ -59,7 +59,7 @@ export class Mesh {
     this.peers = scores.items;
     this.drawCauses();
     this.scores.rows(scores.items.map(score => [
-      el("button", { type: "button", title: score.peer, value: score.peer }, nameOf(score)),
+      el("button", { type: "button", class: "link", title: score.peer, value: score.peer }, nameOf(score)),
       number(score.total), score.connected ? score.standing : `${score.standing}, disconnected`,
       ...score.parts.map(part => points(part)),
     ]));
