@@ -89,7 +89,8 @@ public sealed class ReporterTests : ProcessTest
         Expect(80);
         Assert.Empty(_outside.Beats);
         _outside.MessageFailure = null;
-        Expect(200, "Opened dns", "Opened notify", "Resolved notify");
+        // The longest pause between retries, and then the time in which an incident closes.
+        Expect(300 + 140, "Opened dns", "Opened notify", "Resolved notify");
         Assert.NotEmpty(_outside.Beats);
     }
 
