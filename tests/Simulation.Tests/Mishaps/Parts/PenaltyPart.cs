@@ -32,6 +32,9 @@ sealed class PenaltyPart(Cluster cluster) : Part("penalties of peers", cluster)
             node.System!.EventStream.Publish(new WorkVerified(PeerOf(record), WorkFinding.WrongFrame));
             return Task.FromResult<object?>(NetworkTime.Of(node.System).Wall + new PeerScoreSettings().RetainScore);
         }));
+        // A penalty that was dated by a clock that ran ahead lasts no longer than this one.
+        foreach (var earlier in _ends.Keys.Where(one => _ends[one] > _ends[record]).ToList())
+            _ends[earlier] = _ends[record];
         for (var waited = 0; await Cluster.RunAsync(node, _ => IsStoredAsync(node, record)) is not true; waited++)
             await (waited < WaitSeconds ? Cluster.SleepAsync(1) : throw Failure("the penalty was not stored"));
     }
