@@ -59,7 +59,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" stacks-docker compose eng/stacks/docker.sh "${stacks[@]}"
   "$1" stacks-comparison compose eng/stacks/docker.sh compare
   "$1" stacks-upgrade compose,upgrades eng/stacks/upgrade.py "$old" "${stacks[@]}"
-  "$1" limits compose,servers eng/stacks/limits.py
+  "$1" stacks-limits compose,servers eng/stacks/limits.py
   "$1" soak-tests soak env QUIL_PRECOMPILE=1 QUIL_SEEDS="$(size 3 100)" QUIL_CUTS="$(size 3 50)" ./quil test --soak
 }
 

@@ -123,7 +123,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--cache", type=Path, default=CHECKOUT / "artifacts/guest", help="keeps the Debian system")
     options, build = parser.parse_args(), Path(QUIL[0]).resolve().parent
-    require((build / "quil.dll").exists(), "QUIL must name the executable of a build; eng/drills.sh limits sets it")
+    require((build / "quil.dll").exists(), "QUIL must name the executable of a build; eng/drills.sh sets it")
     with tempfile.TemporaryDirectory(prefix="quil-limits-") as work:
         root = Path(work, "root")
         install(root, build, options.cache)
