@@ -54,7 +54,8 @@ abstract class CompactingActor : NumberedJournal
         {
             _first = long.MaxValue;
             Background.Pipe(() => JournalRows.FirstAsync(Context.System.Events(), PersistenceId), Self,
-                success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
+                success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue),
+                failure: _ => new FirstEvent(null));
             return;
         }
         end = Math.Min(end, _first.Value + StepEvents - 1);
@@ -62,5 +63,5 @@ abstract class CompactingActor : NumberedJournal
         _first = end + 1;
     }
 
-    sealed record FirstEvent(long Number);
+    sealed record FirstEvent(long? Number);
 }

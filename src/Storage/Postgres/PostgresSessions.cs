@@ -16,7 +16,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
     static readonly int IdleInTransactionMilliseconds
         = (int)(LeaseTimes.Length - LeaseTimes.RenewEvery).TotalMilliseconds;
 
-    const int StatementMilliseconds = 10_000;
+    const int StatementMilliseconds = 10_000, DeletionsMax = 16;
 
     /// <summary>Add this to a FROM clause to make the transaction commit asynchronously.</summary>
     public const string AsyncCommit = "set_config('synchronous_commit', 'off', true)";
@@ -24,6 +24,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
     /// <summary>A separate pool for leases and the schema, so journal traffic cannot delay a renewal.</summary>
     readonly NpgsqlDataSource _own;
     readonly NpgsqlConnectionStringBuilder _alone;
+    readonly SemaphoreSlim[] _deleting = [.. Enumerable.Range(0, DeletionsMax).Select(_ => new SemaphoreSlim(1))];
     string _guarded;
     bool _isClosed;
 
@@ -87,6 +88,21 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
         => await Run(static connection => connection.Scalar("SELECT max(level) FROM chain_level")) as int? ?? 0;
 
     internal override Task Vacuum(CancellationToken cancel) => PostgresVacuum.RunAsync(this, cancel);
+
+    // The plugin locks a deletion's last row before the earlier ones, so two deletions in one stream can deadlock.
+    internal override async Task Delete(string id, long to, Func<Task> byPlugin)
+    {
+        var turn = _deleting[(uint)id.GetHashCode(StringComparison.Ordinal) % DeletionsMax];
+        await turn.WaitAsync();
+        try
+        {
+            await byPlugin();
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
 
     void Guard(string setting, string value)
     {

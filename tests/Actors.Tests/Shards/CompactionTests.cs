@@ -142,6 +142,15 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_failed_deletion_is_repeated_in_an_idle_shard()
+    {
+        _faulty.FailingDeletions = 2;
+        var row = await CompactAsync();
+        await GoOnAsync(async () => await FirstEventAsync() > row.SequenceNumber);
+        await AssertRebuildsAsync();
+    }
+
+    [Fact]
     public async Task The_journal_tools_read_the_pages_and_name_a_missing_one()
     {
         var row = await CompactAsync();
@@ -336,6 +345,8 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
 
         public bool IgnoresDeletions { get; set; }
 
+        public int FailingDeletions { get; set; }
+
         public async ValueTask<WriteResult[]> Write(IReadOnlyList<StoredWrite> batch)
         {
             var results = await _inner.Write([.. batch.Select(static write => write with { Shard = null })]);
@@ -350,6 +361,7 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
 
         public ValueTask<long> Highest(string id) => _inner.Highest(id);
 
-        public ValueTask DeleteTo(string id, long n) => IgnoresDeletions ? default : _inner.DeleteTo(id, n);
+        public ValueTask DeleteTo(string id, long n) => FailingDeletions-- > 0 ? throw new IOException("disconnected")
+            : IgnoresDeletions ? default : _inner.DeleteTo(id, n);
     }
 }

@@ -15,6 +15,7 @@ sealed class Counter : EventSourcedActor
     public static readonly TimeSpan Patience = Hang.Limit;
 
     readonly TaskCompletionSource<string> _ended;
+    readonly Dictionary<long, IActorRef> _deleters = [];
     IActorRef _asker = ActorRefs.Nobody;
     long _sum;
 
@@ -42,11 +43,12 @@ sealed class Counter : EventSourcedActor
         });
         Command<long>(number =>
         {
-            _asker = Sender;
+            _deleters[number] = Sender;
             DeleteMessages(number);
         });
         Command<SaveSnapshotSuccess>(saved => _asker.Tell(saved.Metadata.SequenceNr));
-        Command<DeleteMessagesSuccess>(deleted => _asker.Tell(deleted.ToSequenceNr));
+        Command<DeleteMessagesSuccess>(deleted => _deleters[deleted.ToSequenceNr].Tell(deleted.ToSequenceNr));
+        Command<DeleteMessagesFailure>(failed => _deleters[failed.ToSequenceNr].Tell(new Status.Failure(failed.Cause)));
     }
 
     public override string PersistenceId { get; }

@@ -29,6 +29,21 @@ public sealed class PostgresStoreTests(PostgresDatabase database)
     }
 
     [PostgresFact]
+    public async Task Overlapping_deletions_of_one_stream_all_succeed()
+    {
+        await using var store = await PostgresStore.Open(await database.Fresh());
+        using var system = Counter.System(store.Database);
+        var actor = Counter.Start(system, "a").Actor;
+        long[] numbers = [.. Enumerable.Range(1, 64).Select(static number => (long)number)];
+        await actor.Ask<long>(numbers, Counter.Patience);
+
+        foreach (var some in numbers.Chunk(4))
+            Assert.Equal(some, await Task.WhenAll(some.Select(number => actor.Ask<long>(number, Counter.Patience))));
+
+        Assert.Empty(await store.Journal.Replay("a", 1, long.MaxValue, 1).ToListAsync());
+    }
+
+    [PostgresFact]
     public async Task A_takeover_waits_for_the_open_transaction_of_the_old_owner()
     {
         var address = await database.Fresh();

@@ -34,12 +34,10 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// <summary>A removal is short, but brings the earlier ops of its atom into the memtable.</summary>
     const int RemovedBytes = 400;
 
-    /// <summary>Events deleted at once, so that others are journalled in between.</summary>
-    const int StepEvents = 256;
-
     readonly Queue<(long Number, Bytes32 Author, ulong Sequence, int Ops)> _events = new();
     readonly ShardSettings _settings;
     readonly LsmFlusher? _flusher;
+    readonly JournalTrimmer _trimmer;
 
     /// <summary>The LSM manifest found at startup, until its last event has been verified.</summary>
     ShelfList? _manifest;
@@ -50,7 +48,6 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// so it must cover them.</summary>
     VersionVector _versionsAtInstall = VersionVector.Empty;
     long _covered;
-    long? _first;
     long _stale;
     int _savedAtoms;
     long _saved;
@@ -58,12 +55,11 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     SnapshotWriter? _writer;
     int _pausedFrames;
     bool _isLoading;
-    bool _isDeleting;
     bool _hasReportedSize;
 
     protected ShardJournal(ShardReplica replica, ShardSettings settings)
     {
-        (Replica, _settings) = (replica, settings);
+        (Replica, _settings, _trimmer) = (replica, settings, new(FindFirst, DeleteMessages));
         var self = Self;
         if (settings.Shelves is { } store && !Context.System.Events().IsCopy)
         {
@@ -104,12 +100,12 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         Command<SaveSnapshotSuccess>(OnSaved);
         Command<SaveSnapshotFailure>(failed => Postpone(failed.Cause));
         Command<SnapshotFound>(found => TrimTo(found.Covered));
-        Command<DeleteMessagesSuccess>(_ => DeleteNext());
-        Command<DeleteMessagesFailure>(_ => { (_first, _isDeleting) = (null, false); });
-        Command<FirstEvent>(first =>
+        Command<DeleteMessagesSuccess>(deleted => OnFirst(deleted.ToSequenceNr + 1));
+        Command<FirstEvent>(first => OnFirst(first.Number));
+        Command<DeleteMessagesFailure>(failed =>
         {
-            _first = first.Number;
-            DeleteNext();
+            _trimmer.OnFailed();
+            ShardLog.NotCompacted(Context, Replica.Shard, failed.Cause.Message);
         });
     }
 
@@ -248,12 +244,9 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     {
         if (forgotten > 0)
             AddUnflushed(forgotten * ForgottenBytes);
-        if (_flusher is not null)
-        {
-            _flusher.OnFrame(() => Mark, _saved, Self);
-            if (!_isDeleting)
-                DeleteNext();
-        }
+        _flusher?.OnFrame(() => Mark, _saved, Self);
+        _trimmer.OnFrame();
+        DeleteNext();
         while (_events.TryPeek(out var next) && next.Sequence <= Replica.Past[next.Author])
         {
             _covered = next.Number;
@@ -422,23 +415,23 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             return;
         _saved = saved;
         DeleteSnapshots(new SnapshotSelectionCriteria(_saved - 1));
-        if (_first is null)
-        {
-            Background.Pipe(() => JournalRows.FirstAsync(Context.System.Events(), PersistenceId), Self,
-                success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
-        }
         DeleteNext();
     }
 
-    void DeleteNext()
+    void DeleteNext() => _trimmer.TrimTo(Math.Min(_saved, (_flusher?.FirstNeeded ?? long.MaxValue) - 1));
+
+    void FindFirst()
     {
-        var last = Math.Min(_saved, (_flusher?.FirstNeeded ?? long.MaxValue) - 1);
-        _isDeleting = _first <= last;
-        if (_first is not { } first || !_isDeleting)
-            return;
-        var end = Math.Min(last, first + StepEvents - 1);
-        _first = end + 1;
-        DeleteMessages(end);
+        var next = LastSequenceNr + 1;
+        Background.Pipe(() => JournalRows.FirstAsync(Context.System.Events(), PersistenceId), Self,
+            success: first => new FirstEvent(first?.SequenceNumber ?? next),
+            failure: fault => new DeleteMessagesFailure(fault, 0));
+    }
+
+    void OnFirst(long number)
+    {
+        _trimmer.OnFirst(number);
+        DeleteNext();
     }
 
     /// <param name="Result">What <see cref="SnapshotWriter.Next"/> returned or threw.</param>
