@@ -55,7 +55,7 @@ sealed class MeshManager(RouterState state, Gossip gossip)
         {
             state.Counters.Add(RouterCount.BackoffViolation);
             state.Misbehaved(peer, since < Settings.GraftFloodThreshold ? 2 : 1, "graft in backoff",
-                mayBeHonest: peer.GraftedEarly.Add(key));
+                mayBeHonest: peer.GraftedEarly.TryAdd(key, now));
             // Renew the same duration: the GRAFT may have crossed an unsubscribe PRUNE, whose backoff is only 10 s.
             SendPrune(peer, key, duration, exchange: false, now);
         }

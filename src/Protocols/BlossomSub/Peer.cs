@@ -1,10 +1,13 @@
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>The router's state for a connected peer, discarded with its last connection.</summary>
 sealed class Peer(PeerId id, bool outbound, bool direct, Reach reach)
 {
+    static readonly TimeSpan RestartTimeMin = TimeSpan.FromSeconds(1);
+
     readonly Outbox?[] _outboxes = new Outbox?[2];
 
     public PeerId Id { get; } = id;
@@ -21,9 +24,9 @@ sealed class Peer(PeerId id, bool outbound, bool direct, Reach reach)
     /// <summary>Topics and one-bit masks it subscribes.</summary>
     public HashSet<Key> Subscribed { get; } = [];
 
-    /// <summary>The keys for which it has been reminded of its backoff. Before that, its GRAFT may have crossed the
+    /// <summary>When it was first reminded of its backoff for each key. Before that, its GRAFT may have crossed the
     /// PRUNE, or followed a restart.</summary>
-    public HashSet<Key> GraftedEarly { get; } = [];
+    public Dictionary<Key, Instant> GraftedEarly { get; } = [];
 
     public int SubscribedBytes { get; set; }
 
@@ -46,6 +49,14 @@ sealed class Peer(PeerId id, bool outbound, bool direct, Reach reach)
 
     /// <summary>SlowPeer has been raised; it is raised once each time the lane fills.</summary>
     public bool IsSlow { get; set; }
+
+    /// <summary>A peer can restart before its old connection has timed out, and then announces its keys again.
+    /// </summary>
+    public void OnAnnounced(Key key, Instant now)
+    {
+        if (GraftedEarly.TryGetValue(key, out var reminded) && now - reminded >= RestartTimeMin)
+            GraftedEarly.Remove(key);
+    }
 
     public Outbox? OutboxOf(KeyFamily family) => _outboxes[(int)family];
 

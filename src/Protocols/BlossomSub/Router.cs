@@ -308,8 +308,7 @@ public sealed class Router
             return false;
         foreach (var (key, subscribe) in changes)
         {
-            // A peer can restart before its old connection has timed out, and then announces its keys again.
-            peer.GraftedEarly.Remove(key);
+            peer.OnAnnounced(key, now);
             if (subscribe && _state.Peers.Subscribe(peer, key))
             {
                 _mesh.OnCandidate(peer, key, now);

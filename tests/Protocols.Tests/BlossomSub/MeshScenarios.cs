@@ -203,8 +203,10 @@ public class MeshScenarios
         Assert.Equal(1, bench.Router.Counters[RouterCount.Graylisted]);
     }
 
-    [Fact]
-    public void A_peer_that_keeps_restarting_and_forgets_its_backoff_is_not_graylisted()
+    [Theory]
+    [InlineData(2_000, false)]
+    [InlineData(10, true)]
+    public void Early_grafts_after_subscriptions_are_excused_only_at_the_pace_of_restarts(int pauseMs, bool isFlood)
     {
         var bench = new RouterBench(joined: Topic);
         var peer = bench.Connect(subscribed: Topic);
@@ -215,8 +217,10 @@ public class MeshScenarios
         {
             peer.Subscribe(Topic);
             peer.Graft(Topic);
+            bench.Advance(TimeSpan.FromMilliseconds(pauseMs));
         }
-        Assert.InRange(peer.Score, -400, -100);
+        Assert.Equal(isFlood, bench.Router.Counters[RouterCount.Graylisted] > 0);
+        Assert.InRange(peer.Score, isFlood ? double.MinValue : -400, -100);
     }
 
     [Fact]
