@@ -26,7 +26,7 @@ sealed class ReporterActor : ReceiveActor, IWithTimers
     readonly AlertSender _sender;
 
     /// <summary>A channel's job has the channel's name. A slow service delays no other job.</summary>
-    readonly HashSet<string> _running = [];
+    readonly HashSet<string> _running = [], _failing = [];
 
     AlertRows? _rows;
     Tenure? _tenure;
@@ -112,7 +112,7 @@ sealed class ReporterActor : ReceiveActor, IWithTimers
 
     void Deliver(AlertRows rows, Tenure tenure)
     {
-        var beats = Steady >= tenure.NextBeat && !rows.HasOverdueMessage(Now);
+        var beats = Steady >= tenure.NextBeat && !rows.HasOverdueMessage(Now) && !_failing.Contains(SurveyJob);
         if (beats)
             tenure.NextBeat = Steady + BeatInterval - (Interval / 2);
         foreach (var (channel, outbox) in rows.Channels)
@@ -149,17 +149,27 @@ sealed class ReporterActor : ReceiveActor, IWithTimers
             BeginCalls(RecordJob, () => _sender.RecordAsync(outage), () => _outage = null);
     }
 
+    /// <summary>Starts a job that calls the table.</summary>
     void BeginCalls(string job, Func<Task> run, Action? then = null)
     {
-        if (!_running.Add(job))
-            return;
-        Background.Pipe(run, Self, success: () => new Ended(job, OnSuccess), failure: fault => new Ended(
-            job, () => _hasCallFailed |= fault is Refusal { Code: Refusal.Unavailable or Refusal.Failed }));
-
-        void OnSuccess()
+        Begin(job, TryAsync, isDone =>
         {
-            _hasCallFailed = false;
-            then?.Invoke();
+            _hasCallFailed = !isDone;
+            if (isDone)
+                then?.Invoke();
+        });
+
+        async Task<bool> TryAsync()
+        {
+            try
+            {
+                await run();
+                return true;
+            }
+            catch (Refusal refusal) when (refusal.Code is Refusal.Unavailable or Refusal.Failed)
+            {
+                return false;
+            }
         }
     }
 
@@ -167,8 +177,23 @@ sealed class ReporterActor : ReceiveActor, IWithTimers
     {
         if (!_running.Add(job))
             return;
-        Background.Pipe(run, Self, success: result => new Ended(job, () => then(result)),
-            failure: _ => new Ended(job, static () => { }));
+        Background.Pipe(RunAsync, Self, success: result => new Ended(job, () => OnResult(result)),
+            failure: fault => new Ended(job, () => OnFault(job, fault)));
+
+        async Task<T> RunAsync() => await run();
+
+        void OnResult(T result)
+        {
+            _failing.Remove(job);
+            then(result);
+        }
+    }
+
+    // The exception's text could contain a channel's URL, which is a secret.
+    void OnFault(string job, Exception fault)
+    {
+        if (_failing.Add(job))
+            Context.GetLogger().Warning("notifications: {0} failed with {1}; retrying", job, fault.GetType().Name);
     }
 
     /// <summary>What a member remembers for as long as it is the reporter.</summary>

@@ -21,6 +21,8 @@ sealed class OutsideServices
 
     public SendFailure? DnsFailure { get; set; }
 
+    public SimNode? BrokenSurveyor { get; set; }
+
     public IAlertPorts PortsOf(SimNode node) => new Ports(this, node);
 
     sealed class Ports(OutsideServices outside, SimNode node) : IAlertPorts
@@ -29,7 +31,7 @@ sealed class OutsideServices
 
         public string[] Addresses => [node.Name];
 
-        public bool HasProgram => true;
+        public bool HasProgram => outside.BrokenSurveyor == node ? throw new IOException("a read error") : true;
 
         public Task<SendFailure?> SendAsync(AlertChannel channel, AlertMessage message, CancellationToken cancel)
         {

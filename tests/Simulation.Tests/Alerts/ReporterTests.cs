@@ -78,6 +78,19 @@ public sealed class ReporterTests : ProcessTest
     }
 
     [Fact]
+    public void The_heartbeat_stops_while_the_survey_fails()
+    {
+        _outside.BrokenSurveyor = Reporter;
+        Net.Run(15);
+        _outside.Beats.Clear();
+        Net.Run(70);
+        Assert.Empty(_outside.Beats);
+        _outside.BrokenSurveyor = null;
+        Net.Run(15);
+        Assert.NotEmpty(_outside.Beats);
+    }
+
+    [Fact]
     public void A_failing_hook_is_an_incident_and_an_overdue_message_stops_the_heartbeat()
     {
         _outside.MessageFailure = _outside.DnsFailure = new("refused");
