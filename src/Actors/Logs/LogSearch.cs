@@ -14,6 +14,7 @@ static class LogSearch
             return new([], position, HasMore: false, HasGap: false);
         var (found, lines, bytes, scanned) = (new List<AppLogEntry>(), 0, 0, 0);
         var (next, hasMore) = (Math.Max(position, stream.Last.Batch.Sequence), false);
+        long? searchedFrom = null;
         var end = await stream.FindAsync(one => one.Time > query.Until) ?? stream.Last;
         var batches = query.WantsNewest ? stream.BackwardsAsync(end.Number).Select(static row => row.Batch)
             : stream.FromAsync(one => one.Sequence > position && one.Time >= query.OldestAt(now));
@@ -30,9 +31,11 @@ static class LogSearch
                 continue;
             if (!query.WantsNewest && batch.Sequence < end.Batch.Sequence)
                 (next, hasMore) = (batch.Sequence, true);
+            if (query.WantsNewest && scanned >= ScannedBytesMax)
+                searchedFrom = entries.Min(static one => one.Time);
             break;
         }
-        return new AppLogSlice([.. found.OrderBy(static one => one.Sequence)], next, hasMore, HasGap: false)
-            .Select(query, now);
+        var slice = new AppLogSlice([.. found.OrderBy(static one => one.Sequence)], next, hasMore, HasGap: false);
+        return slice.Select(query, now) with { SearchedFrom = searchedFrom };
     }
 }

@@ -103,6 +103,19 @@ public sealed class LogStoreTests
         Assert.Null(view.Points[1].MeanMilliseconds);
     }
 
+    [Fact]
+    public async Task A_search_for_the_newest_lines_says_where_it_gave_up()
+    {
+        var store = new LogStore(_journal, new(AppBytesMax: 32 << 20, BytesMax: 32 << 20));
+        await store.AppendAsync(Enumerable.Range(1, 17_000).Select(hour => BatchOf(Shop, hour)));
+        var query = Query with { Service = "quiet" };
+
+        var slice = await LogSearch.ReadAsync(store.Streams[Shop], query, position: 0, 17_000 * Hour);
+
+        var page = new AppLogMerge(query).Merge([new(default, "n1", AppLogSlice.Union([slice]))]);
+        Assert.Contains("were not searched", Assert.Single(page.Lines).Text, StringComparison.Ordinal);
+    }
+
     static LogBatch BatchOf(SeriesId series, params int[] hours) => LogBatch.Of(
         series, "n1", [.. hours.Select(hour => new AppLogEntry(hour, hour * Hour, "", 1, $"line {hour}", null))]);
 

@@ -43,8 +43,8 @@ sealed class AppLogMerge
         foreach (var member in answered)
             hasMore |= Advance(member, page.Count(one => one.Member == member));
         var lines = page.SelectMany(static one => LinesOf(one.Member, one.Entry)).Where(_query.Shows);
-        return new AppLogPage(
-            [.. lines], Cursor(), hasMore, [.. members.Except(answered).Select(static member => member.Name)]);
+        return new AppLogPage([.. answered.SelectMany(SearchNotices), .. lines], Cursor(), hasMore,
+            [.. members.Except(answered).Select(static member => member.Name)]);
     }
 
     /// <summary>Orders by time, but keeps the order of each member's entries if its clock went back.</summary>
@@ -65,6 +65,9 @@ sealed class AppLogMerge
             ? entry.Lines(member.Name).Prepend(new(
                 entry.Time, member.Name, "", entry.Version, "earlier lines were dropped before they were read", null))
             : entry.Lines(member.Name);
+
+    static IEnumerable<AppLogLine> SearchNotices(MemberLog member) => member.Slice!.SearchedFrom is { } time
+        ? [new(time, member.Name, "", 0, "earlier lines were not searched; include them with --since", null)] : [];
 
     /// <returns>Whether the member has further entries.</returns>
     bool Advance(MemberLog member, int taken)

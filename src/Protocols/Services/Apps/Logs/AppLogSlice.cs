@@ -8,6 +8,9 @@ sealed record AppLogSlice(IReadOnlyList<AppLogEntry> Entries, long Next, bool Ha
     /// <summary>Keeps a slice within one peer message even if JSON escapes every character.</summary>
     public const int BytesMax = 2 << 20;
 
+    /// <summary>The time at which a search for the newest entries reached its limit; null if it did not.</summary>
+    public long? SearchedFrom { get; init; }
+
     /// <summary>Joins the answers to one query from several copies of a log, each of which may lack entries.</summary>
     public static AppLogSlice Union(IReadOnlyList<AppLogSlice> slices)
     {
@@ -15,7 +18,8 @@ sealed record AppLogSlice(IReadOnlyList<AppLogEntry> Entries, long Next, bool Ha
         var entries = slices.SelectMany(static one => one.Entries).Where(entry => !(entry.Sequence > cut))
             .DistinctBy(static entry => entry.Sequence).OrderBy(static entry => entry.Sequence);
         return new([.. entries], cut ?? slices.Max(static one => one.Next), HasMore: cut is not null,
-            slices.Any(static one => one.HasGap));
+            slices.Any(static one => one.HasGap))
+        { SearchedFrom = slices.Max(static one => one.SearchedFrom) };
     }
 
     /// <summary>The entries that match a query and fit into a page.</summary>
