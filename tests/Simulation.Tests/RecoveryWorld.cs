@@ -4,6 +4,7 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Protocols.Admin;
@@ -73,6 +74,9 @@ sealed class RecoveryWorld : IDisposable
     public void Run(double seconds) => World.Run(TimeSpan.FromSeconds(seconds));
 
     public void MakeBucket(string name = Bucket) => Ask(static actors => actors.Files, new CreateBucket(name));
+
+    public void LimitBucket(long? bytes) => Assert.IsType<QuotaSet>(Ask(static actors => actors.Files,
+        new SetQuota(Bucket, bytes is { } limit ? new(Bucket, "bucket", Bucket, limit) : null)));
 
     public void AddHolders()
     {

@@ -92,7 +92,7 @@ public sealed class MarketJobTests : IDisposable
     }
 
     [Fact]
-    public void Slow_objects_and_a_full_disk_cost_one_result_each()
+    public void Slow_objects_a_full_disk_and_a_full_quota_cost_one_result_each()
     {
         Open();
         var honest = _apps.Command;
@@ -119,6 +119,11 @@ public sealed class MarketJobTests : IDisposable
         Assert.Equal(Objects, PaidTasks(Finish(JobState.Succeeded)));
         Assert.All(Enumerable.Range(0, Objects),
             i => Assert.Equal("a warning", _sim.Get(new TaskKeys(_jobs[^1].Spec, $"in/{i}").Log)));
+
+        _sim.LimitBucket(1);
+        var refused = Run(SimWorkers.JobOf("quota", "docs/in/23", "docs/quota/", Unchecked), JobState.Failed);
+        Assert.Contains("quota", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(1, PaidTasks(refused));
     }
 
     static int PaidTasks(JobRow job) => job.Work!.Workers.Sum(static one => one.Tasks);

@@ -23,20 +23,27 @@ sealed class WorkExchange(
     Instant _deadline = Clock.Steady(system) + CompileTime + order.Command.Limits.Time;
     (int Blob, int Offset) _unsent;
 
+    bool IsAdmitted => _unsent != default;
+
     /// <summary>A cancellation follows the answer to the last request, since a waiting order would admit the task anew.
-    /// </summary>
+    /// A failed exchange also sends one, because nobody will fetch its result.</summary>
     public async Task<WorkAttempt> RunAsync()
     {
         try
         {
-            return await ExchangeAsync();
+            var attempt = await ExchangeAsync();
+            if (attempt is WorkAttempt.Failed && IsAdmitted)
+                Background.Run(CancelAsync);
+            return attempt;
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
-            await scope.Holders.WorkAsync(_address, new WorkRequest.Cancel(_ticket));
+            await CancelAsync();
             throw;
         }
     }
+
+    async Task CancelAsync() => await scope.Holders.WorkAsync(_address, new WorkRequest.Cancel(_ticket));
 
     async Task<WorkAttempt> ExchangeAsync()
     {
@@ -50,17 +57,16 @@ sealed class WorkExchange(
                 return new WorkAttempt.Failed($"its version takes modules of up to {AppLimits.CodeBytesMax >> 20} MiB");
             if (!answer.IsOk)
                 return new WorkAttempt.Failed(answer.Failure.Reason);
-            var isAdmitted = _unsent != default;
             switch (answer.Value.State)
             {
-                case WorkState.Busy when !isAdmitted:
+                case WorkState.Busy when !IsAdmitted:
                     return new WorkAttempt.Busy();
-                case WorkState.Unpaid when !isAdmitted:
+                case WorkState.Unpaid when !IsAdmitted:
                     return new WorkAttempt.Unpaid();
                 case WorkState.Staging:
                     request = await NextChunkAsync(run, answer.Value);
                     break;
-                case WorkState.Running when isAdmitted:
+                case WorkState.Running when IsAdmitted:
                     await system.Delay(PollPause);
                     request = run;
                     break;
