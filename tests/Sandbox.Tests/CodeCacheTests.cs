@@ -65,6 +65,8 @@ public sealed class CodeCacheTests : IDisposable
     [InlineData(1, 5, "4 GiB of memory")]
     [InlineData(450, 1, null, 30 << 20)]
     [InlineData(451, 1, "450 s of processor time", 30 << 20)]
+    [InlineData(1, 14, null, 56 << 20)]
+    [InlineData(1, 15, "14 GiB of memory", 56 << 20)]
     public void Compiling_is_limited(int seconds, long gibibytes, string? limit, int bytes = 1 << 20)
         => Assert.Equal(limit, Compiler.ExceededLimit(TimeSpan.FromSeconds(seconds), gibibytes << 30, bytes));
 

@@ -7,13 +7,16 @@ namespace QuilActors.Sandbox;
 /// <summary>Compiles a module in a process of its own, because a compilation cannot be interrupted.</summary>
 static class Compiler
 {
-    const int InvalidModuleExit = 2, TooSlowExit = 3, MemoryGibibytesMax = 4;
+    const int InvalidModuleExit = 2, WeakMachineExit = 3;
 
-    /// <summary>Processor time. A slow machine needs a third of this rate for a module that is all code.</summary>
+    /// <summary>Memory. A module that is larger than an app's may take more, up to half of the machine's.</summary>
+    const int GibibytesAtLeast = 4, MebibytesPerGibibyte = 4;
+
+    /// <summary>Processor time. A slow machine needs up to two thirds of this rate.</summary>
     const int SecondsPerMebibyte = 15, SecondsAtLeast = 120;
 
     /// <summary>Elapsed time, which matters only on an overloaded machine.</summary>
-    public static TimeSpan TimeMax => TimeSpan.FromMinutes(20);
+    public static TimeSpan TimeMax => TimeSpan.FromMinutes(30);
 
     /// <summary>Returns the serialized native code.</summary>
     /// <exception cref="Refusal">The module is invalid or exceeds a limit, or the process failed.</exception>
@@ -35,7 +38,7 @@ static class Compiler
         {
             0 => code.ToArray(),
             InvalidModuleExit when isUserCode => throw new Refusal(IGuestRunner.InvalidCode, $"{name}: {reason}"),
-            TooSlowExit when isUserCode => throw new Refusal(IGuestRunner.InvalidCode, $"{name}: {reason}")
+            WeakMachineExit when isUserCode => throw new Refusal(IGuestRunner.InvalidCode, $"{name}: {reason}")
             { Reason = IGuestRunner.FaultOfNode },
             var exit => throw new Refusal(Refusal.Unavailable, $"compiling {name} failed: {reason} (exit code {exit})"),
         };
@@ -68,8 +71,10 @@ static class Compiler
     public static string? ExceededLimit(TimeSpan processorTime, long memoryBytes, int moduleBytes)
     {
         var secondsMax = Math.Max(SecondsAtLeast, SecondsPerMebibyte * (moduleBytes >> 20));
+        var gibibytesMax = moduleBytes <= AppLimits.CodeBytesMax ? GibibytesAtLeast
+            : (moduleBytes >> 20) / MebibytesPerGibibyte;
         return processorTime.TotalSeconds > secondsMax ? $"{secondsMax} s of processor time"
-            : memoryBytes > (long)MemoryGibibytesMax << 30 ? $"{MemoryGibibytesMax} GiB of memory"
+            : memoryBytes > (long)gibibytesMax << 30 ? $"{gibibytesMax} GiB of memory"
             : null;
     }
 
@@ -78,12 +83,15 @@ static class Compiler
         var age = Stopwatch.StartNew();
         var parent = new Thread(ChildProcess.WaitForParent) { IsBackground = true };
         parent.Start();
+        var affordable = Math.Max((long)GibibytesAtLeast << 30, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2);
         while (!parent.Join(TimeSpan.FromMilliseconds(200)))
         {
             if (ExceededLimit(Environment.CpuUsage.TotalTime, memoryBytes: 0, moduleBytes) is { } time)
-                Exit(TooSlowExit, $"compiling takes more than {time} here; use a smaller module or a faster machine");
+                Exit(WeakMachineExit, $"compiling takes more than {time}; use a smaller module or a faster machine");
             if (ExceededLimit(TimeSpan.Zero, Environment.WorkingSet, moduleBytes) is { } limit)
                 Exit(InvalidModuleExit, $"compiling takes more than {limit}; build a smaller, optimized module");
+            if (moduleBytes > AppLimits.CodeBytesMax && Environment.WorkingSet > affordable)
+                Exit(WeakMachineExit, "compiling takes more than half of this machine's memory; use a larger one");
             if (age.Elapsed > TimeMax)
                 Exit(1, "the machine is too busy");
         }
