@@ -230,16 +230,27 @@ class Drill:
         self.fill_up()
         self.replace_first()
 
-    def upgrade(self, old_build: str) -> None:
-        """Servers of the last release lose their founder, after which none can join them. New packages mend that."""
-        new_build, self.build = self.build, old_build
+    def pack(self, build: str, commit: str, version: int) -> None:
+        """From now on, servers install a package with this program, and with the scripts and the unit of a commit."""
+        self.build = ""
+        self.laptop.run(f"mkdir -p package/files; cd package; cp -r '{build}' files/lib; "
+                        "find files -path '*/runtimes/*' -prune ! -name linux-x64 -exec rm -r {} +; "
+                        f"git -C '{CHECKOUT}' archive {commit} LICENSE eng/release | tar -x; rm ~/../quil_*.deb; "
+                        f"eng/release/debian.sh files {version} amd64 ~/..; rm -r ~/package")
+
+    def upgrade(self, old_build: str, loses_founder: bool) -> None:
+        """Three servers of the last release, with a stack and a pruned chain, upgrade their packages under writes. If
+        they lose their founder before that, none can join them until then."""
+        new_build = self.build
+        self.pack(old_build, find(r"last_release=(\w+)", (CHECKOUT / "eng/drills.sh").read_text()), 1)
         self.open_old_home()
         self.fill_up()
-        self.lose_first()
-        self.build = new_build
+        if loses_founder:
+            self.lose_first()
+        self.pack(new_build, "HEAD", 2)
         for server in self.servers:
             with self.customers.ordering(self.servers, may_fail=True):
-                server.restart(new_build)
+                server.upgrade()
                 for each in self.servers:
                     self.customers.verify(each)
         self.fill_up()
@@ -313,8 +324,10 @@ def main() -> None:
     what.add_argument("--parts", nargs="*", choices=PARTS, default=PARTS)
     what.add_argument("--outages", nargs="*", choices=OUTAGES, help="make servers fall silent instead")
     what.add_argument("--upgrade-from", metavar="PROGRAM", help="upgrade servers of the last release instead")
+    parser.add_argument("--lose-founder", action="store_true", help="with --upgrade-from: before the upgrade")
     parser.add_argument("--work", type=Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
+    require(options.upgrade_from or not options.lose_founder, "--lose-founder needs --upgrade-from")
     if options.work is None:
         needs_bucket = {"restore", "age"} & {*options.parts}
         tools = ["named", "dig", "iptables"] if options.outages is not None else ["minio"] if needs_bucket else []
@@ -327,7 +340,7 @@ def main() -> None:
     require(commands <= COMMANDS_MAX, f"the guide has {commands} commands")
     drill = Drill(options.work)
     if options.upgrade_from:
-        drill.upgrade(str(build_of(options.upgrade_from)))
+        drill.upgrade(str(build_of(options.upgrade_from)), options.lose_founder)
     elif options.outages is not None:
         drill.outages(options.outages or list(OUTAGES))
     else:

@@ -79,15 +79,18 @@ class Server(Computer):
         return self.boot.poll() is None
 
     def install(self, line: str, build: str) -> None:
-        """The drill's package has no program, so that it tests a checkout's build."""
+        """A build is for a package without a program, which is faster to make and to install."""
         self.run(line.replace("apt install", "dpkg --no-triggers --install"))
-        self.run(f"mount --bind -o ro {shlex.quote(build)} /usr/lib/quil")
-
-    def restart(self, build: str = "", pause: int = 0) -> None:
-        """With a build, it upgrades the program meanwhile."""
-        self.run(f"start-stop-daemon --stop --retry 90 --pidfile /run/quil-{self.name}.pid; sleep {pause}")
         if build:
             self.run(f"mount --bind -o ro {shlex.quote(build)} /usr/lib/quil")
+
+    def upgrade(self) -> None:
+        """Installs the drill's present package. Under systemd, that would restart the node by itself."""
+        self.run("dpkg --no-triggers --install ../quil_*.deb")
+        self.restart()
+
+    def restart(self, pause: int = 0) -> None:
+        self.run(f"start-stop-daemon --stop --retry 90 --pidfile /run/quil-{self.name}.pid; sleep {pause}")
         self.run("quil server init --yes --quiet")
 
     def drop_packets(self, *others: "Server") -> None:
