@@ -35,6 +35,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" three-servers servers,backup,consensus eng/servers/drill.py
   "$1" outages servers,alerts,certificates eng/servers/drill.py --outages
   "$1" servers-upgrade servers,upgrades eng/servers/drill.py --upgrade-from "$old"
+  "$1" founder-upgrade servers,upgrades eng/servers/drill.py --upgrade-from "$old" --lose-founder
   "$1" manual-setup servers eng/manual-setup.sh
   "$1" load-balancer s3 env SIZE="$(size 128 256)" eng/load-balancer.sh
   "$1" terraform s3,services eng/terraform.sh
@@ -58,6 +59,7 @@ each_drill() { # a function that takes a name, its subjects and a command
     --user "${SUDO_USER:-quil}"
   "$1" stacks-docker compose eng/stacks/docker.sh "${stacks[@]}"
   "$1" stacks-comparison compose eng/stacks/docker.sh compare
+  "$1" stacks-move compose,volumes eng/stacks/docker.sh move "${stacks[@]}"
   "$1" stacks-upgrade compose,upgrades eng/stacks/upgrade.py "$old" "${stacks[@]}"
   "$1" stacks-limits compose,servers eng/stacks/limits.py
   "$1" soak-tests soak env QUIL_PRECOMPILE=1 QUIL_SEEDS="$(size 3 100)" QUIL_CUTS="$(size 3 50)" ./quil test --soak

@@ -9,6 +9,9 @@ namespace QuilActors.Cli.Tests.Up;
 /// <param name="Output">Standard output and standard error together; <c>...</c> matches any text.</param>
 sealed record TutorialStep(string Section, string Command, string Output)
 {
+    /// <summary>Times, sizes, positions, node names, and how many nodes have confirmed a change in time.</summary>
+    const string Varying = @"\d{4}-[\d-]+T[\d:.]+Z|[\d.]+ [KM]iB|(?<=position.)\d+|\bn\d\b|\d(?= of 3 nodes)";
+
     /// <summary>Whether the page tells the reader to repeat the command until it succeeds.</summary>
     public bool IsRepeated => Command.Contains("# repeat", StringComparison.Ordinal);
 
@@ -37,12 +40,14 @@ sealed record TutorialStep(string Section, string Command, string Output)
         return steps;
     }
 
-    /// <summary>Moves the default ports in the command's addresses, 8600 to 8699, to another base port.</summary>
-    public TutorialStep At(int basePort) => this with
+    /// <summary>Moves the default ports in addresses, 8600 to 8699, to another base port.</summary>
+    public TutorialStep At(int basePort)
     {
-        Command = Regex.Replace(Command, @":86(\d\d)\b",
-            port => $":{basePort + int.Parse(port.Groups[1].Value, CultureInfo.InvariantCulture)}"),
-    };
+        return this with { Command = Moved(Command), Output = Moved(Output) };
+
+        string Moved(string text) => Regex.Replace(text, @":86(\d\d)\b",
+            port => $":{basePort + int.Parse(port.Groups[1].Value, CultureInfo.InvariantCulture)}");
+    }
 
     /// <summary>Ignores the amount of white space, since column widths depend on rows that the page omits.</summary>
     public bool Matches((int Exit, string Output) actual)
@@ -54,6 +59,5 @@ sealed record TutorialStep(string Section, string Command, string Output)
     public string Describe((int Exit, string Output) actual)
         => $"\n$ {Command}\nexpected exit code {ExpectedExit}:\n{Output}got exit code {actual.Exit}:\n{actual.Output}";
 
-    static string Words(string text)
-        => string.Join(' ', text.ReplaceLineEndings(" ").Split(' ', StringSplitOptions.RemoveEmptyEntries));
+    static string Words(string text) => Regex.Replace(Regex.Replace(text, Varying, "?"), @"\s+", " ").Trim();
 }

@@ -17,11 +17,36 @@ public sealed class TutorialTests
     /// <summary>The real launcher would build. This one runs the program that was built with the tests.</summary>
     const string Launcher = """
         #!/bin/sh
-        exec dotnet "$TUTORIAL_PROGRAM" "$@" --timeout 120
+        exec dotnet "$TUTORIAL_PROGRAM" --timeout 120 "$@"
         """;
 
-    [ProcessFact("npm", "python3")]
-    public Task The_commands_print_what_the_page_shows() => FollowAsync(section => section != Aws);
+    /// <summary>One layer that stands in for the images of BusyBox and Redis.</summary>
+    const string PackImage = """
+        cd "$0"; mkdir bin data; box=$(command -v busybox) redis=$(command -v redis-server)
+        for program in $box $redis $(command -v redis-cli); do
+          cp --parents $program $(ldd $program | grep -o '/[^ ]*') .
+        done
+        for name in sh httpd nc sed date wc; do ln -s $box bin/$name; done
+        mkdir -p usr/local/sbin
+        printf '#!/bin/sh\nexec %s "$@" --dir /data --protected-mode no\n' $redis >usr/local/sbin/redis-server
+        chmod +x usr/local/sbin/redis-server
+        tar cf layer.tar *
+        """;
+
+    [ProcessFact(FilesApp.Needs, "npm", "busybox", "redis-server", "ip", "test $(id -u) = 0")]
+    public async Task The_commands_print_what_the_page_shows()
+    {
+        var image = Directory.CreateTempSubdirectory("quil-test-").FullName;
+        await Tool.RunAsync("sh", "-ec", PackImage, image);
+        await using var registry = new FakeRegistry();
+        registry.Push(await File.ReadAllBytesAsync(Path.Combine(image, "layer.tar")));
+        registry.Content["7"] = registry.Content["latest"];
+        Directory.Delete(image, recursive: true);
+        await registry.StartAsync();
+
+        await FollowAsync(section => section != Aws,
+            new TutorialStep(Start, $"export QUIL_REGISTRY_MIRROR=http://{registry.Host} XDG_CACHE_HOME=cache", ""));
+    }
 
     [ClientFact("aws --version")]
     public Task The_aws_commands_print_what_the_page_shows() => FollowAsync(section => section is Start or Aws or Stop);
@@ -44,13 +69,13 @@ public sealed class TutorialTests
         await FollowAsync([.. steps, new(Stop, "./quil stop", "")]);
     }
 
-    static async Task FollowAsync(Func<string, bool> includes)
+    static async Task FollowAsync(Func<string, bool> includes, params TutorialStep[] setup)
     {
         var steps = TutorialStep.Parse(await File.ReadAllLinesAsync(Checkout.PathOf("docs/start/tutorial.md")));
         Assert.Equal((Start, "./quil up"), (steps[0].Section, steps[0].Command));
         Assert.Equal((Stop, "./quil stop"), (steps[^1].Section, steps[^1].Command));
         Assert.Contains(steps, step => step.Section == Aws);
-        await FollowAsync([.. steps.Skip(1).Where(step => includes(step.Section))]);
+        await FollowAsync([.. setup, .. steps.Skip(1).Where(step => includes(step.Section))]);
     }
 
     static async Task FollowAsync(TutorialStep[] steps)
@@ -59,6 +84,7 @@ public sealed class TutorialTests
         var layout = RealNodes.FreeLayout(Path.Combine(folder, "home"), 3);
         await File.WriteAllTextAsync(Path.Combine(folder, "quil"), Launcher);
         File.Copy(Checkout.PathOf("README.md"), Path.Combine(folder, "README.md"));
+        Directory.CreateSymbolicLink(Path.Combine(folder, "samples"), Checkout.PathOf("samples"));
         using var shell = StartShell(folder, layout.Home);
         try
         {
