@@ -11,6 +11,7 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Builds;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
@@ -26,6 +27,7 @@ using QuilActors.Host.Servers;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host;
 
@@ -74,9 +76,10 @@ sealed class NodeGateways(
         { Mqtt = mqtt, Apps = platform, Handover = handover, Certificates = tls.Renewer };
         var follower = FollowSettings(ref admin);
         system.ActorOf(UsageActor.Props(actors.Net, admin.MeasureUsage!), "usage");
+        var git = Own(new GitGateway(admin, apps.Ports));
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
-        var serveApp = ReadyProbe.Before(ports.Feed, tls.BeforeApps(
-            HttpSpans.Around("apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync))));
+        var serveApp = ReadyProbe.Before(ports.Feed, tls.BeforeApps(git.Before(
+            HttpSpans.Around("apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync)))));
         if (cluster is not null)
         {
             // After the drain, during which a leader still accepts requests.
@@ -95,6 +98,7 @@ sealed class NodeGateways(
             .Concat(mqttPorts.Select(static port => port?.IssueOf(isNeeded: false)).OfType<HealthIssue>()
                 .Select(static issue => issue with { Subject = "MQTT" }));
         apps.TcpPorts.Start(() => platform.Tunnels);
+        StartBuilds(admin, apps, node.Logs);
         tls.Renewer?.Start();
         follower?.Start(settings.Reload!.RestartAsync, line => system.Log.Info("{0}", line));
         return server;
@@ -198,6 +202,19 @@ sealed class NodeGateways(
             MeasureUsage = () => measure() with { Settings = follower.Applied },
         };
         return follower;
+    }
+
+    /// <summary>A network without builds does no work for them.</summary>
+    void StartBuilds(AdminContext admin, NodeApps apps, ILoggerFactory logs)
+    {
+        var work = new BackgroundWork();
+        onStop(work.DisposeAsync);
+        work.Run(async () =>
+        {
+            await apps.Ports.SourcesFound.Task.WaitAsync(work.Stopping);
+            await new BuildWorker(admin, apps.CreateBuildMachine(), logs)
+                .RunAsync(ports.Identity.PublicKey, settings.Node.Name, work.Stopping);
+        });
     }
 
     NodeTls OpenTls(NodeServices node, NodeApps apps)

@@ -55,5 +55,5 @@ sealed class NodeTls : IAsyncDisposable
     public ValueTask DisposeAsync() => Renewer?.DisposeAsync() ?? default;
 
     IEnumerable<string> HostsOfApps() => _settings.TlsListen is null ? []
-        : _apps.All().SelectMany(app => new AppHosts(_settings.Domain).DnsNamesOf(app.Manifest));
+        : _apps.All().SelectMany(app => new AppHosts(_settings.Domain).DnsNamesOf(app.Manifest, app.Domains));
 }

@@ -138,7 +138,7 @@ sealed class AppsSupervisor : Keeper, IInspectable
         => app is { IsDisabled: false, Manifest: { IsWasm: true, IsJavaScript: false } }
             && _directory.Find(app.Name) is { IsDisabled: false, Plan: null } served
             && served.Serial == app.Serial && served.Version != app.Version
-            && (app.Manifest.Http.IsPublic || !served.Manifest.Http.IsPublic)
+            && (app.Manifest.Http.IsPublic || !served.Manifest.Http.IsPublic) && app.PasswordHash == served.PasswordHash
             && _runtime.Activity.Usage(app.Name) is [{ Calls: > 0 }];
 
     void Switch(DeployedApp app)

@@ -44,6 +44,12 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     /// <summary>Opens a connection on which this node and a member forward requests.</summary>
     public Func<Bytes32, Task>? DialMemberAsync { get; init; }
 
+    /// <summary>Completes once the service table has an app that members build.</summary>
+    public TaskCompletionSource SourcesFound { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>An app's URL; null while the node has no port for apps.</summary>
+    public Func<string, string?> UrlOf { get; set; } = static _ => null;
+
     public Meter? Meter { get; init; }
 
     public DatabasePorts? Databases { get; init; }

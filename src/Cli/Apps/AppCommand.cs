@@ -11,6 +11,9 @@ static class AppCommand
         DatabaseCommand.Build(context), VolumeCommand.Build(context),
         ChangeVerbs.Switch(context, "disable", AppRoutes.Disable, "Stop serving an app and pause its triggers"),
         ChangeVerbs.Switch(context, "enable", AppRoutes.Enable, "Resume a disabled app"),
-        ChangeVerbs.Remove(context), SecretCommand.Build(context), AppActorCommand.Build(context),
+        ChangeVerbs.Remove(context), SecretCommand.Build(context),
+        AccessVerbs.Domain(context), AccessVerbs.Password(context), AccessVerbs.Unseal(context),
+        BuildVerbs.Build(context), BuildVerbs.Approve(context), SourceVerbs.Source(context),
+        SourceVerbs.Connect(context), SourceVerbs.Previews(context), AppActorCommand.Build(context),
         JobCommand.Build(context), VerifyVerb.Build(context));
 }

@@ -33,12 +33,15 @@ static class ChangeClient
         var isStack = manifest?.Process?.Stack is not null;
         var hasUrl = manifest is not { Process: { IsCompose: true, HasWeb: false }, Site: null };
         var remedy = change.Rollout is null ? "app.conf has `http.public = true`" : "you deploy with --public";
+        remedy += context.IsInBuild && change.Rollout is not null ? ", or push with -o public" : "";
         change = await FollowAsync(context, parsed, admin, change, cancel, isDeploy, isStack);
         Report(context, parsed, change, $"{change.Name}, version {change.Version},", hasUrl ? change.Url : null);
         if (change.IsDisabled)
             context.Say(parsed, $"the app is disabled; resume it with `quil app enable {change.Name}`");
         else if (hasUrl && change.Url is null)
             context.Say(parsed, "this node has no HTTP port for apps; see the setting quil.apps.listen");
+        else if (hasUrl && change.HasPassword == true)
+            context.Say(parsed, "visitors need its password");
         else if (hasUrl && !change.IsPublic)
             context.Say(parsed, $"HTTP requests must be signed, unless {remedy}");
     }

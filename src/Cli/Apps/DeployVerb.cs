@@ -41,10 +41,11 @@ static class DeployVerb
         var reset = new Option<bool>(KeptFlags.ResetOption) { Description = "Compose: drop the last deploy's flags" };
         var dryRun = new Option<bool>("--dry-run") { Description = "only show what would run; needs no node" };
         var showSecrets = new Option<bool>("--show-secrets") { Description = "with --dry-run: show variables' values" };
+        var remote = new Option<bool>("--remote") { Description = "upload the source, and build on a member" };
         Symbol[] all =
         [
             folder, name, isPublic, isPrivate, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
-            showSecrets, reset,
+            showSecrets, reset, remote,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
         {
@@ -68,10 +69,17 @@ static class DeployVerb
             var isCompose = DeployPlan.IsCompose(path, flags, compose);
             if (parsed.GetValue(reset) && !isCompose)
                 throw new CliException(ExitCode.Usage, "Usage", $"{KeptFlags.ResetOption} is for a Compose file");
+            if (parsed.GetValue(remote))
+            {
+                await new RemoteDeploy(context, parsed, path, flags, compose).RunAsync(parsed.GetValue(reset), cancel);
+                return ExitCode.Ok;
+            }
             var plan = isCompose && !flags.IsDryRun && !parsed.GetValue(reset)
                 ? await new KeptFlags(path, flags, compose, context.Environment).LoadAsync(
                     app => FindChoicesAsync(context, parsed, app, cancel), line => context.Say(parsed, line))
                 : DeployPlan.Load(path, flags, compose, context.Environment);
+            // On a member, the build decides the name of a Wasm app or a site.
+            flags = context.IsInBuild ? flags with { Name = null } : flags;
             if (plan is null)
                 await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, cancel);
             else if (flags.IsDryRun)

@@ -104,6 +104,11 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             var pulled = addOns.Where((_, index) => Project.Flags.Pulls || !check.AddOns![index].IsStored);
             return await stack.AddServicesAsync(build, pulled.Select(PlannedService.Of), cancel);
         }
+        catch (CliException e) when (e is { Code: BuildShell.Failed, Hint: { } hint } && context.IsInBuild)
+        {
+            throw new CliException(e.ExitCode, e.Code, e.Message,
+                $"on each member, {hint}, as with `apt install nodejs npm`; or deploy a Dockerfile with --image");
+        }
         catch (CliException e) when (e.Code == BuildShell.Failed && parsed.GetValue(context.Options.Quiet))
         {
             throw new CliException(e.ExitCode, e.Code, RolloutFollower.WithOutput(e.Message, _lastLines), e.Hint);

@@ -38,7 +38,8 @@ static class StatusVerbs
             }, app);
     }
 
-    static string State(AppView app) => app.IsDisabled ? "disabled" : app.IsPublic ? "public" : "private";
+    static string State(AppView app)
+        => app.IsDisabled ? "disabled" : app.HasPassword == true ? "password" : app.IsPublic ? "public" : "private";
 
     static string Describe(AppFormationView formation)
         => formation.Wanted == 0 ? formation.State : $"{formation.Ready}/{formation.Wanted} {formation.State}";
@@ -73,7 +74,8 @@ static class StatusVerbs
                 { Problem: { } problem } when problem != detail.Volume?.Problem => $"in the volume; {problem}",
                 _ => "in the volume",
             }),
-            ("hosts", string.Join(", ", settings.Hosts)), ("main", settings.Main ?? ""), ("site", settings.Site ?? ""),
+            ("hosts", string.Join(", ", settings.Hosts.Union(detail.App.Domains ?? []))),
+            ("main", settings.Main ?? ""), ("site", settings.Site ?? ""),
             ("routes", string.Join(", ", settings.Routes)),
             .. (detail.Ports ?? []).Select(static one => ("tcp", $"{one.Port} to {one.Target}")),
             ("forwards", detail.Forwards > 0 ? $"{detail.Forwards} open" : ""),

@@ -1,5 +1,6 @@
 using QuilActors.Hocon;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Services.Apps;
 using Spectre.Console;
 
 namespace QuilActors.Cli.Shell;
@@ -47,6 +48,9 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     public TextWriter Error { get; } = error;
 
     public Func<string, string?> Environment { get; } = environment;
+
+    /// <summary>Whether a member runs this command as a build.</summary>
+    public bool IsInBuild => Environment(GeneratedVariables.Seed) is not null;
 
     /// <summary>The program as the user typed it, such as <c>./quil</c> in a checkout or an unpacked archive.</summary>
     public string Launcher => Environment("QUIL_LAUNCHER") is { Length: > 0 } script ? script

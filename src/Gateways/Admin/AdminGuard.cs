@@ -18,6 +18,9 @@ public sealed class LocalSocketFeature;
 sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProvider time, AdminTokenGuard? issued)
 {
     public const string CsrfHeader = "x-quil-csrf";
+    /// <summary>Begins the cookie of a session that <see cref="SessionRoutes.Bound"/> has opened.</summary>
+    const string BoundMark = "b";
+
     static readonly TimeSpan _session = TimeSpan.FromHours(12);
 
     readonly byte[] _token = Encoding.UTF8.GetBytes(token);
@@ -86,9 +89,15 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         if (!Tokens.TryUse(given.Trim(), out var issuer)
             && (issued is null || (issuer = await issued.TryUseLinkAsync(given.Trim(), http.RequestAborted)) is null))
             return null;
+        return OpenSession(http, issuer);
+    }
+
+    public SessionView OpenSession(HttpContext http, AdminCaller? issuer)
+    {
         http.Features.Set(issuer);
         var expires = time.GetUtcNow() + _session;
-        var text = expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)
+        var text = (http.Flag(SessionRoutes.Bound) ? BoundMark : "")
+            + expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)
             + (issuer?.Token is { } scoped ? $".{scoped.Hash}" : "");
         var cookie = $"{text}.{Sign("session", text, isShared: issuer?.Token is not null)}";
         http.Response.Cookies.Append(CookieName(http), cookie, new CookieOptions
@@ -99,7 +108,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             Path = "/",
             Expires = expires,
         });
-        return new SessionView(Csrf(cookie), allowWrite, hasCluster);
+        return new SessionView(Csrf(cookie), allowWrite, hasCluster) { Scope = issuer?.Token?.Scope };
     }
 
     /// <summary>The caller's session. Its CSRF token is empty if there is no session.</summary>
@@ -132,7 +141,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     static bool TakesBasic(HttpContext http) => AdminHandler.RightOf(http).AcceptsAccessKey && !IsBrowser(http);
 
     /// <summary>Browsers may not use Basic: they cache the password and attach it to cross-site requests.</summary>
-    static bool IsBrowser(HttpContext http)
+    public static bool IsBrowser(HttpContext http)
         => http.Request.Headers.Origin.Count > 0 || http.Request.Headers.ContainsKey("Sec-Fetch-Site");
 
     static bool IsLocalSocket(HttpContext http) => http.Features.Get<LocalSocketFeature>() is not null;
@@ -165,7 +174,13 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
 
     string? SessionIn(HttpContext http)
         => http.Request.Cookies[CookieName(http)] is { } cookie && IsSession(cookie) && !IsFromOtherOrigin(http.Request)
+            && (!cookie.StartsWith(BoundMark, StringComparison.Ordinal) || HasCsrf(http.Request, cookie))
             ? cookie : null;
+
+    /// <summary>The server of an app on another port of this host receives the cookie, but never this token. Event
+    /// streams and downloads cannot set a header.</summary>
+    bool HasCsrf(HttpRequest request, string cookie)
+        => Same((string?)request.Headers[CsrfHeader] ?? request.Query["csrf"].ToString(), Csrf(cookie));
 
     bool IsToken(string given)
         => CryptographicOperations.FixedTimeEquals(_token, Encoding.UTF8.GetBytes(given.Trim()));
@@ -174,7 +189,8 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     {
         var dot = cookie.LastIndexOf('.');
         return dot > 0 && Same(cookie[(dot + 1)..], Sign("session", cookie[..dot], IsShared(cookie)))
-            && long.TryParse(cookie.Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var expires)
+            && long.TryParse(cookie.Split('.')[0].TrimStart(BoundMark[0]), NumberStyles.None,
+                CultureInfo.InvariantCulture, out var expires)
             && time.GetUtcNow().ToUnixTimeSeconds() < expires;
     }
 

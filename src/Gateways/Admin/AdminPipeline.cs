@@ -148,6 +148,11 @@ sealed class AdminPipeline(
         var request = await SessionRoutes.Open.ReadAsync(http);
         if (request?.Token is not { } token)
             throw AdminException.BadRequest("the body must be {\"token\":\"..\"}");
+        if (IssuedTokens is not null && AdminToken.IsWellFormed(token.Trim()))
+        {
+            await IssuedTokens.AdmitSecretAsync(http, token.Trim());
+            return Guard.OpenSession(http, AdminCaller.Of(http));
+        }
         return await Guard.TryOpenSessionAsync(http, token)
             ?? throw new AdminException(401, AdminErrors.Denied,
                 "the dashboard token is invalid, expired or already used",

@@ -69,7 +69,7 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
                 "use the node's socket or its admin.token; if you trust every member, set "
                 + "quil.admin.trust-network-tokens = on at this node, and use a token with the scope 'all'");
         }
-        if (!AdminHandler.RightOf(http).Allows(token, http.PathValue))
+        if (AdminHandler.RightOf(http) is { IsAnonymous: false } right && !right.Allows(token, http.PathValue))
         {
             throw new AdminException(403, AdminErrors.Denied,
                 $"the token '{token.Name}' has the scope {token.Scope}, which does not allow "

@@ -64,7 +64,8 @@ sealed class AppChangeReplies(AdminContext context)
 
     static AppChangeView ViewOf(AppUpdate update, string? url, AppRollout nodes) => new(
         update.App.Name, update.App.Version, update.App.IsDisabled, update.Manifest.Http.IsPublic, url,
-        nodes.Serving, nodes.Pending, update.Notes);
+        nodes.Serving, nodes.Pending, update.Notes)
+    { HasPassword = update.App.PasswordHash is null ? null : true };
 
     async Task<AppChangeView> FinishAsync(AppPlatform apps, string name, long rollout, CancellationToken cancel)
     {

@@ -31,7 +31,8 @@ static class AppRequests
         });
 
     /// <summary>The root key, limited by <see cref="DeployTokenRules"/> if the caller has a deploy token.</summary>
-    public static Signer Deployer(this HttpContext http) => Signer.Deployer(AdminCaller.Of(http).Token?.App);
+    public static Signer Deployer(this HttpContext http)
+        => Signer.Deployer(AdminCaller.Of(http).Token?.App, AdminCaller.Of(http).Build);
 
     /// <summary>The route parameter <c>{app}</c>.</summary>
     public static string Name(HttpContext http) => http.PathValue(AppRoutes.App).ToLowerInvariant();

@@ -70,6 +70,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     public ProcessDeployer ProcessDeployer
         => field ?? Create(ref field, () => new ProcessDeployer(node.Services, Files, Deployer, ParseConf, TempFolder));
 
+    public BuildClient Builds => new(node.Services, Deployer, Files);
+
     public IAppObjects Objects => field ?? Create(ref field, () => new AppObjects(Access));
 
     public IAppBindings Bindings => field
@@ -130,9 +132,10 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         => field ?? Create(ref field, () => new OutboundClient(new OutboundRules(Outbound), Network));
 
     /// <summary>An app's URL on this node, without a final slash; null if the node has no port for apps.</summary>
-    public string? UrlOf(string name) => Advertised() is not ({ } port, var isSecure) ? null
-        : $"{(isSecure ? "https" : "http")}://{HostOf(name, isSecure)}"
-            + (port == (isSecure ? 443 : 80) ? "" : $":{port}");
+    public string? UrlOf(string name) => UrlAt(isSecure => HostOf(name, isSecure));
+
+    /// <summary>The same for the network's own host name on that port.</summary>
+    public string? OwnUrl => UrlAt(_ => Domain ?? "localhost");
 
     /// <summary>Supplies the AWS APIs for sandboxes. They come last, because Lambda's is built on this platform.
     /// </summary>
@@ -148,6 +151,10 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         foreach (var part in parts.OfType<IDisposable>())
             part.Dispose();
     }
+
+    string? UrlAt(Func<bool, string> host) => Advertised() is not ({ } port, var isSecure) ? null
+        : $"{(isSecure ? "https" : "http")}://{host(isSecure)}"
+            + (port == (isSecure ? 443 : 80) ? "" : $":{port}");
 
     /// <summary>A public certificate cannot cover a name under localhost.</summary>
     string HostOf(string name, bool isSecure)

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.Features;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 
 namespace QuilActors.Gateways.Http;
@@ -12,6 +13,9 @@ sealed record AdminCaller(string Name)
 
     /// <summary>Null for the node's own credentials, which may do everything.</summary>
     public AdminToken? Token { get; init; }
+
+    /// <summary>Null unless it is a build's command.</summary>
+    public BuildClaim? Build { get; init; }
 
     /// <summary>Whether it may reach this node's chats, identities and coins.</summary>
     public bool IsNodeOperator { get; init; } = true;

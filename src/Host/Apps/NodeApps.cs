@@ -46,7 +46,7 @@ sealed class NodeApps : IAsyncDisposable
             Grace = isEncrypted ? new(settings.Encryption.DatabaseGrace, TimeProvider.System, _deletions) : null,
             Encrypted = _encrypted,
         };
-        DeletePlainCopies("volumes", "uploads");
+        DeletePlainCopies("volumes", "uploads", "builds");
         NodeSandbox.DeleteLeftovers(settings, FolderOf("processes"));
         foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(LastCopies.In(FolderOf("volumes"))))
             warn($"{kept} is kept in plain text, as its log was unreadable; delete it once the app runs elsewhere");
@@ -93,6 +93,9 @@ sealed class NodeApps : IAsyncDisposable
     /// <summary>The disk of the apps' working copies, which need not be that of the data folder.</summary>
     public (long Free, long Total) Disk() => DiskUsage.OfNearest(FolderOf("databases"));
 
+    public BuildMachine CreateBuildMachine()
+        => new(_settings.Apps.Builds!, _sandbox.Value, new(FolderOf("builds")), () => SpareBytes(DiskUse.NewData));
+
     /// <summary>Creates the platform, which the caller disposes of.</summary>
     public AppPlatform Connect(NodeServices node, TcpTransport transport, LevelStatus level)
     {
@@ -113,6 +116,7 @@ sealed class NodeApps : IAsyncDisposable
         _streams = new MemberStreams(transport, node.Services.Account, () => platform.Client.FindMembersAsync(),
             (stream, cancel) => platform.Members.ServeAsync(stream, cancel));
         transport.OnDedicated = _streams.Accept;
+        Ports.UrlOf = platform.UrlOf;
         _platform.SetResult(platform);
         return platform;
     }
@@ -131,7 +135,7 @@ sealed class NodeApps : IAsyncDisposable
         if (_sandbox is { IsValueCreated: true, Value: IAsyncDisposable sandbox })
             await sandbox.DisposeAsync();
         await _deletions.DisposeAsync();
-        DeletePlainCopies("volumes", "uploads", "processes/archives");
+        DeletePlainCopies("volumes", "uploads", "builds", "processes/archives");
         _meter.Dispose();
     }
 

@@ -29,7 +29,8 @@ static class NodeSandbox
             IsAdminPort = (address, port)
                 => (port == node.Admin.Listen.Port || port == node.Admin.TlsListen?.Port) && IsThisMachine(address),
         };
-        return new ProcessSandbox(settings, new(rules, new OutboundSockets(members)));
+        var ofBuilds = new OutboundRules(node.Apps.Builds?.Outbound ?? []) { IsAdminPort = rules.IsAdminPort };
+        return new ProcessSandbox(settings, new(rules, new OutboundSockets(members))) { BuildRules = ofBuilds };
     }
 
     /// <summary>Deletes the files of the sandboxes that ran when the node was killed. Their apps have moved, so the

@@ -14,6 +14,9 @@ sealed record AppsSettings(IPEndPoint? Listen, string? Domain, IReadOnlyList<Out
     /// <summary>Null if the node runs no process apps.</summary>
     public ProcessSettings? Processes { get; init; }
 
+    /// <summary>Set whenever the settings come from a file.</summary>
+    public BuildSettings? Builds { get; init; }
+
     public bool HasOutputGate { get; init; } = true;
 
     /// <summary>Null: apps are not served over HTTPS.</summary>
@@ -78,7 +81,7 @@ static class AppsReader
         return domain;
     }
 
-    static List<OutboundOrigin> Outbound(HoconReader c, SettingsProblems problems)
+    public static List<OutboundOrigin> Outbound(HoconReader c, SettingsProblems problems)
     {
         var origins = new List<OutboundOrigin>();
         foreach (var text in c.TextList("outbound"))

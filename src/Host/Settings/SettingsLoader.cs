@@ -78,7 +78,8 @@ public static class SettingsLoader
             Validator = ValidatorSettings.Read(quil.Child("validator"), problems),
             Steward = StewardSettings.Read(quil.Child("storage")),
         };
-        settings = settings with { Apps = AppsReader.Read(quil.Child("apps"), settings, problems) };
+        var apps = AppsReader.Read(quil.Child("apps"), settings, problems);
+        settings = settings with { Apps = apps with { Builds = BuildSettings.Read(quil.Child("builds"), problems) } };
         settings = settings with { Acme = TlsReader.ReadAcme(quil.Child("acme"), settings) };
         quil.Done();
         return settings;

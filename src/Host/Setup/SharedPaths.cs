@@ -17,6 +17,7 @@ static class SharedPaths
     {
         ("acme", "names"),
         ("apps", "outbound tcp-ports redirect-to-https calls calls-per-app memory disk"),
+        ("builds", "memory disk time cache outbound registry-mirror"),
         ("comms", "sessions-max groups-max outbox-max idle"),
         ("files", "gc.grace scrub.enabled scrub.rate scrub.interval quota.bytes quota.objects"),
         ("gateway", "region signature-v2 domain trusted-proxies"),

@@ -12,6 +12,12 @@ sealed record AppView(
 {
     /// <summary>Only for a process app.</summary>
     public AppFormationView? Formation { get; init; }
+
+    /// <summary>The host names that were added beside those of app.conf.</summary>
+    public IReadOnlyList<string>? Domains { get; init; }
+
+    /// <summary>True if visitors need a password.</summary>
+    public bool? HasPassword { get; init; }
 }
 
 /// <summary>An app on one member. The counters restart with the node.</summary>
@@ -93,6 +99,9 @@ sealed record AppChangeView(
 {
     /// <summary>Only with `detach`: the change takes effect when this rollout succeeds.</summary>
     public long? Rollout { get; init; }
+
+    /// <summary>True if visitors need a password.</summary>
+    public bool? HasPassword { get; init; }
 }
 
 /// <param name="Time">When the call ended.</param>

@@ -68,7 +68,11 @@ public sealed record SessionRequest(string Token);
 /// <param name="Csrf">To be sent as header x-quil-csrf with every request that changes something.</param>
 /// <param name="AllowWrite">Whether this node lets its actors be changed.</param>
 /// <param name="HasCluster">Whether the node is a cluster; see <c>GET /api/v1/cluster</c>.</param>
-public sealed record SessionView(string Csrf, bool AllowWrite, bool HasCluster = false);
+public sealed record SessionView(string Csrf, bool AllowWrite, bool HasCluster = false)
+{
+    /// <summary>Of the admin token that has just opened it.</summary>
+    public string? Scope { get; init; }
+}
 
 /// <summary>A single-use dashboard link: the response to <c>POST /api/v1/session/token</c>.</summary>
 /// <param name="Url">With the token in its fragment.</param>

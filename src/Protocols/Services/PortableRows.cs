@@ -39,6 +39,8 @@ static class PortableRows
     /// <summary>Whether the row also changes while nobody uses the account.</summary>
     public static bool IsBookkeeping(Row row) => row.Key == TableTransaction.CounterKey
         || row.Key.StartsWith(MemberLeases.Prefix, StringComparison.Ordinal)
+        || row.Key.StartsWith(RepositoryPoll.Prefix, StringComparison.Ordinal)
+        || row.Key.StartsWith(RepositoryPoll.DuePrefix, StringComparison.Ordinal)
         || Alarms.KindOf(row.Key) is not null || row.Key.StartsWith(BrokerRows.Hubs, StringComparison.Ordinal);
 
     /// <summary>Advances the counter, so that fencing tokens and sequence numbers keep rising.</summary>

@@ -61,6 +61,7 @@ static class ServiceDispatcher
             (DatabaseToolCalls.Service, _) => new DatabaseToolService(tx, input).Run(call.Action),
             (FileCleanup.Service, _) => new FileCleanup(tx, input).Run(call.Action),
             (ProcessCalls.Service, _) => new ProcessService(tx, input).Run(call.Action),
+            (BuildCalls.Service, _) => new BuildService(tx, input).Run(call.Action),
             (DrainCalls.Service, _) => new DrainService(tx, input).Run(call.Action),
             ("app-actors", _) => new ActorStateService(tx, input).Run(call.Action),
             ("app-triggers", _) => new TriggerService(tx, input).Run(call.Action),
@@ -106,6 +107,9 @@ static class ServiceDispatcher
             MemberLeases.Alarm => ProcessService.OnLeaseAlarm,
             ProcessRows.Alarm => ProcessService.OnPlanAlarm,
             DatabaseRetention.Alarm => DatabaseRetention.OnAlarm,
+            BuildRows.Alarm => BuildLeases.OnAlarm,
+            RepositoryPoll.Alarm => RepositoryPoll.Request,
+            PreviewRules.Alarm => AppCopies.RemovePreview,
             JobService.Alarm => JobService.OnAlarm,
             _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
         };
@@ -143,5 +147,6 @@ sealed partial class RowJson : JsonSerializerContext
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)
-        ?? CompromiseJson.Default.GetTypeInfo(type) ?? FunctionJson.Default.GetTypeInfo(type)!;
+        ?? CompromiseJson.Default.GetTypeInfo(type) ?? FunctionJson.Default.GetTypeInfo(type)
+        ?? BuildJson.Default.GetTypeInfo(type)!;
 }

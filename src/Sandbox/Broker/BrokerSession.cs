@@ -110,7 +110,8 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
     }
 
     int Spawn() => !plan.IsIsolated ? NativeProcesses.Spawn(plan.Command, plan.Environment, [.. streams])
-        : _container?.Start(plan, streams) ?? BubblewrapProcess.Start(plan, streams, []).Monitor;
+        : _container?.Start(plan, streams) ?? plan.Nesting?.Start(plan, streams)
+            ?? BubblewrapProcess.Start(plan, streams, []).Monitor;
 
     void Stop(bool isGraceful)
     {

@@ -34,7 +34,8 @@ sealed record BubblewrapProcess(int Monitor, int Child)
         LaunchPlan plan, SafeHandle[] streams, string[] options, params SafeHandle[] namespaces)
     {
         const int firstNamespace = 6;
-        using var filter = plan.FiltersCalls ? Descriptors.MemoryFile(SystemCallFilter.Compile()) : null;
+        using var filter = plan.FiltersCalls
+            ? Descriptors.MemoryFile(SystemCallFilter.Compile(plan.Nesting is not null)) : null;
         if (filter is not null)
         {
             options = [.. options, "--seccomp", $"{firstNamespace + namespaces.Length}"];

@@ -48,6 +48,8 @@ sealed record LaunchPlan
 
     public ContainerPlan? Container { get; init; }
 
+    public NestingPlan? Nesting { get; init; }
+
     public NetworkPlan? Network { get; init; }
 
     /// <inheritdoc cref="ProcessSpec.IsStrict"/>

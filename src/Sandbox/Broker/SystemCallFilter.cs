@@ -10,7 +10,8 @@ static class SystemCallFilter
     const int NotPermitted = 1, NotImplemented = 38, NewUserNamespace = 0x1000_0000, HostSockets = 40;
     const string Allow = "SCMP_ACT_ALLOW", Refuse = "SCMP_ACT_ERRNO", MaskedEqual = "SCMP_CMP_MASKED_EQ";
 
-    static readonly Rule[] Always =
+    /// <summary>Only a sandbox that runs containers of its own may make these.</summary>
+    static readonly Rule[] ForNesting =
     [
         // Without a user namespace of its own, a sandbox has no right to create any other.
         new("clone", 56, 220) { Argument = (NewUserNamespace, NewUserNamespace) },
@@ -20,6 +21,11 @@ static class SystemCallFilter
         new("setns", 308, 268), new("mount", 165, 40), new("umount2", 166, 39), new("pivot_root", 155, 41),
         new("open_tree", 428, 428), new("move_mount", 429, 429), new("fsopen", 430, 430), new("fsconfig", 431, 431),
         new("fsmount", 432, 432), new("fspick", 433, 433), new("mount_setattr", 442, 442),
+    ];
+
+    static readonly Rule[] Always =
+    [
+        .. ForNesting,
         new("open_by_handle_at", 304, 265), new("quotactl", 179, 60), new("quotactl_fd", 443, 443),
         new("add_key", 248, 217), new("request_key", 249, 218), new("keyctl", 250, 219),
         new("init_module", 175, 105), new("finit_module", 313, 273), new("delete_module", 176, 106),
@@ -52,7 +58,7 @@ static class SystemCallFilter
 
     /// <summary>All rules as a classic BPF program, for bubblewrap. It refuses every call of a 32-bit program.
     /// </summary>
-    public static byte[] Compile()
+    public static byte[] Compile(bool allowsNesting = false)
     {
         const ushort load = 0x20, mask = 0x54, ifEqual = 0x15, ifAtLeast = 0x35, end = 0x06;
         const uint number = 0, architecture = 4, firstArgument = 16, fail = 0x5_0000, allow = 0x7FFF_0000;
@@ -63,7 +69,7 @@ static class SystemCallFilter
         Add(load, number);
         Add(ifAtLeast, AllowedCalls.FirstUnknown, elseSkip: 1);
         Add(end, fail | NotImplemented);
-        foreach (var rule in Always.Concat(IfStrict))
+        foreach (var rule in Always.Concat(IfStrict).Except(allowsNesting ? ForNesting : []))
         {
             Add(load, number);
             Add(ifEqual, IsArm ? rule.Arm64 : rule.X64, (byte)(rule.Argument is null ? 1 : 4));

@@ -14,8 +14,8 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
     readonly Dictionary<string, VolumeMount> _volumeBinds = [];
     readonly List<string> _options =
     [
-        "--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts", "--unshare-cgroup-try",
-        "--uid", SandboxFolder.UserId, "--gid", SandboxFolder.UserId, "--cap-drop", "ALL",
+        "--unshare-pid", "--unshare-ipc", "--unshare-uts", "--unshare-cgroup-try",
+        "--cap-drop", "ALL",
         "--hostname", SandboxFolder.HostName, "--clearenv",
     ];
 
@@ -36,6 +36,8 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
 
     public LaunchPlan Build()
     {
+        _options.AddRange(Spec.AllowsNesting ? NestingPlan.Options
+            : ["--unshare-user", "--uid", SandboxFolder.UserId, "--gid", SandboxFolder.UserId]);
         _options.AddRange(Spec.IsReadOnly ? "--ro-bind" : "--bind", Staged(LaunchPlan.Merged), Spec.MountPoint);
         _options.AddRange("--proc", "/proc", "--dev", "/dev", "--bind", Staged(LaunchPlan.SharedMemory), "/dev/shm");
         // Bubblewrap keeps /dev and its own root in memory, without a limit.
@@ -57,7 +59,10 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
             Binds = _binds,
             VolumeBinds = _volumeBinds,
             Command = [.. DropRoot(), .. SetLimits(),
-                settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", "--", .. folder.CommandOf(Spec)],
+                settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", "--",
+                .. Spec.AllowsNesting ? NestingPlan.Enter : [], .. folder.CommandOf(Spec)],
+            Nesting = !Spec.AllowsNesting ? null : new(SubordinateIds.OfThisProcess.RangeFor(settings.Owner),
+                [.. DropRoot(), settings.RequireProgram("unshare")]),
             HiddenArguments = [.. _options],
             Writable = [Staged(LaunchPlan.Changes), Staged(SandboxFolder.Temporary), Staged(SandboxFolder.Data)],
             WritablePaths = [Spec.MountPoint, "/tmp", ProcessSpec.DataPath],
@@ -74,7 +79,11 @@ sealed class BubblewrapPlan(SandboxSettings settings, SandboxFolder folder, Mach
 
     /// <summary>The kernel counts processes per user namespace, so the limit is set inside a new one.</summary>
     string[] SetLimits()
-        => [settings.RequireProgram("unshare"), "--user", "--map-root-user", .. Limits(settings, Spec)];
+        => [.. EnterUsers(), .. Limits(settings, Spec)];
+
+    string[] EnterUsers() => Spec.AllowsNesting
+        ? [settings.RequireProgram("nsenter"), $"--user=/proc/self/fd/{BubblewrapProcess.FirstNamespace}"]
+        : [settings.RequireProgram("unshare"), "--user", "--map-root-user"];
 
     void AddData()
     {

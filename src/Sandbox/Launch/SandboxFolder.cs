@@ -148,8 +148,9 @@ sealed class SandboxFolder
 
     void AddSystemFiles()
     {
-        Add("passwd", Existing("passwd") + $"app:x:{UserId}:{UserId}::{Variables()["HOME"]}:/bin/sh");
-        Add("group", Existing("group") + $"app:x:{UserId}:");
+        var id = Spec.AllowsNesting ? "0" : UserId;
+        Add("passwd", Existing("passwd") + $"app:x:{id}:{id}::{Variables()["HOME"]}:/bin/sh");
+        Add("group", Existing("group") + $"app:x:{id}:");
         Add("hosts", $"127.0.0.1 localhost {HostName}");
         Add("resolv.conf", $"nameserver {OutboundNames.ResolverOf(Spec.Host)}");
         Add("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns");

@@ -33,7 +33,7 @@ sealed record SandboxSettings(string Folder)
     public long DiskBytesFor(ProcessSpec spec)
         => Math.Min(spec.Limits.OwnDiskBytes ?? long.MaxValue, spec.Limits.DiskBytes ?? DiskBytes
             ?? (spec.IsImage ? DiskLimits.Unlimited : DiskLimits.DefaultBytes))
-            + (spec.DataFolder is null ? 0 : ProcessLimits.DatabaseBytes);
+            + (spec.DataFolder is null || spec.IsBuild ? 0 : ProcessLimits.DatabaseBytes);
 
     /// <summary>Many distributions keep <c>ip</c> off the path of an ordinary user.</summary>
     public string RequireIp() => (this with { SearchPath = $"{SearchPath}:{Programs.SystemPath}" })

@@ -30,6 +30,9 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     /// <summary>The process group of the broker, once that has been started.</summary>
     public int? BrokerId => _broker?.Id;
 
+    /// <summary>For builds, they replace the rules for apps.</summary>
+    public OutboundRules BuildRules { get; init; } = new([]);
+
     public async Task<ProcessSupport> SupportAsync(CancellationToken cancel)
     {
         var runtimes = await RuntimesAsync().WaitAsync(cancel);
@@ -223,7 +226,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     {
         var (cache, runtimes) = (await CacheAsync().WaitAsync(cancel), await RuntimesAsync().WaitAsync(cancel));
         var sandbox = await SetUpAsync(
-            () => new PreparedSandbox(settings, spec, cache, runtimes, outbound?.Rules ?? new([]), runc));
+            () => new PreparedSandbox(settings, spec, cache, runtimes, OutboundOf(spec)?.Rules ?? new([]), runc));
         try
         {
             await VolumeMounter.ProvideAsync(sandbox, cancel);
@@ -236,13 +239,16 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         }
     }
 
+    OutboundAccess? OutboundOf(ProcessSpec spec)
+        => spec.IsBuild && outbound is not null ? outbound with { Rules = BuildRules } : outbound;
+
     SandboxedProcess Launch(PreparedSandbox sandbox)
     {
         lock (_gate)
         {
             var broker = RunningBroker();
             _processes.RemoveAll(process => process.Removed.IsCompleted);
-            _processes.Add(new(broker, sandbox, outbound));
+            _processes.Add(new(broker, sandbox, OutboundOf(sandbox.Spec)));
             return _processes[^1];
         }
     }

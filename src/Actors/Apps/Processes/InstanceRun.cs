@@ -158,7 +158,8 @@ sealed class InstanceRun(
 
     async Task<ProcessSpec> SpecOfAsync(string name, IReadOnlyList<string> command)
     {
-        var spec = InstanceSpecs.Of(app, command, scope.Account, instance.Node, stack.Running?.Specs.Exports) with
+        var url = scope.Ports.UrlOf(app.Name);
+        var spec = InstanceSpecs.Of(app, command, scope.Account, instance.Node, stack.Running?.Specs.Exports, url) with
         {
             DataFolder = database.Session is { Volume: null, Folder: var folder } ? folder : null,
             SeedsData = instance.Assigned.OwnsLog,

@@ -69,7 +69,7 @@ sealed class InstanceStack(AppScope scope, LocalInstance instance, DeployedApp a
             && earlier.Secrets.ToHashSet().SetEquals(app.Secrets);
         var session = database.Session!;
         var password = Running?.Password ?? await ReadPasswordAsync(session.Volume!);
-        var specs = new ServiceSpecs(app, password, scope.Account, instance.Node);
+        var specs = new ServiceSpecs(app, password, scope.Account, instance.Node) { Url = scope.Ports.UrlOf(app.Name) };
         Running ??= instance.App.Stack = new(instance.App, session.Volume!, RandomText(), password) { Specs = specs };
         Running.Specs = specs;
         Running.OpenGate(session.Gate);

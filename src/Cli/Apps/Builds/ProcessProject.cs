@@ -111,11 +111,13 @@ sealed partial record ProcessProject(
     }
 
     /// <summary>What the copy leaves out. Without a build, it needs the dependencies that are installed.</summary>
-    public IgnoreRules Ignored() => new(
+    public IgnoreRules Ignored() => IgnoredIn(Source, Flags);
+
+    public static IgnoreRules IgnoredIn(SourceFolder source, DeployFlags flags) => new(
     [
         .. IgnoreRules.Private,
-        .. Flags.SkipsBuild ? [] : Toolchain.All(Source).SelectMany(static toolchain => toolchain.Leftovers),
-        .. Source.Read(IgnoreRules.FileName).Split('\r', '\n'),
+        .. flags.SkipsBuild ? [] : Toolchain.All(source).SelectMany(static toolchain => toolchain.Leftovers),
+        .. source.Read(IgnoreRules.FileName).Split('\r', '\n'),
     ]);
 
     static ProcessProject Load(SourceFolder source, DeployFlags flags, StackOrigin? origin, byte[]? conf, string file)

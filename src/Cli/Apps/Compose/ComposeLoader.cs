@@ -13,6 +13,9 @@ sealed class ComposeLoader(ComposeFolder folder, Diagnostics report)
     /// <summary>The variables of the project and of those that it includes, by folder.</summary>
     readonly Dictionary<string, Variables> _variables = [];
 
+    /// <summary>Whether volumes need no declaration, as in the templates of other platforms.</summary>
+    public bool AcceptsTemplates { get; init; }
+
     public Interpolator Interpolator { get; } = new(report);
 
     /// <summary>The value that a variable has in a line of the loaded project; null if it is not set.</summary>

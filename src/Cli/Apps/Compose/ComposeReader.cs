@@ -18,6 +18,9 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
     readonly Diagnostics _report = new();
     readonly SortedSet<string> _fromShell = new(StringComparer.Ordinal);
 
+    /// <summary>Null unless a member builds it.</summary>
+    string? Seed => shell(GeneratedVariables.Seed);
+
     /// <summary>The Compose file of a folder; null if it has none.</summary>
     public static string? FindIn(string folder) => Existing(folder, FileNames);
 
@@ -27,8 +30,8 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
     public ComposeProject Read(string home)
     {
         var folder = FolderAt(home);
-        var loader = new ComposeLoader(folder, _report);
-        var given = loader.WithEnvFiles(FromShell, Absolute(flags.EnvFiles, "."), home);
+        var loader = new ComposeLoader(folder, _report) { AcceptsTemplates = Seed is not null };
+        var given = WithGenerated(loader.WithEnvFiles(FromShell, Absolute(flags.EnvFiles, "."), home));
         var files = FindFiles(folder, given);
         var (tree, variables) = loader.Load(files, given);
         var root = new Field(tree, "", tree.At, _report);
@@ -53,7 +56,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
             Ignored = new BindRules(folder).Ignored(_report),
         };
         Check(project.Draft(), root["services"]);
-        if (_fromShell.Count > 0)
+        if (_fromShell.Count > 0 && Seed is null)
             _report.Note(tree.At with { Line = 0 }, $"takes {string.Join(", ", _fromShell)} from your shell");
         _report.ThrowIfRefused();
         return project;
@@ -118,6 +121,9 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         SkipsBuild = deploy.SkipsBuild,
         ShellVariables = [.. _fromShell],
     };
+
+    Variables WithGenerated(Variables given) => Seed is not { } seed ? given
+        : name => given(name) ?? GeneratedVariables.ValueOf(name, seed, shell(GeneratedVariables.Url));
 
     string? FromShell(string name)
     {

@@ -128,7 +128,9 @@ sealed class MountReader(Field root, ComposeFolder folder, ComposeLoader loader)
 
     Field? Declaration(Field item, string section, string key)
     {
-        if (!root[section].Has(key))
+        if (!root[section].Has(key) && section == "volumes" && loader.AcceptsTemplates)
+            item.Note($"the volume '{key}' is not declared, and is kept like any other");
+        else if (!root[section].Has(key))
         {
             item.Refuse($"'{key}' is not declared under the top-level key {section}");
             return null;

@@ -82,7 +82,7 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
             _folder, flags with { Name = name, SkipsBuild = flags.SkipsBuild || kept.SkipsBuild }, compose, shell);
     }
 
-    string? FindName() => _given.Files is [] && ComposeReader.FindIn(_folder) is null ? null
+    public string? FindName() => _given.Files is [] && ComposeReader.FindIn(_folder) is null ? null
         : flags.Name ?? Try(() => ProcessProject.NameIn(_folder))
             ?? ProcessProject.NameFrom(new ComposeReader(flags, _given, shell.Invoke).ReadName(_folder));
 

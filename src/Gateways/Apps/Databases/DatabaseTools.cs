@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -80,7 +81,14 @@ sealed class DatabaseTools(
         }
     }
 
-    public Task<AppUpdate> BranchAsync(string app, string name, RestoreTarget at, CancellationToken cancel)
+    public async Task<AppUpdate> BranchAsync(string app, string name, RestoreTarget at, CancellationToken cancel)
+        => AppCalls.ReadUpdate(await ShareAsync(app, at, point => DatabaseToolCalls.Branch(name, point), cancel));
+
+    /// <summary>Gives a preview a branch of an app's newest data.</summary>
+    public async Task SeedAsync(string app, BuildClaim preview, CancellationToken cancel)
+        => (await ShareAsync(app, new(), point => DatabaseToolCalls.Seed(preview, point), cancel)).Open();
+
+    Task<Answer> ShareAsync(string app, RestoreTarget at, Func<BranchPoint, Call> commit, CancellationToken cancel)
         => EditAsync(app, async history =>
         {
             var planner = new BranchPlanner(history.Store, RandomNumberGenerator.GetBytes(8));
@@ -89,7 +97,7 @@ sealed class DatabaseTools(
             if ((await history.LocateAsync(sequence)).Snapshot is { Source: not null } link)
                 await history.CompactAsync(link);
             var point = await planner.PlanAsync(app, sequence);
-            return AppCalls.ReadUpdate(await node.Services.AskAsync(DatabaseToolCalls.Branch(name, point), cancel));
+            return await node.Services.AskAsync(commit(point), cancel);
         }, cancel);
 
     /// <summary>To leave only the newest state, it needs a snapshot of that. It deletes first, which makes room.

@@ -32,7 +32,9 @@ sealed class AppDeployer(
         using var archive = await AppArchive.ReadAsync(zip, tempFolder, cancel);
         var conf = archive.ReadConf() ?? throw new Refusal(Refusal.Invalid,
             "the archive has no app.conf at its root; zip the contents of the app's folder, not the folder itself");
-        return await DeployAsync(user, parseConf(conf), archive, new(), cancel);
+        var manifest = parseConf(conf);
+        manifest = manifest with { Name = user.Build?.App ?? manifest.Name };
+        return await DeployAsync(user, manifest, archive, new(), cancel);
     });
 
     /// <param name="archive">The source of the manifest's files; null if it keeps those of the live version.</param>
@@ -80,6 +82,8 @@ sealed class AppDeployer(
             await services.RequireLevelAsync(ChainLevel.Resilience, feature, cancel);
         if (manifest.Http.Targets is not null)
             await services.RequireLevelAsync(ChainLevel.Longevity, "http.services", cancel);
+        if (user.Build is { } claim)
+            (await services.AskAsync(BuildCalls.Review(claim, manifest), cancel)).Open();
         AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));
     }
 
@@ -135,6 +139,14 @@ sealed class AppDeployer(
             throw new Refusal(broken.Code, $"{secret} is unchanged, because the app would not start: {broken.Message}");
         }
         return AppCalls.ReadUpdate(await services.AskAsync(AppCalls.SetSecret(name, secret, value, user), cancel));
+    }
+
+    /// <summary>The check of <see cref="SetSecretAsync"/>, for several secrets.</summary>
+    public async Task CheckSecretsAsync(string name, Dictionary<string, string> added, CancellationToken cancel)
+    {
+        var app = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(name), cancel));
+        if (app is { IsDisabled: false, Manifest.IsJavaScript: true })
+            await CheckCodeAsync(new(app.Manifest, AppSecrets.With(app.Secrets, app.Manifest, added)), null, cancel);
     }
 
     /// <summary>Stores files under an upload lease.</summary>
@@ -193,7 +205,8 @@ sealed class AppDeployer(
     async Task<Plan> PrepareAsync(
         Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
     {
-        var missing = await _buckets.CheckAsync(user, manifest, cancel);
+        // The registry removes a preview's bindings.
+        var missing = user.Build?.IsPreview == true ? [] : await _buckets.CheckAsync(user, manifest, cancel);
         var found = await services.AskAsync(AppCalls.Get(manifest.Name), cancel);
         var live = found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found);
         // The code is about to run with the secrets, which may be newer than the first check.

@@ -106,7 +106,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         if (Upgrades.IsOverHttp2(http))
             throw new BadHttpRequestException("only a process app can accept a WebSocket");
         using var memory = Bodies.Open(app.Serial);
-        GuestMessage? request = app.Manifest.Http.IsPublic ? null : await guard.ReadAsync(http, app, memory);
+        GuestMessage? request = PrivateAppGuard.Admits(http, app) ? null : await guard.ReadAsync(http, app, memory);
         var (method, path) = (http.Request.Method, http.Request.Path.Value ?? "");
         var isForSite = !SitePaths.IsForCode(app.Manifest, method, path);
         if (isForSite && await sites.TryServeAsync(http, app, path))
@@ -131,7 +131,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
     async Task<bool> ServeProcessAsync(HttpContext http, DeployedApp app, string host)
     {
         var (request, response) = (http.Request, http.Response);
-        using var memory = app.Manifest.Http.IsPublic ? null : Bodies.Open(app.Serial);
+        using var memory = PrivateAppGuard.Admits(http, app) ? null : Bodies.Open(app.Serial);
         if (memory is not null && await guard.ReadAsync(http, app, memory) is { } signed)
             request.Body = PipeReader.Create(new ReadOnlySequence<byte>(signed.Body)).AsStream();
         var path = request.Path.Value ?? "";

@@ -15,6 +15,23 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
     const string Service = "lambda", Action = "lambda:InvokeFunctionUrl";
     const string HashHeader = "x-amz-content-sha256", Unsigned = "UNSIGNED-PAYLOAD";
 
+    /// <summary>Whether the request needs no signature: it has the app's password, or a public app has none.</summary>
+    /// <exception cref="AppHttpError">It has neither that password nor a signature.</exception>
+    public static bool Admits(HttpContext http, DeployedApp app)
+    {
+        if (app.PasswordHash is not { } hash)
+            return app.Manifest.Http.IsPublic;
+        var header = http.Request.Headers.Authorization.ToString();
+        if (AppPassword.In(header) is { } given && AppPassword.HashOf(given) == hash)
+            return http.Request.Headers.Remove("Authorization");
+        if (header.StartsWith("AWS4-", StringComparison.Ordinal) || http.Request.Query.ContainsKey("X-Amz-Signature"))
+            return false;
+        throw new AppHttpError(401, "PasswordNeeded", "the app needs its password, with any user name")
+        {
+            Header = ("WWW-Authenticate", $"Basic realm=\"{app.Name}\""),
+        };
+    }
+
     /// <summary>Returns the request as an event. The signature covers the body, but a body is read only for a key that
     /// has the permission, and after the signature check if the client has declared its hash.</summary>
     /// <returns>Null if the body is left unread, because it is unsigned and can stream to a process.</returns>

@@ -44,7 +44,7 @@ sealed class ProcessProxy : IDisposable
             throw new BadHttpRequestException("the path has a character that must be percent-encoded");
         if (TriggerPaths.IsReserved(app.Manifest, http.Request.Method, target))
             throw AppHttpError.Denied("this path receives the app's triggers, and cannot be requested");
-        var transformer = new ClientTransformer(app.Manifest.Http.IsPublic, _hosts, host);
+        var transformer = new ClientTransformer(app.Manifest.Http.IsPublic && app.PasswordHash is null, _hosts, host);
         var request = new RoutedRequest(_network, app) { Target = app.Manifest.Http.TargetOf(host) };
         if (await ForwardAsync(http, request, transformer) is { } failure)
             throw AppHttpError.Of(failure, app.Name);

@@ -50,6 +50,9 @@ public sealed class Signer
     /// <summary>The app of an admin client's deploy token; null for every other signer.</summary>
     internal string? OnlyApp { get; private init; }
 
+    /// <summary>Null unless it is a build, which also has <see cref="OnlyApp"/>.</summary>
+    internal BuildClaim? Build { get; private init; }
+
     internal long Serial => Principal.Serial;
 
     internal IReadOnlyList<Policy> Policies => Principal.Policies;
@@ -57,7 +60,8 @@ public sealed class Signer
     public static Signer Root(string secret) => new(Principal.Root, secret);
 
     /// <summary>An admin client that changes apps.</summary>
-    internal static Signer Deployer(string? onlyApp) => new(Principal.Root, "") { OnlyApp = onlyApp };
+    internal static Signer Deployer(string? onlyApp, BuildClaim? build = null)
+        => new(Principal.Root, "") { OnlyApp = onlyApp, Build = build };
 
     /// <summary>The call that looks a key up. Null for an id that this network never issued, so that guessed ids put no
     /// load on the service table.</summary>
@@ -110,6 +114,7 @@ public sealed class Signer
         RootKey = RootKey,
         AppVersion = AppVersion,
         OnlyApp = OnlyApp,
+        Build = Build,
         Requester = new Requester(Principal, account, context?.IssuedAt(Issued).OfApp(AppVersion)) { Clock = clock },
     };
 

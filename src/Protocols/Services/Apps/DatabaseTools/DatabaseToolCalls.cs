@@ -38,7 +38,8 @@ sealed record CompactRequest(string App, DatabaseDeletion Import, SnapshotRow Sn
 /// <param name="Segments">They lead from the plan's snapshot to the head. The last one may go further.</param>
 sealed record BranchPoint(RestorePlan Plan, IReadOnlyList<SegmentRow> Segments, DatabasePosition Head);
 
-sealed record BranchRequest(string Name, BranchPoint Point);
+/// <param name="Build">That of a preview, which gets only the data.</param>
+sealed record BranchRequest(string Name, BranchPoint Point, BuildClaim? Build = null);
 
 /// <param name="Next">The database at which to go on trimming; null after the last one.</param>
 /// <param name="IsInUse">Whether a prune has to wait for a <see cref="HistoryRead"/>.</param>
@@ -82,6 +83,10 @@ static class DatabaseToolCalls
     /// <summary>Creates the database and its app. See <see cref="AppCalls.ReadUpdate"/>.</summary>
     public static Call Branch(string name, BranchPoint point)
         => Of(nameof(Branch), new BranchRequest(name, point)).Idempotent(false);
+
+    /// <summary>Creates only the database, for the preview that is being built.</summary>
+    public static Call Seed(BuildClaim build, BranchPoint point)
+        => Of(nameof(Seed), new BranchRequest(build.App, point, build));
 
     /// <summary>Adds a snapshot of a position in the log, while the app runs on.</summary>
     public static Call Compact(CompactRequest request) => Of(nameof(Compact), request);

@@ -26,6 +26,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         nameof(DatabaseToolCalls.CommitSnapshot) => Reply(CommitSnapshot(Request<CommitSnapshotRequest>())),
         nameof(DatabaseToolCalls.Replace) or nameof(DatabaseToolCalls.Link)
             => Reply(Replace(Request<ReplaceRequest>())),
+        nameof(DatabaseToolCalls.Seed) => Seed(Request<BranchRequest>()),
         nameof(DatabaseToolCalls.Branch) => Branch(Request<BranchRequest>()),
         nameof(DatabaseToolCalls.Compact) => Reply(Compact(Request<CompactRequest>())),
         nameof(DatabaseToolCalls.Prune) => Reply(Prune(Request<RestorePlan>())),
@@ -164,6 +165,15 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         // The rollout must see whether the database lies in a volume.
         ShareHistory(name, request.Point);
         return new AppRegistry(tx, Input.Parse(deploy.Input)).Run(deploy.Action);
+    }
+
+    /// <summary>The preview's first deploy adopts the data.</summary>
+    JsonObject Seed(BranchRequest request)
+    {
+        var name = BuildRows.RequireHeld(tx, request.Build!).App;
+        if (DatabaseRows.Find(tx, name) is null && AppRows.Find(tx, name) is null)
+            ShareHistory(name, request.Point);
+        return [];
     }
 
     void ShareHistory(string name, BranchPoint point)

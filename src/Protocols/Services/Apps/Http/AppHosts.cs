@@ -13,9 +13,9 @@ sealed class AppHosts(string? domain)
     public string HostOf(string app) => $"{app}.{_parents[0]}";
 
     /// <summary>The names under which other machines reach an app, and which therefore need certificates.</summary>
-    public IEnumerable<string> DnsNamesOf(AppManifest app)
+    public IEnumerable<string> DnsNamesOf(AppManifest app, params IEnumerable<string> domains)
         => app is { Function.UrlCreatedAt: null } or { Process.HasWeb: false, Site: null } ? []
-            : app.Http.Hosts.Where(host => NameIn(host) is null).Append(HostOf(app.Name))
+            : app.Http.Hosts.Union(domains).Where(host => NameIn(host) is null).Append(HostOf(app.Name))
                 .Where(static host => !host.EndsWith($".{Local}", StringComparison.Ordinal));
 
     /// <summary>A name directly below a parent domain always means the app of that name, so that no other app can claim
@@ -35,7 +35,8 @@ sealed class AppHosts(string? domain)
 
     static string Normalize(string host) => host.TrimEnd('.').ToLowerInvariant();
 
-    string? NameIn(string host)
+    /// <summary>The app that a host directly below a parent domain means; null for any other host.</summary>
+    public string? NameIn(string host)
     {
         var dot = host.IndexOf('.', StringComparison.Ordinal);
         foreach (var parent in _parents)

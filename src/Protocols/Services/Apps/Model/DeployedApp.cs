@@ -25,6 +25,14 @@ sealed class DeployedApp
 
     public bool IsDisabled { get; init; }
 
+    /// <summary>Host names that belong to the app rather than to a version.</summary>
+    public IReadOnlyList<string> Domains { get; init; } = [];
+
+    public IEnumerable<string> Hosts => Manifest.Http.Hosts.Union(Domains);
+
+    /// <summary>Of the password that visitors need; null for none.</summary>
+    public string? PasswordHash { get; init; }
+
     public IReadOnlyDictionary<string, string> Secrets { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The user as whom the app acts.</summary>

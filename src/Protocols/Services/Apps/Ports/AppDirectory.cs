@@ -23,14 +23,14 @@ sealed class AppDirectory
 
     public DeployedApp? Find(string name) => _byName.GetValueOrDefault(name);
 
-    /// <param name="host">One of <see cref="AppHttp.Hosts"/>.</param>
+    /// <param name="host">One of <see cref="DeployedApp.Hosts"/>.</param>
     public DeployedApp? FindByHost(string host) => _byHost.GetValueOrDefault(host);
 
     public void Set(DeployedApp app)
     {
         var previous = Find(app.Name);
         _byName[app.Name] = app;
-        foreach (var host in app.Manifest.Http.Hosts)
+        foreach (var host in app.Hosts)
             _byHost[host] = app;
         if (previous is not null && previous != app)
             RemoveHosts(previous);
@@ -47,7 +47,7 @@ sealed class AppDirectory
     // A host that another app or version has taken over stays.
     void RemoveHosts(DeployedApp app)
     {
-        foreach (var host in app.Manifest.Http.Hosts)
+        foreach (var host in app.Hosts)
             _byHost.TryRemove(KeyValuePair.Create(host, app));
     }
 }

@@ -21,7 +21,7 @@ static class InstanceSpecs
     /// <param name="exports">The variables of its services.</param>
     public static ProcessSpec Of(
         DeployedApp app, IReadOnlyList<string> command, Account account, string node,
-        Dictionary<string, string>? exports = null)
+        Dictionary<string, string>? exports = null, string? url = null)
     {
         var process = app.Manifest.Process!;
         return new([.. process.Archives.Select(archive => archive.Sha256)], command)
@@ -30,7 +30,7 @@ static class InstanceSpecs
             WorkingDirectory = process.Image?.WorkingDirectory,
             HomeOf = process.ImageReference is null ? null : process.Image?.User ?? "0",
             HasRemoteClients = process.ImageReference is not null,
-            Environment = EnvironmentOf(app, process.Image, exports ?? [], account, node),
+            Environment = EnvironmentOf(app, process.Image, exports ?? [], account, node, url),
             StopSignal = SignalOf(process.Image?.StopSignal),
             Limits = new(app.Manifest.Limits.MemoryBytes) { OwnDiskBytes = app.Manifest.Limits.DiskBytes },
             Outbound = app.Manifest.Outbound,
@@ -80,7 +80,8 @@ static class InstanceSpecs
     /// <summary>Later sources override earlier ones. An image may change conventions, but not where things are.
     /// </summary>
     public static Dictionary<string, string> EnvironmentOf(
-        DeployedApp app, ImageConfig? image, Dictionary<string, string> exports, Account account, string node)
+        DeployedApp app, ImageConfig? image, Dictionary<string, string> exports, Account account, string node,
+        string? url = null)
     {
         var process = app.Manifest.Process!;
         var variables = new Dictionary<string, string> { ["NODE_ENV"] = "production", ["PYTHONUNBUFFERED"] = "1" };
@@ -89,6 +90,8 @@ static class InstanceSpecs
         Add(AppAwsVariables.Of(account, app));
         variables["ASPNETCORE_URLS"] = $"http://{(process.HasOwnCode ? "127.0.0.1" : "0.0.0.0")}:{process.Port}";
         variables["QUIL_NODE"] = node;
+        if (url is not null)
+            variables["QUIL_URL"] = url;
         variables["QUIL_VERSION"] = $"{app.Version}";
         if (process.HasDatabase)
         {

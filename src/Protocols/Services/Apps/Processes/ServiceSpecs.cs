@@ -15,6 +15,8 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
 
     public DeployedApp App => app;
 
+    public string? Url { get; init; }
+
     public AppStack Stack => app.Manifest.Process!.Stack!;
 
     public StackNetworks Networks => field ??= new(app.Name, app.Manifest.Process!);
@@ -92,7 +94,10 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
     SortedDictionary<string, string> EnvironmentOf(StackService service)
     {
         if (service.IsApp)
-            return new(InstanceSpecs.EnvironmentOf(app, service.Image, Exports, account, node), StringComparer.Ordinal);
+        {
+            var own = InstanceSpecs.EnvironmentOf(app, service.Image, Exports, account, node, Url);
+            return new(own, StringComparer.Ordinal);
+        }
         var bound = app.Manifest.Bindings.Any(one => Takes(one.Name)) ? AppAwsVariables.Of(account, app) : [];
         var variables = new SortedDictionary<string, string>(StringComparer.Ordinal);
         Add(service.Image!.Environment);

@@ -44,7 +44,7 @@ static class AppCalls
         => Of(nameof(Deploy), new()
         {
             ["Manifest"] = RegistryJson.ToNode(manifest),
-            ["Options"] = RegistryJson.ToNode(options ?? new()),
+            ["Options"] = RegistryJson.ToNode((options ?? new()) with { Build = user?.Build }),
             ["Lease"] = lease,
             ["OnlyApp"] = user?.OnlyApp,
         }, user).Idempotent(lease is not null);
@@ -60,6 +60,23 @@ static class AppCalls
     /// <param name="value">Null removes the secret.</param>
     public static Call SetSecret(string name, string secret, string? value, Signer? user = null)
         => Of(nameof(SetSecret), new() { ["Name"] = name, ["Secret"] = secret, ["Value"] = value }, user);
+
+    /// <summary>Adds or replaces several secrets, with one rollout.</summary>
+    public static Call SetSecrets(string name, IReadOnlyDictionary<string, string> secrets)
+        => Of(nameof(SetSecrets), new() { ["Name"] = name, ["Secrets"] = secrets.ToJson() });
+
+    public static Call AddDomain(string name, string domain)
+        => Of(nameof(AddDomain), new() { ["Name"] = name, ["Domain"] = domain });
+
+    public static Call RemoveDomain(string name, string domain)
+        => Of(nameof(RemoveDomain), new() { ["Name"] = name, ["Domain"] = domain });
+
+    /// <param name="hash">Null removes the password.</param>
+    public static Call SetPassword(string name, string? hash)
+        => Of(nameof(SetPassword), new() { ["Name"] = name, ["Hash"] = hash });
+
+    /// <summary>Lets the next deploys of a branch have all that their files ask for.</summary>
+    public static Call Unseal(string name) => Of(nameof(Unseal), new() { ["Name"] = name });
 
     public static Call Remove(string name, bool withData, Signer? user = null)
         => Of(nameof(Remove), new() { ["Name"] = name, ["WithData"] = withData }, user);

@@ -89,6 +89,8 @@ static class AppFeed
             Version = app.Version,
             Revision = app.Revision,
             IsDisabled = app.IsDisabled,
+            Domains = app.Domains ?? [],
+            PasswordHash = app.PasswordHash,
             Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
             Plan = output["Plan"]?.Deserialize(ProcessJson.Default.ProcessPlan),
             EarlierSites = [.. output["EarlierSites"]?.AsArray().Select(EarlierSiteFeed.Read) ?? []],

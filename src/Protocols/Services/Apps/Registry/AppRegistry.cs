@@ -24,6 +24,12 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         nameof(AppCalls.Rollback) => RegistryJson.ToNode(Rollback(App(UpdateCode))),
         nameof(AppCalls.SetDisabled) => SetDisabled(App(UpdateSettings), input.Flag("IsDisabled")),
         nameof(AppCalls.SetSecret) => SetSecret(App(UpdateSettings)),
+        nameof(AppCalls.SetSecrets) => SetSecrets(App(UpdateSettings)),
+        nameof(AppCalls.AddDomain) => Edit(app => AppDomains.AddDomain(tx, app, input.Required("Domain"))),
+        nameof(AppCalls.RemoveDomain) => Edit(app => AppDomains.RemoveDomain(tx, app, input.Required("Domain"))),
+        nameof(AppCalls.SetPassword) => Edit(app => app with { PasswordHash = input.Text("Hash") }),
+        nameof(AppCalls.Unseal) => Edit(static app => app.IsClosed == true ? app with { IsClosed = null }
+            : throw new Refusal(Refusal.Invalid, $"'{app.Name}' is not a sealed branch")),
         nameof(AppCalls.Remove) => RegistryJson.ToNode(RemoveKeptDatabase() ?? Remove(App("DeleteFunction"))),
         nameof(AppCalls.Describe) => RegistryJson.ToNode(Describe(App("GetFunction"))),
         nameof(AppCalls.List) => RegistryJson.ToNode(List()),
@@ -71,7 +77,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     AppUpdate Deploy()
     {
-        var manifest = RegistryJson.From<AppManifest>(input.Object("Manifest"));
+        var manifest = AppCopies.Confine(tx, RegistryJson.From<AppManifest>(input.Object("Manifest")));
         var options = RegistryJson.From<DeployOptions>(input.Object("Options"));
         var (old, lease) = (AppRows.Find(tx, manifest.Name), input.Number("Lease", 1, long.MaxValue));
         if (lease is { } id && !UploadLeases.TryEnd(tx, id))
@@ -80,8 +86,10 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         Authorize(action, options.MustBeNew ? null : old, manifest.FunctionName, FunctionUrls.AuthTypeOf(manifest),
             options.Mapping);
         ManifestRules.Check(manifest);
-        DeployTokenRules.Check(input.Text("OnlyApp"), old is null ? null : AppRows.Manifest(tx, old), manifest);
-        manifest = WithGrants(old, manifest);
+        var build = options.Build is { } claim ? BuildRights.Admit(tx, claim, manifest) : null;
+        if (build is null)
+            DeployTokenRules.Check(input.Text("OnlyApp"), old is null ? null : AppRows.Manifest(tx, old), manifest);
+        manifest = WithGrants(old, manifest, input.Text("OnlyApp") is not null && build?.IsByAdmin != true);
         if (VolumeRules.IsUsedBy(manifest))
             VolumeRules.RequireLevel(tx);
         if (StackRules.NewFeatureOf(manifest) is { } feature)
@@ -97,26 +105,37 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         if (options.ExpectedRevision is { } expected)
             RequireRevision(AppRows.Require(tx, manifest.Name), expected);
 
-        var app = old ?? Create(manifest.Name);
+        return AddVersion(AppCopies.Equip(tx, old ?? Create(manifest.Name)), manifest, options, lease, build);
+    }
+
+    AppUpdate AddVersion(AppRow app, AppManifest manifest, DeployOptions options, long? lease, BuildRow? build)
+    {
+        var notes = AppCopies.NotesOn(tx, app);
+        if (options.IsBranch && tx.Level >= ChainLevel.Longevity)
+            app = app with { IsClosed = true };
         VersionRetention.RequireRoom(tx, app);
         var version = new AppVersionRow(app.LastVersion + 1, tx.NextNumber(), tx.Now, tx.User, manifest.HasReceipts)
         {
             Previous = app.Version,
             Lease = lease,
+            Commit = build?.Commit,
         };
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
-        return new ProcessRollouts(tx, app.Serial)
+        var update = new ProcessRollouts(tx, app.Serial)
             .Activate(app with { LastVersion = version.Number }, version, manifest, options);
+        if (build is not null)
+            BuildRows.Save(tx, build with { Version = version.Number, Rollout = update.Rollout, Gains = null });
+        return update with { Notes = [.. update.Notes, .. notes] };
     }
 
-    AppManifest WithGrants(AppRow? old, AppManifest manifest)
+    AppManifest WithGrants(AppRow? old, AppManifest manifest, bool isByToken)
     {
         if (manifest.Process is not { } process)
             return manifest;
         if (process.IsStrict == true && StackNetworks.Restricts(process.Stack))
             tx.RequireLevel(ChainLevel.Longevity, "separating networks, which `strict-isolation = off` declines,");
         var live = old is null ? null : AppRows.WholeManifest(tx, old).Process;
-        return manifest with { Process = ContainerGrants.Apply(live, process, input.Text("OnlyApp") is not null) };
+        return manifest with { Process = ContainerGrants.Apply(live, process, isByToken) };
     }
 
     /// <summary>Answers a deploy whose lease is gone, because an earlier attempt succeeded or because it expired.
@@ -162,6 +181,20 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         return RegistryJson.ToNode(new ProcessRollouts(tx, app.Serial).SetSecrets(secrets));
     }
 
+    JsonObject SetSecrets(AppRow app)
+    {
+        var secrets = AppSecrets.With(AppSecrets.Of(tx, app), AppRows.Manifest(tx, app),
+            RegistryJson.From<Dictionary<string, string>>(input.Object("Secrets")));
+        return RegistryJson.ToNode(new ProcessRollouts(tx, app.Serial).SetSecrets(secrets));
+    }
+
+    JsonObject Edit(Func<AppRow, AppRow> change)
+    {
+        tx.RequireLevel(ChainLevel.Longevity, "this setting");
+        var app = AppFeed.Save(tx, change(App(UpdateSettings)));
+        return RegistryJson.ToNode(new AppUpdate(app, AppRows.Manifest(tx, app), []));
+    }
+
     JsonObject SetDisabled(AppRow app, bool isDisabled)
     {
         AppFeed.Save(tx, app with { IsDisabled = isDisabled });
@@ -180,15 +213,16 @@ sealed class AppRegistry(TableTransaction tx, Input input)
                 $"the actors of '{app.Name}' have state; `quil app rm {app.Name} --with-data` deletes it too");
         }
         var removed = new VersionSwitch(tx, app).Remove();
-        return removed with { Notes = DatabaseRetention.OnAppRemoved(tx, app.Name, input.Flag("WithData")) };
+        return removed with { Notes = AppCopies.OnAppRemoved(tx, app.Name, input.Flag("WithData")) };
     }
 
-    /// <returns>Null unless the call deletes a database that has outlived its app.</returns>
+    /// <returns>Null unless the call deletes the database or the builds of an app that does not exist.</returns>
     AppUpdate? RemoveKeptDatabase()
     {
         var name = input.Required("Name");
-        return tx.User == Call.Root && input.Flag("WithData") && AppRows.Find(tx, name) is null
-            && DatabaseRetention.OnAppRemoved(tx, name, withData: true) is [_, ..] notes
+        return tx.User == Call.Root && AppRows.Find(tx, name) is null
+            && (input.Flag("WithData") || AppSource.Find(tx, name) is not null)
+            && AppCopies.OnAppRemoved(tx, name, input.Flag("WithData")) is [_, ..] notes
                 ? new(new(name, 0, 0, 0, 0, tx.Now, tx.Now, IsDisabled: false), new() { Name = name }, notes) : null;
     }
 

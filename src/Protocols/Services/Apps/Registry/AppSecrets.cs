@@ -63,6 +63,10 @@ static class AppSecrets
         return changed;
     }
 
+    public static Dictionary<string, string> With(
+        IReadOnlyDictionary<string, string> secrets, AppManifest manifest, IReadOnlyDictionary<string, string> added)
+        => added.Aggregate(secrets.ToDictionary(), (all, one) => With(all, manifest, one.Key, one.Value));
+
     /// <summary>Whoever chooses an app's code or settings can make it reveal its secrets, so that needs the right to
     /// read them.</summary>
     public static void RequireUsable(TableTransaction tx, AppRow app, AppManifest manifest)

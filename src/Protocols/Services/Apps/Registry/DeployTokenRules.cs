@@ -15,15 +15,17 @@ static class DeployTokenRules
             return;
         if (next.Name != app)
             throw new Refusal(Refusal.Denied, $"this token may deploy only the app '{app}', not '{next.Name}'");
-        // A new app has nothing to expose, so it may be public.
-        if (Gains(live ?? new() { Name = app, Http = new(true, [], []) }, next).ToList() is [_, ..] gains)
+        if (Gains(live ?? Nothing(app), next).ToList() is [_, ..] gains)
         {
             throw new Refusal(Refusal.Denied, "a deploy token cannot give an app more access, so deploy this version "
                 + $"with the scope 'all'; it adds or changes {string.Join(", ", gains)}");
         }
     }
 
-    static IEnumerable<string> Gains(AppManifest live, AppManifest next)
+    /// <summary>What a new app is compared with. It has nothing to expose, so it may be public.</summary>
+    public static AppManifest Nothing(string app) => new() { Name = app, Http = new(true, [], []) };
+
+    public static IEnumerable<string> Gains(AppManifest live, AppManifest next)
     {
         (bool IsGained, string Setting)[] settings =
         [

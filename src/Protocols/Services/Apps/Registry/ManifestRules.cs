@@ -206,15 +206,18 @@ static class ManifestRules
         }
     }
 
+    public static void CheckHost(string key, string host)
+    {
+        var labels = host.Split('.');
+        Require(host.Length <= 253 && labels.All(AppNames.IsDnsLabel) && !char.IsAsciiDigit(labels[^1][0])
+            && labels[^1] != "localhost", key, host,
+            "a DNS name in lower case such as shop.example, without a port, and not an IP address or localhost");
+    }
+
     static void CheckHttp(AppManifest manifest)
     {
         foreach (var host in manifest.Http.Hosts)
-        {
-            var labels = host.Split('.');
-            Require(host.Length <= 253 && labels.All(AppNames.IsDnsLabel) && !char.IsAsciiDigit(labels[^1][0])
-                && labels[^1] != "localhost", "an entry of http.hosts", host,
-                "a DNS name in lower case such as shop.example, without a port, and not an IP address or localhost");
-        }
+            CheckHost("an entry of http.hosts", host);
         StackRules.CheckHostTargets(manifest);
         foreach (var route in manifest.Http.Routes)
             Require(IsUrlPath(route), "an entry of http.routes", route, "a path such as \"/api/*\"");

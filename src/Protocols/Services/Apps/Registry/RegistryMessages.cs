@@ -23,6 +23,9 @@ sealed record DeployOptions
 
     /// <summary>For a copy of a process app: its release command is skipped, and its workers are scaled to 0.</summary>
     public bool IsBranch { get; init; }
+
+    /// <summary>Null unless a member's build deploys it.</summary>
+    public BuildClaim? Build { get; init; }
 }
 
 /// <summary>An app with its live manifest.</summary>

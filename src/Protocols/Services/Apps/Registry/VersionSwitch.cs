@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="app">Its version is 0 if it is new.</param>
 sealed class VersionSwitch(TableTransaction tx, AppRow app)
 {
-    const string HostPrefix = "app-host/", PortPrefix = "app-port/";
+    public const string HostPrefix = "app-host/", PortPrefix = "app-port/";
 
     readonly AppManifest? _old = app.Version == 0 ? null : AppRows.Manifest(tx, app);
 
@@ -48,6 +48,8 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
         ActorSetup.Apply(tx, app.Serial, _old, null);
         TriggerSetup.Apply(tx, app.Serial, _old, null);
         ReleaseAddresses();
+        foreach (var domain in app.Domains ?? [])
+            AppDomains.RemoveDomain(tx, app, domain);
         Users.DeleteManaged(tx, AppNames.User(app.Name));
         foreach (var version in AppRows.Versions(tx, app.Serial))
             AppRows.RemoveManifest(tx, version.ManifestId);
@@ -101,6 +103,8 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
 
     void ClaimAddresses(AppManifest manifest)
     {
+        foreach (var host in manifest.Http.Hosts)
+            AppDomains.RequireFree(tx, app, host);
         foreach (var (key, name, setting) in AddressesOf(manifest))
         {
             if (tx.Get<string>(key) is { } owner)

@@ -10,6 +10,15 @@ sealed record AppRow(
 {
     /// <summary>If only its plan has changed since some revision, that revision.</summary>
     public long? SettingsRevision { get; init; }
+
+    /// <summary>Host names beside those of its versions.</summary>
+    public IReadOnlyList<string>? Domains { get; init; }
+
+    /// <summary>Of the password that visitors need; null for none.</summary>
+    public string? PasswordHash { get; init; }
+
+    /// <summary>True for a branch whose deploys may reach nothing beyond its own data.</summary>
+    public bool? IsClosed { get; init; }
 }
 
 /// <summary>A version without its manifest. Times are milliseconds since 1970.</summary>
@@ -31,4 +40,7 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
 
     /// <summary>The execution role that limits <see cref="Policy"/>; null if there is none.</summary>
     public VersionRole? Role { get; init; }
+
+    /// <summary>The Git commit from which a member has built it.</summary>
+    public string? Commit { get; init; }
 }

@@ -35,6 +35,12 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>Whether its cgroup, if it has one, gets the least share of the processors.</summary>
     public bool IsBackground { get; init; }
 
+    /// <summary>Whether the operator's outbound list for builds applies, and its data folder is only a cache.</summary>
+    public bool IsBuild { get; init; }
+
+    /// <summary>Whether it is root in namespaces of its own, with all users, and so can build an image.</summary>
+    public bool AllowsNesting { get; init; }
+
     /// <summary>The node's folder that appears as <c>/data</c>; null for an empty, temporary one. Under root, only
     /// the files that it holds at the start become writable for the process.</summary>
     public string? DataFolder { get; init; }

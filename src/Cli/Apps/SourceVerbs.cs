@@ -1,0 +1,142 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>The commands for the settings of an app's builds, repository and previews.</summary>
+static class SourceVerbs
+{
+    const int SecretCharsMax = 16 << 10;
+
+    public static Command Source(CliContext context)
+    {
+        var (app, branch, path, files) = (new AppArgument(), BranchOption(), PathOption(), EnvFileOption());
+        var flags = ListOption("--flag", "name=value", "replace the deploy's flags, as in web=app:80");
+        var unset = ListOption("--unset", "name", "remove a variable");
+        var login = new Option<string?>("--login")
+        { Description = "read its USER:PASSWORD; empty removes it", HelpName = "registry" };
+        var disconnect = new Option<bool>("--disconnect") { Description = "stop following the Git repository" };
+        Option[] all = [branch, path, flags, files, unset, login, disconnect];
+        return Verb.Ask(context, "source", "Show or change how members build an app",
+            async (parsed, admin, _, cancel) =>
+            {
+                Dictionary<string, string?> variables = ReadVariables(context, parsed.GetValue(files)!)!, logins = [];
+                Array.ForEach(parsed.GetValue(unset)!, name => variables[name] = null);
+                if (parsed.GetValue(login) is { } registry)
+                    logins[registry] = await ReadSecretAsync(context, "USER:PASSWORD: ", cancel);
+                var onlyShows = all.All(one => parsed.GetResult(one) is null or { Implicit: true });
+                var change = onlyShows ? null : new SourceChange
+                {
+                    Branch = parsed.GetValue(branch),
+                    Path = parsed.GetValue(path),
+                    Flags = FlagsOf(parsed.GetValue(flags)!),
+                    Variables = variables,
+                    Logins = logins,
+                    Repository = parsed.GetValue(disconnect) ? "" : null,
+                };
+                await ApplyAsync(context, parsed, admin, app, change, cancel);
+            }, [app, .. all]);
+    }
+
+    public static Command Connect(CliContext context)
+    {
+        var (app, branch, path) = (new AppArgument(), BranchOption(), PathOption());
+        var url = new Argument<string>("url") { Description = "the repository; its token comes from standard input" };
+        var flags = ListOption("--flag", "name=value", "a flag of the deploy, as in public");
+        return Verb.Ask(context, "connect", "Deploy each new commit of a Git repository",
+            async (parsed, admin, _, cancel) =>
+            {
+                await ApplyAsync(context, parsed, admin, app, new()
+                {
+                    Repository = parsed.GetValue(url),
+                    Token = await ReadSecretAsync(context, "read-only token, or nothing if it is public: ", cancel),
+                    Branch = parsed.GetValue(branch),
+                    Path = parsed.GetValue(path),
+                    Flags = FlagsOf(parsed.GetValue(flags)!),
+                }, cancel);
+                context.Say(parsed, "add that webhook to the repository; "
+                    + $"`quil app builds log {parsed.GetValue(app)}` follows the first build");
+            }, app, url, branch, path, flags);
+    }
+
+    public static Command Previews(CliContext context)
+    {
+        var (app, files) = (new AppArgument(), EnvFileOption());
+        var state = new Argument<string>("state") { Description = "off deletes the previews with their data" }
+            .AcceptOnlyFromAmong("on", "off");
+        var data = new Option<string?>("--data-from")
+        { Description = "start each with a branch of this app's data", HelpName = "app" };
+        var shared = ListOption("--share", "name", "give them this variable, secret or login");
+        var outbound = ListOption("--outbound", "origin", "let them reach this origin");
+        return Verb.Ask(context, "previews", "Give each other Git branch a URL behind a password",
+            async (parsed, admin, _, cancel) =>
+            {
+                var settings = parsed.GetValue(state) == "off" ? null : new PreviewSettings
+                {
+                    DataFrom = parsed.GetValue(data),
+                    Shared = parsed.GetValue(shared)!,
+                    Outbound = parsed.GetValue(outbound)!,
+                    Variables = ReadVariables(context, parsed.GetValue(files)!),
+                };
+                var change = new SourceChange { Previews = settings, EndsPreviews = settings is null };
+                await ApplyAsync(context, parsed, admin, app, change, cancel);
+                if (settings?.DataFrom is { } origin)
+                {
+                    context.Complain(
+                        $"warning: whoever can push a branch can read the data of {origin}, and any secrets in it");
+                }
+            }, app, state, data, shared, outbound, files);
+    }
+
+    public static Dictionary<string, string> ReadVariables(CliContext context, IEnumerable<string> files)
+    {
+        var (values, report) = (new Dictionary<string, string>(), new Diagnostics());
+        foreach (var file in files)
+        {
+            var text = File.ReadAllText(NamedFile.Require(file, "name a file with lines such as NAME=value"));
+            new EnvFile(new(report), report)
+                .Read(text.ReplaceLineEndings("\n"), new(file, "."), context.Environment.Invoke, values);
+        }
+        report.ThrowIfRefused();
+        return values;
+    }
+
+    static Option<string[]> ListOption(string name, string value, string description)
+        => new(name) { Description = description, HelpName = value };
+
+    static Option<string[]> EnvFileOption() => ListOption("--env-file", "file", "set the variables of this file");
+
+    static Option<string?> BranchOption() => new("--branch") { Description = "the app's own; main or master at first" };
+
+    static Option<string?> PathOption() => new("--path") { Description = "its folder or Compose file in the source" };
+
+    static List<string>? FlagsOf(string[] typed)
+        => typed is [] ? null : [.. typed.Where(static one => one != "").Select(one => $"--{one.TrimStart('-')}")];
+
+    static async Task<string?> ReadSecretAsync(CliContext context, string prompt, CancellationToken cancel)
+        => (HiddenInput.IsTerminal(context) ? HiddenInput.Read(context, prompt, "answer")
+            : await context.ReadInputAsync(SecretCharsMax, cancel)).Trim() is [_, ..] secret ? secret : null;
+
+    static async Task ApplyAsync(
+        CliContext context, ParseResult parsed, AdminClient admin, AppArgument app, SourceChange? change,
+        CancellationToken cancel)
+    {
+        var view = await (change is null ? admin.CallAsync(app.Route(parsed, AppBuildRoutes.GetSource), cancel)
+            : admin.CallAsync(app.Route(parsed, AppBuildRoutes.ChangeSource), change, cancel));
+        (string Name, string? Text)[] fields =
+        [
+            ("push to", view.PushUrl), ("preview of", view.PreviewOf), ("repository", view.Repository),
+            ("problem", view.Problem), ("webhook", view.HookUrl), ("webhook secret", view.HookSecret),
+            ("branch", view.Branch), ("path", view.Path), ("flags", string.Join(' ', view.Flags)),
+            ("variables", string.Join(", ", view.Variables)), ("logins", string.Join(", ", view.Logins)),
+            ("preview password", view.Previews?.Password), ("preview data", view.Previews?.DataFrom),
+            ("previews get", view.Previews is not { } on ? null
+                : string.Join(", ", on.Shared.Concat(on.Variables.Keys).Concat(on.Outbound))),
+            .. view.Branches.Select(static one => ("preview", $"{one.Value}, of {one.Key}")),
+        ];
+        var print = context.Printer(parsed);
+        if (print.IsTable)
+            print.Fields([.. fields.Where(static one => one.Text is [_, ..]).Select(one => (one.Name, one.Text!))]);
+        else
+            print.One(view, BuildViewJson.Default.SourceView);
+    }
+}

@@ -1,0 +1,129 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.AdminTokens;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>The handlers of <see cref="AppBuildRoutes"/>.</summary>
+sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
+{
+    readonly AppChangeReplies _changes = new(context);
+
+    public string Name => "app-build";
+
+    public IReadOnlyList<AdminHandler> Handlers =>
+    [
+        AppBuildRoutes.Latest.Handle(context, static async (http, apps)
+            => ListOf((await apps.Builds.CallAsync<BuildList>(BuildCalls.Latest(), http.RequestAborted)).Items)),
+        AppBuildRoutes.List.Handle(context, static async (http, apps)
+            => ListOf((await apps.Builds.DescribeAsync(AppRequests.Name(http), http.RequestAborted)).Builds.Reverse())),
+        AppBuildRoutes.Submit.Handle(context, SubmitAsync),
+        AppBuildRoutes.ReadLog.Handle(context, static (http, apps) => apps.Builds.ReadLogAsync(
+            AppRequests.Name(http), NumberOf(http), (int)http.Number(AppBuildRoutes.After), http.RequestAborted)),
+        OnBuild(AppBuildRoutes.Cancel, static build => BuildCalls.Cancel(build.App, build.Number)),
+        OnBuild(AppBuildRoutes.Repeat, BuildCalls.Repeat),
+        OnBuild(AppBuildRoutes.Approve, BuildCalls.Approve),
+        AppBuildRoutes.GetSource.Handle(
+            context, static (http, apps) => SourceAsync(http, apps, BuildCalls.Describe(AppRequests.Name(http)))),
+        AppBuildRoutes.ChangeSource.Handle(context, ChangeSourceAsync),
+        _changes.Handle(AppBuildRoutes.SetSecrets, SetSecretsAsync),
+        _changes.Handle(AppBuildRoutes.AddDomain, AddDomainAsync),
+        _changes.Handle(AppBuildRoutes.RemoveDomain,
+            (http, _) => EditAsync(http, app => AppCalls.RemoveDomain(app, DomainOf(http)))),
+        AppBuildRoutes.NewPassword.Handle(context, NewPasswordAsync),
+        _changes.Handle(AppBuildRoutes.RemovePassword,
+            (http, _) => EditAsync(http, static app => AppCalls.SetPassword(app, null))),
+        _changes.Handle(AppBuildRoutes.Unseal, (http, _) => EditAsync(http, AppCalls.Unseal)),
+    ];
+
+    /// <summary>A build with the rights of the request's caller.</summary>
+    public static BuildRow BuildOf(HttpContext http) => new(AppRequests.Name(http), AdminCaller.Of(http).Name)
+    {
+        IsByAdmin = AdminCaller.Of(http).Token is null or { Scope: AdminToken.All },
+        Flags = [.. http.Request.Query[AppBuildRoutes.Flag.Name].OfType<string>()],
+    };
+
+    static ItemList<BuildView> ListOf(IEnumerable<BuildRow> builds) => new([.. builds.Select(BuildView.Of)]);
+
+    static int NumberOf(HttpContext http)
+        => int.TryParse(http.PathValue(AppBuildRoutes.Build), CultureInfo.InvariantCulture, out var number)
+            ? number : throw AdminException.BadRequest("a build is named by its number");
+
+    static string DomainOf(HttpContext http) => http.PathValue(AppBuildRoutes.Domain).TrimEnd('.').ToLowerInvariant();
+
+    static async Task<BuildView> SubmitAsync(HttpContext http, AppPlatform apps)
+    {
+        using var source = await SourceFile.ReceiveAsync(http.Request, apps.TempFolder);
+        return BuildView.Of(await apps.Builds.SubmitAsync(BuildOf(http), source, http.RequestAborted));
+    }
+
+    /// <summary>The audit log picks fields by name, and a variable may have any name.</summary>
+    static async Task<T> ReadPrivateAsync<T, TResponse>(AdminRoute<T, TResponse> route, HttpContext http)
+        where T : class
+        => await AdminRequest.ReadJsonAsync(
+            http.Request.Body, route.Request, route.RequestBytesMax, http.RequestAborted)
+            ?? throw AdminException.BadRequest("the body must be a JSON object; see docs/openapi.json");
+
+    static async Task<SourceView> ChangeSourceAsync(HttpContext http, AppPlatform apps)
+    {
+        var change = await ReadPrivateAsync(AppBuildRoutes.ChangeSource, http);
+        return await SourceAsync(
+            http, apps, BuildCalls.Configure(AppRequests.Name(http), change, AdminCaller.Of(http).Name));
+    }
+
+    static async Task<SourceView> SourceAsync(HttpContext http, AppPlatform apps, Call call)
+    {
+        var state = await apps.Builds.CallAsync<SourceState>(call, http.RequestAborted);
+        var source = state.Source ?? new(AppRequests.Name(http), "");
+        var previews = source.Previews is not { } settings ? null
+            : settings with { Variables = settings.Variables.ToDictionary(static one => one.Key, static _ => "") };
+        return new(
+            UrlOf(AppBuildRoutes.GitPath), source.Flags, source.Path, [.. source.Variables.Keys],
+            [.. source.Logins.Keys], source.Compose, source.Branch, source.Repository?.Url,
+            source.Repository is null ? null : UrlOf(AppBuildRoutes.HookPath), source.Repository?.HookSecret,
+            state.Problem, previews, state.Previews.ToDictionary(one => one.Preview!.Branch, one => one.App),
+            source.Preview?.Parent);
+
+        string? UrlOf(string path) => apps.OwnUrl is { } url ? url + path + source.App : null;
+    }
+
+    AdminHandler OnBuild(AdminRoute<BuildView> route, Func<BuildRow, Call> call) => route.Handle(
+        context, async (http, apps) => BuildView.Of(await apps.Builds.CallAsync<BuildRow>(
+            call(BuildOf(http) with { Number = NumberOf(http) }), http.RequestAborted)));
+
+    async Task<AppUpdate> SetSecretsAsync(HttpContext http, AppPlatform apps)
+    {
+        const int CountMax = 1_000;
+        if ((await ReadPrivateAsync(AppBuildRoutes.SetSecrets, http)).Values is not { Count: > 0 and <= CountMax } all
+            || all.ContainsValue(null!))
+            throw AdminException.BadRequest($"values must have 1 to {CountMax} names, each with a text");
+        await apps.Deployer.CheckSecretsAsync(AppRequests.Name(http), all, http.RequestAborted);
+        return await EditAsync(http, app => AppCalls.SetSecrets(app, all));
+    }
+
+    Task<AppUpdate> AddDomainAsync(HttpContext http, AppPlatform apps)
+        => new AppHosts(apps.Domain).NameIn(DomainOf(http)) is { } name
+            ? throw AdminException.BadRequest($"that host name always means the app '{name}'; choose another")
+            : EditAsync(http, app => AppCalls.AddDomain(app, DomainOf(http)));
+
+    async Task<PasswordView> NewPasswordAsync(HttpContext http, AppPlatform apps)
+    {
+        var password = RandomNumberGenerator.GetHexString(32, lowercase: true);
+        var update = await EditAsync(http, app => AppCalls.SetPassword(app, AppPassword.HashOf(password)));
+        await AppChangeReplies.ReplyAsync(
+            update, null, () => apps.Client.WaitForAsync(update.App.Name, update.App.Revision, http.RequestAborted));
+        return new(password);
+    }
+
+    /// <summary>An earlier leader does not know these calls.</summary>
+    async Task<AppUpdate> EditAsync(HttpContext http, Func<string, Call> call)
+    {
+        await context.Services!.RequireLevelAsync(ChainLevel.Longevity, "this change", http.RequestAborted);
+        return AppCalls.ReadUpdate(await context.Services.AskAsync(call(AppRequests.Name(http)), http.RequestAborted));
+    }
+}

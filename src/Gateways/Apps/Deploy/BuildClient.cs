@@ -1,0 +1,65 @@
+using System.Text;
+using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>Submits and follows builds. Failures are a <see cref="Refusal"/>. Thread-safe.</summary>
+sealed class BuildClient(ServicesClient services, AppDeployer deployer, AppFiles files)
+{
+    public async Task<T> CallAsync<T>(Call call, CancellationToken cancel)
+        => BuildCalls.Read<T>(await services.AskAsync(call, cancel));
+
+    public async Task CallAsync(Call call, CancellationToken cancel) => (await services.AskAsync(call, cancel)).Open();
+
+    public Task<SourceState> DescribeAsync(string app, CancellationToken cancel)
+        => CallAsync<SourceState>(BuildCalls.Describe(app), cancel);
+
+    /// <param name="source">Empty for a build that needs no files.</param>
+    public Task<BuildRow> SubmitAsync(BuildRow build, SourceFile source, CancellationToken cancel)
+        => source.File.Size == 0 ? CallAsync<BuildRow>(BuildCalls.Submit(build), cancel)
+            : deployer.StoreAsync([], async lease =>
+            {
+                await files.ReceiveAsync(source.File, source.Rewind(), cancel);
+                return await CallAsync<BuildRow>(
+                    BuildCalls.Submit(build with { Archive = source.File }, lease), cancel);
+            }, cancel);
+
+    /// <summary>A long log moves from the table to the object store. If that fails, its end remains.</summary>
+    public async Task FinishAsync(BuildClaim claim, string? error, string log, CancellationToken cancel)
+    {
+        if (log.Length <= BuildRows.InlineLogChars || !await TryStoreAsync())
+            await CallAsync(BuildCalls.Finish(claim, error), cancel);
+
+        async Task<bool> TryStoreAsync()
+        {
+            var content = AppContent.Of("build.log", Encoding.UTF8.GetBytes(log));
+            try
+            {
+                return await deployer.StoreAsync([content], async lease =>
+                {
+                    await CallAsync(BuildCalls.Finish(claim, error, content.File, lease), cancel);
+                    return true;
+                }, cancel);
+            }
+            catch (Exception fault) when (fault is FilesException or TimeoutException)
+            {
+                return false;
+            }
+        }
+    }
+
+    public async Task<BuildLogView> ReadLogAsync(string app, int number, int after, CancellationToken cancel)
+    {
+        var (build, text, next) = await CallAsync<BuildProgress>(BuildCalls.Follow(app, number, after), cancel);
+        if (build is { IsOpen: false, Log.File: var file } && after < build.LogLength)
+        {
+            text = Encoding.UTF8.GetString(await files.ReadAsync(file, cancel));
+            text = text[Math.Clamp(after - build.Attempt!.LogStart, 0, text.Length)..];
+        }
+        return new(BuildView.Of(build), text, build.IsOpen ? next : null);
+    }
+}

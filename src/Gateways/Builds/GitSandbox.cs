@@ -1,0 +1,150 @@
+using System.IO.Pipelines;
+using System.Text;
+using QuilActors.Gateways.Apps;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Builds;
+
+/// <summary>Runs Git in a sandbox of its own, which alone has a repository's credential and runs none of its code.
+/// Names reach the scripts only as arguments. Failures are a <see cref="Refusal"/>.</summary>
+sealed class GitSandbox(AppPlatform apps)
+{
+    const int TextBytesMax = 256 << 10;
+
+    const string Begin = """
+        set -e
+        fail() { printf '%s\n' "$1" >&2; exit 1; }
+        command -v git >/dev/null || fail 'the member has no git; run `apt install git` on each member'
+        git init -q --bare --template= /tmp/git
+        cd /tmp/git
+        """;
+
+    const string Fetch = """git fetch -q --depth 1 --no-tags --no-auto-gc -- "$2" "$1" """;
+
+    /// <summary>The raw format also names the parents that a shallow clone lacks.</summary>
+    const string Receive = """
+        printf %s "$3" >shallow
+        git index-pack --stdin >/dev/null
+        [ -z "$2" ] || git log --pretty=raw "$1" | grep -qxE "(commit|parent) $2" ||
+          fail "this history lacks the live commit $2; merge that, or push with -o force"
+        """;
+
+    /// <summary>Writes the tree as it is, and the commit's subject as the last line of standard error.</summary>
+    const string Export = """
+        ! git ls-tree -r "$1" | grep -q '^160000' || fail 'submodules are not supported; commit their files instead'
+        ! git grep -qE '^[^#]*filter=lfs' "$1" -- .gitattributes '*/.gitattributes' ||
+          fail 'Git LFS is not supported; commit those files, or keep them in a bucket'
+        mkdir -p info
+        echo '* -export-ignore -export-subst' >info/attributes
+        git -c tar.umask=022 archive --format=tar.gz -1 "$1^{tree}"
+        git log -1 --format=:%s "$1" | head -c 800 >&2
+        """;
+
+    static readonly TimeSpan ListMax = TimeSpan.FromSeconds(30), TransferMax = TimeSpan.FromMinutes(10);
+
+    /// <summary>The commit of each branch. It never returns a part of them.</summary>
+    public async Task<Dictionary<string, string>> ListAsync(PollJob job, CancellationToken cancel)
+    {
+        var (text, patterns) = ("", job.Branches.Select(static branch => GitNames.Heads + branch));
+        await RunAsync(SpecOf("""git ls-remote --heads -- "$@" """, job.Repository, [job.Repository.Url, .. patterns]),
+            Stream.Null, async output => text = await ReadTextAsync(output), ListMax, cancel);
+        var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        if (lines.Length > RepositoryPolls.BranchesMax || Encoding.UTF8.GetByteCount(text) >= TextBytesMax)
+            throw new Refusal(Refusal.OverLimit, $"previews need at most {RepositoryPolls.BranchesMax} branches");
+        return lines.Select(static line => line.Split('\t' + GitNames.Heads, 2))
+            .Where(static one => one is [var commit, var name] && GitNames.IsCommit(commit) && GitNames.IsBranch(name))
+            .DistinctBy(static one => one[1]).ToDictionary(static one => one[1], static one => one[0]);
+    }
+
+    public Task<(SourceFile Tree, string Subject)> FetchAsync(
+        GitRepository repository, string commit, CancellationToken cancel)
+        => ExportAsync(SpecOf($"{Fetch}\n{Export}", repository, [commit, repository.Url]), Stream.Null, cancel);
+
+    /// <param name="ancestor">A commit that the history must have; null for none.</param>
+    public Task<(SourceFile Tree, string Subject)> ReceiveAsync(
+        GitPush push, Stream pack, string? ancestor, CancellationToken cancel)
+    {
+        string[] arguments =
+            [push.Updates[0].Commit, ancestor ?? "", string.Concat(push.Shallow.Select(id => id + '\n'))];
+        return ExportAsync(SpecOf($"{Receive}\n{Export}", null, arguments), pack, cancel);
+    }
+
+    static ProcessSpec SpecOf(string script, GitRepository? repository, string[] arguments)
+    {
+        var login = repository?.Token is { } token ? token.Contains(':') ? token : $"oauth2:{token}" : null;
+        return new([], ["nice", .. AppProcess.Shell($"{Begin}\n{script}"), "git", .. arguments])
+        {
+            IsBuild = true,
+            IsStrict = true,
+            IsBackground = true,
+            Limits = new(1 << 30, DiskBytes: 4 * AppBuildRoutes.SourceBytesMax),
+            Outbound = repository is null ? [] : [$"{OutboundOrigin.Of(new(repository.Url))}"],
+            Environment = new Dictionary<string, string>
+            {
+                ["GIT_TERMINAL_PROMPT"] = "0",
+                ["GIT_ALLOW_PROTOCOL"] = "http:https",
+                // A redirect cannot carry the header to another origin, since the sandbox reaches only one.
+                ["GIT_CONFIG_COUNT"] = login is null ? "0" : "1",
+                ["GIT_CONFIG_KEY_0"] = "http.extraHeader",
+                ["GIT_CONFIG_VALUE_0"]
+                    = $"Authorization: Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(login ?? ""))}",
+            },
+        };
+    }
+
+    static async Task<string> ReadTextAsync(Stream stream)
+    {
+        var bytes = new byte[TextBytesMax];
+        var length = await stream.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false);
+        await stream.CopyToAsync(Stream.Null);
+        return Encoding.UTF8.GetString(bytes, 0, length);
+    }
+
+    async Task<(SourceFile, string)> ExportAsync(ProcessSpec spec, Stream input, CancellationToken cancel)
+    {
+        SourceFile? tree = null;
+        try
+        {
+            var said = await RunAsync(spec, input,
+                async output => tree = await SourceFile.ReceiveAsync(output, apps.TempFolder, cancel),
+                TransferMax, cancel);
+            return (tree!, GitNames.LineOf(said.Split(':', 2)[^1]));
+        }
+        catch
+        {
+            tree?.Dispose();
+            throw;
+        }
+    }
+
+    /// <returns>The last line of standard error.</returns>
+    async Task<string> RunAsync(
+        ProcessSpec spec, Stream input, Func<Stream, Task> read, TimeSpan timeMax, CancellationToken cancel)
+    {
+        var (output, errors, note) = (new Pipe(), new Pipe(), default(string));
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        await using var process = await apps.Sandbox!.StartAsync(spec with
+        {
+            Console = new(input, output.Writer.AsStream(), errors.Writer.AsStream()),
+            OnOutput = line => note ??= BuildCommand.Reword(line),
+        }, cancel);
+        limit.CancelAfter(timeMax);
+        await using var killing = limit.Token.Register(process.Kill);
+        var (reading, said) = (read(output.Reader.AsStream()), ReadTextAsync(errors.Reader.AsStream()));
+        if (await Task.WhenAny(reading, process.Exited) == reading)
+            process.Kill();
+        var exit = await process.Exited;
+        await output.Writer.CompleteAsync();
+        await errors.Writer.CompleteAsync();
+        await Task.WhenAll(reading, said);
+        cancel.ThrowIfCancellationRequested();
+        var last = (await said).TrimEnd().Split('\n')[^1];
+        return exit.IsSuccess ? last : throw new Refusal(Refusal.Invalid, note ?? exit.Cause switch
+        {
+            ExitCause.Exited => GitNames.LineOf(last),
+            ExitCause.Stopped => $"git did not finish within {timeMax.TotalSeconds} seconds",
+            _ => $"git was ended ({exit.Cause}); deploy a repository of this size with `quil app deploy`",
+        });
+    }
+}

@@ -1,0 +1,94 @@
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>The routes for builds on members, and for the settings of an app that its deploys keep.</summary>
+static class AppBuildRoutes
+{
+    public const long SourceBytesMax = 256 << 20;
+
+    /// <summary>On the apps' ports. An app's name follows.</summary>
+    public const string GitPath = "/.quil/git/", HookPath = "/.quil/hooks/";
+
+    public static readonly RouteParameter Build = new("build", "The build's number.");
+    public static readonly RouteParameter Domain = new("domain", "A host name.");
+    public static readonly NumberParameter After = new("after", "`next` of the previous page.", 0, int.MaxValue, 0);
+
+    public static readonly RouteParameter Flag = new(
+        "flag", "An option of `quil app deploy`, such as `--public` or `--volume=/data`.")
+    { IsRepeated = true };
+
+    public static readonly AdminRoute<ItemList<BuildView>> Latest = new(
+        "GET builds", "List the newest build of the 20 apps that were built last", BuildViewJson.Default)
+    { Right = AdminRight.Read };
+
+    public static readonly AdminRoute<ItemList<BuildView>> List = new(
+        "GET apps/{app}/builds", "List an app's builds, the newest first", BuildViewJson.Default)
+    { Commands = "quil app builds ls", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };
+
+    public static readonly AdminRoute<BuildView> Submit = new(
+        "POST apps/{app}/builds", "Have a member build and deploy an app", BuildViewJson.Default)
+    {
+        Commands = "quil app deploy",
+        Parameters = [AppRoutes.App, Flag],
+        Right = AdminRight.Deploy,
+        Accepts = ["application/gzip"],
+        IsLongRunning = true,
+        Remark = "The body is a tar archive of the source, or empty for the app's Compose file or image.",
+    };
+
+    public static readonly AdminRoute<BuildLogView> ReadLog = new(
+        "GET apps/{app}/builds/{build}/log", "Read a build's log, waiting briefly for more", BuildViewJson.Default)
+    { Commands = "quil app builds log", Parameters = [AppRoutes.App, Build, After], Right = AdminRight.Deploy };
+
+    public static readonly AdminRoute<BuildView> Cancel = new(
+        "POST apps/{app}/builds/{build}/cancel", "Cancel a build", BuildViewJson.Default)
+    { Commands = "quil app builds cancel", Parameters = [AppRoutes.App, Build], Right = AdminRight.Deploy };
+
+    public static readonly AdminRoute<BuildView> Repeat = new(
+        "POST apps/{app}/builds/{build}/repeat", "Build the same source again", BuildViewJson.Default)
+    { Commands = "quil app builds repeat", Parameters = [AppRoutes.App, Build, Flag], Right = AdminRight.Deploy };
+
+    public static readonly AdminRoute<BuildView> Approve = new(
+        "POST apps/{app}/builds/{build}/approve", "Repeat a held build, and allow its gains", BuildViewJson.Default)
+    { Commands = "quil app approve", Parameters = [AppRoutes.App, Build] };
+
+    public static readonly AdminRoute<SourceView> GetSource = new(
+        "GET apps/{app}/source", "Get the settings of an app's builds and previews", BuildViewJson.Default)
+    { Commands = "quil app source", Parameters = [AppRoutes.App] };
+
+    public static readonly AdminRoute<SourceChange, SourceView> ChangeSource = new(
+        "POST apps/{app}/source", "Change the settings of an app's builds and previews", BuildViewJson.Default)
+    { Commands = "quil app source", Parameters = [AppRoutes.App], RequestBytesMax = 512 << 10 };
+
+    public static readonly AdminRoute<SecretsRequest, AppChangeView> SetSecrets = new(
+        "POST apps/{app}/secrets", "Set several secrets with one rollout", BuildViewJson.Default, AppViewJson.Default)
+    {
+        Parameters = [AppRoutes.App, AppRoutes.Detach],
+        Right = AdminRight.Deploy,
+        RequestBytesMax = 128 << 10,
+        RequiredFields = ["values"],
+        IsLongRunning = true,
+    };
+
+    public static readonly AdminRoute<AppChangeView> AddDomain = new(
+        "PUT apps/{app}/domains/{domain}", "Serve an app under a further host name", AppViewJson.Default)
+    { Commands = "quil app domain add", Parameters = [AppRoutes.App, Domain], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> RemoveDomain = new(
+        "DELETE apps/{app}/domains/{domain}", "Remove a host name that was added", AppViewJson.Default)
+    { Commands = "quil app domain rm", Parameters = [AppRoutes.App, Domain], IsLongRunning = true };
+
+    public static readonly AdminRoute<PasswordView> NewPassword = new(
+        "POST apps/{app}/password", "Put an app behind a new password", BuildViewJson.Default)
+    { Commands = "quil app password new", Parameters = [AppRoutes.App], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> RemovePassword = new(
+        "DELETE apps/{app}/password", "Remove an app's password", AppViewJson.Default)
+    { Commands = "quil app password rm", Parameters = [AppRoutes.App], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> Unseal = new(
+        "POST apps/{app}/unseal", "Let a branch's next deploys reach beyond its data", AppViewJson.Default)
+    { Commands = "quil app unseal", Parameters = [AppRoutes.App], IsLongRunning = true };
+}

@@ -1,0 +1,57 @@
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Routes;
+
+/// <summary>One run of a deploy on a member.</summary>
+/// <param name="State">waiting, running, deployed, planned, held, failed, cancelled or replaced.</param>
+/// <param name="Subject">The first line of the commit's message.</param>
+/// <param name="Version">The version that it has added.</param>
+/// <param name="Gains">The settings for which it is held, with their values.</param>
+sealed record BuildView(
+    string App, int Number, string State, string Caller, string? Branch, string? Commit, string? Subject, string? Node,
+    Instant Created, Instant? Ended, int? Version, string? Error, IReadOnlyDictionary<string, string>? Gains)
+{
+    public static BuildView Of(BuildRow build) => new(
+        build.App, build.Number, build.State.ToString().ToLowerInvariant(), build.Caller, build.Branch, build.Commit,
+        build.Subject, build.Attempt?.Node, Instant.FromUnixMilliseconds(build.Created),
+        build.Ended is { } ended ? Instant.FromUnixMilliseconds(ended) : null, build.Version, build.Error, build.Gains);
+
+    public string Summary() => string.Join("\n  ",
+        (Gains?.Select(static one => one.Value == "" ? one.Key : $"{one.Key}: {one.Value}") ?? [])
+            .Prepend($"build {Number} of {App}: {State}{(Error is null ? "" : $"; {Error}")}")
+            .Select(GitNames.Printable));
+}
+
+/// <summary>A part of a build's log.</summary>
+/// <param name="Next">Absent after the last part of a finished build.</param>
+sealed record BuildLogView(BuildView Build, string Text, int? Next);
+
+/// <summary>The settings of an app's builds.</summary>
+/// <param name="Variables">Only their names.</param>
+/// <param name="Logins">Only their registries.</param>
+/// <param name="Problem">Of the last listing of the repository.</param>
+/// <param name="Branches">The names of the previews, by Git branch.</param>
+sealed record SourceView(
+    string? PushUrl, IReadOnlyList<string> Flags, string? Path, IReadOnlyList<string> Variables,
+    IReadOnlyList<string> Logins, string? Compose, string? Branch, string? Repository, string? HookUrl,
+    string? HookSecret, string? Problem, PreviewSettings? Previews, IReadOnlyDictionary<string, string> Branches,
+    string? PreviewOf);
+
+/// <summary>Secrets to add or replace.</summary>
+sealed record SecretsRequest(Dictionary<string, string> Values);
+
+/// <summary>An app's password, which is not shown again. Any user name goes with it.</summary>
+sealed record PasswordView(string Password);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(InstantConverter)])]
+[JsonSerializable(typeof(ItemList<BuildView>))]
+[JsonSerializable(typeof(BuildLogView))]
+[JsonSerializable(typeof(SourceView))]
+[JsonSerializable(typeof(SourceChange))]
+[JsonSerializable(typeof(SecretsRequest))]
+[JsonSerializable(typeof(PasswordView))]
+sealed partial class BuildViewJson : JsonSerializerContext;

@@ -1,0 +1,121 @@
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Builds the table calls for builds and their sources. Each summary names the type of the response.</summary>
+static class BuildCalls
+{
+    public const string Service = "app-builds";
+
+    /// <summary>A <see cref="SourceState"/>, which has secrets.</summary>
+    public static Call Describe(string app) => Of(nameof(Describe), new(app)).Idempotent();
+
+    /// <summary>A <see cref="BuildList"/> with the newest build of the apps that were built last.</summary>
+    public static Call Latest() => Of(nameof(Latest), new("")).Idempotent();
+
+    /// <summary>A <see cref="SourceState"/>.</summary>
+    public static Call Configure(string app, SourceChange change, string caller)
+        => Of(nameof(Configure), new(app) { Change = change, Text = caller });
+
+    /// <summary>The new <see cref="BuildRow"/>, which is a preview's if its branch is not the app's.</summary>
+    /// <param name="lease">The upload lease of its archive.</param>
+    public static Call Submit(BuildRow build, long? lease = null)
+        => Of(nameof(Submit), new(build.App) { Build = build, Lease = lease });
+
+    /// <summary>A new <see cref="BuildRow"/> with the source of the one that has this one's number.</summary>
+    public static Call Repeat(BuildRow build) => Of(nameof(Repeat), new(build.App) { Build = build });
+
+    /// <inheritdoc cref="Repeat"/>
+    public static Call Approve(BuildRow build) => Of(nameof(Approve), new(build.App) { Build = build });
+
+    /// <summary>The <see cref="BuildRow"/>.</summary>
+    public static Call Cancel(string app, int number) => Of(nameof(Cancel), new(app) { Number = number }).Idempotent();
+
+    /// <summary>A <see cref="BuildProgress"/>. It waits briefly for more of the log.</summary>
+    public static Call Follow(string app, int number, int after)
+        => Of(nameof(Follow), new(app) { Number = number, Offset = after }).Idempotent();
+
+    /// <summary>A <see cref="BuildList"/> with a build that waits. A long poll.</summary>
+    public static Call Watch() => Of(nameof(Watch), new(""));
+
+    /// <summary>A <see cref="BuildOffer"/>.</summary>
+    /// <param name="problem">Why the member declines all builds; null if it can take one.</param>
+    public static Call Claim(Bytes32 member, string node, string? problem)
+        => Of(nameof(Claim), new("") { Member = member, Text = node, Error = problem });
+
+    /// <summary>Renews the lease, and adds to the log unless this part is there already.</summary>
+    public static Call Report(BuildClaim claim, int offset, string text, string? subject = null)
+        => Of(nameof(Report), new(claim.App) { Claim = claim, Offset = offset, Text = text, Subject = subject })
+            .Idempotent();
+
+    /// <inheritdoc cref="BuildRights.Review"/>
+    public static Call Review(BuildClaim claim, AppManifest manifest)
+        => Of(nameof(Review), new(claim.App) { Claim = claim, Manifest = manifest }).Idempotent();
+
+    /// <param name="error">Null if the command has succeeded.</param>
+    public static Call Finish(BuildClaim claim, string? error, AppFile? log = null, long? lease = null)
+        => Of(nameof(Finish), new(claim.App) { Claim = claim, Error = error, File = log, Lease = lease }).Idempotent();
+
+    public static Call RequestPoll(string app) => Of(nameof(RequestPoll), new(app)).Idempotent();
+
+    /// <summary>A <see cref="PollOffer"/>. A long poll.</summary>
+    public static Call ClaimPoll() => Of(nameof(ClaimPoll), new(""));
+
+    /// <param name="heads">The commit of each branch; null if the listing has failed.</param>
+    public static Call EndPoll(PollJob job, Dictionary<string, string>? heads, string? error)
+        => Of(nameof(EndPoll), new(job.App) { Lease = job.Number, Heads = heads, Error = error }).Idempotent();
+
+    /// <exception cref="Refusal">The call was refused.</exception>
+    public static T Read<T>(Answer answer) => answer.Code != Refusal.NoAction ? BuildJson.Default.Decode<T>(answer)
+        : throw TableTransaction.LevelTooLow(ChainLevel.Longevity, BuildService.Feature);
+
+    static Call Of(string action, BuildRequest request)
+        => new(Service, action, Call.Root, "", BuildJson.Default.Encode(request));
+}
+
+/// <summary>The arguments of all <see cref="BuildCalls"/>.</summary>
+sealed record BuildRequest(
+    string App, int Number = 0, int Offset = 0, long? Lease = null, Bytes32? Member = null, string? Text = null,
+    string? Subject = null, string? Error = null, BuildRow? Build = null, BuildClaim? Claim = null,
+    SourceChange? Change = null, AppManifest? Manifest = null, AppFile? File = null,
+    Dictionary<string, string>? Heads = null);
+
+/// <param name="Source">Null if the app has none.</param>
+/// <param name="Problem">Of the last listing of its repository.</param>
+sealed record SourceState(
+    AppSource? Source, IReadOnlyList<BuildRow> Builds, IReadOnlyList<AppSource> Previews, string? LiveCommit,
+    string? Problem);
+
+sealed record BuildList(IReadOnlyList<BuildRow> Items);
+
+/// <param name="Next">The position in the log after the text.</param>
+sealed record BuildProgress(BuildRow Build, string Text, int Next);
+
+sealed record BuildOffer(BuildJob? Job);
+
+/// <param name="DataFrom">The app whose data the preview must get first; null for none.</param>
+sealed record BuildJob(BuildRow Build, AppSource Source, string? DataFrom)
+{
+    public BuildClaim Claim => new(Build.App, Build.Number, Build.Attempt!.Token, Source.Preview is not null);
+}
+
+sealed record PollOffer(PollJob? Job);
+
+/// <param name="Branches">Those to list; empty for all.</param>
+sealed record PollJob(string App, long Number, GitRepository Repository, IReadOnlyList<string> Branches);
+
+[JsonSourceGenerationOptions(
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, IgnoreReadOnlyProperties = true,
+    UseStringEnumConverter = true, Converters = [typeof(MemberKeyConverter)],
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(BuildRequest))]
+[JsonSerializable(typeof(SourceState))]
+[JsonSerializable(typeof(BuildList))]
+[JsonSerializable(typeof(BuildProgress))]
+[JsonSerializable(typeof(BuildOffer))]
+[JsonSerializable(typeof(PollOffer))]
+[JsonSerializable(typeof(RepositoryPoll))]
+sealed partial class BuildJson : JsonSerializerContext;

@@ -1,0 +1,87 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The command line, variables and files of a build. It gets neither the app's secrets nor the repository's.
+/// </summary>
+/// <param name="url">The app's; null if the node has no port for apps.</param>
+sealed class BuildCommand(BuildJob job, string? url)
+{
+    /// <summary>On the sandbox's loopback interface.</summary>
+    public const int ApiPort = 8599;
+
+    public const string OutboundSetting = "quil.builds.outbound";
+
+    /// <summary>Its files are added to the project, unless that has them.</summary>
+    const string Additions = "/run/quil/project";
+
+    const string LoginsFile = "/run/quil/logins.json";
+
+    const string Prelude = $"""
+        for name in .env compose.yaml; do
+          [ ! -e {Additions}/$name ] || [ -e "$0/$name" ] || cat {Additions}/$name >"$0/$name"
+        done
+        cd "$0" && exec "$@"
+        """;
+
+    AppSource Source => job.Source;
+
+    /// <summary>Through a shared cache, a token's build could run code in an administrator's.</summary>
+    public string Cache => $"{Source.App}-{AppPassword.HashOf($"{Source.Seed} {job.Build.IsByAdmin}")[..12]}";
+
+    public IEnumerable<string> Arguments =>
+    [
+        "app", "deploy", NamesFile ? $"./{Path.GetFileName(Source.Path)}" : ".", $"--name={Source.App}",
+        $"--endpoint=http://127.0.0.1:{ApiPort}", "--timeout=60", .. BuildFlags.Of(Source, job.Build),
+    ];
+
+    bool NamesFile => Path.GetExtension(Source.Path) is ".yaml" or ".yml";
+
+    /// <summary>The sandbox words its refusals for apps.</summary>
+    public static string Reword(string line)
+        => line.Replace($"to {OutboundRules.Setting}", $"to {OutboundSetting}", StringComparison.Ordinal);
+
+    public static string? ErrorOf(ProcessExit exit, ProcessLimits limits) => exit.IsSuccess ? null : exit.Cause switch
+    {
+        ExitCause.MemoryLimit => $"it needed more than {limits.MemoryBytes >> 20} MiB of memory; "
+            + "raise quil.builds.memory, or free memory on the member",
+        ExitCause.DiskLimit => $"it wrote more than {limits.DiskBytes >> 20} MiB, or filled the disk; "
+            + "raise quil.builds.disk, or free space on the member",
+        ExitCause.Exited => "its log names the cause",
+        _ => $"it {exit.Message}",
+    };
+
+    /// <param name="spec">As the machine has prepared it.</param>
+    public ProcessSpec Complete(ProcessSpec spec)
+    {
+        var own = new Dictionary<string, string>(spec.Environment)
+        {
+            [GeneratedVariables.Seed] = Source.Seed,
+            [GeneratedVariables.Url] = url ?? "",
+            ["REGISTRY_AUTH_FILE"] = LoginsFile,
+        };
+        var folder = $"./{(NamesFile ? Path.GetDirectoryName(Source.Path) : Source.Path)}";
+        return spec with
+        {
+            Command = [.. AppProcess.Shell(Prelude), folder, .. spec.Command],
+            Environment = own.UnionBy(Source.Variables.Where(one => one.Key != "PATH"), one => one.Key).ToDictionary(),
+            Files = spec.Files
+                .Concat(Files().ToDictionary(one => one.Path, one => Encoding.UTF8.GetBytes(one.Text))).ToDictionary(),
+            Listeners = [ApiPort],
+        };
+    }
+
+    IEnumerable<(string Path, string Text)> Files()
+    {
+        var logins = new JsonObject();
+        foreach (var (registry, login) in Source.Logins)
+            logins[registry] = new JsonObject { ["auth"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(login)) };
+        yield return (LoginsFile, new JsonObject { ["auths"] = logins }.ToJsonString());
+        // A name alone takes its value from the environment, so no value can end up in an image.
+        if (Source.Variables.Count > 0)
+            yield return ($"{Additions}/.env", string.Concat(Source.Variables.Keys.Select(name => name + '\n')));
+        if (job.Build is { Archive: null, Commit: null } && Source.Compose is { } compose)
+            yield return ($"{Additions}/compose.yaml", compose);
+    }
+}

@@ -1,0 +1,119 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Adds builds, and the previews that they need, and drops old ones.</summary>
+sealed class BuildQueue(TableTransaction tx)
+{
+    public const long WaitMaxMs = 6 * TimeSpan.MillisecondsPerHour;
+
+    /// <summary>The app that a branch is deployed as.</summary>
+    /// <exception cref="Refusal">There is none.</exception>
+    public static string TargetOf(AppSource source, string branch, IReadOnlyList<AppSource> previews)
+    {
+        GitNames.RequireBranch(branch);
+        if (source.IsProduction(branch))
+            return source.App;
+        if (source.Previews is null)
+        {
+            throw new Refusal(Refusal.Invalid, $"only the branch {source.Branch ?? "main"} is deployed; "
+                + $"`quil app previews {source.App} on` gives the others URLs of their own");
+        }
+        var name = PreviewRules.NameOf(source.App, branch);
+        return previews.Count(one => one.App != name) < PreviewRules.CountMax ? name : throw new Refusal(
+            Refusal.OverLimit, $"'{source.App}' has {PreviewRules.CountMax} previews, so {branch} gets none; "
+                + $"remove one, as with `quil app rm {previews[0].App}`, and push again");
+    }
+
+    /// <summary>It writes nothing before a refusal.</summary>
+    public BuildRow Submit(BuildRow build)
+    {
+        BuildFlags.Check(build.Flags);
+        var source = AppSource.FindOrNew(tx, build.App);
+        if (build is { Archive: null, Commit: null } && source.Compose is null
+            && !source.Flags.Concat(build.Flags).Select(BuildFlags.NameOf).Contains(BuildFlags.Image))
+            throw new Refusal(Refusal.Invalid, "the app has neither a Compose file nor an image; upload its source");
+        if (build.Branch is { } branch && TargetOf(source, branch, PreviewRules.Of(tx, source.App)) is var target
+            && target != source.App)
+            source = RenewPreview(target, new(source.App, branch, tx.Now + PreviewRules.LifetimeMs, build.IsFetched));
+        source.Save(tx);
+        return Add(build with { App = source.App });
+    }
+
+    /// <summary>Repeating a token's build does not make it an administrator's.</summary>
+    public BuildRow Repeat(BuildRow request, bool approves)
+    {
+        BuildFlags.Check(request.Flags);
+        var old = BuildRows.Require(tx, request.App, request.Number);
+        if (approves && old.State != BuildState.Held)
+            throw new Refusal(AppCalls.Conflict, $"build {old.Number} of '{old.App}' does not wait for approval");
+        if (old.Archive is not null && tx.Rows[AppRows.ManifestKey(old.Id)] is null)
+            throw new Refusal(AppCalls.Conflict, $"the source of build {old.Number} is no longer kept; push it again");
+        // The --public of an earlier build must not undo a later decision.
+        var isPending = old.State != BuildState.Deployed && BuildRows.Newest(tx, old.App)!.Id == old.Id;
+        var flags = old.Flags.Where(one => BuildFlags.IsLasting(one) || (isPending && one != BuildFlags.DryRun));
+        return Add(new(old.App, request.Caller)
+        {
+            IsByAdmin = old.IsByAdmin && request.IsByAdmin,
+            Flags = BuildFlags.Merge(flags, request.Flags),
+            Archive = old.Archive,
+            Branch = old.Branch,
+            Commit = old.Commit,
+            Subject = old.Subject,
+            Approved = approves ? old.Number : null,
+        });
+    }
+
+    public BuildRow End(BuildRow build, BuildState state, string? error)
+    {
+        BuildRows.TrimLog(tx, build, build.Log is null ? BuildRows.InlineLogChars : 0);
+        build = BuildRows.Save(tx, build with { State = state, Error = error, Ended = tx.Now });
+        DropSources(build.App);
+        // Later pushes need the same flags.
+        if (state == BuildState.Deployed && build.IsByAdmin && AppSource.Require(tx, build.App) is var source)
+            (source with { Flags = BuildFlags.Of(source, build).FindAll(BuildFlags.IsLasting) }).Save(tx);
+        return build;
+    }
+
+    BuildRow Add(BuildRow build)
+    {
+        var earlier = BuildRows.Of(tx, build.App);
+        build = BuildRows.Save(tx, build with
+        {
+            Number = (earlier.LastOrDefault()?.Number ?? 0) + 1,
+            Id = tx.NextNumber(),
+            Created = tx.Now,
+            Deadline = tx.Now + WaitMaxMs,
+        });
+        if (build.Archive is { } archive)
+            BuildRows.KeepFile(tx, build.Id, build.App, archive);
+        foreach (var old in earlier.Where(one => one.State == BuildState.Waiting && one.IsDryRun == build.IsDryRun))
+            End(old, BuildState.Replaced, $"build {build.Number} has replaced it");
+        var excess = earlier.Count + 1 - BuildRows.KeptCount;
+        foreach (var old in earlier.Where(one => !one.IsOpen && one.Number != build.Approved).Take(excess))
+            BuildRows.Remove(tx, old);
+        return build;
+    }
+
+    /// <summary>Only the newest build and the last one that was deployed can be repeated.</summary>
+    void DropSources(string app)
+    {
+        var all = BuildRows.Of(tx, app);
+        var deployed = all.FindLast(static one => one.State == BuildState.Deployed);
+        foreach (var old in all.SkipLast(1).Where(one => !one.IsOpen && one.Id != deployed?.Id))
+            AppRows.RemoveManifest(tx, old.Id);
+    }
+
+    AppSource RenewPreview(string name, PreviewMark mark)
+    {
+        var source = AppSource.FindOrNew(tx, name);
+        var isTaken = source.Preview is { } known ? (known.Parent, known.Branch) != (mark.Parent, mark.Branch)
+            : (AppSource.Find(tx, name), AppRows.Find(tx, name), DatabaseRows.Find(tx, name)) != default;
+        if (isTaken)
+            throw new Refusal(AppCalls.Conflict, $"another app has the preview's name '{name}'; rename the branch");
+        tx.ClearAlarm(source.Preview?.Expires ?? 0, PreviewRules.Alarm, name);
+        tx.SetAlarm(mark.Expires, PreviewRules.Alarm, name);
+        tx.Put(PreviewRules.IndexOf(mark.Parent) + name, name);
+        return source with { Preview = mark with { Given = source.Preview?.Given ?? [] } };
+    }
+}

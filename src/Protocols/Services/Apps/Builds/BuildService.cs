@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The table service for <see cref="BuildCalls"/>.</summary>
+sealed class BuildService(TableTransaction tx, Input input)
+{
+    public const string Feature = "a build on a member";
+    const int LatestMax = 20;
+
+    static readonly TimeSpan WorkWait = TimeSpan.FromSeconds(20), LogWait = TimeSpan.FromSeconds(2);
+
+    readonly BuildRequest _request = BuildJson.Default.Decode<BuildRequest>(input);
+    readonly BuildQueue _queue = new(tx);
+    readonly BuildLeases _leases = new(tx);
+
+    string App => _request.App;
+
+    BuildRow Named => BuildRows.Require(tx, App, _request.Number);
+
+    BuildRow Held => BuildRows.RequireHeld(tx, _request.Claim!);
+
+    public JsonObject Run(string action)
+    {
+        if (action is not (nameof(BuildCalls.Describe) or nameof(BuildCalls.Latest)))
+            tx.RequireLevel(ChainLevel.Longevity, Feature);
+        return action switch
+        {
+            nameof(BuildCalls.Describe) => Reply(Describe()),
+            nameof(BuildCalls.Latest) => Reply(Latest()),
+            nameof(BuildCalls.Configure) => Reply(Configure()),
+            nameof(BuildCalls.Submit) => Reply(Submit()),
+            nameof(BuildCalls.Repeat) => Reply(_queue.Repeat(_request.Build!, approves: false)),
+            nameof(BuildCalls.Approve) => Reply(_queue.Repeat(_request.Build!, approves: true)),
+            nameof(BuildCalls.Cancel) => Reply(_leases.Cancel(Named)),
+            nameof(BuildCalls.Follow) => Reply(Follow(Named)),
+            nameof(BuildCalls.Watch) => Reply(Watch()),
+            nameof(BuildCalls.Claim)
+                => Reply(new BuildOffer(_leases.Claim(_request.Member!.Value, _request.Text!, _request.Error))),
+            nameof(BuildCalls.Report) => Do(() => _leases.Renew(Held, _request)),
+            nameof(BuildCalls.Review) => Do(() => BuildRights.Review(tx, _request.Claim!, _request.Manifest!)),
+            nameof(BuildCalls.Finish) => Do(() => _leases.Finish(Held, _request)),
+            nameof(BuildCalls.RequestPoll) => Do(() => RepositoryPoll.Request(tx, App)),
+            nameof(BuildCalls.ClaimPoll) => Reply(ClaimPoll()),
+            nameof(BuildCalls.EndPoll) => Do(() => RepositoryPolls.End(tx, _request)),
+            _ => throw Refusal.UnknownAction(action),
+        };
+    }
+
+    static JsonObject Reply<T>(T value) => BuildJson.Default.ToOutput(value);
+
+    static JsonObject Do(Action change)
+    {
+        change();
+        return [];
+    }
+
+    SourceState Describe() => new(
+        AppSource.Find(tx, App), BuildRows.Of(tx, App), PreviewRules.Of(tx, App),
+        AppRows.Find(tx, App) is { } app && ProcessRows.Plan(tx, app.Serial) is not { Live: null }
+            ? AppRows.Version(tx, app.Serial, app.Version).Commit : null,
+        RepositoryPoll.Find(tx, App)?.Problem);
+
+    BuildList Latest() => new(
+    [
+        .. tx.Rows.Under(AppSource.Prefix).Select(row => BuildRows.Newest(tx, row.Key[AppSource.Prefix.Length..]))
+            .OfType<BuildRow>().OrderByDescending(static one => one.Id).Take(LatestMax),
+    ]);
+
+    SourceState Configure()
+    {
+        SourceEditor.Apply(tx, App, _request.Change!, _request.Text!);
+        return Describe();
+    }
+
+    BuildRow Submit() => _request.Lease is not { } lease || UploadLeases.TryEnd(tx, lease)
+        ? _queue.Submit(_request.Build!) : throw new Refusal(AppCalls.Conflict, "the upload has expired; try again");
+
+    BuildProgress Follow(BuildRow build)
+    {
+        var (text, next) = BuildRows.ReadLog(tx, build, _request.Offset);
+        if (build.IsOpen && text == "")
+            tx.Waits = (BuildRows.KeyOf(App, build.Number), LogWait);
+        return new(build, text, next);
+    }
+
+    BuildList Watch()
+    {
+        List<BuildRow> waiting = [.. _leases.Claimable().Take(1)];
+        if (waiting is [])
+            tx.Waits = (BuildRows.QueuePrefix, WorkWait);
+        return new(waiting);
+    }
+
+    PollOffer ClaimPoll()
+    {
+        var job = RepositoryPolls.Claim(tx);
+        if (job is null)
+            tx.Waits = (RepositoryPoll.DuePrefix, WorkWait);
+        return new(job);
+    }
+}

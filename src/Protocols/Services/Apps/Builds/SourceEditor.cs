@@ -1,0 +1,112 @@
+using System.Text;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Checks and applies an administrator's <see cref="SourceChange"/>.</summary>
+static class SourceEditor
+{
+    const int ComposeCharsMax = 128 << 10, LineCharsMax = 1_000, ListMax = 64;
+
+    public static void Apply(TableTransaction tx, string app, SourceChange change, string caller)
+    {
+        var old = AppSource.FindOrNew(tx, app);
+        if (old.Preview is { } mark)
+            throw new Refusal(Refusal.Invalid, $"a preview takes these settings from '{mark.Parent}'");
+        Check(change);
+        tx.RequireAdminSpace();
+        if (change.EndsPreviews)
+            PreviewRules.Of(tx, app).ForEach(preview => AppCopies.RemovePreview(tx, preview.App));
+        var source = old with
+        {
+            Flags = change.Flags?.Where(BuildFlags.IsLasting).ToList() ?? old.Flags,
+            Path = Changed(old.Path, change.Path),
+            Compose = Changed(old.Compose, change.Compose),
+            Branch = Changed(old.Branch, change.Branch),
+            Variables = Merged(old.Variables, change.Variables, ManifestRules.IsIdentifier),
+            Logins = Merged(old.Logins, change.Logins, static host => Input.IsName(host, 253, ".-:")),
+            Previews = change.EndsPreviews ? null : change.Previews is { } on ? Checked(tx, old, on) : old.Previews,
+            Repository = change.Repository switch
+            {
+                null => old.Repository,
+                "" => null,
+                var url => new(url, Changed(null, change.Token), old.Repository?.HookSecret ?? AppSource.NewSecret(tx)),
+            },
+        };
+        source.Save(tx);
+        Reschedule(tx, source, change, caller);
+    }
+
+    static void Reschedule(TableTransaction tx, AppSource source, SourceChange change, string caller)
+    {
+        if (change.Repository is not null)
+            RepositoryPoll.Remove(tx, source.App);
+        if (source.Repository is null)
+            return;
+        var poll = RepositoryPoll.Find(tx, source.App)
+            ?? new(0, 0) { ConnectedBy = caller, Flags = [.. (change.Flags ?? []).Except(source.Flags)] };
+        // A listing that is under way has used the old settings.
+        tx.Put(RepositoryPoll.Prefix + source.App, poll with { Applied = tx.NextNumber() });
+        RepositoryPoll.Request(tx, source.App);
+    }
+
+    static string? Changed(string? old, string? given) => given is "" ? null : given ?? old;
+
+    static bool IsLine(string? text) => text is { Length: <= LineCharsMax } && !text.Any(char.IsControl);
+
+    static void Check(SourceChange change)
+    {
+        BuildFlags.Check(change.Flags ?? []);
+        if (change.Repository is not [_, ..]
+            && change.Flags?.FirstOrDefault(one => !BuildFlags.IsLasting(one)) is { } odd)
+            throw new Refusal(Refusal.Invalid, $"{odd} is not kept for later builds; pass it to one build");
+        if (change.Branch is [_, ..] branch)
+            GitNames.RequireBranch(branch);
+        if (change.Path is [_, ..] path && (!IsLine(path) || AppPaths.Normalize(path) is null))
+            throw Input.Wrong("the path", "a folder or a Compose file within the source, such as apps/shop");
+        if (change.Compose?.Length > ComposeCharsMax)
+            throw Input.Wrong("the Compose file", $"at most {ComposeCharsMax >> 10} KiB");
+        if (change.Token is [_, ..] && (!IsLine(change.Token) || change.Repository is not [_, ..]))
+            throw Input.Wrong("the token", "one line, and sent with the repository's URL");
+        if (change.Repository is [_, ..] text && !(IsLine(text) && text.StartsWith("http", StringComparison.Ordinal)
+            && Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Query == ""
+            && OutboundOrigin.Of(url) is not null))
+            throw Input.Wrong("the repository", "a URL such as https://git.example/team/shop.git, without a password");
+    }
+
+    /// <summary>No message repeats a name, since a common mistake is to pass NAME=VALUE.</summary>
+    static Dictionary<string, string> Merged(
+        IReadOnlyDictionary<string, string> old, IReadOnlyDictionary<string, string?>? changes,
+        Func<string, bool> isName)
+    {
+        var merged = old.ToDictionary();
+        foreach (var (name, value) in changes ?? new Dictionary<string, string?>())
+        {
+            if (!isName(name) || value?.Contains('\0') == true)
+                throw Input.Wrong("a variable or login", "text under a name such as API_KEY or registry.example");
+            if (value is null)
+                merged.Remove(name);
+            else
+                merged[name] = value;
+        }
+        return merged.Sum(one => one.Key.Length + Encoding.UTF8.GetByteCount(one.Value)) <= AppSecrets.BytesMax ? merged
+            : throw new Refusal(Refusal.OverLimit, $"the variables may total at most {AppSecrets.BytesMax >> 10} KiB");
+    }
+
+    static PreviewSettings Checked(TableTransaction tx, AppSource old, PreviewSettings settings)
+    {
+        AppRows.Require(tx, old.App);
+        if (settings.DataFrom is { } origin)
+            DatabaseRows.Require(tx, origin);
+        if (settings.Shared.Count > ListMax || !settings.Shared.All(IsLine))
+            throw Input.Wrong("the shared names", $"at most {ListMax} names of variables, secrets or registries");
+        if (settings.Outbound.Count > ListMax
+            || !settings.Outbound.All(static one => IsLine(one) && OutboundOrigin.Parse(one) is not null))
+            throw Input.Wrong("each outbound entry", OutboundOrigin.Forms);
+        return settings with
+        {
+            Variables = Merged(new Dictionary<string, string>(), settings.Variables!, ManifestRules.IsIdentifier),
+            Password = old.Previews?.Password ?? AppSource.NewSecret(tx),
+        };
+    }
+}

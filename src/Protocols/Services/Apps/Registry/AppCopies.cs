@@ -1,0 +1,69 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Keeps previews and branches closed at every deploy, and removes what builds leave with their app.</summary>
+static class AppCopies
+{
+    public static AppManifest Confine(TableTransaction tx, AppManifest manifest)
+    {
+        if (AppSource.Find(tx, manifest.Name)?.Preview is { Parent: var parent })
+        {
+            return PreviewRules.Confine(
+                manifest, AppRows.Manifest(tx, AppRows.Require(tx, parent)), AppSource.Require(tx, parent).Previews!);
+        }
+        return AppRows.Find(tx, manifest.Name) is { IsClosed: true } branch
+            ? PreviewRules.Close(manifest, [.. manifest.Outbound.Intersect(AppRows.Manifest(tx, branch).Outbound)])
+            : manifest;
+    }
+
+    public static string[] NotesOn(TableTransaction tx, AppRow app)
+    {
+        const string Lacks = "gets no bindings, triggers, hosts, TCP ports or outbound access from its files";
+        return AppSource.Find(tx, app.Name)?.Preview is not null ? [$"a preview {Lacks}"]
+            : app.IsClosed == true ? [$"a branch {Lacks}, until you run `quil app unseal {app.Name}` and deploy"] : [];
+    }
+
+    /// <summary>Gives a preview its password, and the secrets that an administrator has named.</summary>
+    public static AppRow Equip(TableTransaction tx, AppRow app)
+    {
+        if (AppSource.Find(tx, app.Name) is not { Preview: { } mark } source)
+            return app;
+        var settings = AppSource.Require(tx, mark.Parent).Previews!;
+        var shared = AppSecrets.Of(tx, AppRows.Require(tx, mark.Parent)).IntersectBy(settings.Shared, one => one.Key);
+        var given = settings.Variables.UnionBy(shared, static one => one.Key).ToDictionary();
+        var own = AppSecrets.Of(tx, app).ExceptBy(mark.Given, static one => one.Key);
+        AppSecrets.Save(tx, app, given.UnionBy(own, static one => one.Key).ToDictionary());
+        (source with { Preview = mark with { Given = [.. given.Keys] } }).Save(tx);
+        return app.Version == 0 ? app with { PasswordHash = AppPassword.HashOf(settings.Password!) } : app;
+    }
+
+    /// <summary>Does nothing unless the app is marked as a preview.</summary>
+    public static void RemovePreview(TableTransaction tx, string name)
+    {
+        if (AppSource.Find(tx, name)?.Preview is null)
+            return;
+        if (AppRows.Find(tx, name) is { } app)
+            new VersionSwitch(tx, app).Remove();
+        OnAppRemoved(tx, name, withData: true);
+    }
+
+    /// <returns>Notes for the user; empty if the app has left nothing.</returns>
+    public static string[] OnAppRemoved(TableTransaction tx, string name, bool withData)
+    {
+        if (AppSource.Find(tx, name) is not { } source)
+            return DatabaseRetention.OnAppRemoved(tx, name, withData);
+        PreviewRules.Of(tx, name).ForEach(preview => RemovePreview(tx, preview.App));
+        BuildRows.Of(tx, name).ForEach(build => BuildRows.Remove(tx, build));
+        RepositoryPoll.Remove(tx, name);
+        tx.Remove(AppSource.Prefix + name);
+        if (source.Preview is { } mark)
+        {
+            tx.Remove(PreviewRules.IndexOf(mark.Parent) + name);
+            tx.ClearAlarm(mark.Expires, PreviewRules.Alarm, name);
+        }
+        var notes = DatabaseRetention.OnAppRemoved(tx, name, withData || source.Preview is not null);
+        // The generated passwords protect the data that is kept.
+        if (DatabaseRows.Find(tx, name) is not null)
+            new AppSource(name, source.Seed).Save(tx);
+        return [.. notes, "its builds, their settings and its previews are deleted"];
+    }
+}

@@ -1,0 +1,94 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>What the builds of an app need beside its files. It may exist before the app. Property names are a stored
+/// format.</summary>
+/// <param name="Seed">For <see cref="GeneratedVariables"/>.</param>
+sealed record AppSource(string App, string Seed)
+{
+    public const string Prefix = "app-source/";
+
+    /// <summary>See <see cref="BuildFlags"/>.</summary>
+    public IReadOnlyList<string> Flags { get => field ?? []; init; }
+
+    /// <summary>The folder or Compose file within the source; null for its root.</summary>
+    public string? Path { get; init; }
+
+    /// <summary>They take the place of a developer's shell and .env.</summary>
+    public IReadOnlyDictionary<string, string> Variables { get => field ?? new Dictionary<string, string>(); init; }
+
+    /// <summary><c>USER:PASSWORD</c>, by registry.</summary>
+    public IReadOnlyDictionary<string, string> Logins { get => field ?? new Dictionary<string, string>(); init; }
+
+    /// <summary>The source of those builds that have no files.</summary>
+    public string? Compose { get; init; }
+
+    /// <summary>The Git branch of the app itself; null for main or master.</summary>
+    public string? Branch { get; init; }
+
+    public GitRepository? Repository { get; init; }
+
+    /// <summary>Null if other branches are not deployed.</summary>
+    public PreviewSettings? Previews { get; init; }
+
+    /// <summary>Only this mark allows the app and its data to be removed unasked.</summary>
+    public PreviewMark? Preview { get; init; }
+
+    public static AppSource? Find(TableTransaction tx, string app) => tx.Get<AppSource>(Prefix + app);
+
+    public static AppSource Require(TableTransaction tx, string app) => Find(tx, app) ?? throw new Refusal(
+        BuildRows.NoSuchBuild, $"no member has built '{app}'; push to it, or run `quil app deploy --remote`");
+
+    public static AppSource FindOrNew(TableTransaction tx, string app)
+    {
+        const int SourcesMax = 10_000;
+        if (Find(tx, app) is { } known)
+            return known;
+        if (!AppNames.IsValid(app))
+            throw Input.Wrong("the name of an app", $"up to {AppNames.CharsMax} letters, digits and inner hyphens");
+        tx.RequireFewer(Prefix, SourcesMax, "apps with builds");
+        tx.RequireAdminSpace();
+        return new(app, NewSecret(tx));
+    }
+
+    public static string NewSecret(TableTransaction tx) => Convert.ToHexStringLower(tx.RandomBytes(16));
+
+    public bool IsProduction(string branch) => Branch is null ? branch is "main" or "master" : branch == Branch;
+
+    public void Save(TableTransaction tx) => tx.Put(Prefix + App, this);
+
+    public override string ToString() => App;
+}
+
+/// <param name="Token">A password, or <c>USER:PASSWORD</c>; null for a public repository.</param>
+sealed record GitRepository(string Url, string? Token, string HookSecret)
+{
+    public override string ToString() => Url;
+}
+
+/// <summary>What the previews of an app get.</summary>
+sealed record PreviewSettings
+{
+    /// <summary>The app whose data each new preview starts with; null for none.</summary>
+    public string? DataFrom { get; init; }
+
+    /// <summary>The names of the app's variables, secrets and registries that previews get too.</summary>
+    public IReadOnlyList<string> Shared { get => field ?? []; init; }
+
+    /// <summary>The origins that previews may reach.</summary>
+    public IReadOnlyList<string> Outbound { get => field ?? []; init; }
+
+    /// <summary>Variables for previews only. Responses have empty values.</summary>
+    public IReadOnlyDictionary<string, string> Variables { get => field ?? new Dictionary<string, string>(); init; }
+
+    /// <summary>Generated; a request cannot set it.</summary>
+    public string? Password { get; init; }
+}
+
+/// <param name="IsFetched">Whether its branch is in the parent's repository.</param>
+sealed record PreviewMark(string Parent, string Branch, long Expires, bool IsFetched)
+{
+    /// <summary>The names of the secrets that its last deploy gave it.</summary>
+    public IReadOnlyList<string> Given { get => field ?? []; init; }
+}

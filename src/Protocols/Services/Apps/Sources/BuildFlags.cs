@@ -1,0 +1,61 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The options of <c>quil app deploy</c> that a build takes, each as one word such as
+/// <c>--volume=/data</c>.</summary>
+static class BuildFlags
+{
+    public const string DryRun = "--dry-run", Public = "--public", Private = "--private", Image = "--image";
+    public const string Reset = "--reset-flags";
+    const int CountMax = 32, CharsMax = 300;
+
+    /// <summary>These are not kept with the source. Repeating one could undo a later decision.</summary>
+    static readonly string[] ForOneBuild = [Public, Private, DryRun, "--pull", "--force", Reset];
+
+    static readonly string[] Switches = [.. ForOneBuild, "--database", "--no-build"];
+    static readonly string[] WithValue = [Image, "--volume", "--with", "--web", "--file", "--profile"];
+
+    public static string NameOf(string flag) => flag.Split('=')[0];
+
+    public static bool IsLasting(string flag) => !ForOneBuild.Contains(flag);
+
+    public static void Check(IReadOnlyList<string> flags)
+    {
+        if (flags.Count > CountMax || !flags.All(IsValid))
+        {
+            throw Input.Wrong("the flags of a build",
+                $"up to {CountMax} of {string.Join(", ", Switches.Concat(WithValue.Select(one => $"{one}=VALUE")))}");
+        }
+    }
+
+    public static List<string> Merge(IEnumerable<string> earlier, IReadOnlyList<string> later)
+        => [.. earlier.Where(one => !later.Select(NameOf).Contains(NameOf(one))), .. later];
+
+    public static List<string> Of(AppSource source, BuildRow build)
+        => Merge(build.Flags.Contains(Reset) ? [] : source.Flags, build.Flags);
+
+    /// <summary>Those that give a new app the data and the services of this one.</summary>
+    public static IEnumerable<string> Of(AppProcess? process) => process switch
+    {
+        null => [],
+        { IsCompose: true, Stack.Choices: var choices } =>
+        [
+            .. Each("--web", choices?.Web is { } web ? [web] : []),
+            .. Each("--file", choices?.Files),
+            .. Each("--profile", choices?.Profiles),
+        ],
+        _ =>
+        [
+            .. Enumerable.Repeat("--database", process.HasDatabase ? 1 : 0),
+            .. Each("--volume", ImageStack.VolumesOf(process)),
+            .. Each("--with", AddOns.In(process).Select(static one => one.Name)),
+        ],
+    };
+
+    static IEnumerable<string> Each(string name, IEnumerable<string>? values)
+        => values?.Select(value => $"{name}={value}") ?? [];
+
+    static bool IsValid(string? flag) => flag is { Length: <= CharsMax } && !flag.Any(char.IsControl)
+        && (Switches.Contains(flag) || (flag.Split('=', 2) is [var name, [_, ..]] && WithValue.Contains(name)));
+}

@@ -1,0 +1,51 @@
+using System.Text;
+using QuilActors.Crypto.Linux;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The files with which the command <c>buildah</c> works in a build's sandbox, or says why it cannot.
+/// </summary>
+/// <param name="chosen">The program that the settings name; null for the one on the path.</param>
+/// <param name="idProblem">See <see cref="SubordinateIds.Problem"/>.</param>
+/// <param name="mirror">Of Docker Hub; null for none.</param>
+sealed class BuildahSetup(string? chosen, string? idProblem, OutboundOrigin? mirror)
+{
+    const string Missing = "a Dockerfile needs buildah on the member; run `apt install buildah` there, "
+        + "or correct quil.builds.buildah";
+
+    /// <summary>Null if it cannot run.</summary>
+    public string? Program => idProblem is not null ? null
+        : chosen is null ? Programs.Find("buildah", Programs.SearchPath).FirstOrDefault() : Inodes.RealPath(chosen);
+
+    /// <summary>Cache mounts lie in <c>TMPDIR</c>.</summary>
+    string Script => Program is not { } program ? $"echo {Quote(idProblem ?? Missing)}; exit 1" : $"""
+        export BUILDAH_ISOLATION=chroot _CONTAINERS_USERNS_CONFIGURED=done
+        export XDG_RUNTIME_DIR=/tmp/buildah TMPDIR=$HOME/buildah
+        mkdir -p $XDG_RUNTIME_DIR $TMPDIR
+        program={Quote(program)} driver=overlay
+        [ "$(stat -fc %T $HOME)" != overlayfs ] || driver=vfs
+        "$program" --root $HOME/containers --runroot $XDG_RUNTIME_DIR/run --storage-driver $driver "$@" && exit
+        case $("$program" --version) in "buildah version 1."[23]?.*)
+          echo "note: this old buildah may fail on here-documents, COPY --link and secret mounts;" \
+            "quil.builds.buildah can name a newer one"
+        esac
+        exit 1
+        """;
+
+    string Registries => "unqualified-search-registries = ['docker.io']\n" + (mirror is null ? "" : $"""
+        [[registry]]
+        prefix = 'docker.io'
+        location = '{$"{mirror}".Split("://")[1]}'
+        insecure = {(mirror.Scheme == "http" ? "true" : "false")}
+        """);
+
+    public Dictionary<string, byte[]> Files() => new Dictionary<string, string>
+    {
+        ["/run/quil/bin/buildah"] = $"#!/bin/sh\n{Script}",
+        ["/etc/containers/registries.conf"] = Registries,
+        // As under Docker, images need no signature.
+        ["/etc/containers/policy.json"] = """{"default":[{"type":"insecureAcceptAnything"}]}""",
+    }.ToDictionary(static one => one.Key, static one => Encoding.UTF8.GetBytes(one.Value + '\n'));
+
+    static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}
