@@ -10,8 +10,8 @@ const result = { errors: [], requests: [] };
 /** A node that is busy refuses the first request of two kinds, and its events never come. */
 async function openBusy(page, url) {
   const refusal = { status: 503, json: { error: { message: "the chain is being read" } } };
-  await page.route("**/api/v1/events", () => undefined);
-  for (const path of ["session", "token"])
+  await page.route("**/api/v1/events?*", () => undefined);
+  for (const path of ["session?*", "token"])
     await page.route(`**/api/v1/${path}`, route => route.fulfill(refusal), { times: 1 });
   await page.goto(url);
   await page.waitForSelector("header .pill:not(:empty)");
@@ -52,7 +52,7 @@ await withBrowser(async newPage => {
   result.peers = await page.locator(".peers tbody tr").count();
   result.twentyUpdates = await page.evaluate(() => new Promise(resolve => {
     let count = 0, first = 0;
-    const source = new EventSource("/api/v1/events");
+    const source = new EventSource(`/api/v1/events?csrf=${JSON.parse(localStorage["quil-session"]).csrf}`);
     source.addEventListener("overview", () => {
       first ||= performance.now();
       if (++count > 20) { source.close(); resolve(performance.now() - first); }
@@ -112,7 +112,7 @@ await withBrowser(async newPage => {
   result.letter = await page.textContent(".letters tbody tr");
   await page.click("button[data-action='stop']");
   result.armed = await page.textContent("button[data-action='stop']");
-  await page.click("header button");
+  await page.click("header [title='switch theme']");
   if (pictures) await page.screenshot({ path: `${pictures}/actors-light.png` });
   await page.click("nav a[href='/machines']");
   await page.waitForSelector(".machines tbody tr:nth-child(3)");
@@ -146,7 +146,7 @@ await withBrowser(async newPage => {
     if (pictures) await page.screenshot({ path: `${pictures}/${name}-narrow.png`, fullPage: true });
   }
   const token = await page.evaluate(async () => {
-    const { csrf } = await (await fetch("/api/v1/session")).json();
+    const { csrf } = JSON.parse(localStorage["quil-session"]);
     const answer = await fetch("/api/v1/session/token", { method: "POST", headers: { "x-quil-csrf": csrf } });
     return (await answer.json()).token;
   });

@@ -138,11 +138,32 @@ export function describe(error: unknown): string {
 }
 
 /** The browser session: its CSRF token, whether the node allows writes, and whether it runs as a cluster. */
-export interface Session { csrf: string; allowWrite: boolean; hasCluster: boolean }
+export interface Session { csrf: string; allowWrite: boolean; hasCluster: boolean; scope?: string }
 export const session: Session = { csrf: "", allowWrite: false, hasCluster: false };
 
+/** Browsers send a cookie to every port of a host, where apps listen too. So each request also needs the CSRF token,
+ * which only this origin can read. */
+const sessionKey = "quil-session";
+
+/** The only app of a session that a deploy token has opened. */
+export const onlyApp = () => session.scope?.split(":").at(1);
+
+export function may(right: "read" | "deploy" | "all"): boolean {
+  return (session.scope ?? "all") === "all" || right === (onlyApp() ? "deploy" : "read");
+}
+
+export async function signIn(token: string): Promise<void> {
+  localStorage.setItem(sessionKey, JSON.stringify(await post<Session>("session?bound=true", { token })));
+}
+
+export function signOut(): void {
+  localStorage.removeItem(sessionKey);
+  location.reload();
+}
+
 export async function get<T>(path: string): Promise<T> {
-  const answer = await fetch(`/api/v1/${path}`, { headers: { accept: "application/json" } });
+  const headers = { accept: "application/json", "x-quil-csrf": session.csrf };
+  const answer = await fetch(`/api/v1/${path}`, { headers });
   await check(answer);
   return answer.json();
 }
@@ -163,7 +184,7 @@ export async function send(method: string, path: string, body?: Blob): Promise<v
 
 /** Reads a stream of JSON lines until it ends or `signal` ends it. */
 export async function lines<T>(path: string, signal: AbortSignal, onLine: (line: T) => void): Promise<void> {
-  const answer = await fetch(`/api/v1/${path}`, { signal });
+  const answer = await fetch(`/api/v1/${path}`, { signal, headers: { "x-quil-csrf": session.csrf } });
   await check(answer);
   const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
@@ -181,12 +202,13 @@ export async function openSession(): Promise<boolean> {
   if (token !== null) {
     // A 401 is harmless if this browser has already used the token. After any other error the token stays in the URL
     // for the next attempt.
-    await post("session", { token }).catch(error => {
+    await signIn(token).catch(error => {
       if (!(error instanceof ApiError && error.status === 401))
         throw error;
     });
     history.replaceState(null, "", location.pathname);
   }
+  Object.assign(session, JSON.parse(localStorage.getItem(sessionKey) ?? "{}"));
   Object.assign(session, await get<Session>("session"));
   return session.csrf !== "";
 }

@@ -1,5 +1,6 @@
-import { get, post } from "./api";
+import { get, may, post } from "./api";
 import { AppActor, AppDetail, AppNode, AppVersion, Paged, totals } from "./app-api";
+import { AppControls } from "./app-controls";
 import { jobsOf } from "./app-jobs";
 import { AppLog } from "./app-log";
 import { DatabaseCard, instancesOf } from "./app-processes";
@@ -28,6 +29,7 @@ export class AppPanel {
   private readonly database = new DatabaseCard("Database");
   private readonly volume = new DatabaseCard("Volume");
   private readonly lists: Record<ListName, ServiceCard<unknown>>;
+  private readonly controls: ServiceCard<unknown>[];
   readonly root: HTMLElement;
   private detail?: AppDetail;
 
@@ -43,6 +45,7 @@ export class AppPanel {
       letters: new ServiceCard(this.deadLetters()), jobs: new ServiceCard(jobsOf(name)),
     };
     [instances, services, ports, schedules, letters, jobs].forEach(one => one.root.classList.add("wide"));
+    this.controls = new AppControls(name, detail, reload).cards;
     const optional = [instances, services, ports, schedules, this.database, this.volume].map(one => one.root);
     optional.forEach(one => one.hidden = true);
     this.root = el("div", { class: "app-panel" },
@@ -51,6 +54,7 @@ export class AppPanel {
       card("Nodes", "", this.nodes.root), this.usage.root, ...optional, this.log.root, versions.root,
       card("Settings", "app-settings", this.settings.root), card("Triggers", "", this.triggers.root),
       actors.root, letters.root, jobs.root);
+    this.log.root.after(...this.controls.map(one => one.root));
   }
 
   /** The log and the plots are loaded independently, because they need no quorum. */
@@ -60,7 +64,7 @@ export class AppPanel {
 
   private async loadDetail(): Promise<void> {
     this.show(await get<AppDetail>(`apps/${this.name}`));
-    for (const list of Object.values(this.lists)) {
+    for (const list of [...Object.values(this.lists), ...this.controls]) {
       if (this.root.isConnected && !list.root.hidden)
         await list.load();
     }
@@ -90,7 +94,8 @@ export class AppPanel {
     services.root.hidden = !detail.instances?.services;
     ports.root.hidden = !detail.ports;
     schedules.root.hidden = !detail.schedules;
-    actors.root.hidden = jobs.root.hidden = isProcess;
+    actors.root.hidden = jobs.root.hidden = isProcess || !may("all");
+    letters.root.hidden = !may("all");
     letters.root.classList.toggle("wide", !isProcess);
     this.database.show(volume ? undefined : database);
     this.volume.show(volume);
@@ -104,7 +109,7 @@ export class AppPanel {
       ],
       cells: one => [one.isLive ? el("b", {}, `${one.version} (live)`) : one.version, time(one.deployed), one.user],
       acts: ({ version, isLive }) => isLive ? [] : [{
-        name: "make live", warning: "this version's code, site and settings go live on all nodes",
+        name: "make live", needs: "deploy", warning: "this version's code, site and settings go live on all nodes",
         run: () => post(`apps/${this.name}/rollback?version=${version}`).then(this.reload),
       }],
     };

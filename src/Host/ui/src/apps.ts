@@ -1,9 +1,11 @@
 import "./apps.css";
-import { get, post } from "./api";
-import { App, Paged, totals } from "./app-api";
+import { get, may, onlyApp, post } from "./api";
+import { App, AppDetail, Paged, totals } from "./app-api";
+import { buildsOf } from "./app-builds";
 import { jobsOf } from "./app-jobs";
 import { AppPanel } from "./app-panel";
 import { formationText, stateLabel } from "./app-processes";
+import { newApp } from "./app-source";
 import { el } from "./dom";
 import { group } from "./format";
 import { Action, ServiceCard } from "./service-card";
@@ -11,10 +13,11 @@ import { Action, ServiceCard } from "./service-card";
 /** The list of apps, the details of the one that the URL selects, and the jobs of commands. */
 export class Apps {
   private readonly list = new ServiceCard<App & { isSelected: boolean }>({
-    title: "Apps", empty: "No apps yet. Create one with: quil app new hello && quil app deploy hello",
+    title: "Apps", empty: "No apps yet. Create one here, or with: quil app new hello && quil app deploy hello",
     columns: ["app", "state", "version", "nodes", "instances", "calls", "errors", "address"],
+    add: newApp,
     from: async cursor => {
-      const page = await get<Paged<App>>(cursor ? `apps?cursor=${encodeURIComponent(String(cursor))}` : "apps");
+      const page = await listApps(cursor);
       this.select(page.items.map(app => app.name));
       return [page.items.map(app => ({ ...app, isSelected: app.name === this.panel?.name })), page.next];
     },
@@ -30,7 +33,8 @@ export class Apps {
     acts: app => app.formation && !app.isDisabled ? [restartOf(app), switchOf(app)] : [switchOf(app)],
   });
   private readonly commands = new ServiceCard(jobsOf());
-  readonly root = el("main", { class: "services apps" }, this.list.root, this.commands.root);
+  private readonly builds = new ServiceCard(buildsOf());
+  readonly root = el("main", { class: "services apps" }, this.list.root, this.builds.root, this.commands.root);
   readonly pollMilliseconds = 3000;
   private panel?: AppPanel;
 
@@ -38,7 +42,9 @@ export class Apps {
 
   async load(): Promise<void> {
     await this.list.load();
-    await Promise.all([this.panel?.load(), this.commands.load()]);
+    const others = [this.builds, this.commands];
+    others.forEach(one => one.root.hidden = !may("read"));
+    await Promise.all([this.panel?.load(), ...others.filter(one => !one.root.hidden).map(one => one.load())]);
   }
 
   /** Falls back to the first app if the URL names none of these. */
@@ -63,9 +69,14 @@ export class Apps {
   }
 }
 
+async function listApps(cursor: unknown): Promise<Paged<App>> {
+  return onlyApp() ? { items: [(await get<AppDetail>(`apps/${onlyApp()}`)).app] }
+    : get(cursor ? `apps?cursor=${encodeURIComponent(String(cursor))}` : "apps");
+}
+
 function stateOf(app: App): HTMLElement {
   return app.isDisabled ? stateLabel("disabled")
-    : stateLabel(app.formation?.state ?? "running", app.isPublic ? "public" : "private");
+    : stateLabel(app.formation?.state ?? "running", app.hasPassword ? "password" : app.isPublic ? "public" : "private");
 }
 
 function restartOf({ name }: App): Action {

@@ -1,5 +1,5 @@
 import "./services.css";
-import { Bucket, get, Items, send, StoredObject } from "./api";
+import { Bucket, get, Items, send, session, StoredObject } from "./api";
 import { el } from "./dom";
 import { bytes, time } from "./format";
 import { Action, Listing, ServiceCard } from "./service-card";
@@ -10,7 +10,8 @@ const query = (items: Record<string, string | undefined>) =>
   new URLSearchParams(Object.entries(items).filter((item): item is [string, string] => item[1] !== undefined));
 
 function download(item: StoredObject): void {
-  const href = `/api/v1/object?${query({ bucket: item.bucket, key: item.key, version: item.version })}`;
+  const { bucket, key, version } = item;
+  const href = `/api/v1/object?${query({ bucket, key, version, csrf: session.csrf })}`;
   el("a", { href, download: item.key.split("/").pop()! }).click();
 }
 

@@ -1,3 +1,5 @@
+import { session } from "./api";
+
 type Handler = (data: never) => void;
 
 /** The node's server-sent events. The browser reconnects with the last event id; if the node cannot resume from it or
@@ -14,7 +16,7 @@ export class Live {
   }
 
   open(): void {
-    const source = new EventSource("/api/v1/events");
+    const source = new EventSource(`/api/v1/events?csrf=${session.csrf}`);
     this.source = source;
     source.addEventListener("open", () => this.onState(true));
     source.addEventListener("error", () => {

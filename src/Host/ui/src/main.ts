@@ -1,4 +1,4 @@
-import { Actor, Earnings, Frame, get, MeshChange, openSession, session, Status } from "./api";
+import { Actor, Earnings, Frame, get, MeshChange, onlyApp, openSession, session, signOut, Status } from "./api";
 import { Actors } from "./actors";
 import { Apps } from "./apps";
 import { Chat } from "./chat";
@@ -20,6 +20,7 @@ import { Files } from "./files";
 import { Query } from "./query";
 import { Services } from "./services";
 import { Shards } from "./shards";
+import { signInPage } from "./sign-in";
 import { Storage } from "./storage";
 import { Validators } from "./validators";
 
@@ -35,6 +36,8 @@ class App {
   private readonly health = el("div", { class: "health", role: "status" });
   private readonly view = new PageView();
   private readonly menu = new Menu(() => this.show());
+  private readonly signIn = signInPage();
+  private readonly signOut = el("button", { type: "button", class: "sign-out", hidden: "" }, "sign out");
   private statusRetry?: number;
 
   constructor(root: HTMLElement) {
@@ -46,11 +49,13 @@ class App {
       this.node.redraw();
       this.earnings.redraw();
     });
+    this.signOut.addEventListener("click", signOut);
     const logo = svg("svg", { viewBox: "0 0 32 32", class: "logo" }, svg("path", {
       d: "M8 24 24 8M8 24c0-9 6-15 16-16-1 10-7 16-16 16Z", fill: "none", stroke: "currentColor",
       "stroke-width": "2.4", "stroke-linejoin": "round",
     }));
-    root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.name, this.phase, theme),
+    root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.name, this.phase,
+      this.signOut, theme),
       this.menu.root, el("div", {}, this.note, this.health, this.view.root));
     this.menu.add("", "/", "Overview", new Overview());
     this.menu.add("Build", "/apps", "Apps", new Apps(() => this.view.reload()));
@@ -77,6 +82,12 @@ class App {
     while (!await this.hasSession())
       await new Promise(resolve => setTimeout(resolve, 2000));
     this.showNote("");
+    if (onlyApp()) {
+      history.replaceState(null, "", "/apps");
+      this.menu.root.replaceChildren();
+      this.show();
+      return;
+    }
     if (session.hasCluster)
       this.menu.add("Operate", "/machines", "Machines", new Machines());
     const live = new Live(connected => connected ? this.showNote("") : void this.hasSession(), () => {
@@ -106,7 +117,12 @@ class App {
     try {
       const isOpen = await openSession();
       if (!isOpen)
-        this.showNote("You are not signed in. Run `quil dashboard` and open the link that it prints; it works once.");
+        this.showNote("You are not signed in. Enter a token, or open the link that `quil dashboard` prints.");
+      this.signOut.hidden = !isOpen;
+      if (isOpen)
+        this.signIn.remove();
+      else if (!this.signIn.isConnected)
+        this.view.root.before(this.signIn);
       return isOpen;
     } catch {
       this.showNote("No connection to the node; trying again.");

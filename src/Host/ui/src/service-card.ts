@@ -1,11 +1,20 @@
-import { describe, post } from "./api";
+import { describe, may, post } from "./api";
 import { card, el, table, text } from "./dom";
 
-/** An action that the user can run. If it returns a string, that is displayed. */
+/** An initial value, a list of choices, a text of several lines, a password or a time. */
+type Field = string | string[] | { lines?: string; secret?: boolean; time?: boolean };
+
+/** An action that the user can run. If it returns a string or an element, that is displayed. */
 export interface Action {
   name: string;
-  /** The form fields by label: an initial value or a list of choices. */
-  fields?: Record<string, string | string[]>;
+  /** The form fields by label. */
+  fields?: Record<string, Field>;
+  /** The text of the form's button, if that is not the name. */
+  submit?: string;
+  /** Whether the form stays above its result. */
+  staysOpen?: boolean;
+  /** It is hidden from sessions without this right; the default is "all". */
+  needs?: "deploy";
   /** The confirmation text of an irreversible action. */
   warning?: string;
   run(...values: string[]): Promise<unknown>;
@@ -19,7 +28,7 @@ export interface Listing<T> {
   empty: string;
   cells(item: T): (Node | string | number | undefined)[];
   acts(item: T): Action[];
-  add?: Action;
+  add?: Action | Action[];
 }
 
 export function call<T>(operation: string, input: object = {}): Promise<T> {
@@ -31,6 +40,7 @@ export class ServiceCard<T> {
   readonly root: HTMLElement;
   private readonly rows;
   private readonly trouble = el("p", { class: "trouble", role: "alert" });
+  private readonly adds = el("div", { class: "acts adds" });
   private readonly pages = el("div", { class: "acts" });
   private readonly outcome = el("div", { class: "said", role: "status" });
   private page?: unknown;
@@ -38,11 +48,13 @@ export class ServiceCard<T> {
 
   constructor(private readonly listing: Listing<T>) {
     this.rows = table([...listing.columns, ""], listing.empty);
-    this.root = card(listing.title, "",
-      listing.add && this.button(listing.add), this.rows.root, this.pages, this.trouble, this.outcome);
+    this.root = card(listing.title, "", this.adds, this.rows.root, this.pages, this.trouble, this.outcome);
   }
 
   async load(): Promise<void> {
+    // A card may be older than the session, whose scope decides.
+    if (this.adds.childElementCount === 0)
+      this.adds.append(...this.buttons([this.listing.add ?? []].flat()));
     try {
       const [items, next] = await this.list();
       text(this.trouble, "");
@@ -53,7 +65,7 @@ export class ServiceCard<T> {
       this.rows.rows(items.map(item => {
         const cells = this.listing.cells(item);
         const subject = cells[0] instanceof Node ? cells[0].textContent! : cells[0];
-        return [...cells, el("div", { class: "acts" }, ...this.listing.acts(item).map(a => this.button(a, subject)))];
+        return [...cells, el("div", { class: "acts" }, ...this.buttons(this.listing.acts(item), subject))];
       }));
       const turn = (name: string, page?: unknown) => this.button({ name, run: async () => void (this.page = page) });
       this.pages.replaceChildren(...this.page ? [turn("first page")] : [], ...next ? [turn("next page", next)] : []);
@@ -71,6 +83,10 @@ export class ServiceCard<T> {
     return [(answer[field] ?? []) as T[], answer.NextToken ?? answer.NextMarker ?? answer.Marker];
   }
 
+  private buttons(acts: Action[], subject?: string | number): HTMLElement[] {
+    return acts.filter(act => may(act.needs ?? "all")).map(act => this.button(act, subject));
+  }
+
   private button(act: Action, subject: string | number = ""): HTMLElement {
     const button = el("button", { type: "button", class: act.warning ? "link grave" : "link" }, act.name);
     button.addEventListener("click", () => act.fields || act.warning ? this.ask(act, subject) : void this.run(act, []));
@@ -78,12 +94,8 @@ export class ServiceCard<T> {
   }
 
   private ask(act: Action, subject: string | number): void {
-    const fields = Object.entries(act.fields ?? {}).map(([label, value]) => ({
-      label,
-      input: typeof value === "string" ? el("input", { value })
-        : el("select", {}, ...value.map(choice => el("option", {}, choice))),
-    }));
-    const submit = el("button", { type: "submit" }, act.name);
+    const fields = Object.entries(act.fields ?? {}).map(([label, value]) => ({ label, input: inputOf(value) }));
+    const submit = el("button", { type: "submit" }, act.submit ?? act.name);
     const close = el("button", { type: "button" }, "close");
     const form = el("form", {}, el("b", {}, subject, act.warning && `: ${act.warning}`),
       ...fields.map(field => el("label", {}, field.label, field.input)), submit, close);
@@ -91,7 +103,7 @@ export class ServiceCard<T> {
     form.addEventListener("submit", event => {
       event.preventDefault();
       submit.disabled = true;
-      void this.run(act, fields.map(field => field.input.value.trim()), form).then(() => submit.disabled = false);
+      void this.run(act, fields.map(field => valueOf(field.input)), form).then(() => submit.disabled = false);
     });
     this.outcome.replaceChildren(form);
     (fields[0]?.input ?? close).focus();
@@ -101,10 +113,28 @@ export class ServiceCard<T> {
   private async run(act: Action, values: string[], form?: HTMLElement): Promise<void> {
     try {
       const result = await act.run(...values);
-      this.outcome.replaceChildren(...typeof result === "string" ? [el("pre", {}, result)] : []);
+      const shown = typeof result === "string" ? [el("pre", {}, result)] : result instanceof Node ? [result] : [];
+      this.outcome.replaceChildren(...act.staysOpen && form ? [form] : [], ...shown);
     } catch (error) {
       this.outcome.replaceChildren(form ?? "", el("p", { class: "trouble" }, (error as Error).message));
+      form?.querySelector<HTMLElement>("input, textarea")?.focus();
     }
     await this.load();
   }
+}
+
+function inputOf(field: Field): HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement {
+  if (typeof field === "string")
+    return el("input", { value: field });
+  if (Array.isArray(field))
+    return el("select", {}, ...field.map(choice => el("option", {}, choice)));
+  if (field.time)
+    return el("input", { type: "datetime-local", step: "1", required: "" });
+  return field.secret ? el("input", { type: "password", autocomplete: "new-password" })
+    : el("textarea", { rows: "6", spellcheck: "false", autocapitalize: "off" }, field.lines);
+}
+
+/** The first line of a file keeps its indentation. */
+function valueOf(input: ReturnType<typeof inputOf>): string {
+  return input instanceof HTMLTextAreaElement ? input.value : input.value.trim();
 }
