@@ -37,6 +37,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" servers-upgrade servers,upgrades eng/servers/drill.py --upgrade-from "$old"
   "$1" founder-upgrade servers,upgrades eng/servers/drill.py --upgrade-from "$old" --lose-founder
   "$1" manual-setup servers eng/manual-setup.sh
+  "$1" push servers,builds eng/servers/push.py "${SOURCES:-artifacts/image-sources}"
   "$1" load-balancer s3 env SIZE="$(size 128 256)" eng/load-balancer.sh
   "$1" terraform s3,services eng/terraform.sh
   "$1" frameworks builds eng/frameworks.sh

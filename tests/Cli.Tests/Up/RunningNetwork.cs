@@ -76,7 +76,7 @@ public class RunningNetwork : IAsyncLifetime
     internal virtual Task PrepareForCleanupAsync() => Task.CompletedTask;
 
     internal virtual Devnet CreateDevnet(DevnetLayout layout)
-        => new(layout, allowWrite: false, [$"quil.apps.outbound={OutboundUrl}"]);
+        => new(layout, allowWrite: false, [$"quil.apps.outbound={OutboundUrl}", "quil.builds.outbound=[]"]);
 
     async Task WaitForFramesAsync()
     {

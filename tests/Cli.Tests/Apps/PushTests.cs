@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Net;
+using System.Text;
+using System.Text.RegularExpressions;
+using QuilActors.Cli.Tests.Up;
+using QuilActors.Host.Tests.Ui;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+[Collection(nameof(RunningNetwork))]
+[Trait("speed", "slow")]
+public sealed class PushTests(RunningNetwork network)
+{
+    const string Subject = "<img src=x> $(false)";
+
+    const string Server = """
+        import { createServer } from 'node:http';
+        const { GREETING, KEY, PORT, QUIL_URL } = process.env;
+        console.log('greeting', GREETING);
+        createServer((request, out) => out.end(`${QUIL_URL} ${KEY} ${request.headers.authorization}`)).listen(PORT);
+        """;
+
+    [ProcessFact("git", "node", "curl")]
+    public async Task A_push_deploys_a_broken_one_fails_and_a_branch_gets_a_closed_preview()
+    {
+        await using var app = new TestApp(network, "pushed").WriteServer(Server, "build = sh build.sh");
+        var (admin, deployer) = (await TokenAsync("push-all", "all"), await TokenAsync("push-one", "deploy:pushed"));
+        app.Write("build.sh", $"""
+            set -ex
+            test ! -e {network.Home} -a -z "$KEY"
+            if mount -o remount,bind,rw /usr; then exit 1; fi
+            curl -s --oauth2-bearer {admin} 127.0.0.1:8599/api/v1/apps | grep 'only deploy its own'
+            seq 3000
+            """);
+        await PushAsync(app, admin, "main", isAccepted: true);
+        await app.SetSecretAsync("KEY", "production");
+        Assert.Contains("\n1\n2\n3\n", await network.MustAsync("app", "builds", "log", app.Name));
+        Assert.Contains(Subject, await network.MustAsync("app", "builds", "ls", app.Name));
+
+        var password = (await app.CommandAsync("previews", "on"))["previews"]!["password"];
+        var said = await PushAsync(app, deployer, "fix/$(false)", isAccepted: true);
+        await using var preview = new TestApp(network, Regex.Match(said, @"pushed-fix-false-\w+").Value);
+        using var refused = await preview.SendAsync(HttpMethod.Get, "/", headers: Basic("me:wrong"));
+        using var admitted = await preview.SendAsync(HttpMethod.Get, "/", headers: Basic($"me:{password}"));
+        Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
+        Assert.Matches($"^http://{preview.Name}.* undefined undefined$", await admitted.Content.ReadAsStringAsync());
+
+        Assert.Contains("on each member", await PushAsync(app.Write("build.sh", "no-such-tool"), deployer, "main"));
+        Assert.Contains("read-only", await PushAsync(app, await TokenAsync("push-none", "read-only"), "main"));
+        await GitAsync(app, "checkout", "--orphan", "unrelated");
+        Assert.Contains("-o force", await PushAsync(app, deployer, "main"));
+        Assert.EndsWith(" production undefined", await app.GetAsync());
+    }
+
+    [ProcessFact("chromium", "npm")]
+    public async Task The_dashboard_does_the_daily_work_by_keyboard()
+    {
+        await using var app = new TestApp(network, "clicked").WriteServer(Server, "database = on");
+        await network.MustAsync("app", "deploy", app.Folder, "--remote");
+        await app.DeployAsync();
+
+        await Tool.RunAsync("node", ChromiumFactAttribute.ScriptOf("deploy"), ChromiumFactAttribute.Playwright,
+            ChromiumFactAttribute.Browser!, (await network.MustAsync("dashboard")).Split("/#")[0],
+            Environment.GetEnvironmentVariable("QUIL_PICTURES") ?? "", await TokenAsync("browser", "all"), app.Name);
+
+        // It has builds, but no version.
+        await network.MustAsync("app", "rm", "pasted");
+    }
+
+    static (string, string) Basic(string pair)
+        => ("Authorization", $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(pair))}");
+
+    static Task<(int Exit, string Output, string Error)> GitAsync(TestApp app, params string[] arguments)
+        => Tool.CaptureAsync(new ProcessStartInfo("git",
+            ["-C", app.Folder, "-c", "user.name=a", "-c", "user.email=a@b.test", "-c", "http.proxy=", .. arguments])
+        { Environment = { ["GIT_CONFIG_GLOBAL"] = "/dev/null", ["GIT_TERMINAL_PROMPT"] = "0" } });
+
+    async Task<string> TokenAsync(string name, string scope)
+        => Regex.Match(await network.MustAsync("admin-token", "create", name, "--scope", scope), @"quil_\w+").Value;
+
+    async Task<string> PushAsync(TestApp app, string token, string branch, bool isAccepted = false)
+    {
+        await GitAsync(app, "init");
+        await GitAsync(app, "add", ".");
+        await GitAsync(app, "commit", "-m", Subject);
+        var url = $"http://me:{token}@127.0.0.1:{network.Layout.Nodes[0].AppsPort}/.quil/git/{app.Name}";
+        var (exit, _, said) = await GitAsync(app, "push", url, $"HEAD:refs/heads/{branch}");
+        Assert.True(isAccepted == (exit == 0), said);
+        return said;
+    }
+}
