@@ -9,6 +9,7 @@ using QuilActors.Actors.Admin;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Builds;
@@ -76,7 +77,8 @@ sealed class NodeGateways(
         { Mqtt = mqtt, Apps = platform, Handover = handover, Certificates = tls.Renewer };
         var follower = FollowSettings(ref admin);
         system.ActorOf(UsageActor.Props(actors.Net, admin.MeasureUsage!), "usage");
-        var git = Own(new GitGateway(admin, apps.Ports));
+        var builder = apps.CreateBuildMachine();
+        var git = Own(new GitGateway(admin, apps.Ports, builder));
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
         var serveApp = ReadyProbe.Before(ports.Feed, tls.BeforeApps(git.Before(
             HttpSpans.Around("apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync)))));
@@ -98,7 +100,7 @@ sealed class NodeGateways(
             .Concat(mqttPorts.Select(static port => port?.IssueOf(isNeeded: false)).OfType<HealthIssue>()
                 .Select(static issue => issue with { Subject = "MQTT" }));
         apps.TcpPorts.Start(() => platform.Tunnels);
-        StartBuilds(admin, apps, node.Logs);
+        StartBuilds(admin, apps.Ports, builder, node.Logs);
         tls.Renewer?.Start();
         follower?.Start(settings.Reload!.RestartAsync, line => system.Log.Info("{0}", line));
         return server;
@@ -205,14 +207,15 @@ sealed class NodeGateways(
     }
 
     /// <summary>A network without builds does no work for them.</summary>
-    void StartBuilds(AdminContext admin, NodeApps apps, ILoggerFactory logs)
+    void StartBuilds(AdminContext admin, AppPorts apps, BuildMachine machine, ILoggerFactory logs)
     {
         var work = new BackgroundWork();
         onStop(work.DisposeAsync);
         work.Run(async () =>
         {
-            await apps.Ports.SourcesFound.Task.WaitAsync(work.Stopping);
-            await new BuildWorker(admin, apps.CreateBuildMachine(), logs)
+            if (!machine.HasCaches)
+                await apps.SourcesFound.Task.WaitAsync(work.Stopping);
+            await new BuildWorker(admin, machine, logs)
                 .RunAsync(ports.Identity.PublicKey, settings.Node.Name, work.Stopping);
         });
     }

@@ -51,13 +51,14 @@ static class SandboxProgram
         return 1;
     }
 
-    /// <summary>When the machine runs out of memory, the kernel should end this process and not the node.</summary>
+    /// <summary>When the machine runs out of memory, the kernel should end this process and not the node. Builds
+    /// have a higher score still.</summary>
     static void RaiseOutOfMemoryScore()
     {
         try
         {
             if (OperatingSystem.IsLinux())
-                File.WriteAllText("/proc/self/oom_score_adj", "1000");
+                File.WriteAllText("/proc/self/oom_score_adj", "500");
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {

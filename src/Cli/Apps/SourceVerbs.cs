@@ -15,7 +15,8 @@ static class SourceVerbs
         var login = new Option<string?>("--login")
         { Description = "read its USER:PASSWORD; empty removes it", HelpName = "registry" };
         var disconnect = new Option<bool>("--disconnect") { Description = "stop following the Git repository" };
-        Option[] all = [branch, path, flags, files, unset, login, disconnect];
+        var resume = new Option<bool>("--resume") { Description = "follow it again after a restore of the network" };
+        Option[] all = [branch, path, flags, files, unset, login, disconnect, resume];
         return Verb.Ask(context, "source", "Show or change how members build an app",
             async (parsed, admin, _, cancel) =>
             {
@@ -32,6 +33,7 @@ static class SourceVerbs
                     Variables = variables,
                     Logins = logins,
                     Repository = parsed.GetValue(disconnect) ? "" : null,
+                    Resumes = parsed.GetValue(resume),
                 };
                 await ApplyAsync(context, parsed, admin, app, change, cancel);
             }, [app, .. all]);

@@ -18,7 +18,7 @@ public sealed class LocalSocketFeature;
 sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProvider time, AdminTokenGuard? issued)
 {
     public const string CsrfHeader = "x-quil-csrf";
-    /// <summary>Begins the cookie of a session that <see cref="SessionRoutes.Bound"/> has opened.</summary>
+    /// <summary>Begins the cookie of a session that a browser or <see cref="SessionRoutes.Bound"/> opens.</summary>
     const string BoundMark = "b";
 
     static readonly TimeSpan _session = TimeSpan.FromHours(12);
@@ -96,7 +96,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     {
         http.Features.Set(issuer);
         var expires = time.GetUtcNow() + _session;
-        var text = (http.Flag(SessionRoutes.Bound) ? BoundMark : "")
+        var text = (http.Flag(SessionRoutes.Bound) || IsBrowser(http) ? BoundMark : "")
             + expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)
             + (issuer?.Token is { } scoped ? $".{scoped.Hash}" : "");
         var cookie = $"{text}.{Sign("session", text, isShared: issuer?.Token is not null)}";
@@ -116,6 +116,12 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         => SessionIn(http) is { } cookie
             ? new SessionView(Csrf(cookie), allowWrite, hasCluster)
             : new SessionView("", AllowWrite: false);
+
+    public static SessionView CloseSession(HttpContext http)
+    {
+        http.Response.Cookies.Delete(CookieName(http), new() { Secure = http.Request.IsHttps });
+        return new("", AllowWrite: false);
+    }
 
     static AdminException AskForToken(HttpContext http) => TakesBasic(http)
         ? AskForPassword(http, "an access key or the admin token is needed")
@@ -178,9 +184,11 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             ? cookie : null;
 
     /// <summary>The server of an app on another port of this host receives the cookie, but never this token. Event
-    /// streams and downloads cannot set a header.</summary>
-    bool HasCsrf(HttpRequest request, string cookie)
-        => Same((string?)request.Headers[CsrfHeader] ?? request.Query["csrf"].ToString(), Csrf(cookie));
+    /// streams and downloads cannot set a header, and browsers keep their URLs, so those end with a hash that is valid
+    /// for only that URL.</summary>
+    bool HasCsrf(HttpRequest request, string cookie) => Same(request.Headers[CsrfHeader].ToString(), Csrf(cookie))
+        || ($"{request.Path}{request.QueryString}".Split("&proof=") is [var url, var proof]
+            && Same(proof, AdminToken.HashOf($"{url}\n{Csrf(cookie)}")));
 
     bool IsToken(string given)
         => CryptographicOperations.FixedTimeEquals(_token, Encoding.UTF8.GetBytes(given.Trim()));

@@ -4,6 +4,7 @@ using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.AdminTokens;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -69,7 +70,8 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
                 "use the node's socket or its admin.token; if you trust every member, set "
                 + "quil.admin.trust-network-tokens = on at this node, and use a token with the scope 'all'");
         }
-        if (AdminHandler.RightOf(http) is { IsAnonymous: false } right && !right.Allows(token, http.PathValue))
+        if (AdminHandler.RightOf(http) is { IsAnonymous: false } right && !right.Allows(token, http.PathValue)
+            && !await FollowsPreviewAsync(http, token))
         {
             throw new AdminException(403, AdminErrors.Denied,
                 $"the token '{token.Name}' has the scope {token.Scope}, which does not allow "
@@ -97,6 +99,13 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
 
     static AdminException NotValid(string why, AdminToken? token = null)
         => new(401, AdminErrors.Denied, why, TokenExpiry.Remedy(token));
+
+    /// <summary>A token that can push a preview may also watch it, and cancel its builds.</summary>
+    async Task<bool> FollowsPreviewAsync(HttpContext http, AdminToken token)
+        => token.App is not null && AdminHandler.Of(http)?.Route is { Right.AcceptsDeployToken: true } route
+            && (HttpMethods.IsGet(route.Method) || route == AppBuildRoutes.Cancel)
+            && await services.AskAsync(BuildCalls.Links(AppRequests.Name(http)), http.RequestAborted)
+                is { IsRefusal: false } answer && token.Deploys(BuildCalls.Read<SourceLinks>(answer).Parent);
 
     AdminCaller CallerOf(AdminToken token) => new($"token/{token.Name}")
     {

@@ -18,8 +18,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
 
     public IReadOnlyList<AdminHandler> Handlers =>
     [
-        AppBuildRoutes.Latest.Handle(context, static async (http, apps)
-            => ListOf((await apps.Builds.CallAsync<BuildList>(BuildCalls.Latest(), http.RequestAborted)).Items)),
+        AppBuildRoutes.Latest.Handle(context, LatestAsync),
         AppBuildRoutes.List.Handle(context, static async (http, apps)
             => ListOf((await apps.Builds.DescribeAsync(AppRequests.Name(http), http.RequestAborted)).Builds.Reverse())),
         AppBuildRoutes.Submit.Handle(context, SubmitAsync),
@@ -45,10 +44,16 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     public static BuildRow BuildOf(HttpContext http) => new(AppRequests.Name(http), AdminCaller.Of(http).Name)
     {
         IsByAdmin = AdminCaller.Of(http).Token is null or { Scope: AdminToken.All },
-        Flags = [.. http.Request.Query[AppBuildRoutes.Flag.Name].OfType<string>()],
+        Flags = http.Repeated(AppBuildRoutes.Flag),
     };
 
     static ItemList<BuildView> ListOf(IEnumerable<BuildRow> builds) => new([.. builds.Select(BuildView.Of)]);
+
+    static async Task<ItemList<BuildView>> LatestAsync(HttpContext http, AppPlatform apps) => new(
+    [
+        .. (await apps.Builds.CallAsync<BuildList>(BuildCalls.Latest(), http.RequestAborted)).Items
+            .Select(one => BuildView.Of(one) with { IsDraft = apps.Client.Directory.Find(one.App) is null }),
+    ]);
 
     static int NumberOf(HttpContext http)
         => int.TryParse(http.PathValue(AppBuildRoutes.Build), CultureInfo.InvariantCulture, out var number)
@@ -56,11 +61,11 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
 
     static string DomainOf(HttpContext http) => http.PathValue(AppBuildRoutes.Domain).TrimEnd('.').ToLowerInvariant();
 
-    static async Task<BuildView> SubmitAsync(HttpContext http, AppPlatform apps)
-    {
-        using var source = await SourceFile.ReceiveAsync(http.Request, apps.TempFolder);
-        return BuildView.Of(await apps.Builds.SubmitAsync(BuildOf(http), source, http.RequestAborted));
-    }
+    static Task<BuildView> SubmitAsync(HttpContext http, AppPlatform apps) => apps.Uploads.UseAsync(
+        http.Request, AdminCaller.Of(http).Name, async source => BuildView.Of(
+            http.Request.ContentType?.Split(';')[0] == AppBuildRoutes.ComposeType
+                ? await apps.Builds.SubmitComposeAsync(BuildOf(http), source, http.RequestAborted)
+                : await apps.Builds.SubmitAsync(BuildOf(http), source, null, http.RequestAborted)));
 
     /// <summary>The audit log picks fields by name, and a variable may have any name.</summary>
     static async Task<T> ReadPrivateAsync<T, TResponse>(AdminRoute<T, TResponse> route, HttpContext http)
@@ -72,8 +77,28 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     static async Task<SourceView> ChangeSourceAsync(HttpContext http, AppPlatform apps)
     {
         var change = await ReadPrivateAsync(AppBuildRoutes.ChangeSource, http);
-        return await SourceAsync(
+        var view = await SourceAsync(
             http, apps, BuildCalls.Configure(AppRequests.Name(http), change, AdminCaller.Of(http).Name));
+        AuditedRequest.Of(http).Note(AuditFieldsOf(change));
+        return view;
+    }
+
+    /// <summary>Only for a change that was accepted: a refused URL or name may contain a secret.</summary>
+    static string AuditFieldsOf(SourceChange change)
+    {
+        var previews = change.Previews;
+        (string Name, string? Value)[] fields =
+        [
+            ("repository", change.Repository), ("branch", change.Branch), ("path", change.Path),
+            ("previews", change.EndsPreviews ? "off" : previews is null ? null : "on"),
+            ("dataFrom", previews?.DataFrom), ("share", Join(previews?.Shared.Select(BuildFlags.NameOf))),
+            ("outbound", Join(previews?.Outbound)), ("resume", change.Resumes ? "true" : null),
+            ("flags", Join(change.Flags)), ("logins", Join(change.Logins?.Keys)),
+            ("variables", Join(change.Variables?.Keys)),
+        ];
+        return string.Join(' ', fields.Where(one => one.Value is not null).Select(one => $"{one.Name}={one.Value}"));
+
+        static string? Join(IEnumerable<string>? all) => string.Join(',', all ?? []) is [_, ..] text ? text : null;
     }
 
     static async Task<SourceView> SourceAsync(HttpContext http, AppPlatform apps, Call call)

@@ -70,6 +70,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     public ProcessDeployer ProcessDeployer
         => field ?? Create(ref field, () => new ProcessDeployer(node.Services, Files, Deployer, ParseConf, TempFolder));
 
+    public SourceUploads Uploads
+        => field ?? Create(ref field, () => new SourceUploads(TempFolder, () => SpareBytes(DiskUse.NewData)));
+
     public BuildClient Builds => new(node.Services, Deployer, Files);
 
     public IAppObjects Objects => field ?? Create(ref field, () => new AppObjects(Access));

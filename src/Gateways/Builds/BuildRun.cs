@@ -24,6 +24,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
     long _renewed = context.Time.GetTimestamp();
     int _reported;
     string? _subject;
+    bool _isPostponed;
 
     /// <summary>If it throws, the lease expires, and the build is repeated.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -47,7 +48,8 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         var (error, log) = (await attempt, _log.End());
         while (_reported < log.Length)
             await ReportAsync(stop);
-        await _apps.Builds.FinishAsync(job.Claim, error, log, stop);
+        await (_isPostponed ? _apps.Builds.CallAsync(BuildCalls.Postpone(job.Claim, error!), stop)
+            : _apps.Builds.FinishAsync(job.Claim, error, log, stop));
     }
 
     async Task ReportAsync(CancellationToken stop)
@@ -92,6 +94,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         }
         catch (Exception fault) when (fault is Refusal or IOException or FilesException)
         {
+            _isPostponed = job.Build.IsFetched && fault is Refusal { Code: Refusal.Unavailable } && _subject is null;
             return fault.Message;
         }
     }
@@ -104,7 +107,8 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
             return job.Build.Archive;
         var repository = job.Source.Repository ?? throw new Refusal(Refusal.Invalid, "its repository was disconnected");
         _log.Add($"fetching {job.Build.Commit} from {repository.Url}");
-        (var fetched, _subject) = await new GitSandbox(_apps).FetchAsync(repository, job.Build.Commit!, cancel);
+        var git = new GitSandbox(machine, _apps.Uploads);
+        (var fetched, _subject) = await git.FetchAsync(repository, job.Build.Commit!, cancel);
         using (fetched)
             await _apps.Sandbox!.UnpackAsync(fetched.File, fetched, cancel);
         return fetched.File;
@@ -115,10 +119,10 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         await using var server = new StreamServer(
             new BuildApi(context, job.Claim).HandleAsync, S3Gateway.Configure, logs);
         await using var connections = new BackgroundWork();
-        await using var process = await _apps.Sandbox!.StartAsync(spec, cancel);
+        await using var process = await machine.StartAsync(spec, cancel);
         for (var count = 0; count < ConnectionsMax; count++)
             connections.Run(ServeAsync);
-        return await process.Exited.WaitAsync(cancel);
+        return await machine.WatchAsync(process, cancel);
 
         async Task ServeAsync()
         {

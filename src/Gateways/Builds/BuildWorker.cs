@@ -10,7 +10,7 @@ namespace QuilActors.Gateways.Builds;
 /// <summary>Takes builds from the service table, one at a time, and lists repositories beside that.</summary>
 sealed partial class BuildWorker(AdminContext context, IBuildMachine machine, ILoggerFactory logs)
 {
-    static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500), TrimInterval = TimeSpan.FromHours(6);
+    static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500), TrimInterval = TimeSpan.FromMinutes(1);
 
     readonly AppPlatform _apps = context.Apps!;
     readonly ILogger _log = logs.CreateLogger<BuildWorker>();
@@ -18,7 +18,7 @@ sealed partial class BuildWorker(AdminContext context, IBuildMachine machine, IL
 
     public Task RunAsync(Bytes32 member, string node, CancellationToken stop) => Task.WhenAll(
         RepeatAsync(() => BuildAsync(member, node, stop), stop),
-        machine.IsEnabled ? RepeatAsync(() => PollAsync(stop), stop) : Task.CompletedTask);
+        RepeatAsync(() => PollAsync(node, stop), stop));
 
     [LoggerMessage(745, LogLevel.Warning, "a build or the listing of a repository was interrupted: {Reason}")]
     static partial void Interrupted(ILogger logger, string reason);
@@ -47,37 +47,46 @@ sealed partial class BuildWorker(AdminContext context, IBuildMachine machine, IL
         if (_trimmed is not { } last || context.Time.GetElapsedTime(last) > TrimInterval)
         {
             _trimmed = context.Time.GetTimestamp();
-            await machine.TrimCachesAsync();
+            await machine.TrimCachesAsync(
+                async all => (await _apps.Builds.CallAsync<CacheList>(BuildCalls.FindUnused(all), stop)).Names);
         }
         if (await _apps.Builds.CallAsync<BuildList>(BuildCalls.Watch(), stop) is not { Items: [var waiting] })
             return;
         var problem = await machine.FindProblemAsync(stop);
         // No member has a cache for a first build, so the one with the most free memory asks first.
         if (waiting.Number == 1)
-            await Task.Delay(Pause / (1 + ((double)machine.FreeMemory / (1 << 30))), stop);
+            await Task.Delay(Pause / (1 + (Math.Max(0.0, machine.SpareMemory) / (1 << 30))), stop);
         var offer = await _apps.Builds.CallAsync<BuildOffer>(BuildCalls.Claim(member, node, problem), stop);
         if (offer.Job is not { } job)
         {
-            await Task.Delay(Pause, stop);
+            await Task.Delay(problem is null ? Pause : 4 * Pause, stop);
             return;
         }
         _trimmed = null;
         await new BuildRun(context, machine, job, logs).RunAsync(stop);
     }
 
-    async Task PollAsync(CancellationToken stop)
+    async Task PollAsync(string node, CancellationToken stop)
     {
-        if ((await _apps.Builds.CallAsync<PollOffer>(BuildCalls.ClaimPoll(), stop)).Job is not { } job)
+        var problem = await machine.FindProblemAsync(stop);
+        if ((await _apps.Builds.CallAsync<PollOffer>(BuildCalls.ClaimPoll(problem), stop)).Job is not { } job)
             return;
-        Call result;
+        var (heads, error) = problem is null ? await ListAsync(job, stop) : (null, $"{node}: {problem.Reason}");
+        await _apps.Builds.CallAsync(BuildCalls.EndPoll(job, heads, error), stop);
+    }
+
+    async Task<(Dictionary<string, string>? Heads, string? Error)> ListAsync(PollJob job, CancellationToken stop)
+    {
+        var git = new GitSandbox(machine, _apps.Uploads);
         try
         {
-            result = BuildCalls.EndPoll(job, await new GitSandbox(_apps).ListAsync(job, stop), null);
+            return await git.ListAsync(job, stop) is { } all ? (all, null)
+                : (await git.ListAsync(job with { ListsAll = false }, stop),
+                    $"previews need at most {RepositoryPolls.BranchesMax} branches; delete some");
         }
         catch (Refusal refusal)
         {
-            result = BuildCalls.EndPoll(job, null, refusal.Message);
+            return (null, refusal.Message);
         }
-        await _apps.Builds.CallAsync(result, stop);
     }
 }

@@ -11,13 +11,13 @@ namespace QuilActors.Gateways.Builds;
 
 /// <summary>Takes pushes and webhooks on the apps' ports, since operators firewall the admin port. It ignores cookies.
 /// </summary>
-sealed class GitGateway(AdminContext context, AppPorts ports) : IDisposable
+sealed class GitGateway(AdminContext context, AppPorts ports, IBuildMachine machine) : IDisposable
 {
-    const int PushesMax = 16, UnpackedMax = 2, LookupsMax = 4;
+    const int UnpackedMax = 2, LookupsMax = 32;
 
     readonly AppPlatform _apps = context.Apps!;
     readonly AdminTokenGuard _tokens = new(context.Services!, context.Time);
-    readonly SemaphoreSlim _pushes = new(PushesMax), _unpacking = new(UnpackedMax), _lookups = new(LookupsMax);
+    readonly SemaphoreSlim _unpacking = new(UnpackedMax), _lookups = new(LookupsMax);
 
     public RequestDelegate Before(RequestDelegate next) => http
         => (Has(http, AppBuildRoutes.GitPath) || Has(http, AppBuildRoutes.HookPath)) && IsOwnHost(http)
@@ -25,7 +25,6 @@ sealed class GitGateway(AdminContext context, AppPorts ports) : IDisposable
 
     public void Dispose()
     {
-        _pushes.Dispose();
         _unpacking.Dispose();
         _lookups.Dispose();
     }
@@ -109,35 +108,29 @@ sealed class GitGateway(AdminContext context, AppPorts ports) : IDisposable
         AuditedRequest.Of(http).Describe("git push", $"app={app}", AuditKinds.Change);
         if (!await AdmitAsync(http))
             return;
-        await _pushes.WaitAsync(http.RequestAborted);
-        try
-        {
-            await _tokens.WhileValidAsync(
-                http, AdminCaller.Of(http).Token!.Hash, _ => new PushExchange(_apps, http).RunAsync(_unpacking));
-        }
-        finally
-        {
-            _pushes.Release();
-        }
+        var exchange = new PushExchange(_apps, new(machine, _apps.Uploads), _unpacking, http);
+        await _tokens.WhileValidAsync(http, AdminCaller.Of(http).Token!.Hash, _ => exchange.RunAsync());
     }
 
     async Task HookAsync(HttpContext http, string app)
     {
         AuditedRequest.Of(http).Describe("webhook", $"app={app}", AuditKinds.Data);
-        if (!ports.SourcesFound.Task.IsCompleted || await FindSecretAsync(app, http.RequestAborted) is not { } secret
+        if (!ports.SourcesFound.Task.IsCompleted || !Webhooks.IsSigned(http.Request)
+            || await FindSecretAsync(app) is not { } secret
             || !await Webhooks.IsAuthenticAsync(http.Request, secret, http.RequestAborted))
             throw new AdminException(403, AdminErrors.Denied, $"use the secret that `quil app source {app}` shows");
         await _apps.Builds.CallAsync(BuildCalls.RequestPoll(app), http.RequestAborted);
         http.Response.StatusCode = StatusCodes.Status202Accepted;
     }
 
-    /// <summary>Anybody can cause these reads, so only a few run at once.</summary>
-    async Task<string?> FindSecretAsync(string app, CancellationToken cancel)
+    /// <summary>Anybody can cause these reads, so only a few run at once, and none waits.</summary>
+    async Task<string?> FindSecretAsync(string app)
     {
-        await _lookups.WaitAsync(cancel);
+        if (!await _lookups.WaitAsync(0))
+            throw new AdminException(503, AdminErrors.Unavailable, "too many webhooks; the next listing will catch up");
         try
         {
-            return (await _apps.Builds.DescribeAsync(app, CancellationToken.None)).Source?.Repository?.HookSecret;
+            return (await _apps.Builds.CallAsync<SourceLinks>(BuildCalls.Links(app), default)).HookSecret;
         }
         finally
         {

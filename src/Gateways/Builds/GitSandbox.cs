@@ -8,9 +8,12 @@ namespace QuilActors.Gateways.Builds;
 
 /// <summary>Runs Git in a sandbox of its own, which alone has a repository's credential and runs none of its code.
 /// Names reach the scripts only as arguments. Failures are a <see cref="Refusal"/>.</summary>
-sealed class GitSandbox(AppPlatform apps)
+sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
 {
     const int TextBytesMax = 256 << 10;
+
+    /// <summary>The exit code after which another attempt may succeed.</summary>
+    const string TemporaryFailure = "75";
 
     const string Begin = """
         set -e
@@ -20,14 +23,14 @@ sealed class GitSandbox(AppPlatform apps)
         cd /tmp/git
         """;
 
-    const string Fetch = """git fetch -q --depth 1 --no-tags --no-auto-gc -- "$2" "$1" """;
+    const string Fetch = $"""git fetch -q --depth 1 --no-tags --no-auto-gc -- "$2" "$1" || exit {TemporaryFailure}""";
 
     /// <summary>The raw format also names the parents that a shallow clone lacks.</summary>
     const string Receive = """
         printf %s "$3" >shallow
         git index-pack --stdin >/dev/null
         [ -z "$2" ] || git log --pretty=raw "$1" | grep -qxE "(commit|parent) $2" ||
-          fail "this history lacks the live commit $2; merge that, or push with -o force"
+          fail "this history lacks $2, which is live or being built; merge that, or push with -o force"
         """;
 
     /// <summary>Writes the tree as it is, and the commit's subject as the last line of standard error.</summary>
@@ -43,15 +46,15 @@ sealed class GitSandbox(AppPlatform apps)
 
     static readonly TimeSpan ListMax = TimeSpan.FromSeconds(30), TransferMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>The commit of each branch. It never returns a part of them.</summary>
-    public async Task<Dictionary<string, string>> ListAsync(PollJob job, CancellationToken cancel)
+    /// <summary>The commit of each branch; null if there are too many. It never returns a part of them.</summary>
+    public async Task<Dictionary<string, string>?> ListAsync(PollJob job, CancellationToken cancel)
     {
-        var (text, patterns) = ("", job.Branches.Select(static branch => GitNames.Heads + branch));
+        var (text, patterns) = ("", job.ListsAll ? [] : job.Branches.Select(static branch => GitNames.Heads + branch));
         await RunAsync(SpecOf("""git ls-remote --heads -- "$@" """, job.Repository, [job.Repository.Url, .. patterns]),
             Stream.Null, async output => text = await ReadTextAsync(output), ListMax, cancel);
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         if (lines.Length > RepositoryPolls.BranchesMax || Encoding.UTF8.GetByteCount(text) >= TextBytesMax)
-            throw new Refusal(Refusal.OverLimit, $"previews need at most {RepositoryPolls.BranchesMax} branches");
+            return null;
         return lines.Select(static line => line.Split('\t' + GitNames.Heads, 2))
             .Where(static one => one is [var commit, var name] && GitNames.IsCommit(commit) && GitNames.IsBranch(name))
             .DistinctBy(static one => one[1]).ToDictionary(static one => one[1], static one => one[0]);
@@ -61,7 +64,7 @@ sealed class GitSandbox(AppPlatform apps)
         GitRepository repository, string commit, CancellationToken cancel)
         => ExportAsync(SpecOf($"{Fetch}\n{Export}", repository, [commit, repository.Url]), Stream.Null, cancel);
 
-    /// <param name="ancestor">A commit that the history must have; null for none.</param>
+    /// <param name="ancestor">A commit that the history must have; null or empty for none.</param>
     public Task<(SourceFile Tree, string Subject)> ReceiveAsync(
         GitPush push, Stream pack, string? ancestor, CancellationToken cancel)
     {
@@ -73,11 +76,8 @@ sealed class GitSandbox(AppPlatform apps)
     static ProcessSpec SpecOf(string script, GitRepository? repository, string[] arguments)
     {
         var login = repository?.Token is { } token ? token.Contains(':') ? token : $"oauth2:{token}" : null;
-        return new([], ["nice", .. AppProcess.Shell($"{Begin}\n{script}"), "git", .. arguments])
+        return new([], [.. AppProcess.Shell($"{Begin}\n{script}"), "git", .. arguments])
         {
-            IsBuild = true,
-            IsStrict = true,
-            IsBackground = true,
             Limits = new(1 << 30, DiskBytes: 4 * AppBuildRoutes.SourceBytesMax),
             Outbound = repository is null ? [] : [$"{OutboundOrigin.Of(new(repository.Url))}"],
             Environment = new Dictionary<string, string>
@@ -106,9 +106,8 @@ sealed class GitSandbox(AppPlatform apps)
         SourceFile? tree = null;
         try
         {
-            var said = await RunAsync(spec, input,
-                async output => tree = await SourceFile.ReceiveAsync(output, apps.TempFolder, cancel),
-                TransferMax, cancel);
+            var said = await RunAsync(
+                spec, input, async output => tree = await uploads.ReceiveAsync(output, cancel), TransferMax, cancel);
             return (tree!, GitNames.LineOf(said.Split(':', 2)[^1]));
         }
         catch
@@ -124,7 +123,7 @@ sealed class GitSandbox(AppPlatform apps)
     {
         var (output, errors, note) = (new Pipe(), new Pipe(), default(string));
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        await using var process = await apps.Sandbox!.StartAsync(spec with
+        await using var process = await machine.StartAsync(spec with
         {
             Console = new(input, output.Writer.AsStream(), errors.Writer.AsStream()),
             OnOutput = line => note ??= BuildCommand.Reword(line),
@@ -132,19 +131,24 @@ sealed class GitSandbox(AppPlatform apps)
         limit.CancelAfter(timeMax);
         await using var killing = limit.Token.Register(process.Kill);
         var (reading, said) = (read(output.Reader.AsStream()), ReadTextAsync(errors.Reader.AsStream()));
-        if (await Task.WhenAny(reading, process.Exited) == reading)
+        var running = machine.WatchAsync(process, CancellationToken.None);
+        if (await Task.WhenAny(reading, running) == reading)
             process.Kill();
-        var exit = await process.Exited;
+        var exit = await running;
         await output.Writer.CompleteAsync();
         await errors.Writer.CompleteAsync();
         await Task.WhenAll(reading, said);
         cancel.ThrowIfCancellationRequested();
         var last = (await said).TrimEnd().Split('\n')[^1];
-        return exit.IsSuccess ? last : throw new Refusal(Refusal.Invalid, note ?? exit.Cause switch
+        var mayPass = exit.Cause == ExitCause.Stopped || $"{exit.Code}" == TemporaryFailure;
+        return exit.IsSuccess ? last
+            : throw new Refusal(mayPass ? Refusal.Unavailable : Refusal.Invalid, note ?? Cause());
+
+        string Cause() => exit.Cause switch
         {
             ExitCause.Exited => GitNames.LineOf(last),
             ExitCause.Stopped => $"git did not finish within {timeMax.TotalSeconds} seconds",
             _ => $"git was ended ({exit.Cause}); deploy a repository of this size with `quil app deploy`",
-        });
+        };
     }
 }

@@ -3,46 +3,55 @@ using System.Text;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Builds;
 
 /// <summary>Turns one authenticated push into a build, and relays its log. The push fails if the build does.</summary>
-sealed class PushExchange(AppPlatform apps, HttpContext http)
+/// <param name="turns">Limits the pushes that are unpacked at once.</param>
+sealed class PushExchange(AppPlatform apps, GitSandbox git, SemaphoreSlim turns, HttpContext http)
 {
     const string Force = "force";
 
     static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(1), RetryAfter = TimeSpan.FromSeconds(1);
 
     readonly CancellationToken _cancel = http.RequestAborted;
+    readonly AuditedRequest _audit = AuditedRequest.Of(http);
+    GitPush? _push;
 
-    /// <param name="turns">Limits the pushes that are unpacked at once.</param>
-    public async Task RunAsync(SemaphoreSlim turns)
+    public async Task RunAsync()
     {
-        using var request = await SourceFile.ReceiveAsync(http.Request, apps.TempFolder);
-        var pack = request.Rewind();
-        var push = GitPush.Read(pack);
-        http.Response.ContentType = $"application/x-{GitPush.Service}-result";
-        // Before a large push, Git tries its credentials with an empty one.
-        if (push.Updates is [])
-            return;
         string? error;
         try
         {
-            var build = await FollowAsync(await SubmitAsync(push, pack, turns));
+            if (await apps.Uploads.UseAsync(http.Request, AdminCaller.Of(http).Name, ReceiveAsync) is not { } queued)
+                return;
+            _audit.Note($"build={queued.App}/{queued.Number}");
+            var build = await FollowAsync(queued);
+            (error, _audit.Error) = build.Error is null ? (null, null) : ($"build {build.State}", "BuildFailed");
             await SayAsync(build.Summary() + '\n');
-            error = build.Error is null ? null : $"build {build.State}";
         }
-        catch (Exception fault) when (fault is Refusal or FilesException or BadHttpRequestException)
+        catch (Exception fault)
+            when (_push is not null && fault is Refusal or FilesException or BadHttpRequestException)
         {
+            (error, _audit.Error) = ("see the message above", (fault as Refusal)?.Code ?? Refusal.Failed);
             await SayAsync(GitNames.Printable(fault.Message) + '\n');
-            error = "see the message above";
         }
-        await http.Response.Body.WriteAsync(push.Report(error), _cancel);
+        await http.Response.Body.WriteAsync(_push!.Report(error), _cancel);
     }
 
-    async Task<BuildRow> SubmitAsync(GitPush push, Stream pack, SemaphoreSlim turns)
+    async Task<BuildRow?> ReceiveAsync(SourceFile request)
+    {
+        var pack = request.Rewind();
+        _push = GitPush.Read(pack);
+        http.Response.ContentType = $"application/x-{GitPush.Service}-result";
+        // Before a large push, Git tries its credentials with an empty one.
+        return _push.Updates is [] ? null : await SubmitAsync(_push, pack);
+    }
+
+    async Task<BuildRow> SubmitAsync(GitPush push, Stream pack)
     {
         if (push.Updates is not [var (commit, name)] || !name.StartsWith(GitNames.Heads, StringComparison.Ordinal))
             throw new Refusal(Refusal.Invalid, "push one branch at a time, without tags");
@@ -52,18 +61,20 @@ sealed class PushExchange(AppPlatform apps, HttpContext http)
             Commit = commit,
             Flags = [.. push.Options.Where(static one => one != Force).Select(static one => $"--{one.TrimStart('-')}")],
         };
+        var isForced = push.Options.Contains(Force);
+        _audit.Note($"branch={GitNames.LineOf(build.Branch)} commit={commit}{(isForced ? " force=true" : "")}");
         BuildFlags.Check(build.Flags);
         var state = await apps.Builds.DescribeAsync(build.App, _cancel);
         // The branch of a preview is often rebased.
         var isProduction
             = BuildQueue.TargetOf(state.Source ?? new(build.App, ""), build.Branch, state.Previews) == build.App;
+        var head = isProduction && !isForced ? state.Head ?? "" : null;
         await turns.WaitAsync(_cancel);
         try
         {
-            var (tree, subject) = await new GitSandbox(apps).ReceiveAsync(
-                push, pack, isProduction && !push.Options.Contains(Force) ? state.LiveCommit : null, _cancel);
+            var (tree, subject) = await git.ReceiveAsync(push, pack, head, _cancel);
             using (tree)
-                return await apps.Builds.SubmitAsync(build with { Subject = subject }, tree, _cancel);
+                return await apps.Builds.SubmitAsync(build with { Subject = subject }, tree, head, _cancel);
         }
         finally
         {

@@ -8,13 +8,16 @@ namespace QuilActors.Gateways.Builds;
 static class Webhooks
 {
     public const int BytesMax = 25 << 20;
+    const string GitHub = "X-Hub-Signature-256", Gitea = "X-Gitea-Signature", GitLab = "X-Gitlab-Token";
+
+    public static bool IsSigned(HttpRequest request)
+        => Array.Exists([GitHub, Gitea, GitLab], request.Headers.ContainsKey);
 
     public static async Task<bool> IsAuthenticAsync(HttpRequest request, string secret, CancellationToken cancel)
     {
-        if (request.Headers["X-Gitlab-Token"] is [{ } token])
+        if (request.Headers[GitLab] is [{ } token])
             return AdminGuard.Same(token, secret);
-        var claimed = request.Headers["X-Gitea-Signature"] is [{ } bare] ? $"sha256={bare}"
-            : request.Headers["X-Hub-Signature-256"].ToString();
+        var claimed = request.Headers[Gitea] is [{ } bare] ? $"sha256={bare}" : request.Headers[GitHub].ToString();
         if (claimed == "" || request.ContentLength > BytesMax)
             return false;
         using var mac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(secret));

@@ -47,6 +47,9 @@ static class AdminRequest
     /// <summary>Null if the parameter is absent.</summary>
     public static string? Query(this HttpContext http, RouteParameter parameter) => http.Request.Query[parameter.Name];
 
+    public static string[] Repeated(this HttpContext http, RouteParameter parameter)
+        => [.. http.Request.Query[parameter.Name].OfType<string>()];
+
     /// <summary>Empty if the parameter is absent.</summary>
     public static string Text(this HttpContext http, RouteParameter parameter) => http.Query(parameter) ?? "";
 

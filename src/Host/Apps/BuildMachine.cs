@@ -1,5 +1,6 @@
 using QuilActors.Gateways.Builds;
 using QuilActors.Host.Settings;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 
@@ -7,51 +8,79 @@ namespace QuilActors.Host.Apps;
 
 /// <inheritdoc cref="IBuildMachine"/>
 /// <param name="spareBytes">The disk space that new data may take.</param>
-sealed class BuildMachine(BuildSettings settings, IProcessSandbox sandbox, BuildCaches caches, Func<long> spareBytes)
-    : IBuildMachine
+sealed class BuildMachine(
+    BuildSettings settings, Lazy<IProcessSandbox> sandbox, BuildCaches caches, Func<long> spareBytes,
+    Func<long> spareMemory) : IBuildMachine
 {
-    /// <summary>A build leaves this much memory free for the node.</summary>
-    const long ReserveBytes = 256 << 20;
+    /// <summary>Builds leave this much memory free on the machine, and in the cgroup of all apps.</summary>
+    const long NodeReserveBytes = 256 << 20, AppsReserveBytes = 64 << 20;
 
-    const long DiskBytesMin = 256 << 20;
+    const long DiskBytesMin = 256 << 20, StartBytesMin = 32 << 20;
+    const string LowMemory = "it has too little free memory; stop an app, or add some";
 
-    public bool IsEnabled => settings.IsEnabled && sandbox is not NoSandbox;
+    /// <summary>Apps have a lower score, so the kernel prefers to end a build when memory runs out.</summary>
+    const string Lowest = "/usr/bin/choom -n 1000 -- /usr/bin/nice -n 19 /usr/bin/ionice -tn 7";
+
+    static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(100);
 
     public TimeSpan TimeMax => settings.Time;
 
-    public long FreeMemory => MachineMemory.Available();
+    public long SpareMemory => spareMemory();
 
-    public async Task<string?> FindProblemAsync(CancellationToken cancel)
+    public bool HasCaches => caches.Names() is not [];
+
+    /// <param name="cgroup">That of all apps; null for none.</param>
+    public static long SpareMemoryIn(string? cgroup)
+        => Math.Min(MachineMemory.Available() - NodeReserveBytes, Cgroup.FreeBytesOf(cgroup) - AppsReserveBytes);
+
+    public async Task<BuildProblem?> FindProblemAsync(CancellationToken cancel)
+        => !settings.IsEnabled ? new("it has quil.builds.enabled = off", IsLasting: true)
+            : await FindSandboxProblemAsync(cancel) is { } problem ? new(problem, IsLasting: true)
+            : SpareMemory < BuildSettings.MemoryBytesMin ? new(LowMemory)
+            : spareBytes() < DiskBytesMin ? new("its disk is nearly full; free space there")
+            : Programs.Find("git", Programs.SearchPath).Any() ? null
+            : new("it has no git; run `apt install git` there", IsLasting: true, IsOnlyForGit: true);
+
+    public async Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel)
     {
-        const long Needed = BuildSettings.MemoryBytesMin + ReserveBytes;
-        return !settings.IsEnabled ? "it has quil.builds.enabled = off" : await sandbox.SupportAsync(cancel) switch
+        var spare = SpareMemory;
+        if ((await FindSandboxProblemAsync(cancel) ?? (spare < StartBytesMin ? LowMemory : null)) is { } problem)
+            throw new Refusal(Refusal.Unavailable, $"this member cannot run Git or a build: {problem}");
+        return await sandbox.Value.StartAsync(spec with
         {
-            { Problem: { } problem } => problem,
-            { IsIsolated: false } => "a build needs the sandbox; remove quil.apps.sandbox = off",
-            _ when FreeMemory < Needed => $"a build needs {Needed >> 20} MiB of free memory; stop an app, or add some",
-            _ => spareBytes() < DiskBytesMin ? "its disk is nearly full; free space there" : null,
-        };
+            Command = [.. Lowest.Split(' '), .. spec.Command],
+            IsBuild = true,
+            IsStrict = true,
+            IsBackground = true,
+            Limits = spec.Limits with { MemoryBytes = Math.Min(spec.Limits.MemoryBytes, spare) },
+        }, cancel);
+    }
+
+    public async Task<ProcessExit> WatchAsync(ISandboxedProcess process, CancellationToken cancel)
+    {
+        while (SpareMemory >= 0)
+        {
+            if (await Task.WhenAny(process.Exited, Task.Delay(WatchInterval, cancel)) == process.Exited)
+                return await process.Exited;
+            cancel.ThrowIfCancellationRequested();
+        }
+        process.Kill();
+        await process.Exited;
+        return new(ExitCause.MemoryLimit, 1, "was ended, because the member ran low on memory");
     }
 
     public async Task<ProcessSpec> PrepareAsync(string cache, IEnumerable<string> arguments, CancellationToken cancel)
     {
         var buildah = new BuildahSetup(
-            settings.Buildah, (await sandbox.SupportAsync(cancel)).ContainerProblem, settings.Mirror);
+            settings.Buildah, (await sandbox.Value.SupportAsync(cancel)).ContainerProblem, settings.Mirror);
         var quil = Path.Join(AppContext.BaseDirectory, "quil");
         string[] command = ChildProcess.Command() is [var dotnet, _, ..] ? [dotnet, $"{quil}.dll"] : [quil];
-        // If the machine runs out of memory, the kernel ends the build first.
-        var lowest = "/usr/bin/choom -n 1000 -- /usr/bin/nice -n 19 /usr/bin/ionice -tn 7".Split(' ');
-        return new([], [.. lowest, .. command, .. arguments])
+        return new([], [.. command, .. arguments])
         {
-            IsBuild = true,
-            IsStrict = true,
-            IsBackground = true,
             AllowsNesting = buildah.Program is not null,
             DataFolder = caches.Open(cache),
             Outbound = ["*"],
-            Limits = new(
-                Math.Clamp(FreeMemory - ReserveBytes, BuildSettings.MemoryBytesMin, settings.MemoryBytes),
-                settings.DiskBytes),
+            Limits = new(Math.Clamp(SpareMemory, StartBytesMin, settings.MemoryBytes), settings.DiskBytes),
             ProgramFiles =
             [
                 .. ChildProcess.ProgramFiles().Union([command[0], buildah.Program ?? command[0]])
@@ -69,6 +98,16 @@ sealed class BuildMachine(BuildSettings settings, IProcessSandbox sandbox, Build
         };
     }
 
-    public Task TrimCachesAsync() => Blocking.RunAsync(
-        () => caches.Trim(spareBytes() < DiskBytesMin ? 0 : settings.CacheBytes, DateTime.UtcNow));
+    public async Task TrimCachesAsync(Func<string[], Task<IReadOnlyList<string>>> findUnused)
+    {
+        var unused = caches.Names() is [_, ..] all ? await findUnused(all) : [];
+        await Blocking.RunAsync(
+            () => caches.Trim(spareBytes() < DiskBytesMin ? 0 : settings.CacheBytes, DateTime.UtcNow, unused));
+    }
+
+    async Task<string?> FindSandboxProblemAsync(CancellationToken cancel)
+    {
+        var support = await sandbox.Value.SupportAsync(cancel);
+        return support.Problem ?? (support.IsIsolated ? null : "it needs the sandbox; remove quil.apps.sandbox = off");
+    }
 }

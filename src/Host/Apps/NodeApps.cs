@@ -94,7 +94,14 @@ sealed class NodeApps : IAsyncDisposable
     public (long Free, long Total) Disk() => DiskUsage.OfNearest(FolderOf("databases"));
 
     public BuildMachine CreateBuildMachine()
-        => new(_settings.Apps.Builds!, _sandbox.Value, new(FolderOf("builds")), () => SpareBytes(DiskUse.NewData));
+    {
+        var caches = new BuildCaches(FolderOf("builds"));
+        _meter.CreateObservableGauge("quil_app_build_cache_bytes", IEnumerable<Measurement<long>> ()
+            => Ports.Directory.Count > 0 || caches.Bytes > 0 ? [new(caches.Bytes)] : [],
+            description: "The size of the caches of builds on this node.");
+        return new(_settings.Apps.Builds!, _sandbox, caches, () => SpareBytes(DiskUse.NewData),
+            () => BuildMachine.SpareMemoryIn(_settings.Apps.Processes?.Cgroup));
+    }
 
     /// <summary>Creates the platform, which the caller disposes of.</summary>
     public AppPlatform Connect(NodeServices node, TcpTransport transport, LevelStatus level)

@@ -43,6 +43,7 @@ sealed class IncidentTracker
             .Concat(FindSilenced(lost, open))
             .Where(one => !IsSuppressed(one)).Select(static one => one.Sanitized()).DistinctBy(KeyOf).ToList();
         var gone = open.ExceptBy(found.Select(KeyOf).Concat(lasting), KeyOf)
+            .Where(static one => one.Kind != NetworkEvent.Repository)
             .Where(one => !IsSuppressed(one) && !lost.Exists(server => server.Name == one.Subject)).ToList();
         Count(found, now);
         _absentSince = gone.ToDictionary(KeyOf, one => _absentSince.GetValueOrDefault(one.Key, now));

@@ -63,7 +63,7 @@ sealed record AdminRight
     {
         { Scope: AdminToken.All } => true,
         { Scope: AdminToken.ReadOnly } => IsRead?.Invoke(path) == true,
-        { App: { } app } => AcceptsDeployToken && (path(AppRoutes.App) is "" || path(AppRoutes.App) == app),
+        { App: not null } => AcceptsDeployToken && (path(AppRoutes.App) is "" || token.Deploys(path(AppRoutes.App))),
         _ => false,
     };
 }

@@ -7,6 +7,7 @@ namespace QuilActors.Protocols.Routes;
 static class AppBuildRoutes
 {
     public const long SourceBytesMax = 256 << 20;
+    public const string ComposeType = "application/yaml";
 
     /// <summary>On the apps' ports. An app's name follows.</summary>
     public const string GitPath = "/.quil/git/", HookPath = "/.quil/hooks/";
@@ -33,9 +34,9 @@ static class AppBuildRoutes
         Commands = "quil app deploy",
         Parameters = [AppRoutes.App, Flag],
         Right = AdminRight.Deploy,
-        Accepts = ["application/gzip"],
+        Accepts = ["application/gzip", ComposeType],
         IsLongRunning = true,
-        Remark = "The body is a tar archive of the source, or empty for the app's Compose file or image.",
+        Remark = "The body is a tar archive of the source, a Compose file, or empty with the flag `--image`.",
     };
 
     public static readonly AdminRoute<BuildLogView> ReadLog = new(

@@ -44,7 +44,7 @@ static class AppCallRoutes
 
     public static readonly AdminRoute<AppMetricsView> ReadMetrics = new(
         "GET apps/{app}/metrics", "Read an app's use of the last week", AppMetricsJson.Default)
-    { Parameters = [AppRoutes.App, Minutes], Right = AdminRight.Read };
+    { Parameters = [AppRoutes.App, Minutes], Right = AdminRight.ReadOrDeploy };
 
     public static readonly AdminRoute<AppInvocationView> Invoke = new(
         "POST apps/{app}/invoke", "Call an app's code", AppViewJson.Default)

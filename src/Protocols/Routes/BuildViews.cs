@@ -14,6 +14,9 @@ sealed record BuildView(
     string App, int Number, string State, string Caller, string? Branch, string? Commit, string? Subject, string? Node,
     Instant Created, Instant? Ended, int? Version, string? Error, IReadOnlyDictionary<string, string>? Gains)
 {
+    /// <summary>In the list of all apps: true if its app has never been deployed.</summary>
+    public bool? IsDraft { get; init; }
+
     public static BuildView Of(BuildRow build) => new(
         build.App, build.Number, build.State.ToString().ToLowerInvariant(), build.Caller, build.Branch, build.Commit,
         build.Subject, build.Attempt?.Node, Instant.FromUnixMilliseconds(build.Created),

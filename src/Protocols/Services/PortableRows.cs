@@ -22,7 +22,8 @@ static class PortableRows
     public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(Includes);
 
     /// <summary>All rows except the Raft voters, the level, the named leases, admin tokens, invitations, servers,
-    /// the graph log, events, the DNS hook and the progress of backups and restarts.</summary>
+    /// the graph log, events, the DNS hook, the progress of backups and restarts, and what starts builds or
+    /// deletes previews.</summary>
     public static bool Includes(Row row) => row.Key != RaftReplica.VotersKey
         && row.Key != TableTransaction.LevelKey
         && row.Key != BackupState.Key
@@ -34,20 +35,22 @@ static class PortableRows
         && !row.Key.StartsWith(AlertService.StatePrefix, StringComparison.Ordinal)
         && !row.Key.StartsWith(JoinService.Prefix, StringComparison.Ordinal)
         && !row.Key.StartsWith(GraphLog.Prefix, StringComparison.Ordinal)
-        && Alarms.KindOf(row.Key) != LeaseService.Alarm;
+        && !row.Key.StartsWith(RepositoryPoll.Prefix, StringComparison.Ordinal)
+        && !row.Key.StartsWith(RepositoryPoll.DuePrefix, StringComparison.Ordinal)
+        && !row.Key.StartsWith(BuildRows.QueuePrefix, StringComparison.Ordinal)
+        && Alarms.KindOf(row.Key) is not (LeaseService.Alarm or BuildRows.Alarm or PreviewRules.Alarm);
 
     /// <summary>Whether the row also changes while nobody uses the account.</summary>
     public static bool IsBookkeeping(Row row) => row.Key == TableTransaction.CounterKey
         || row.Key.StartsWith(MemberLeases.Prefix, StringComparison.Ordinal)
-        || row.Key.StartsWith(RepositoryPoll.Prefix, StringComparison.Ordinal)
-        || row.Key.StartsWith(RepositoryPoll.DuePrefix, StringComparison.Ordinal)
         || Alarms.KindOf(row.Key) is not null || row.Key.StartsWith(BrokerRows.Hubs, StringComparison.Ordinal);
 
     /// <summary>Advances the counter, so that fencing tokens and sequence numbers keep rising.</summary>
     /// <param name="epochs">How many account epochs after the saved one the new members have.</param>
-    public static Row Restored(Row row, uint epochs) => row.Key != TableTransaction.CounterKey ? row : row with
-    {
-        Value = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture,
-            $"{long.Parse(row.Value, CultureInfo.InvariantCulture) + (epochs * CounterSkip)}")),
-    };
+    public static Row Restored(Row row, uint epochs)
+        => row.Key != TableTransaction.CounterKey ? BuildRows.Restored(row) : row with
+        {
+            Value = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture,
+                $"{long.Parse(row.Value, CultureInfo.InvariantCulture) + (epochs * CounterSkip)}")),
+        };
 }

@@ -108,8 +108,8 @@ static class ServiceDispatcher
             ProcessRows.Alarm => ProcessService.OnPlanAlarm,
             DatabaseRetention.Alarm => DatabaseRetention.OnAlarm,
             BuildRows.Alarm => BuildLeases.OnAlarm,
-            RepositoryPoll.Alarm => RepositoryPoll.Request,
-            PreviewRules.Alarm => AppCopies.RemovePreview,
+            RepositoryPoll.Alarm => RepositoryPolls.OnAlarm,
+            PreviewRules.Alarm => AppCopies.OnPreviewExpired,
             JobService.Alarm => JobService.OnAlarm,
             _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
         };

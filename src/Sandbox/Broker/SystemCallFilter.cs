@@ -8,6 +8,7 @@ namespace QuilActors.Sandbox;
 static class SystemCallFilter
 {
     const int NotPermitted = 1, NotImplemented = 38, NewUserNamespace = 0x1000_0000, HostSockets = 40;
+    const int NewCgroupNamespace = 0x0200_0000;
     const string Allow = "SCMP_ACT_ALLOW", Refuse = "SCMP_ACT_ERRNO", MaskedEqual = "SCMP_CMP_MASKED_EQ";
 
     /// <summary>Only a sandbox that runs containers of its own may make these.</summary>
@@ -16,16 +17,23 @@ static class SystemCallFilter
         // Without a user namespace of its own, a sandbox has no right to create any other.
         new("clone", 56, 220) { Argument = (NewUserNamespace, NewUserNamespace) },
         new("unshare", 272, 97) { Argument = (NewUserNamespace, NewUserNamespace) },
-        // A filter cannot read its flags. With this error, libc falls back to clone.
-        new("clone3", 435, 435) { Error = NotImplemented },
         new("setns", 308, 268), new("mount", 165, 40), new("umount2", 166, 39), new("pivot_root", 155, 41),
         new("open_tree", 428, 428), new("move_mount", 429, 429), new("fsopen", 430, 430), new("fsconfig", 431, 431),
         new("fsmount", 432, 432), new("fspick", 433, 433), new("mount_setattr", 442, 442),
     ];
 
+    /// <summary>In a cgroup namespace of its own, such a sandbox could mount its cgroup and raise its limits.</summary>
+    static readonly Rule[] IfNesting =
+    [
+        new("clone", 56, 220) { Argument = (NewCgroupNamespace, NewCgroupNamespace) },
+        new("unshare", 272, 97) { Argument = (NewCgroupNamespace, NewCgroupNamespace) },
+    ];
+
     static readonly Rule[] Always =
     [
         .. ForNesting,
+        // A filter cannot read its flags. With this error, libc falls back to clone.
+        new("clone3", 435, 435) { Error = NotImplemented },
         new("open_by_handle_at", 304, 265), new("quotactl", 179, 60), new("quotactl_fd", 443, 443),
         new("add_key", 248, 217), new("request_key", 249, 218), new("keyctl", 250, 219),
         new("init_module", 175, 105), new("finit_module", 313, 273), new("delete_module", 176, 106),
@@ -69,7 +77,7 @@ static class SystemCallFilter
         Add(load, number);
         Add(ifAtLeast, AllowedCalls.FirstUnknown, elseSkip: 1);
         Add(end, fail | NotImplemented);
-        foreach (var rule in Always.Concat(IfStrict).Except(allowsNesting ? ForNesting : []))
+        foreach (var rule in (allowsNesting ? Always.Except(ForNesting).Concat(IfNesting) : Always).Concat(IfStrict))
         {
             Add(load, number);
             Add(ifEqual, IsArm ? rule.Arm64 : rule.X64, (byte)(rule.Argument is null ? 1 : 4));

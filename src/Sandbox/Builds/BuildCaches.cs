@@ -6,6 +6,12 @@ sealed class BuildCaches(string root)
 {
     public static readonly TimeSpan UnusedMax = TimeSpan.FromDays(14);
 
+    /// <summary>Their total after the last trim.</summary>
+    public long Bytes { get; private set; }
+
+    public string[] Names()
+        => Directory.Exists(root) ? [.. new DirectoryInfo(root).GetDirectories().Select(static one => one.Name)] : [];
+
     public string Open(string name)
     {
         if (!OperatingSystem.IsWindows())
@@ -16,17 +22,19 @@ sealed class BuildCaches(string root)
     }
 
     /// <summary>Keeps the most recently used caches that fit.</summary>
-    public void Trim(long bytesMax, DateTime now)
+    public void Trim(long bytesMax, DateTime now, IReadOnlyList<string> unused)
     {
-        var caches = (Directory.Exists(root) ? Directory.GetDirectories(root) : [])
-            .Select(static folder => (Folder: folder, Used: File.GetLastWriteTimeUtc(SizeFile(folder))));
+        var (total, caches) = (0L, Names().Select(name => Path.Join(root, name))
+            .Select(static folder => (Folder: folder, Used: File.GetLastWriteTimeUtc(SizeFile(folder)))));
         foreach (var (folder, used) in caches.OrderByDescending(static one => one.Used))
         {
-            if (now - used < UnusedMax && SizeOf(folder) is var bytes && bytes <= bytesMax)
-                bytesMax -= bytes;
+            if (now - used < UnusedMax && !unused.Contains(Path.GetFileName(folder))
+                && SizeOf(folder) is var bytes && bytes <= bytesMax - total)
+                total += bytes;
             else
                 FileTree.Delete(folder);
         }
+        Bytes = total;
     }
 
     static string SizeFile(string folder) => Path.Join(folder, "kibibytes");

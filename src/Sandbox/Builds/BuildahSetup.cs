@@ -10,6 +10,8 @@ namespace QuilActors.Sandbox;
 /// <param name="mirror">Of Docker Hub; null for none.</param>
 sealed class BuildahSetup(string? chosen, string? idProblem, OutboundOrigin? mirror)
 {
+    const int UntaggedKept = 5;
+
     const string Missing = "a Dockerfile needs buildah on the member; run `apt install buildah` there, "
         + "or correct quil.builds.buildah";
 
@@ -17,14 +19,21 @@ sealed class BuildahSetup(string? chosen, string? idProblem, OutboundOrigin? mir
     public string? Program => idProblem is not null ? null
         : chosen is null ? Programs.Find("buildah", Programs.SearchPath).FirstOrDefault() : Inodes.RealPath(chosen);
 
-    /// <summary>Cache mounts lie in <c>TMPDIR</c>.</summary>
+    /// <summary>Cache mounts lie in <c>TMPDIR</c>. The first call deletes the containers of killed builds, and the
+    /// untagged images but for the newest, which include the earlier stages of the last build.</summary>
     string Script => Program is not { } program ? $"echo {Quote(idProblem ?? Missing)}; exit 1" : $"""
         export BUILDAH_ISOLATION=chroot _CONTAINERS_USERNS_CONFIGURED=done
         export XDG_RUNTIME_DIR=/tmp/buildah TMPDIR=$HOME/buildah
         mkdir -p $XDG_RUNTIME_DIR $TMPDIR
         program={Quote(program)} driver=overlay
         [ "$(stat -fc %T $HOME)" != overlayfs ] || driver=vfs
-        "$program" --root $HOME/containers --runroot $XDG_RUNTIME_DIR/run --storage-driver $driver "$@" && exit
+        run() ("$program" --root $HOME/containers --runroot $XDG_RUNTIME_DIR/run --storage-driver $driver "$@")
+        (
+          flock 9 && mkdir $XDG_RUNTIME_DIR/pruned || exit
+          run rm --all
+          for old in $(run images -q --filter dangling=true | tail -n +{UntaggedKept + 1}); do run rmi $old; done
+        ) >/dev/null 2>&1 9>$XDG_RUNTIME_DIR/lock
+        run "$@" && exit
         case $("$program" --version) in "buildah version 1."[23]?.*)
           echo "note: this old buildah may fail on here-documents, COPY --link and secret mounts;" \
             "quil.builds.buildah can name a newer one"

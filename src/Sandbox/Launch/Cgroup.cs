@@ -17,6 +17,18 @@ sealed class Cgroup(string parent, string sandboxId)
         && File.Exists($"{parent}/cgroup.controllers")
         && File.ReadAllText($"{parent}/cgroup.controllers").Split().Contains("cpu");
 
+    /// <summary>What its limit leaves, if the kernel drops its caches. It is unlimited without one.</summary>
+    public static long FreeBytesOf(string? parent)
+    {
+        if (parent is null || !File.Exists($"{parent}/memory.max")
+            || !long.TryParse(File.ReadAllText($"{parent}/memory.max"), out var limit)
+            || !long.TryParse(File.ReadAllText($"{parent}/memory.current"), out var used))
+            return long.MaxValue;
+        return limit - used + File.ReadLines($"{parent}/memory.stat").Sum(line
+            => line.Split(' ') is ["active_file" or "inactive_file" or "slab_reclaimable", var text]
+                && long.TryParse(text, out var bytes) ? bytes : 0);
+    }
+
     /// <summary>Creates the cgroup, and returns a plan whose command joins it first.</summary>
     /// <exception cref="Refusal">The parent is not usable.</exception>
     [SupportedOSPlatform("linux")]
@@ -37,6 +49,8 @@ sealed class Cgroup(string parent, string sandboxId)
             if (plan.Quota() is { } quota && available.Contains("cpu"))
                 File.WriteAllText($"{_folder}/cpu.max", $"{quota} {LaunchPlan.PeriodMicroseconds}");
             File.WriteAllText($"{_folder}/memory.oom.group", "1");
+            if (plan.Nesting is not null)
+                File.WriteAllText($"{_folder}/cgroup.max.descendants", "0");
             if (isBackground && available.Contains("cpu"))
                 File.WriteAllText($"{_folder}/cpu.weight", "1");
             if (File.Exists($"{_folder}/memory.swap.max"))

@@ -114,6 +114,7 @@ static class MetricCatalog
             new("quil_app_call_seconds_total", "app"),
             new("quil_app_fuel_total", "app"),
             new("quil_app_version", "app"),
+            new("quil_app_build_cache_bytes"),
             new("quil_app_calls_running", "pool", "`pool` is `handlers`, `actors` or `jobs`."),
             new("quil_app_calls_waiting", "pool"),
             new("quil_app_instances", "app type state"),

@@ -33,7 +33,7 @@ await withBrowser(async newPage => {
   assert.doesNotMatch(await page.content(), /canary/);
 
   await card("Usage").locator("canvas").nth(5).waitFor();
-  for (const [text, found] of [["no such <line>", "No line contains"], ["<IMG", markup], ["", markup]]) {
+  for (const [text, found] of [["no such <line>", "No line matches"], ["<IMG", markup], ["", markup]]) {
     await card("Log").getByRole("searchbox").fill(text);
     await page.keyboard.press("Enter");
     await see("Log", found);

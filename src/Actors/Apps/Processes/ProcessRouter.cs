@@ -125,7 +125,8 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
     {
         var (current, left) = (app.Current, deadline - app.Changes.Now);
         // The request was admitted under the settings of its arrival.
-        if (current is null || (asked.Manifest.Http.IsPublic && !current.Manifest.Http.IsPublic))
+        if (current is null || current.PasswordHash != asked.PasswordHash
+            || (asked.Manifest.Http.IsPublic && !current.Manifest.Http.IsPublic))
             throw Unavailable("the app was changed while the request waited");
         if (left <= TimeSpan.Zero)
             throw Unavailable($"{Missing(service)} within {ProcessRules.StartMax.TotalSeconds} s");

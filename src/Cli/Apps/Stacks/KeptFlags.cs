@@ -12,6 +12,8 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
     readonly string _folder = DeployPlan.FolderOf(path, typed);
     readonly ComposeFlags _given = typed with { Files = DeployPlan.FilesOf(path, typed), Contents = [] };
 
+    bool IsInBuild => shell(GeneratedVariables.Seed) is not null;
+
     /// <param name="find">Gets the choices of an app's live version.</param>
     public async Task<DeployPlan> LoadAsync(Func<string, Task<ComposeChoices>> find, Action<string> say)
     {
@@ -97,11 +99,15 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
         {
             Web = _given.Web is null ? live.Web : null,
             Files = keepsFiles ? live.Files : [],
-            EnvFiles = _given.EnvFiles is [] ? live.EnvFiles : [],
+            EnvFiles = _given.EnvFiles is [] ? [.. live.EnvFiles.Where(file => !IsReplaced(file))] : [],
             Profiles = _given.Profiles is [] ? live.Profiles : [],
-            SkipsBuild = live.SkipsBuild && !flags.SkipsBuild,
+            SkipsBuild = live.SkipsBuild && !flags.SkipsBuild && !IsInBuild,
         };
     }
+
+    /// <summary>On a member, stored variables take the place of the files that are not committed.</summary>
+    bool IsReplaced(string envFile)
+        => shell(GeneratedVariables.HasStored) is [_, ..] && !File.Exists(Absolute(envFile));
 
     /// <summary>No answer of a node makes this machine read a file outside the project.</summary>
     void RequireUsable(string name, ComposeChoices kept, string line)
@@ -113,6 +119,8 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
             return;
         var cause = kept.IsFromToken ? "a deploy token chose that" : $"the project's folder has no {unusable}";
         throw new CliException(ExitCode.Usage, "Usage", $"{name} was last deployed with {line}, but {cause}",
-            $"repeat or replace those flags, or drop them with {ResetOption}");
+            IsInBuild && !kept.IsFromToken && kept.EnvFiles.Contains(unusable)
+                ? $"store its variables with `quil app source {name} --env-file FILE`"
+                : $"repeat or replace those flags, or drop them with {ResetOption}");
     }
 }

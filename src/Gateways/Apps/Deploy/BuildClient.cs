@@ -19,14 +19,23 @@ sealed class BuildClient(ServicesClient services, AppDeployer deployer, AppFiles
         => CallAsync<SourceState>(BuildCalls.Describe(app), cancel);
 
     /// <param name="source">Empty for a build that needs no files.</param>
-    public Task<BuildRow> SubmitAsync(BuildRow build, SourceFile source, CancellationToken cancel)
+    /// <param name="head">See <see cref="BuildCalls.Submit"/>.</param>
+    public Task<BuildRow> SubmitAsync(BuildRow build, SourceFile source, string? head, CancellationToken cancel)
         => source.File.Size == 0 ? CallAsync<BuildRow>(BuildCalls.Submit(build), cancel)
             : deployer.StoreAsync([], async lease =>
             {
                 await files.ReceiveAsync(source.File, source.Rewind(), cancel);
                 return await CallAsync<BuildRow>(
-                    BuildCalls.Submit(build with { Archive = source.File }, lease), cancel);
+                    BuildCalls.Submit(build with { Archive = source.File }, lease, head), cancel);
             }, cancel);
+
+    public async Task<BuildRow> SubmitComposeAsync(BuildRow build, SourceFile file, CancellationToken cancel)
+    {
+        if (file.File.Size is 0 or > BuildRows.ComposeBytesMax)
+            throw Input.Wrong("the Compose file", $"1 byte to {BuildRows.ComposeBytesMax >> 10} KiB long");
+        using var text = new StreamReader(file.Rewind(), leaveOpen: true);
+        return await CallAsync<BuildRow>(BuildCalls.Submit(build, compose: await text.ReadToEndAsync(cancel)), cancel);
+    }
 
     /// <summary>A long log moves from the table to the object store. If that fails, its end remains.</summary>
     public async Task FinishAsync(BuildClaim claim, string? error, string log, CancellationToken cancel)

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Encryption;
 
@@ -13,24 +14,29 @@ sealed class SourceFile : IAppArchives, IDisposable
 
     public AppFile File { get; }
 
-    public static BadHttpRequestException TooLarge() => new(
-        $"a push or a source may have at most {AppBuildRoutes.SourceBytesMax >> 20} MiB; leave out large files, or "
-            + "use `quil app connect`, which fetches no history", StatusCodes.Status413PayloadTooLarge);
+    /// <param name="unwritten">The part of the size that the disk does not have yet.</param>
+    public static void RequireRoom(long size, long unwritten, Func<long> spareBytes)
+    {
+        if (size > AppBuildRoutes.SourceBytesMax)
+        {
+            throw new BadHttpRequestException(
+                $"a push or a source may have at most {AppBuildRoutes.SourceBytesMax >> 20} MiB; leave out large "
+                + "files, or use `quil app connect`, which fetches no history", StatusCodes.Status413PayloadTooLarge);
+        }
+        if (unwritten > spareBytes())
+            throw new Refusal(Refusal.Unavailable, "the member's disk is too full for this source; see `quil fs df`");
+    }
 
-    public static Task<SourceFile> ReceiveAsync(HttpRequest request, string folder)
-        => request.ContentLength > AppBuildRoutes.SourceBytesMax ? throw TooLarge()
-            : ReceiveAsync(request.Body, folder, request.HttpContext.RequestAborted);
-
-    public static async Task<SourceFile> ReceiveAsync(Stream input, string folder, CancellationToken cancel)
+    public static async Task<SourceFile> ReceiveAsync(
+        Stream input, string folder, Func<long> spareBytes, CancellationToken cancel)
     {
         var (content, buffer) = (new TemporaryFile(Directory.CreateDirectory(folder).FullName), new byte[64 << 10]);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         try
         {
-            while (await input.ReadAsync(buffer, cancel) is > 0 and var count)
+            while (await input.ReadAtLeastAsync(buffer, buffer.Length, false, cancel) is > 0 and var count)
             {
-                if (content.Length + count > AppBuildRoutes.SourceBytesMax)
-                    throw TooLarge();
+                RequireRoom(content.Length + count, count, spareBytes);
                 hash.AppendData(buffer, 0, count);
                 await content.WriteAsync(buffer.AsMemory(0, count), cancel);
             }

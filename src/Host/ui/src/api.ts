@@ -145,20 +145,28 @@ export const session: Session = { csrf: "", allowWrite: false, hasCluster: false
  * which only this origin can read. */
 const sessionKey = "quil-session";
 
-/** The only app of a session that a deploy token has opened. */
-export const onlyApp = () => session.scope?.split(":").at(1);
+/** The apps of a session that a deploy token has opened. */
+export const onlyApps = () => session.scope?.split(":").at(1)?.split(",");
 
 export function may(right: "read" | "deploy" | "all"): boolean {
-  return (session.scope ?? "all") === "all" || right === (onlyApp() ? "deploy" : "read");
+  return (session.scope ?? "all") === "all" || right === (onlyApps() ? "deploy" : "read");
 }
 
 export async function signIn(token: string): Promise<void> {
   localStorage.setItem(sessionKey, JSON.stringify(await post<Session>("session?bound=true", { token })));
 }
 
-export function signOut(): void {
+export async function signOut(): Promise<void> {
   localStorage.removeItem(sessionKey);
+  await Promise.allSettled([send("DELETE", "session")]);
   location.reload();
+}
+
+/** For a request that cannot have a header. Browsers keep such a URL, so its proof opens no other. */
+export async function linkTo(path: string, query = new URLSearchParams()): Promise<string> {
+  const url = `/api/v1/${path}?${query}`;
+  const hash = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(`${url}\n${session.csrf}`));
+  return `${url}&proof=${Array.from(new Uint8Array(hash), byte => byte.toString(16).padStart(2, "0")).join("")}`;
 }
 
 export async function get<T>(path: string): Promise<T> {
@@ -170,8 +178,9 @@ export async function get<T>(path: string): Promise<T> {
 
 export async function post<T>(path: string, body?: unknown): Promise<T> {
   const answer = await fetch(`/api/v1/${path}`, {
-    method: "POST", headers: { "content-type": "application/json", "x-quil-csrf": session.csrf },
-    body: body === undefined ? null : JSON.stringify(body),
+    method: "POST",
+    headers: { "content-type": body instanceof Blob ? body.type : "application/json", "x-quil-csrf": session.csrf },
+    body: body instanceof Blob ? body : JSON.stringify(body),
   });
   await check(answer);
   return answer.json();

@@ -5,7 +5,7 @@ import { Action, Listing } from "./service-card";
 
 export interface Build {
   app: string; number: number; state: string; caller: string; commit?: string; subject?: string; created: string;
-  error?: string; gains?: Record<string, string>;
+  isDraft?: boolean; error?: string; gains?: Record<string, string>;
 }
 
 const isOpen = (build: Build) => ["waiting", "running"].includes(build.state);
@@ -61,8 +61,8 @@ export function buildLog(build: Build): HTMLElement {
   }
 }
 
-export async function start(path: string): Promise<HTMLElement> {
-  return buildLog(await post<Build>(path));
+export async function start(path: string, source?: Blob): Promise<HTMLElement> {
+  return buildLog(await post<Build>(path, source));
 }
 
 function summaryOf({ app, number, state, error }: Build): string {

@@ -5,45 +5,57 @@ import { time } from "./format";
 
 const linesShown = 200;
 
-/** The newest log lines of an app, from all nodes, or the first ones that contain a text. */
+/** The newest log lines of an app, from all nodes, or the first ones that match a text or a time. */
 export class AppLog {
   private readonly lines = el("ol", { tabindex: "0", "aria-label": "log lines" }, el("li", {}, placeholder()));
   private readonly note = el("p", { class: "warn", role: "status" });
   private readonly search = el("input", { type: "search", placeholder: "Search the week", "aria-label": "search" });
-  readonly root = card("Log", "app-log wide", el("div", { class: "app-tools" }, this.search), this.lines, this.note);
+  private readonly service = el("input", { type: "search", placeholder: "Service", "aria-label": "service" });
+  private readonly since = el("input", { type: "datetime-local" });
+  private readonly until = el("input", { type: "datetime-local" });
+  private readonly tools = el("div", { class: "app-tools" }, this.search, this.service,
+    el("label", {}, "from ", this.since), el("label", {}, "until ", this.until));
+  readonly root = card("Log", "app-log wide", this.tools, this.lines, this.note);
   private shown = "";
-  private grep = "";
+  private filter = "";
+  private isSearch = false;
 
   constructor(private readonly app: string) {
-    this.search.addEventListener("change", () => {
-      [this.grep, this.shown] = [this.search.value, ""];
+    this.tools.addEventListener("change", () => {
+      const [grep, since, until] = [this.search.value, this.since.value, this.until.value];
+      const values = {
+        grep, service: this.service.value.trim(), until: until && new Date(until).toISOString(),
+        seconds: since && String(Math.max(0, Math.ceil((Date.now() - new Date(since).getTime()) / 1000))),
+      };
+      this.filter = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
+      [this.isSearch, this.shown] = [grep + since + until !== "", ""];
       this.lines.replaceChildren();
-      void this.fetch(this.grep);
+      void this.fetch(this.filter);
     });
   }
 
   /** A search reads the whole log, so it is not repeated. */
   async load(): Promise<void> {
-    if (this.grep === "")
-      await this.fetch("");
+    if (!this.isSearch)
+      await this.fetch(this.filter);
   }
 
-  private async fetch(grep: string): Promise<void> {
+  private async fetch(filter: string): Promise<void> {
     try {
-      const path = `apps/${this.app}/logs?limit=${linesShown}${grep && `&grep=${encodeURIComponent(grep)}`}`;
+      const path = `apps/${this.app}/logs?limit=${linesShown}${filter && `&${filter}`}`;
       let page = await get<AppLogPage>(path);
       const items = page.items;
-      while (page.hasMore && items.length < linesShown && grep === this.grep) {
+      while (page.hasMore && items.length < linesShown && filter === this.filter) {
         page = await get<AppLogPage>(`${path}&cursor=${page.cursor}`);
         items.push(...page.items);
       }
-      if (grep !== this.grep)
+      if (filter !== this.filter)
         return;
       const silent = page.unreachable.join(", ");
       text(this.note, (silent && `Lines may be missing: no response from ${silent}. `)
         + (page.hasMore ? "Later lines match too; `quil app logs` prints them all." : ""));
       this.root.dataset.state = "ready";
-      this.show(grep === "" ? items.slice(-linesShown) : items);
+      this.show(this.isSearch ? items : items.slice(-linesShown));
     } catch (error) {
       text(this.note, describe(error));
       this.root.dataset.state = "failed";
@@ -61,7 +73,7 @@ export class AppLog {
       return;
     }
     this.shown = json;
-    const empty = this.grep === "" ? "No log lines yet." : "No line contains this text.";
+    const empty = this.filter === "" ? "No log lines yet." : "No line matches.";
     list.replaceChildren(...items.length > 0 ? items.map(row) : [el("li", { class: "dim" }, empty)]);
     list.scrollTop = list.scrollHeight;
   }

@@ -1,5 +1,7 @@
-import { ApiError, get, post } from "./api";
-import { start } from "./app-builds";
+import { ApiError, get, Items, post, send } from "./api";
+import { AppDetail } from "./app-api";
+import { Build, buildLog, buildsOf, start } from "./app-builds";
+import { el } from "./dom";
 import { parseVariables } from "./env-file";
 import { Action, Listing } from "./service-card";
 
@@ -19,7 +21,34 @@ const gitFields = { "repository URL": "", "branch, if not main": "", "read-only 
 
 const words = (list: string) => list.split(/[\s,]+/).filter(Boolean);
 const change = (app: string, body: object) => post<Source>(`apps/${app}/source`, body);
-const plan = (app: string, flag?: string) => start(`apps/${app}/builds?flag=--dry-run${flag ? `&flag=--${flag}` : ""}`);
+const newestBuild = async (app: string) => (await get<Items<Build>>(`apps/${app}/builds`)).items.at(0);
+
+/** The file stays with its build, so a plan changes nothing, and deploying it uses exactly that text. */
+function plan(app: string, flags: string[], compose?: string): Promise<HTMLElement> {
+  const query = new URLSearchParams(["dry-run", ...flags].map(flag => ["flag", `--${flag}`]));
+  return start(`apps/${app}/builds?${query}`,
+    compose === undefined ? undefined : new Blob([compose], { type: "application/yaml" }));
+}
+
+export async function findApp(app: string): Promise<AppDetail | undefined> {
+  try {
+    return await get<AppDetail>(`apps/${app}`);
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404)
+      return undefined;
+    throw error;
+  }
+}
+
+/** An app that was never deployed appears only here. */
+export function latestBuilds(): Listing<Build> {
+  const builds = buildsOf();
+  const discard = (app: string): Action => ({
+    name: "discard", warning: "the builds and settings of this app are deleted",
+    run: async () => send("DELETE", `apps/${await unused(app)}`),
+  });
+  return { ...builds, acts: one => [...builds.acts(one), ...one.isDraft ? [discard(one.app)] : []] };
+}
 
 export function settingsCard(title: string, rows: () => Promise<Setting[]>): Listing<Setting> {
   return {
@@ -38,22 +67,19 @@ export const newApp: Action[] = [{
   },
   run: async (name, open, web, compose, variables) => {
     const app = await unused(name);
-    await change(app, { compose, flags: web ? [`--web=${web}`] : [], variables: parseVariables(variables) });
-    return plan(app, open);
+    await change(app, { variables: parseVariables(variables) });
+    return plan(app, web ? [open, `web=${web}`] : [open], compose);
   },
 }, {
   name: "new from an image", submit: "show the plan", staysOpen: true,
   fields: { name: "", access, image: "", "folders to keep": "" },
-  run: async (name, open, image, folders) => {
-    const app = await unused(name);
-    await change(app, { compose: "", flags: [`--image=${image}`, ...words(folders).map(one => `--volume=${one}`)] });
-    return plan(app, open);
-  },
+  run: async (name, open, image, folders) =>
+    plan(await unused(name), [open, `image=${image}`, ...words(folders).map(one => `volume=${one}`)]),
 }, {
-  name: "new from Git", submit: "connect",
+  name: "new from Git", submit: "show the plan", staysOpen: true,
   fields: { name: "", access, ...gitFields, [variablesLabel]: { lines: "" } },
   run: async (name, open, repository, branch, token, variables) => connect(await unused(name), {
-    repository, branch, token, compose: "", flags: open === "public" ? ["--public"] : [],
+    repository, branch, token, flags: open === "public" ? ["--dry-run", "--public"] : ["--dry-run"],
     variables: parseVariables(variables),
   }),
 }];
@@ -65,7 +91,7 @@ export function sourceOf(app: string): Listing<Setting> {
       { name: "push to", value: source.pushUrl },
       { name: "Compose file", value: source.compose && "kept here", acts: [editing(app, source)] },
       { name: "repository", value: source.repository ?? "none", acts: repositoryActs(app, source) },
-      { name: "problem", value: source.problem },
+      { name: "problem", value: source.problem, acts: [{ name: "resume", run: () => change(app, { resumes: true }) }] },
       ...buildSettings(app, source),
       { name: "previews", value: source.previews ? "on" : "off", acts: previewActs(app, source.previews) },
       ...Object.entries(source.branches).map(([branch, name]) => ({ name: `branch ${branch}`, value: name })),
@@ -78,25 +104,24 @@ async function unused(typed: string): Promise<string> {
   const app = typed.toLowerCase();
   if (!/^[a-z\d][a-z\d-]*$/.test(app))
     throw new Error("give the app a name of letters, digits and hyphens");
-  try {
-    await get(`apps/${app}`);
-  } catch (error) {
-    if (!(error instanceof ApiError && error.status === 404))
-      throw error;
-    history.replaceState(null, "", `/apps?app=${app}`);
-    return app;
-  }
-  throw new Error(`the app ${app} exists; change it under Source, or choose another name`);
+  if (await findApp(app))
+    throw new Error(`the app ${app} exists; change it under Source, or choose another name`);
+  history.replaceState(null, "", `/apps?app=${app}`);
+  return app;
 }
 
-/** Waits briefly for the first listing, so that a wrong URL or token can be corrected in the form. */
-async function connect(app: string, settings: object): Promise<string> {
-  await change(app, settings);
-  await new Promise(resolve => setTimeout(resolve, 3000));
-  const source = await get<Source>(`apps/${app}/source`);
-  if (source.problem || !source.repository)
-    throw new Error(source.problem ?? "give the repository's URL");
-  return webhookOf(source);
+/** Waits for the first listing, so that a wrong URL or token can be corrected in the form. */
+async function connect(app: string, settings: object): Promise<HTMLElement> {
+  const before = await newestBuild(app);
+  let source = await change(app, settings);
+  for (let seconds = 0; seconds < 180 && source.repository && !source.problem; seconds++) {
+    await new Promise(resolve => setTimeout(resolve, 1000));
+    source = await get<Source>(`apps/${app}/source`);
+    const build = await newestBuild(app);
+    if (build && build.number !== before?.number)
+      return el("div", {}, el("pre", {}, webhookOf(source)), buildLog(build));
+  }
+  throw new Error(source.problem ?? (source.repository ? "no member has read it yet" : "give the repository's URL"));
 }
 
 function webhookOf({ hookUrl, hookSecret }: Source): string {
@@ -107,7 +132,7 @@ function webhookOf({ hookUrl, hookSecret }: Source): string {
 function editing(app: string, source: Source): Action {
   return {
     name: "edit", submit: "show the plan", staysOpen: true, fields: { "Compose file": { lines: source.compose ?? "" } },
-    run: compose => change(app, { compose }).then(() => plan(app)),
+    run: compose => plan(app, [], compose),
   };
 }
 
@@ -120,6 +145,10 @@ function repositoryActs(app: string, source: Source): Action[] {
   }
   return [
     { name: "webhook", run: async () => webhookOf(source) },
+    {
+      name: "new token", fields: { "read-only token": { secret: true } },
+      run: token => change(app, { repository: source.repository, token }),
+    },
     { name: "disconnect", warning: "new commits are not deployed", run: () => change(app, { repository: "" }) },
   ];
 }

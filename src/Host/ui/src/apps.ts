@@ -1,11 +1,10 @@
 import "./apps.css";
-import { get, may, onlyApp, post } from "./api";
-import { App, AppDetail, Paged, totals } from "./app-api";
-import { buildsOf } from "./app-builds";
+import { get, may, onlyApps, post } from "./api";
+import { App, Paged, totals } from "./app-api";
 import { jobsOf } from "./app-jobs";
 import { AppPanel } from "./app-panel";
 import { formationText, stateLabel } from "./app-processes";
-import { newApp } from "./app-source";
+import { findApp, latestBuilds, newApp } from "./app-source";
 import { el } from "./dom";
 import { group } from "./format";
 import { Action, ServiceCard } from "./service-card";
@@ -33,7 +32,7 @@ export class Apps {
     acts: app => app.formation && !app.isDisabled ? [restartOf(app), switchOf(app)] : [switchOf(app)],
   });
   private readonly commands = new ServiceCard(jobsOf());
-  private readonly builds = new ServiceCard(buildsOf());
+  private readonly builds = new ServiceCard(latestBuilds());
   readonly root = el("main", { class: "services apps" }, this.list.root, this.builds.root, this.commands.root);
   readonly pollMilliseconds = 3000;
   private panel?: AppPanel;
@@ -70,7 +69,8 @@ export class Apps {
 }
 
 async function listApps(cursor: unknown): Promise<Paged<App>> {
-  return onlyApp() ? { items: [(await get<AppDetail>(`apps/${onlyApp()}`)).app] }
+  const own = onlyApps();
+  return own ? { items: (await Promise.all(own.map(findApp))).flatMap(found => found?.app ?? []) }
     : get(cursor ? `apps?cursor=${encodeURIComponent(String(cursor))}` : "apps");
 }
 

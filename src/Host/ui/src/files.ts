@@ -1,5 +1,5 @@
 import "./services.css";
-import { Bucket, get, Items, send, session, StoredObject } from "./api";
+import { Bucket, get, Items, linkTo, send, StoredObject } from "./api";
 import { el } from "./dom";
 import { bytes, time } from "./format";
 import { Action, Listing, ServiceCard } from "./service-card";
@@ -9,9 +9,8 @@ interface Page { items: StoredObject[]; isTruncated: boolean; next: string; next
 const query = (items: Record<string, string | undefined>) =>
   new URLSearchParams(Object.entries(items).filter((item): item is [string, string] => item[1] !== undefined));
 
-function download(item: StoredObject): void {
-  const { bucket, key, version } = item;
-  const href = `/api/v1/object?${query({ bucket, key, version, csrf: session.csrf })}`;
+async function download(item: StoredObject): Promise<void> {
+  const href = await linkTo("object", query({ bucket: item.bucket, key: item.key, version: item.version }));
   el("a", { href, download: item.key.split("/").pop()! }).click();
 }
 

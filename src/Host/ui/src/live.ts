@@ -1,4 +1,4 @@
-import { session } from "./api";
+import { linkTo } from "./api";
 
 type Handler = (data: never) => void;
 
@@ -15,8 +15,8 @@ export class Live {
     this.handlers.set(type, [...this.handlers.get(type) ?? [], handler as Handler]);
   }
 
-  open(): void {
-    const source = new EventSource(`/api/v1/events?csrf=${session.csrf}`);
+  async open(): Promise<void> {
+    const source = new EventSource(await linkTo("events"));
     this.source = source;
     source.addEventListener("open", () => this.onState(true));
     source.addEventListener("error", () => {
@@ -37,6 +37,6 @@ export class Live {
   private reopen(): void {
     this.source?.close();
     this.onResync();
-    this.open();
+    void this.open();
   }
 }

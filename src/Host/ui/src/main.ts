@@ -1,4 +1,4 @@
-import { Actor, Earnings, Frame, get, MeshChange, onlyApp, openSession, session, signOut, Status } from "./api";
+import { Actor, Earnings, Frame, get, MeshChange, onlyApps, openSession, session, signOut, Status } from "./api";
 import { Actors } from "./actors";
 import { Apps } from "./apps";
 import { Chat } from "./chat";
@@ -49,7 +49,7 @@ class App {
       this.node.redraw();
       this.earnings.redraw();
     });
-    this.signOut.addEventListener("click", signOut);
+    this.signOut.addEventListener("click", () => void signOut());
     const logo = svg("svg", { viewBox: "0 0 32 32", class: "logo" }, svg("path", {
       d: "M8 24 24 8M8 24c0-9 6-15 16-16-1 10-7 16-16 16Z", fill: "none", stroke: "currentColor",
       "stroke-width": "2.4", "stroke-linejoin": "round",
@@ -82,7 +82,7 @@ class App {
     while (!await this.hasSession())
       await new Promise(resolve => setTimeout(resolve, 2000));
     this.showNote("");
-    if (onlyApp()) {
+    if (onlyApps()) {
       history.replaceState(null, "", "/apps");
       this.menu.root.replaceChildren();
       this.show();
@@ -106,7 +106,7 @@ class App {
       this.mesh.onChange(change);
       this.view.refresh(this.mesh);
     });
-    live.open();
+    await live.open();
     addEventListener("popstate", () => this.show());
     this.show();
     await this.loadStatus();

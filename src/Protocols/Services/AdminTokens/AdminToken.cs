@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Services.AdminTokens;
 
 /// <summary>A credential for the admin API of every member. Times are milliseconds since 1970.</summary>
 /// <param name="Hash">Of the secret, which is stored nowhere.</param>
-/// <param name="Scope"><see cref="ReadOnly"/>, <see cref="All"/>, or <c>deploy:</c> and an app's name.</param>
+/// <param name="Scope"><see cref="ReadOnly"/>, <see cref="All"/>, or <c>deploy:</c> and names of apps.</param>
 sealed record AdminToken(string Name, string Hash, string Scope, long Created, long Expires, string CreatedBy)
 {
     public const string ReadOnly = "read-only", All = "all";
@@ -16,10 +16,12 @@ sealed record AdminToken(string Name, string Hash, string Scope, long Created, l
     const string SecretPrefix = "quil_", MacPurpose = "admin token";
     const int RandomBytes = 24, MacBytes = 8;
 
-    /// <summary>Null unless it is a deploy token.</summary>
+    /// <summary>Null unless it is a deploy token. Commas separate several apps.</summary>
     public string? App => Scope.Split(':') is ["deploy", var app] ? app : null;
 
-    public bool HasValidScope => Scope is ReadOnly or All || (App is { } app && AppNames.IsValid(app));
+    public bool HasValidScope => Scope is ReadOnly or All || App?.Split(',').All(AppNames.IsValid) == true;
+
+    public bool Deploys(string? app) => App?.Split(',').Contains(app) == true;
 
     public static string NewSecret(Account account, Entropy entropy)
         => SecretPrefix + Convert.ToHexStringLower(Issuer(account).WithMac(MacPurpose, entropy(RandomBytes), MacBytes));

@@ -39,7 +39,9 @@ sealed class AdminTokenService(TableTransaction tx, Input input)
         if (!char.IsAsciiLetterOrDigit(token.Name[0]))
             throw Input.Wrong("the first character of the name", "a letter or a digit");
         if (!token.HasValidScope)
-            throw Input.Wrong($"the scope '{token.Scope}'", "read-only, all, or deploy:APP with an app's name");
+            throw Input.Wrong($"the scope '{token.Scope}'", "read-only, all, or deploy:APP,APP with names of apps");
+        if (token.Scope.Contains(','))
+            tx.RequireLevel(ChainLevel.Longevity, "a token for several apps");
         foreach (var expired in All().Where(one => one.Expires <= tx.Now).ToList())
             tx.Remove(Prefix + expired.Hash);
         if (All().Any(one => one.Name == token.Name))

@@ -12,7 +12,11 @@ namespace QuilActors.Protocols.Services.Alerts;
 sealed record NetworkEvent(string Kind, string Subject, string Message, string Fix = "")
 {
     public const string Server = "server", Majority = "majority", Silence = "silence", Test = "test", Deploy = "deploy",
-        DeployFailed = "deploy-failed", AppFailover = "app-failover", CommandFailed = "command-failed";
+        DeployFailed = "deploy-failed", AppFailover = "app-failover", CommandFailed = "command-failed",
+        PreviewRemoved = "preview-removed";
+
+    /// <summary>An incident that the table opens and resolves, not a survey.</summary>
+    public const string Repository = "repository";
 
     const int TextCharsMax = 500;
 

@@ -69,8 +69,7 @@ sealed class CompromiseService(TableTransaction tx, Input input)
                 => Each<AccessKeyRow>(Users.KeyPrefix, key => Users.SaveKey(tx, key with { Status = Users.Inactive })),
             SecretKind.Roles => Each<RoleRow>(Roles.Table.Prefix,
                 role => Roles.Table.Save(tx, role with { Secret = tx.RandomBytes(role.Secret.Length) })),
-            // A new revision retires the instances of functions, whose sessions have just ended.
-            SecretKind.Apps => Each<AppRow>(AppRows.Prefix, app => AppFeed.Save(tx, app)),
+            SecretKind.Apps => Each<AppRow>(AppRows.Prefix, Renew),
             SecretKind.KmsKeys
                 => Each<KeyRow>(KeyService.Prefix, key => new KeyService(tx, input).Rotate(key), IsRenewable),
             _ => Each<CertificateRow>(CertificateService.Prefix, new CertificateService(tx, input).ReplaceStolen),
@@ -84,11 +83,33 @@ sealed class CompromiseService(TableTransaction tx, Input input)
         }
     }
 
+    void Renew(AppRow app)
+    {
+        AppCopies.ReplacePassword(tx, app.Name);
+        // A new revision retires the instances of functions, whose sessions have just ended. The row of a preview may
+        // have changed since its page was read.
+        AppFeed.Save(tx, AppRows.Require(tx, app.Name));
+    }
+
+    /// <summary>The pages of the builds' settings follow those of the apps, with a mark in their token.</summary>
+    ExposedSecrets ListApps()
+    {
+        const char OfSources = 's';
+        if (input.Text("Next") is [OfSources, ..])
+        {
+            var sources = NamesOf<AppSource>(
+                AppSource.Prefix, static source => source.SecretNames().Select(secret => $"{source.App}/{secret}"));
+            return sources with { Next = sources.Next is [_, .. var from] ? OfSources + from : null };
+        }
+        var apps = NamesOf<AppRow>(AppRows.Prefix, app => AppSecrets.Of(tx, app).Keys
+            .Order(StringComparer.Ordinal).Concat(AppSecrets.OfServices(tx, app))
+            .Select(secret => $"{app.Name}/{secret}"));
+        return apps with { Next = apps.Next ?? (tx.Rows.CountUnder(AppSource.Prefix) > 0 ? $"{OfSources}" : null) };
+    }
+
     ExposedSecrets List(SecretKind kind) => kind switch
     {
-        SecretKind.Apps => NamesOf<AppRow>(AppRows.Prefix, app => AppSecrets.Of(tx, app).Keys
-            .Order(StringComparer.Ordinal).Concat(AppSecrets.OfServices(tx, app))
-            .Select(secret => $"{app.Name}/{secret}")),
+        SecretKind.Apps => ListApps(),
         SecretKind.KmsKeys => NamesOf<KeyRow>(KeyService.Prefix, static key => IsRenewable(key) ? [] : [key.Id]),
         SecretKind.Certificates => NamesOf<CertificateRow>(
             CertificateService.Prefix, static row => row.Certificate is null ? [] : [row.Host]),

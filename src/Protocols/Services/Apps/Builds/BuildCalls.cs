@@ -13,6 +13,12 @@ static class BuildCalls
     /// <summary>A <see cref="SourceState"/>, which has secrets.</summary>
     public static Call Describe(string app) => Of(nameof(Describe), new(app)).Idempotent();
 
+    /// <summary>A <see cref="SourceLinks"/>. It reads one row.</summary>
+    public static Call Links(string app) => Of(nameof(Links), new(app)).Idempotent();
+
+    /// <summary>A <see cref="CacheList"/> with those whose app has no builds.</summary>
+    public static Call FindUnused(string[] caches) => Of(nameof(FindUnused), new("") { Caches = caches }).Idempotent();
+
     /// <summary>A <see cref="BuildList"/> with the newest build of the apps that were built last.</summary>
     public static Call Latest() => Of(nameof(Latest), new("")).Idempotent();
 
@@ -22,8 +28,9 @@ static class BuildCalls
 
     /// <summary>The new <see cref="BuildRow"/>, which is a preview's if its branch is not the app's.</summary>
     /// <param name="lease">The upload lease of its archive.</param>
-    public static Call Submit(BuildRow build, long? lease = null)
-        => Of(nameof(Submit), new(build.App) { Build = build, Lease = lease });
+    /// <param name="head">What <see cref="SourceState.Head"/> must still be, with "" for null; null for any.</param>
+    public static Call Submit(BuildRow build, long? lease = null, string? head = null, string? compose = null)
+        => Of(nameof(Submit), new(build.App) { Build = build, Lease = lease, Head = head, Text = compose });
 
     /// <summary>A new <see cref="BuildRow"/> with the source of the one that has this one's number.</summary>
     public static Call Repeat(BuildRow build) => Of(nameof(Repeat), new(build.App) { Build = build });
@@ -42,9 +49,8 @@ static class BuildCalls
     public static Call Watch() => Of(nameof(Watch), new(""));
 
     /// <summary>A <see cref="BuildOffer"/>.</summary>
-    /// <param name="problem">Why the member declines all builds; null if it can take one.</param>
-    public static Call Claim(Bytes32 member, string node, string? problem)
-        => Of(nameof(Claim), new("") { Member = member, Text = node, Error = problem });
+    public static Call Claim(Bytes32 member, string node, BuildProblem? problem)
+        => Of(nameof(Claim), new("") { Member = member, Text = node, Problem = problem });
 
     /// <summary>Renews the lease, and adds to the log unless this part is there already.</summary>
     public static Call Report(BuildClaim claim, int offset, string text, string? subject = null)
@@ -59,12 +65,17 @@ static class BuildCalls
     public static Call Finish(BuildClaim claim, string? error, AppFile? log = null, long? lease = null)
         => Of(nameof(Finish), new(claim.App) { Claim = claim, Error = error, File = log, Lease = lease }).Idempotent();
 
+    /// <inheritdoc cref="BuildLeases.Postpone"/>
+    public static Call Postpone(BuildClaim claim, string error)
+        => Of(nameof(Postpone), new(claim.App) { Claim = claim, Error = error }).Idempotent();
+
     public static Call RequestPoll(string app) => Of(nameof(RequestPoll), new(app)).Idempotent();
 
     /// <summary>A <see cref="PollOffer"/>. A long poll.</summary>
-    public static Call ClaimPoll() => Of(nameof(ClaimPoll), new(""));
+    public static Call ClaimPoll(BuildProblem? problem = null) => Of(nameof(ClaimPoll), new("") { Problem = problem });
 
     /// <param name="heads">The commit of each branch; null if the listing has failed.</param>
+    /// <param name="error">With heads, it says why they are only those of <see cref="PollJob.Branches"/>.</param>
     public static Call EndPoll(PollJob job, Dictionary<string, string>? heads, string? error)
         => Of(nameof(EndPoll), new(job.App) { Lease = job.Number, Heads = heads, Error = error }).Idempotent();
 
@@ -81,12 +92,25 @@ sealed record BuildRequest(
     string App, int Number = 0, int Offset = 0, long? Lease = null, Bytes32? Member = null, string? Text = null,
     string? Subject = null, string? Error = null, BuildRow? Build = null, BuildClaim? Claim = null,
     SourceChange? Change = null, AppManifest? Manifest = null, AppFile? File = null,
-    Dictionary<string, string>? Heads = null);
+    Dictionary<string, string>? Heads = null, string? Head = null, BuildProblem? Problem = null,
+    string[]? Caches = null);
+
+/// <summary>Why a member takes no builds.</summary>
+/// <param name="Reason">With the remedy.</param>
+/// <param name="IsLasting">Whether waiting is of no use.</param>
+/// <param name="IsOnlyForGit">Whether it still takes those that fetch nothing.</param>
+sealed record BuildProblem(string Reason, bool IsLasting = false, bool IsOnlyForGit = false);
+
+/// <param name="Parent">Null unless it is a preview.</param>
+sealed record SourceLinks(string? HookSecret, string? Parent);
+
+sealed record CacheList(IReadOnlyList<string> Names);
 
 /// <param name="Source">Null if the app has none.</param>
+/// <param name="Head">See <see cref="BuildQueue.HeadOf"/>.</param>
 /// <param name="Problem">Of the last listing of its repository.</param>
 sealed record SourceState(
-    AppSource? Source, IReadOnlyList<BuildRow> Builds, IReadOnlyList<AppSource> Previews, string? LiveCommit,
+    AppSource? Source, IReadOnlyList<BuildRow> Builds, IReadOnlyList<AppSource> Previews, string? Head,
     string? Problem);
 
 sealed record BuildList(IReadOnlyList<BuildRow> Items);
@@ -99,13 +123,16 @@ sealed record BuildOffer(BuildJob? Job);
 /// <param name="DataFrom">The app whose data the preview must get first; null for none.</param>
 sealed record BuildJob(BuildRow Build, AppSource Source, string? DataFrom)
 {
+    /// <summary>Null unless its source is a pasted file.</summary>
+    public string? Compose { get; init; }
+
     public BuildClaim Claim => new(Build.App, Build.Number, Build.Attempt!.Token, Source.Preview is not null);
 }
 
 sealed record PollOffer(PollJob? Job);
 
-/// <param name="Branches">Those to list; empty for all.</param>
-sealed record PollJob(string App, long Number, GitRepository Repository, IReadOnlyList<string> Branches);
+/// <param name="Branches">Those that may be the app's own.</param>
+sealed record PollJob(string App, long Number, GitRepository Repository, IReadOnlyList<string> Branches, bool ListsAll);
 
 [JsonSourceGenerationOptions(
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, IgnoreReadOnlyProperties = true,
@@ -113,6 +140,8 @@ sealed record PollJob(string App, long Number, GitRepository Repository, IReadOn
     GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(BuildRequest))]
 [JsonSerializable(typeof(SourceState))]
+[JsonSerializable(typeof(SourceLinks))]
+[JsonSerializable(typeof(CacheList))]
 [JsonSerializable(typeof(BuildList))]
 [JsonSerializable(typeof(BuildProgress))]
 [JsonSerializable(typeof(BuildOffer))]

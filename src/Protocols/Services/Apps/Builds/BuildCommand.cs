@@ -27,16 +27,13 @@ sealed class BuildCommand(BuildJob job, string? url)
 
     AppSource Source => job.Source;
 
-    /// <summary>Through a shared cache, a token's build could run code in an administrator's.</summary>
-    public string Cache => $"{Source.App}-{AppPassword.HashOf($"{Source.Seed} {job.Build.IsByAdmin}")[..12]}";
+    public string Cache => Source.CacheOf(job.Build.IsByAdmin);
 
     public IEnumerable<string> Arguments =>
     [
-        "app", "deploy", NamesFile ? $"./{Path.GetFileName(Source.Path)}" : ".", $"--name={Source.App}",
+        "app", "deploy", Source.ComposeFile is { } file ? $"./{file}" : ".", $"--name={Source.App}",
         $"--endpoint=http://127.0.0.1:{ApiPort}", "--timeout=60", .. BuildFlags.Of(Source, job.Build),
     ];
-
-    bool NamesFile => Path.GetExtension(Source.Path) is ".yaml" or ".yml";
 
     /// <summary>The sandbox words its refusals for apps.</summary>
     public static string Reword(string line)
@@ -44,7 +41,7 @@ sealed class BuildCommand(BuildJob job, string? url)
 
     public static string? ErrorOf(ProcessExit exit, ProcessLimits limits) => exit.IsSuccess ? null : exit.Cause switch
     {
-        ExitCause.MemoryLimit => $"it needed more than {limits.MemoryBytes >> 20} MiB of memory; "
+        ExitCause.MemoryLimit => $"it needed more than {limits.MemoryBytes >> 20} MiB of memory, or more than was free; "
             + "raise quil.builds.memory, or free memory on the member",
         ExitCause.DiskLimit => $"it wrote more than {limits.DiskBytes >> 20} MiB, or filled the disk; "
             + "raise quil.builds.disk, or free space on the member",
@@ -59,9 +56,10 @@ sealed class BuildCommand(BuildJob job, string? url)
         {
             [GeneratedVariables.Seed] = Source.Seed,
             [GeneratedVariables.Url] = url ?? "",
+            [GeneratedVariables.HasStored] = Source.Variables.Count > 0 ? "1" : "",
             ["REGISTRY_AUTH_FILE"] = LoginsFile,
         };
-        var folder = $"./{(NamesFile ? Path.GetDirectoryName(Source.Path) : Source.Path)}";
+        var folder = $"./{(Source.ComposeFile is null ? Source.Path : Path.GetDirectoryName(Source.Path))}";
         return spec with
         {
             Command = [.. AppProcess.Shell(Prelude), folder, .. spec.Command],
@@ -81,7 +79,7 @@ sealed class BuildCommand(BuildJob job, string? url)
         // A name alone takes its value from the environment, so no value can end up in an image.
         if (Source.Variables.Count > 0)
             yield return ($"{Additions}/.env", string.Concat(Source.Variables.Keys.Select(name => name + '\n')));
-        if (job.Build is { Archive: null, Commit: null } && Source.Compose is { } compose)
+        if (job.Compose is { } compose)
             yield return ($"{Additions}/compose.yaml", compose);
     }
 }

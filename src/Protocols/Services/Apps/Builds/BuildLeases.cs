@@ -11,6 +11,9 @@ sealed class BuildLeases(TableTransaction tx)
     /// <summary>How long a build waits for the member that has its cache.</summary>
     public const long PreferenceMs = 3_000;
 
+    /// <summary>The pause doubles after each failed fetch.</summary>
+    public const int PostponedMax = 6, FirstPauseMs = 30_000;
+
     const int AttemptsMax = 2, RolloutCheckMs = 2_000;
 
     readonly BuildQueue _queue = new(tx);
@@ -24,16 +27,17 @@ sealed class BuildLeases(TableTransaction tx)
     /// <summary>An app has one build at a time, so its commits go live in order.</summary>
     public IEnumerable<BuildRow> Claimable()
         => BuildRows.Queue(tx).GroupBy(static one => one.App)
-            .Where(static app => app.All(one => one.State == BuildState.Waiting)).Select(static app => app.First());
+            .Where(static app => app.All(one => one.State == BuildState.Waiting)).Select(static app => app.First())
+            .Where(one => one.NotBefore <= tx.Now || one.NotBefore > tx.Now + (FirstPauseMs << PostponedMax));
 
-    public BuildJob? Claim(Bytes32 member, string node, string? problem)
+    public BuildJob? Claim(Bytes32 member, string node, BuildProblem? problem)
     {
-        if (problem is null && DrainRules.Drained(tx).Contains(member))
-            problem = "it is drained";
+        if (problem is null or { IsOnlyForGit: true } && DrainRules.Drained(tx).Contains(member))
+            problem = new("it is drained");
         foreach (var build in Claimable().ToList())
         {
-            if (problem is not null)
-                Decline(build, new(member, $"{node}: {problem}"));
+            if (problem is not null && (build.IsFetched || !problem.IsOnlyForGit))
+                Decline(build, new(member, $"{node}: {problem.Reason}", problem.IsLasting));
             else if (RolloutOf(build.App) is null && !IsReservedForOther(build, member))
                 return Start(build, member, node);
         }
@@ -67,6 +71,18 @@ sealed class BuildLeases(TableTransaction tx)
             _queue.End(build, BuildState.Failed, end.Error ?? "it deployed nothing");
     }
 
+    /// <summary>Each head is submitted once, so an outage of its host must not be its end.</summary>
+    public void Postpone(BuildRow build, string error)
+    {
+        if (build.Postponed == PostponedMax)
+        {
+            _queue.End(build, BuildState.Failed, error);
+            return;
+        }
+        var next = tx.Now + (FirstPauseMs << build.Postponed);
+        Requeue(build with { Postponed = build.Postponed + 1, NotBefore = next }, error);
+    }
+
     public BuildRow Cancel(BuildRow build)
     {
         if (!build.IsOpen && build.State != BuildState.Held)
@@ -74,7 +90,7 @@ sealed class BuildLeases(TableTransaction tx)
         if (IsRollingOut(build))
         {
             var rollouts = new ProcessRollouts(tx, AppRows.Require(tx, build.App).Serial);
-            rollouts.Fail("Cancelled: the build was cancelled");
+            rollouts.Fail($"{AppAlerts.Cancelled}: the build was cancelled");
             rollouts.Commit();
         }
         else if (build.Version is not null)
@@ -96,10 +112,16 @@ sealed class BuildLeases(TableTransaction tx)
 
     void Decline(BuildRow build, BuildDecline decline)
     {
-        if (build.Declines.All(one => one.Member != decline.Member))
+        var isNew = build.Declines.All(one => one.Member != decline.Member);
+        if (isNew)
             build = BuildRows.Save(tx, build with { Declines = [.. build.Declines, decline] });
-        if (!tx.Members.Reachable.Except(build.Declines.Select(static one => one.Member)).Any())
+        if (tx.Members.Reachable.Except(build.Declines.Select(static one => one.Member)).Any())
+            return;
+        var reasons = string.Join("; ", build.Declines.Select(static one => one.Reason));
+        if (build.Declines.All(static one => one.IsLasting))
             FailUnclaimed(build);
+        else if (isNew)
+            BuildRows.Save(tx, BuildRows.Append(tx, build, $"the build waits for a member; {reasons}\n"));
     }
 
     void FailUnclaimed(BuildRow build) => _queue.End(build, BuildState.Failed,
@@ -115,10 +137,11 @@ sealed class BuildLeases(TableTransaction tx)
         build = BuildRows.Save(tx, build with
         { State = BuildState.Running, Attempt = attempt, Deadline = tx.Now + LeaseMs, Declines = [], Gains = null });
         if (source.Preview is not { } mark)
-            return new(build, source, null);
+            return new(build, source, null) { Compose = tx.Get<string>(BuildRows.ComposeKey(build)) };
+        var needsData = app is null && !build.IsDryRun && DatabaseRows.Find(tx, build.App) is null;
         var parent = AppSource.Require(tx, mark.Parent);
         return new(build, PreviewRules.SourceOf(source, parent, AppRows.Manifest(tx, AppRows.Require(tx, parent.App))),
-            app is null && DatabaseRows.Find(tx, build.App) is null ? parent.Previews!.DataFrom : null);
+            needsData ? parent.Previews!.DataFrom : null);
     }
 
     void Expire(BuildRow build)
@@ -128,16 +151,22 @@ sealed class BuildLeases(TableTransaction tx)
             FailUnclaimed(build);
         else if (build.Version is not null)
             Settle(build);
-        else if (BuildRows.Of(tx, build.App).Exists(one => one is { State: BuildState.Waiting, IsDryRun: false }))
-            _queue.End(build, BuildState.Replaced, $"{lost}, and a newer build waits");
-        else if (build.Attempt!.Number == AttemptsMax)
+        else if (build.Attempt!.Number - build.Postponed == AttemptsMax)
             _queue.End(build, BuildState.Failed, $"{lost}, as was the one before");
         else
+            Requeue(build, lost);
+    }
+
+    void Requeue(BuildRow build, string cause)
+    {
+        if (BuildRows.Of(tx, build.App).Exists(static one => one is { State: BuildState.Waiting, IsDryRun: false }))
         {
-            BuildRows.TrimLog(tx, build, BuildRows.InlineLogChars);
-            build = BuildRows.Append(tx, build, $"{lost}, so the build starts again\n");
-            BuildRows.Save(tx, build with { State = BuildState.Waiting, Deadline = tx.Now + BuildQueue.WaitMaxMs });
+            _queue.End(build, BuildState.Replaced, $"{cause}, and a newer build waits");
+            return;
         }
+        BuildRows.TrimLog(tx, build, BuildRows.InlineLogChars);
+        build = BuildRows.Append(tx, build, $"{cause}; the build will start again\n");
+        BuildRows.Save(tx, build with { State = BuildState.Waiting, Deadline = tx.Now + BuildQueue.WaitMaxMs });
     }
 
     /// <summary>A rollout does not need the builder, so the build ends as that does.</summary>

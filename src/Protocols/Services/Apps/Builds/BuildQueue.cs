@@ -22,22 +22,27 @@ sealed class BuildQueue(TableTransaction tx)
         var name = PreviewRules.NameOf(source.App, branch);
         return previews.Count(one => one.App != name) < PreviewRules.CountMax ? name : throw new Refusal(
             Refusal.OverLimit, $"'{source.App}' has {PreviewRules.CountMax} previews, so {branch} gets none; "
-                + $"remove one, as with `quil app rm {previews[0].App}`, and push again");
+                + $"remove one, as with `quil app rm {previews[0].App}`");
     }
 
+    /// <summary>The commit that is live once the open builds have succeeded; null if that is no commit.</summary>
+    public string? HeadOf(string name)
+        => BuildRows.Of(tx, name).FindLast(static one => one is { IsOpen: true, IsDryRun: false })?.Commit
+            ?? (AppRows.Find(tx, name) is { } app && ProcessRows.Plan(tx, app.Serial) is not { Live: null }
+                ? AppRows.Version(tx, app.Serial, app.Version).Commit : null);
+
     /// <summary>It writes nothing before a refusal.</summary>
-    public BuildRow Submit(BuildRow build)
+    public BuildRow Submit(BuildRow build, string? compose = null)
     {
         BuildFlags.Check(build.Flags);
         var source = AppSource.FindOrNew(tx, build.App);
-        if (build is { Archive: null, Commit: null } && source.Compose is null
-            && !source.Flags.Concat(build.Flags).Select(BuildFlags.NameOf).Contains(BuildFlags.Image))
-            throw new Refusal(Refusal.Invalid, "the app has neither a Compose file nor an image; upload its source");
+        if (!build.HasFiles && !HasImage(build) && compose is null)
+            throw new Refusal(Refusal.Invalid, "a build needs a source, a Compose file or the flag --image");
         if (build.Branch is { } branch && TargetOf(source, branch, PreviewRules.Of(tx, source.App)) is var target
             && target != source.App)
-            source = RenewPreview(target, new(source.App, branch, tx.Now + PreviewRules.LifetimeMs, build.IsFetched));
+            source = PreviewFor(build, target);
         source.Save(tx);
-        return Add(build with { App = source.App });
+        return Add(build with { App = source.App }, compose);
     }
 
     /// <summary>Repeating a token's build does not make it an administrator's.</summary>
@@ -47,8 +52,10 @@ sealed class BuildQueue(TableTransaction tx)
         var old = BuildRows.Require(tx, request.App, request.Number);
         if (approves && old.State != BuildState.Held)
             throw new Refusal(AppCalls.Conflict, $"build {old.Number} of '{old.App}' does not wait for approval");
-        if (old.Archive is not null && tx.Rows[AppRows.ManifestKey(old.Id)] is null)
-            throw new Refusal(AppCalls.Conflict, $"the source of build {old.Number} is no longer kept; push it again");
+        var compose = tx.Get<string>(BuildRows.ComposeKey(old));
+        if (old.Archive is not null ? tx.Rows[AppRows.ManifestKey(old.Id)] is null
+            : !old.IsFetched && !HasImage(old) && compose is null)
+            throw new Refusal(AppCalls.Conflict, $"the source of build {old.Number} is no longer kept; send it again");
         // The --public of an earlier build must not undo a later decision.
         var isPending = old.State != BuildState.Deployed && BuildRows.Newest(tx, old.App)!.Id == old.Id;
         var flags = old.Flags.Where(one => BuildFlags.IsLasting(one) || (isPending && one != BuildFlags.DryRun));
@@ -61,7 +68,7 @@ sealed class BuildQueue(TableTransaction tx)
             Commit = old.Commit,
             Subject = old.Subject,
             Approved = approves ? old.Number : null,
-        });
+        }, compose);
     }
 
     public BuildRow End(BuildRow build, BuildState state, string? error)
@@ -69,13 +76,18 @@ sealed class BuildQueue(TableTransaction tx)
         BuildRows.TrimLog(tx, build, build.Log is null ? BuildRows.InlineLogChars : 0);
         build = BuildRows.Save(tx, build with { State = state, Error = error, Ended = tx.Now });
         DropSources(build.App);
-        // Later pushes need the same flags.
+        BuildAlerts.Ended(tx, build);
         if (state == BuildState.Deployed && build.IsByAdmin && AppSource.Require(tx, build.App) is var source)
-            (source with { Flags = BuildFlags.Of(source, build).FindAll(BuildFlags.IsLasting) }).Save(tx);
+        {
+            var compose = tx.Get<string>(BuildRows.ComposeKey(build)) ?? source.Compose;
+            (source with { Flags = BuildFlags.KeptAfter(source, build), Compose = compose }).Save(tx);
+        }
         return build;
     }
 
-    BuildRow Add(BuildRow build)
+    static bool HasImage(BuildRow build) => build.Flags.Select(BuildFlags.NameOf).Contains(BuildFlags.Image);
+
+    BuildRow Add(BuildRow build, string? compose)
     {
         var earlier = BuildRows.Of(tx, build.App);
         build = BuildRows.Save(tx, build with
@@ -87,6 +99,8 @@ sealed class BuildQueue(TableTransaction tx)
         });
         if (build.Archive is { } archive)
             BuildRows.KeepFile(tx, build.Id, build.App, archive);
+        if (compose is not null)
+            tx.Put(BuildRows.ComposeKey(build), compose);
         foreach (var old in earlier.Where(one => one.State == BuildState.Waiting && one.IsDryRun == build.IsDryRun))
             End(old, BuildState.Replaced, $"build {build.Number} has replaced it");
         var excess = earlier.Count + 1 - BuildRows.KeptCount;
@@ -95,22 +109,29 @@ sealed class BuildQueue(TableTransaction tx)
         return build;
     }
 
-    /// <summary>Only the newest build and the last one that was deployed can be repeated.</summary>
+    /// <summary>Only the newest build, a plan after it, and the last deployed one can be repeated.</summary>
     void DropSources(string app)
     {
         var all = BuildRows.Of(tx, app);
         var deployed = all.FindLast(static one => one.State == BuildState.Deployed);
-        foreach (var old in all.SkipLast(1).Where(one => !one.IsOpen && one.Id != deployed?.Id))
-            AppRows.RemoveManifest(tx, old.Id);
+        var newest = all.FindLast(static one => !one.IsDryRun);
+        foreach (var old in all.SkipLast(1).Where(one => !one.IsOpen && one.Id != deployed?.Id && one.Id != newest?.Id))
+            BuildRows.DropSource(tx, old);
     }
 
-    AppSource RenewPreview(string name, PreviewMark mark)
+    AppSource PreviewFor(BuildRow build, string name)
     {
+        var mark = new PreviewMark(build.App, build.Branch!, tx.Now + PreviewRules.LifetimeMs, build.IsFetched);
         var source = AppSource.FindOrNew(tx, name);
         var isTaken = source.Preview is { } known ? (known.Parent, known.Branch) != (mark.Parent, mark.Branch)
             : (AppSource.Find(tx, name), AppRows.Find(tx, name), DatabaseRows.Find(tx, name)) != default;
         if (isTaken)
             throw new Refusal(AppCalls.Conflict, $"another app has the preview's name '{name}'; rename the branch");
+        if (build.IsDryRun)
+        {
+            return source.Preview is not null ? source
+                : throw new Refusal(Refusal.Invalid, "a dry run creates no preview; push the branch without it first");
+        }
         tx.ClearAlarm(source.Preview?.Expires ?? 0, PreviewRules.Alarm, name);
         tx.SetAlarm(mark.Expires, PreviewRules.Alarm, name);
         tx.Put(PreviewRules.IndexOf(mark.Parent) + name, name);

@@ -24,12 +24,14 @@ sealed class BuildService(TableTransaction tx, Input input)
 
     public JsonObject Run(string action)
     {
-        if (action is not (nameof(BuildCalls.Describe) or nameof(BuildCalls.Latest)))
+        if (action is not (nameof(BuildCalls.Describe) or nameof(BuildCalls.Latest) or nameof(BuildCalls.Links)))
             tx.RequireLevel(ChainLevel.Longevity, Feature);
         return action switch
         {
             nameof(BuildCalls.Describe) => Reply(Describe()),
             nameof(BuildCalls.Latest) => Reply(Latest()),
+            nameof(BuildCalls.Links) => Reply(LinksOf(AppSource.Find(tx, App))),
+            nameof(BuildCalls.FindUnused) => Reply(new CacheList([.. _request.Caches!.Where(one => !IsUsed(one))])),
             nameof(BuildCalls.Configure) => Reply(Configure()),
             nameof(BuildCalls.Submit) => Reply(Submit()),
             nameof(BuildCalls.Repeat) => Reply(_queue.Repeat(_request.Build!, approves: false)),
@@ -38,10 +40,11 @@ sealed class BuildService(TableTransaction tx, Input input)
             nameof(BuildCalls.Follow) => Reply(Follow(Named)),
             nameof(BuildCalls.Watch) => Reply(Watch()),
             nameof(BuildCalls.Claim)
-                => Reply(new BuildOffer(_leases.Claim(_request.Member!.Value, _request.Text!, _request.Error))),
+                => Reply(new BuildOffer(_leases.Claim(_request.Member!.Value, _request.Text!, _request.Problem))),
             nameof(BuildCalls.Report) => Do(() => _leases.Renew(Held, _request)),
             nameof(BuildCalls.Review) => Do(() => BuildRights.Review(tx, _request.Claim!, _request.Manifest!)),
             nameof(BuildCalls.Finish) => Do(() => _leases.Finish(Held, _request)),
+            nameof(BuildCalls.Postpone) => Do(() => _leases.Postpone(Held, _request.Error!)),
             nameof(BuildCalls.RequestPoll) => Do(() => RepositoryPoll.Request(tx, App)),
             nameof(BuildCalls.ClaimPoll) => Reply(ClaimPoll()),
             nameof(BuildCalls.EndPoll) => Do(() => RepositoryPolls.End(tx, _request)),
@@ -57,11 +60,17 @@ sealed class BuildService(TableTransaction tx, Input input)
         return [];
     }
 
+    static SourceLinks LinksOf(AppSource? source) => new(source?.Repository?.HookSecret, source?.Preview?.Parent);
+
+    bool IsUsed(string cache) => AppSource.Find(tx, cache.Split('.')[0]) is { } source
+        && (cache == source.CacheOf(true) || cache == source.CacheOf(false))
+        && BuildRows.Newest(tx, source.App) is not null;
+
     SourceState Describe() => new(
-        AppSource.Find(tx, App), BuildRows.Of(tx, App), PreviewRules.Of(tx, App),
-        AppRows.Find(tx, App) is { } app && ProcessRows.Plan(tx, app.Serial) is not { Live: null }
-            ? AppRows.Version(tx, app.Serial, app.Version).Commit : null,
-        RepositoryPoll.Find(tx, App)?.Problem);
+        AppSource.Find(tx, App), BuildRows.Of(tx, App), PreviewRules.Of(tx, App), _queue.HeadOf(App),
+        RepositoryPoll.IsPaused(tx, App)
+            ? $"paused since the network was restored; `quil app source {App} --resume` deploys newer commits"
+            : RepositoryPoll.Find(tx, App)?.Problem);
 
     BuildList Latest() => new(
     [
@@ -75,8 +84,14 @@ sealed class BuildService(TableTransaction tx, Input input)
         return Describe();
     }
 
-    BuildRow Submit() => _request.Lease is not { } lease || UploadLeases.TryEnd(tx, lease)
-        ? _queue.Submit(_request.Build!) : throw new Refusal(AppCalls.Conflict, "the upload has expired; try again");
+    BuildRow Submit()
+    {
+        if (_request.Lease is { } lease && !UploadLeases.TryEnd(tx, lease))
+            throw new Refusal(AppCalls.Conflict, "the upload has expired; try again");
+        if (_request.Head is { } head && head != (_queue.HeadOf(App) ?? ""))
+            throw new Refusal(AppCalls.Conflict, $"'{App}' got another commit during this push; push again");
+        return _queue.Submit(_request.Build!, _request.Text);
+    }
 
     BuildProgress Follow(BuildRow build)
     {
@@ -96,7 +111,7 @@ sealed class BuildService(TableTransaction tx, Input input)
 
     PollOffer ClaimPoll()
     {
-        var job = RepositoryPolls.Claim(tx);
+        var job = RepositoryPolls.Claim(tx, canList: _request.Problem is null);
         if (job is null)
             tx.Waits = (RepositoryPoll.DuePrefix, WorkWait);
         return new(job);

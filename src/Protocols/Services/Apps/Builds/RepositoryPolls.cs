@@ -8,9 +8,20 @@ static class RepositoryPolls
 {
     public const int BranchesMax = 1_000;
 
-    public static PollJob? Claim(TableTransaction tx)
+    /// <summary>After this wait, a member that cannot list takes a listing, to record why.</summary>
+    public const long OverdueMs = 2 * TimeSpan.MillisecondsPerMinute;
+
+    public static void OnAlarm(TableTransaction tx, string app)
     {
-        if (tx.Rows.Under(RepositoryPoll.DuePrefix).MinBy(tx.Read<long>) is not { } due)
+        if (RepositoryPoll.IsPaused(tx, app))
+            BuildAlerts.RepositoryStopped(tx, app);
+        RepositoryPoll.Request(tx, app);
+    }
+
+    public static PollJob? Claim(TableTransaction tx, bool canList)
+    {
+        if (tx.Rows.Under(RepositoryPoll.DuePrefix).MinBy(tx.Read<long>) is not { } due
+            || (!canList && tx.Now - tx.Read<long>(due) < OverdueMs))
             return null;
         var source = AppSource.Require(tx, due.Key[RepositoryPoll.DuePrefix.Length..]);
         var (poll, next) = (RepositoryPoll.Find(tx, source.App)!, tx.Now + RepositoryPoll.IntervalMs);
@@ -18,7 +29,7 @@ static class RepositoryPolls
         tx.ClearAlarm(poll.Due, RepositoryPoll.Alarm, source.App);
         tx.SetAlarm(next, RepositoryPoll.Alarm, source.App);
         tx.Put(RepositoryPoll.Prefix + source.App, poll with { Due = next });
-        return new(source.App, tx.NextNumber(), source.Repository!, source.Previews is null ? MainOf(source) : []);
+        return new(source.App, tx.NextNumber(), source.Repository!, MainOf(source), source.Previews is not null);
     }
 
     public static void End(TableTransaction tx, BuildRequest listing)
@@ -26,48 +37,83 @@ static class RepositoryPolls
         if (RepositoryPoll.Find(tx, listing.App) is not { } poll || listing.Lease <= poll.Applied)
             return;
         var source = AppSource.Require(tx, listing.App);
-        var problem = listing.Heads is not { } heads ? listing.Error
-            : Array.Find(MainOf(source), heads.ContainsKey) is { } main ? Apply(tx, source, heads, main, poll)
-            : $"the repository has no branch {MainOf(source)[0]}; name one with `quil app connect`";
-        poll = listing.Heads is null ? poll : poll with { ConnectedBy = null };
-        tx.Put(RepositoryPoll.Prefix + source.App, poll with { Applied = listing.Lease!.Value, Problem = problem });
+        var remedy = $"name one, as with `quil app source {source.App} --branch main`";
+        poll = listing.Heads is not { } heads ? Failed(listing.Error) : MainOf(source).FindAll(heads.ContainsKey) switch
+        {
+            [] => Failed($"the repository has no branch {MainOf(source)[0]}; {remedy}"),
+            [var main] => Apply(tx, Pin(tx, source, main), listing, poll),
+            _ => Failed($"the repository has both main and master; {remedy}"),
+        };
+        tx.Put(RepositoryPoll.Prefix + source.App, poll with { Applied = listing.Lease!.Value });
+
+        RepositoryPoll Failed(string? problem)
+        {
+            if (tx.Now - poll.FailingSince >= RepositoryPoll.IntervalMs)
+                BuildAlerts.RepositoryStopped(tx, source.App);
+            return poll with { Problem = problem, FailingSince = poll.FailingSince ?? tx.Now };
+        }
     }
 
-    static string[] MainOf(AppSource source) => source.Branch is { } branch ? [branch] : ["main", "master"];
+    static List<string> MainOf(AppSource source) => source.Branch is { } branch ? [branch] : ["main", "master"];
 
-    /// <returns>Why a branch was not built; null if all were.</returns>
-    static string? Apply(
-        TableTransaction tx, AppSource source, Dictionary<string, string> heads, string main, RepositoryPoll poll)
+    /// <summary>Otherwise whoever creates a branch with the other name would deploy the app.</summary>
+    static AppSource Pin(TableTransaction tx, AppSource source, string main)
     {
-        foreach (var preview in PreviewRules.Of(tx, source.App))
+        if (source.Branch is null)
+            (source = source with { Branch = main }).Save(tx);
+        return source;
+    }
+
+    static RepositoryPoll Apply(TableTransaction tx, AppSource source, BuildRequest listing, RepositoryPoll poll)
+    {
+        var (heads, problem) = (listing.Heads!, listing.Error);
+        var hasAll = source.Previews is not null && problem is null;
+        var before = tx.Get<Dictionary<string, string>>(RepositoryPoll.HeadsKey(source.App)) ?? [];
+        var tried = before.Where(one => one.Key == source.App).ToDictionary();
+        var branches = heads.Keys.Where(one => hasAll || one == source.Branch).ToList();
+        if (hasAll)
+            RemovePreviews(tx, source.App, heads);
+        foreach (var branch in branches)
+        {
+            var (isMain, commit) = (branch == source.Branch, heads[branch]);
+            var target = isMain ? source.App : PreviewRules.NameOf(source.App, branch);
+            // Of the many branches that a repository may have collected, none tells that it is still in use.
+            var isNew = isMain || poll.KnowsBranches ? before.GetValueOrDefault(target) != commit
+                : branches.Count <= PreviewRules.CountMax + 1;
+            if (isNew && TrySubmit(tx, source, poll, branch, commit) is { } refused)
+                problem = refused;
+            else
+                tried[target] = commit;
+        }
+        if (tried.Count != before.Count || tried.Except(before).Any())
+            tx.Put(RepositoryPoll.HeadsKey(source.App), tried);
+        BuildAlerts.RepositoryResolved(tx, source.App);
+        return new(poll.Due, poll.Applied) { Problem = problem, KnowsBranches = hasAll };
+    }
+
+    static void RemovePreviews(TableTransaction tx, string app, Dictionary<string, string> heads)
+    {
+        foreach (var preview in PreviewRules.Of(tx, app))
         {
             if (preview.Preview is { IsFetched: true } mark && !heads.ContainsKey(mark.Branch))
-                AppCopies.RemovePreview(tx, preview.App);
+                AppCopies.RemovePreview(tx, preview.App, "the repository no longer has its branch");
         }
-        heads = heads.Where(one => one.Key == main || (source.Previews is not null && !source.IsProduction(one.Key)))
-            .ToDictionary();
-        var tried = tx.Get<Dictionary<string, string>>(RepositoryPoll.HeadsKey(source.App)) ?? [];
-        if (heads.Count != tried.Count || heads.Except(tried).Any())
-            tx.Put(RepositoryPoll.HeadsKey(source.App), heads);
-        string? problem = null;
-        foreach (var (branch, commit) in heads.Except(tried))
+    }
+
+    /// <returns>Why it was refused; null if it was not.</returns>
+    static string? TrySubmit(TableTransaction tx, AppSource source, RepositoryPoll poll, string branch, string commit)
+    {
+        var isMain = branch == source.Branch;
+        var admin = isMain && tx.Now < poll.ConnectedUntil ? poll.ConnectedBy : null;
+        try
         {
-            var admin = branch == main ? poll.ConnectedBy : null;
-            try
-            {
-                new BuildQueue(tx).Submit(new(source.App, admin ?? "repository")
-                {
-                    Branch = branch,
-                    Commit = commit,
-                    IsByAdmin = admin is not null,
-                    Flags = admin is null ? [] : poll.Flags,
-                });
-            }
-            catch (Refusal refusal)
-            {
-                problem = refusal.Message;
-            }
+            new BuildQueue(tx).Submit(new(source.App, admin ?? "repository")
+            { Branch = branch, Commit = commit, IsByAdmin = admin is not null, Flags = isMain ? poll.Flags : [] });
+            return null;
         }
-        return problem;
+        catch (Refusal refusal)
+        {
+            return refusal.Message;
+        }
     }
 }

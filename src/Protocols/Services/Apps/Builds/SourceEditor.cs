@@ -6,22 +6,24 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>Checks and applies an administrator's <see cref="SourceChange"/>.</summary>
 static class SourceEditor
 {
-    const int ComposeCharsMax = 128 << 10, LineCharsMax = 1_000, ListMax = 64;
+    const int LineCharsMax = 1_000, ListMax = 64;
 
     public static void Apply(TableTransaction tx, string app, SourceChange change, string caller)
     {
         var old = AppSource.FindOrNew(tx, app);
         if (old.Preview is { } mark)
             throw new Refusal(Refusal.Invalid, $"a preview takes these settings from '{mark.Parent}'");
-        Check(change);
+        // A new token for a repository in use must not build a commit again that was held or rolled back.
+        var isNew = change.Repository is not null && (change.Repository != old.Repository?.Url
+            || AppRows.Find(tx, app) is null || tx.Rows[RepositoryPoll.HeadsKey(app)] is null);
+        Check(change, startsBuild: isNew && change.Repository != "");
         tx.RequireAdminSpace();
         if (change.EndsPreviews)
-            PreviewRules.Of(tx, app).ForEach(preview => AppCopies.RemovePreview(tx, preview.App));
+            PreviewRules.Of(tx, app).ForEach(one => AppCopies.RemovePreview(tx, one.App, "previews were switched off"));
         var source = old with
         {
             Flags = change.Flags?.Where(BuildFlags.IsLasting).ToList() ?? old.Flags,
             Path = Changed(old.Path, change.Path),
-            Compose = Changed(old.Compose, change.Compose),
             Branch = Changed(old.Branch, change.Branch),
             Variables = Merged(old.Variables, change.Variables, ManifestRules.IsIdentifier),
             Logins = Merged(old.Logins, change.Logins, static host => Input.IsName(host, 253, ".-:")),
@@ -34,19 +36,25 @@ static class SourceEditor
             },
         };
         source.Save(tx);
-        Reschedule(tx, source, change, caller);
+        if (isNew)
+            RepositoryPoll.Remove(tx, app);
+        Reschedule(tx, source, change, isNew ? caller : null);
     }
 
-    static void Reschedule(TableTransaction tx, AppSource source, SourceChange change, string caller)
+    static void Reschedule(TableTransaction tx, AppSource source, SourceChange change, string? connectedBy)
     {
-        if (change.Repository is not null)
-            RepositoryPoll.Remove(tx, source.App);
-        if (source.Repository is null)
+        var poll = RepositoryPoll.Find(tx, source.App);
+        if (source.Repository is null || (poll is null && connectedBy is null && !change.Resumes))
             return;
-        var poll = RepositoryPoll.Find(tx, source.App)
-            ?? new(0, 0) { ConnectedBy = caller, Flags = [.. (change.Flags ?? []).Except(source.Flags)] };
+        poll ??= new(0, 0)
+        {
+            ConnectedBy = connectedBy,
+            ConnectedUntil = tx.Now + RepositoryPoll.ConnectingMs,
+            Flags = [.. (change.Flags ?? []).Except(source.Flags)],
+        };
         // A listing that is under way has used the old settings.
-        tx.Put(RepositoryPoll.Prefix + source.App, poll with { Applied = tx.NextNumber() });
+        tx.Put(RepositoryPoll.Prefix + source.App,
+            poll with { Applied = tx.NextNumber(), KnowsBranches = poll.KnowsBranches && !change.EndsPreviews });
         RepositoryPoll.Request(tx, source.App);
     }
 
@@ -54,18 +62,15 @@ static class SourceEditor
 
     static bool IsLine(string? text) => text is { Length: <= LineCharsMax } && !text.Any(char.IsControl);
 
-    static void Check(SourceChange change)
+    static void Check(SourceChange change, bool startsBuild)
     {
         BuildFlags.Check(change.Flags ?? []);
-        if (change.Repository is not [_, ..]
-            && change.Flags?.FirstOrDefault(one => !BuildFlags.IsLasting(one)) is { } odd)
+        if (!startsBuild && change.Flags?.FirstOrDefault(one => !BuildFlags.IsLasting(one)) is { } odd)
             throw new Refusal(Refusal.Invalid, $"{odd} is not kept for later builds; pass it to one build");
         if (change.Branch is [_, ..] branch)
             GitNames.RequireBranch(branch);
         if (change.Path is [_, ..] path && (!IsLine(path) || AppPaths.Normalize(path) is null))
             throw Input.Wrong("the path", "a folder or a Compose file within the source, such as apps/shop");
-        if (change.Compose?.Length > ComposeCharsMax)
-            throw Input.Wrong("the Compose file", $"at most {ComposeCharsMax >> 10} KiB");
         if (change.Token is [_, ..] && (!IsLine(change.Token) || change.Repository is not [_, ..]))
             throw Input.Wrong("the token", "one line, and sent with the repository's URL");
         if (change.Repository is [_, ..] text && !(IsLine(text) && text.StartsWith("http", StringComparison.Ordinal)

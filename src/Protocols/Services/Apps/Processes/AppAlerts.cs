@@ -20,8 +20,10 @@ static class AppAlerts
     {
         var code = InstanceBackoff.CodeOf(error);
         var message = $"version {version} of the app {app} did not start{(code is null ? "" : $" ({code})")}";
-        if (code != Cancelled)
-            NetworkEvents.Raise(tx, new(NetworkEvent.DeployFailed, app, message, $"see `quil app logs {app}`"));
+        if (code == Cancelled)
+            return;
+        NetworkEvents.Raise(tx, new(NetworkEvent.DeployFailed, app, message, $"see `quil app logs {app}`")
+        { IsSilent = AppSource.IsPreview(tx, app) });
     }
 
     public static void FailedOver(TableTransaction tx, string app) => NetworkEvents.Raise(
@@ -29,6 +31,7 @@ static class AppAlerts
         {
             Fix = $"see `quil app ps {app}`",
             HoldMs = FailoverHoldMs,
+            IsSilent = AppSource.IsPreview(tx, app),
         });
 
     /// <summary>Of a frequent command's failures in a row, only the first is an event.</summary>

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Os.Services;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Keeps previews and branches closed at every deploy, and removes what builds leave with their app.</summary>
@@ -18,7 +20,7 @@ static class AppCopies
     public static string[] NotesOn(TableTransaction tx, AppRow app)
     {
         const string Lacks = "gets no bindings, triggers, hosts, TCP ports or outbound access from its files";
-        return AppSource.Find(tx, app.Name)?.Preview is not null ? [$"a preview {Lacks}"]
+        return AppSource.IsPreview(tx, app.Name) ? [$"a preview {Lacks}"]
             : app.IsClosed == true ? [$"a branch {Lacks}, until you run `quil app unseal {app.Name}` and deploy"] : [];
     }
 
@@ -36,11 +38,36 @@ static class AppCopies
         return app.Version == 0 ? app with { PasswordHash = AppPassword.HashOf(settings.Password!) } : app;
     }
 
-    /// <summary>Does nothing unless the app is marked as a preview.</summary>
-    public static void RemovePreview(TableTransaction tx, string name)
+    /// <summary>A version is stored as it was confined then, so it cannot return with what was withdrawn.</summary>
+    public static void RequireConfined(TableTransaction tx, AppManifest earlier)
     {
-        if (AppSource.Find(tx, name)?.Preview is null)
+        if (AppSource.IsPreview(tx, earlier.Name) && earlier.Outbound.Except(Confine(tx, earlier).Outbound).Any())
+            throw new Refusal(Refusal.Denied, "that version has outbound access that previews no longer get; push it");
+    }
+
+    /// <summary>Replaces the password of an app's previews, in those that exist too.</summary>
+    public static void ReplacePassword(TableTransaction tx, string parent)
+    {
+        if (AppSource.Find(tx, parent) is not { Previews: { } settings } source)
             return;
+        var password = AppSource.NewSecret(tx);
+        (source with { Previews = settings with { Password = password } }).Save(tx);
+        foreach (var preview in PreviewRules.Of(tx, parent).Select(one => AppRows.Find(tx, one.App)))
+        {
+            if (preview?.PasswordHash == AppPassword.HashOf(settings.Password!))
+                AppFeed.Save(tx, preview with { PasswordHash = AppPassword.HashOf(password) });
+        }
+    }
+
+    public static void OnPreviewExpired(TableTransaction tx, string name)
+        => RemovePreview(tx, name, "its branch had no push for seven days");
+
+    /// <summary>Does nothing unless the app is marked as a preview.</summary>
+    public static void RemovePreview(TableTransaction tx, string name, string cause)
+    {
+        if (!AppSource.IsPreview(tx, name))
+            return;
+        BuildAlerts.PreviewRemoved(tx, name, cause);
         if (AppRows.Find(tx, name) is { } app)
             new VersionSwitch(tx, app).Remove();
         OnAppRemoved(tx, name, withData: true);
@@ -51,7 +78,7 @@ static class AppCopies
     {
         if (AppSource.Find(tx, name) is not { } source)
             return DatabaseRetention.OnAppRemoved(tx, name, withData);
-        PreviewRules.Of(tx, name).ForEach(preview => RemovePreview(tx, preview.App));
+        PreviewRules.Of(tx, name).ForEach(preview => RemovePreview(tx, preview.App, "its app was removed"));
         BuildRows.Of(tx, name).ForEach(build => BuildRows.Remove(tx, build));
         RepositoryPoll.Remove(tx, name);
         tx.Remove(AppSource.Prefix + name);

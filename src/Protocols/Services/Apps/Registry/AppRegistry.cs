@@ -89,6 +89,10 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var build = options.Build is { } claim ? BuildRights.Admit(tx, claim, manifest) : null;
         if (build is null)
             DeployTokenRules.Check(input.Text("OnlyApp"), old is null ? null : AppRows.Manifest(tx, old), manifest);
+        else
+            manifest = BuildChoices.Vouch(tx, build, manifest);
+        if (input.Text("OnlyApp") is null)
+            BuildChoices.OnLocalDeploy(tx, manifest.Name);
         manifest = WithGrants(old, manifest, input.Text("OnlyApp") is not null && build?.IsByAdmin != true);
         if (VolumeRules.IsUsedBy(manifest))
             VolumeRules.RequireLevel(tx);
@@ -134,6 +138,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             return manifest;
         if (process.IsStrict == true && StackNetworks.Restricts(process.Stack))
             tx.RequireLevel(ChainLevel.Longevity, "separating networks, which `strict-isolation = off` declines,");
+        // A preview begins with what the same commit would get in its app.
+        old ??= AppSource.Find(tx, manifest.Name)?.Preview is { } mark ? AppRows.Find(tx, mark.Parent) : null;
         var live = old is null ? null : AppRows.WholeManifest(tx, old).Process;
         return manifest with { Process = ContainerGrants.Apply(live, process, isByToken) };
     }
@@ -170,8 +176,9 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     {
         RequireRevision(app, Revision);
         var number = Version ?? VersionRetention.RollbackTarget(app, AppRows.Versions(tx, app.Serial));
-        return new ProcessRollouts(tx, app.Serial).Activate(
-            app, AppRows.Version(tx, app.Serial, number), AppRows.Manifest(tx, app.Serial, number), deploy: null);
+        var (version, manifest) = (AppRows.Version(tx, app.Serial, number), AppRows.Manifest(tx, app.Serial, number));
+        AppCopies.RequireConfined(tx, manifest);
+        return new ProcessRollouts(tx, app.Serial).Activate(app, version, manifest, deploy: null);
     }
 
     JsonObject SetSecret(AppRow app)

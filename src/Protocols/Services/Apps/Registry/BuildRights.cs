@@ -35,7 +35,7 @@ static class BuildRights
         if (next.Process is { Stack: { } stack } process)
             next = next with { Process = process with { Stack = stack.WithoutSecrets() } };
         tx.Put(BuildRows.WantedKey(build.App, build.Number), next);
-        var gains = Gains(tx, build, next).ToDictionary(setting => setting, setting => ValueOf(next, setting));
+        var gains = Gains(tx, build, next).ToDictionary(setting => setting, setting => GainValues.Of(next, setting));
         BuildRows.Save(tx, build with { Gains = gains });
     }
 
@@ -44,8 +44,22 @@ static class BuildRights
     {
         var allowed = build.Approved is { } number && BuildRows.Find(tx, build.App, number)?.Gains is { } listed
             && tx.Get<AppManifest>(BuildRows.WantedKey(build.App, number)) is { } wanted
-                ? listed.Keys.Except(DeployTokenRules.Gains(wanted, next)) : [];
+                ? listed.Keys.Except(Exceeded(wanted, next, listed.Keys)) : [];
         return [.. Gains(tx, build, next).Except(allowed)];
+    }
+
+    /// <summary>A new service is one gain, but may exceed what was held in any of its settings.</summary>
+    static IEnumerable<string> Exceeded(AppManifest wanted, AppManifest next, IEnumerable<string> settings)
+    {
+        // A draft has no images yet.
+        if (wanted.Process is { Stack: { } stack } process)
+        {
+            var services = stack.Services.Select(
+                one => one with { Image = one.Image ?? next.Process?.Stack?.Find(one.Name)?.Image });
+            wanted = wanted with { Process = process with { Stack = stack with { Services = [.. services] } } };
+        }
+        var beyond = DeployTokenRules.Gains(wanted, next).ToList();
+        return settings.Where(key => beyond.Exists(one => $"{one}.".StartsWith($"{key}.", StringComparison.Ordinal)));
     }
 
     static IEnumerable<string> Gains(TableTransaction tx, BuildRow build, AppManifest next)
@@ -70,26 +84,4 @@ static class BuildRights
         => setting is "process" or "database" or "volume" or "limits.volume" or "outbound" or "the web service"
             || setting.Split('.') is ["services", _] or ["services", _, "volumes"]
             || (setting == "http.public" && build.Flags.Contains(BuildFlags.Public));
-
-    /// <summary>Empty where the name says enough.</summary>
-    static string ValueOf(AppManifest next, string setting) => string.Join(", ", setting.Split('.') switch
-    {
-        ["http", "hosts"] => next.Http.Hosts,
-        ["http", "services"] => next.Http.Targets!.Select(static one => $"{one.Host} to {one.Target}"),
-        ["outbound"] => next.Outbound,
-        ["site", _] => [$"{next.Site!.Bucket}/{next.Site.Prefix}"],
-        ["triggers"] => next.Triggers.Select(static one => $"{one.Kind} {one.Source} {one.Prefix}".TrimEnd()),
-        ["tcp"] => next.Process!.Tcp!.Select(static one => $"{one.Port} to {one.Target}"),
-        ["volume"] => next.Process!.Volumes!,
-        ["the web service"] => [$"{next.Process!.Stack!.Web}"],
-        ["limits", "volume"] => [$"{next.Limits.VolumeBytes}"],
-        ["limits", "disk"] => [$"{next.Limits.DiskBytes}"],
-        ["limits", "history"] => [$"{next.Limits.HistoryBytes}"],
-        ["limits", "versions"] => [$"{next.Limits.VersionsBytes}"],
-        ["bindings", var name] => next.Bindings.Where(one => one.Name == name)
-            .Select(static one => $"{one.Kind} {one.Target}/{one.Prefix}{(one.CanWrite ? " (writable)" : "")}"),
-        ["services", var name, ..] when next.Process!.Stack!.Find(name) is { } service
-            => service.Mounts.Select(static one => one.Source).OfType<string>().Prepend(service.Reference),
-        _ => [],
-    });
 }

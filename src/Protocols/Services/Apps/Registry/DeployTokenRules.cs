@@ -6,16 +6,16 @@ namespace QuilActors.Protocols.Services.Apps;
 /// version has. Every right of the app has therefore been granted by an administrator.</summary>
 static class DeployTokenRules
 {
-    /// <param name="app">The token's app; null for a caller without such a token.</param>
+    /// <param name="app">The token's apps, with commas; null for a caller without such a token.</param>
     /// <param name="live">Null if the app is new.</param>
     /// <exception cref="Refusal">The token does not allow it.</exception>
     public static void Check(string? app, AppManifest? live, AppManifest next)
     {
         if (app is null)
             return;
-        if (next.Name != app)
+        if (!app.Split(',').Contains(next.Name))
             throw new Refusal(Refusal.Denied, $"this token may deploy only the app '{app}', not '{next.Name}'");
-        if (Gains(live ?? Nothing(app), next).ToList() is [_, ..] gains)
+        if (Gains(live ?? Nothing(next.Name), next).ToList() is [_, ..] gains)
         {
             throw new Refusal(Refusal.Denied, "a deploy token cannot give an app more access, so deploy this version "
                 + $"with the scope 'all'; it adds or changes {string.Join(", ", gains)}");
@@ -80,8 +80,6 @@ static class DeployTokenRules
         {
             if (live.Find(service.Name) is not { } had || had.IsApp != service.IsApp)
                 yield return $"services.{service.Name}";
-            else if (had.DroppedCapabilities.Except(service.DroppedCapabilities).Any())
-                yield return $"services.{service.Name}.cap_drop";
             else if (ServiceRules.MountsOf(service).Any(mount => mount.Source is not null && !Covers(had, mount)))
                 yield return $"services.{service.Name}.volumes";
         }
@@ -93,6 +91,8 @@ static class DeployTokenRules
 
     static IEnumerable<string> Loosened(StackService had, StackService next, bool hasNetworks)
     {
+        if (had.DroppedCapabilities.Except(next.DroppedCapabilities).Any())
+            yield return "cap_drop";
         // A draft has no image yet.
         if (next is not { User: null, Image: null } && !ContainerGrants.IsAnyUser(had)
             && (next.User ?? next.Image?.User) != (had.User ?? had.Image?.User))

@@ -21,7 +21,7 @@ sealed record AppSource(string App, string Seed)
     /// <summary><c>USER:PASSWORD</c>, by registry.</summary>
     public IReadOnlyDictionary<string, string> Logins { get => field ?? new Dictionary<string, string>(); init; }
 
-    /// <summary>The source of those builds that have no files.</summary>
+    /// <summary>The pasted Compose file that was last deployed.</summary>
     public string? Compose { get; init; }
 
     /// <summary>The Git branch of the app itself; null for main or master.</summary>
@@ -34,6 +34,11 @@ sealed record AppSource(string App, string Seed)
 
     /// <summary>Only this mark allows the app and its data to be removed unasked.</summary>
     public PreviewMark? Preview { get; init; }
+
+    /// <summary>The name of the file that <see cref="Path"/> names; null for a folder.</summary>
+    public string? ComposeFile => Path?.Split('.') is [_, .., "yaml" or "yml"] ? Path.Split('/')[^1] : null;
+
+    public static bool IsPreview(TableTransaction tx, string app) => Find(tx, app)?.Preview is not null;
 
     public static AppSource? Find(TableTransaction tx, string app) => tx.Get<AppSource>(Prefix + app);
 
@@ -55,6 +60,20 @@ sealed record AppSource(string App, string Seed)
     public static string NewSecret(TableTransaction tx) => Convert.ToHexStringLower(tx.RandomBytes(16));
 
     public bool IsProduction(string branch) => Branch is null ? branch is "main" or "master" : branch == Branch;
+
+    /// <summary>Through a shared cache, a token's build could run code in an administrator's.</summary>
+    public string CacheOf(bool isByAdmin) => $"{App}.{AppPassword.HashOf($"{Seed} {isByAdmin}")[..12]}";
+
+    /// <summary>Describes those that only an administrator can replace.</summary>
+    public IEnumerable<string> SecretNames() =>
+    [
+        .. Variables.Keys.Select(static name => $"{name} (build variable)"),
+        .. Logins.Keys.Select(static host => $"{host} (registry login)"),
+        .. Previews?.Variables.Keys.Select(static name => $"{name} (variable of previews)") ?? [],
+        .. Repository?.Token is null ? [] : (string[])["the repository's token"],
+        .. Repository is null ? [] : (string[])["the webhook's secret"],
+        "SERVICE_* (generated variables, if its Compose file uses any)",
+    ];
 
     public void Save(TableTransaction tx) => tx.Put(Prefix + App, this);
 

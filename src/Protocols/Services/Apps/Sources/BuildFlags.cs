@@ -7,18 +7,26 @@ namespace QuilActors.Protocols.Services.Apps;
 static class BuildFlags
 {
     public const string DryRun = "--dry-run", Public = "--public", Private = "--private", Image = "--image";
-    public const string Reset = "--reset-flags";
+    public const string Reset = "--reset-flags", NoBuild = "--no-build";
     const int CountMax = 32, CharsMax = 300;
 
     /// <summary>These are not kept with the source. Repeating one could undo a later decision.</summary>
     static readonly string[] ForOneBuild = [Public, Private, DryRun, "--pull", "--force", Reset];
 
-    static readonly string[] Switches = [.. ForOneBuild, "--database", "--no-build"];
+    static readonly string[] Switches = [.. ForOneBuild, "--database", NoBuild];
     static readonly string[] WithValue = [Image, "--volume", "--with", "--web", "--file", "--profile"];
 
     public static string NameOf(string flag) => flag.Split('=')[0];
 
     public static bool IsLasting(string flag) => !ForOneBuild.Contains(flag);
+
+    /// <summary>Whether a version passes it on to the app's next deploy.</summary>
+    public static bool IsRecorded(string flag) => IsLasting(flag) && NameOf(flag) is not (Image or NoBuild);
+
+    /// <summary>The source's flags after an administrator's build. The image of a build without files is a
+    /// registry's, which would take the place of each later commit.</summary>
+    public static List<string> KeptAfter(AppSource source, BuildRow build) => Of(source, build).FindAll(
+        one => IsLasting(one) && (NameOf(one) == Image ? build.HasFiles : source.Flags.Contains(one)));
 
     public static void Check(IReadOnlyList<string> flags)
     {
@@ -39,12 +47,7 @@ static class BuildFlags
     public static IEnumerable<string> Of(AppProcess? process) => process switch
     {
         null => [],
-        { IsCompose: true, Stack.Choices: var choices } =>
-        [
-            .. Each("--web", choices?.Web is { } web ? [web] : []),
-            .. Each("--file", choices?.Files),
-            .. Each("--profile", choices?.Profiles),
-        ],
+        { IsCompose: true, Stack.Choices: var choices } => Of(choices ?? new()),
         _ =>
         [
             .. Enumerable.Repeat("--database", process.HasDatabase ? 1 : 0),
@@ -52,6 +55,13 @@ static class BuildFlags
             .. Each("--with", AddOns.In(process).Select(static one => one.Name)),
         ],
     };
+
+    public static IEnumerable<string> Of(ComposeChoices choices) =>
+    [
+        .. Each("--web", choices.Web is { } web ? [web] : []),
+        .. Each("--file", choices.Files),
+        .. Each("--profile", choices.Profiles),
+    ];
 
     static IEnumerable<string> Each(string name, IEnumerable<string>? values)
         => values?.Select(value => $"{name}={value}") ?? [];

@@ -59,6 +59,12 @@ sealed record BuildRow(string App, string Caller)
     /// <summary>When it has waited too long, or its builder counts as lost.</summary>
     public long Deadline { get; init; }
 
+    /// <summary>How often its commit could not be fetched.</summary>
+    public int Postponed { get; init; }
+
+    /// <summary>No member takes it earlier.</summary>
+    public long NotBefore { get; init; }
+
     /// <summary>The version that it has added.</summary>
     public int? Version { get; init; }
 
@@ -80,6 +86,8 @@ sealed record BuildRow(string App, string Caller)
 
     public bool IsOpen => State is BuildState.Waiting or BuildState.Running;
 
+    public bool HasFiles => Commit is not null || Archive is not null;
+
     public bool IsFetched => Commit is not null && Archive is null;
 
     public bool IsDryRun => Flags.Contains(BuildFlags.DryRun);
@@ -90,7 +98,7 @@ sealed record BuildRow(string App, string Caller)
 /// <param name="LogStart">The length of the log at the claim.</param>
 sealed record BuildAttempt(int Number, long Token, Bytes32 Member, string Node, string Base, int LogStart);
 
-sealed record BuildDecline(Bytes32 Member, string Reason);
+sealed record BuildDecline(Bytes32 Member, string Reason, bool IsLasting);
 
 /// <param name="Manifest">Keeps the file from the sweep.</param>
 sealed record StoredLog(AppFile File, long Manifest);

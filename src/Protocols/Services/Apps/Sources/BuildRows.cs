@@ -1,3 +1,4 @@
+using System.Text.Json;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 
@@ -16,7 +17,9 @@ static class BuildRows
     /// <summary>A finished build keeps about this much of its log in the table.</summary>
     public const int InlineLogChars = 8 << 10;
 
-    public const int LogCharsMax = 1 << 20;
+    public const int LogCharsMax = 1 << 20, ComposeBytesMax = 128 << 10;
+
+    const string Prefix = "app-build/";
 
     /// <summary>Also the topic of long polls for that build.</summary>
     public static string KeyOf(string app, int number) => PrefixOf(app) + TableTransaction.Sorted(number);
@@ -46,6 +49,25 @@ static class BuildRows
     /// <summary>The manifest for which a build was held.</summary>
     public static string WantedKey(string app, int number) => $"app-build-data/{app}/{number}/wanted";
 
+    /// <summary>The pasted Compose file that is a build's source.</summary>
+    public static string ComposeKey(BuildRow build) => $"app-build-data/{build.App}/{build.Number}/compose";
+
+    /// <summary>Cancels an open build of a restored network, and leaves any other row as it is.</summary>
+    public static Row Restored(Row row)
+    {
+        if (!row.Key.StartsWith(Prefix, StringComparison.Ordinal)
+            || JsonSerializer.Deserialize(row.Value, BuildJson.Default.BuildRow) is not { IsOpen: true } build)
+            return row;
+        build = build with { State = BuildState.Cancelled, Error = "the network was restored" };
+        return row with { Value = JsonSerializer.SerializeToUtf8Bytes(build, BuildJson.Default.BuildRow) };
+    }
+
+    public static void DropSource(TableTransaction tx, BuildRow build)
+    {
+        tx.Remove(ComposeKey(build));
+        AppRows.RemoveManifest(tx, build.Id);
+    }
+
     public static BuildRow Save(TableTransaction tx, BuildRow build)
     {
         var (key, queued) = (KeyOf(build.App, build.Number), QueuePrefix + TableTransaction.Sorted(build.Id));
@@ -70,7 +92,7 @@ static class BuildRows
         tx.Remove(KeyOf(build.App, build.Number));
         tx.Remove(WantedKey(build.App, build.Number));
         tx.Discard(LogPrefix(build));
-        AppRows.RemoveManifest(tx, build.Id);
+        DropSource(tx, build);
         if (build.Log is { } log)
             AppRows.RemoveManifest(tx, log.Manifest);
     }
@@ -109,7 +131,7 @@ static class BuildRows
         Append(tx, build with { LogLength = build.LogLength - tail.Length }, tail);
     }
 
-    static string PrefixOf(string app) => $"app-build/{app}/";
+    static string PrefixOf(string app) => $"{Prefix}{app}/";
 
     static string LogPrefix(BuildRow build) => $"app-build-log/{TableTransaction.Sorted(build.Id)}/";
 }

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Services.Apps;
 static class GeneratedVariables
 {
     /// <summary>Variables of a build's sandbox.</summary>
-    public const string Seed = "QUIL_BUILD_SEED", Url = "QUIL_URL";
+    public const string Seed = "QUIL_BUILD_SEED", Url = "QUIL_URL", HasStored = "QUIL_BUILD_HAS_VARIABLES";
 
     /// <returns>Null for any other name.</returns>
     public static string? ValueOf(string name, string seed, string? url) => name.Split('_') switch

@@ -6,17 +6,29 @@ namespace QuilActors.Protocols.Services.Apps;
 sealed record RepositoryPoll(long Due, long Applied)
 {
     public const string Alarm = "app-poll", Prefix = "app-poll/", DuePrefix = "app-poll-due/";
-    public const long IntervalMs = 5 * TimeSpan.MillisecondsPerMinute;
+    public const long IntervalMs = 5 * TimeSpan.MillisecondsPerMinute, ConnectingMs = 3 * IntervalMs;
 
     /// <summary>The administrator who has just connected it, and whose rights the first build has.</summary>
     public string? ConnectedBy { get; init; }
 
-    /// <summary>For that build.</summary>
+    /// <summary>A later commit is not the one that this administrator has chosen.</summary>
+    public long ConnectedUntil { get; init; }
+
+    /// <summary>For the first build.</summary>
     public IReadOnlyList<string> Flags { get => field ?? []; init; }
 
     public string? Problem { get; init; }
 
-    /// <summary>The row with the last commit of each branch for which a build was started.</summary>
+    public long? FailingSince { get; init; }
+
+    /// <summary>Whether the last good listing has looked at the branches of previews.</summary>
+    public bool KnowsBranches { get; init; }
+
+    /// <summary>A restore leaves out the schedule, since newer commits may not suit the restored data.</summary>
+    public static bool IsPaused(TableTransaction tx, string app)
+        => AppSource.Find(tx, app)?.Repository is not null && Find(tx, app) is null;
+
+    /// <summary>The row with the last commit that was tried, for the app and for the name of each preview.</summary>
     public static string HeadsKey(string app) => $"app-heads/{app}";
 
     public static RepositoryPoll? Find(TableTransaction tx, string app) => tx.Get<RepositoryPoll>(Prefix + app);
@@ -34,5 +46,6 @@ sealed record RepositoryPoll(long Due, long Applied)
     {
         tx.ClearAlarm(Find(tx, app)?.Due ?? 0, Alarm, app);
         Array.ForEach([Prefix + app, DuePrefix + app, HeadsKey(app)], tx.Remove);
+        BuildAlerts.RepositoryResolved(tx, app);
     }
 }

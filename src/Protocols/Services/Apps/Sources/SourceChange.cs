@@ -16,17 +16,18 @@ sealed record SourceChange
     /// <summary>The same for <c>USER:PASSWORD</c>, by registry.</summary>
     public IReadOnlyDictionary<string, string?>? Logins { get; init; }
 
-    /// <summary>The text of a Compose file, for builds without files.</summary>
-    public string? Compose { get; init; }
-
     /// <summary>The Git branch of the app itself.</summary>
     public string? Branch { get; init; }
 
-    /// <summary>The URL of a Git repository, which is then built at once.</summary>
+    /// <summary>The URL of a Git repository, which is then built at once. The same URL only renews the token.
+    /// </summary>
     public string? Repository { get; init; }
 
     /// <summary>With a repository: its password, or <c>USER:PASSWORD</c>.</summary>
     public string? Token { get; init; }
+
+    /// <summary>Follows the repository again after a restore.</summary>
+    public bool Resumes { get; init; }
 
     /// <summary>Switches previews on, and replaces their settings.</summary>
     public PreviewSettings? Previews { get; init; }
