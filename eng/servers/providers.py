@@ -46,7 +46,7 @@ class Providers(Computer):
         self.dns = self.start(f"pebble-challtestsrv -dns01 {ADDRESS}:53 -management 127.0.0.1:{DNS_CONTROL_PORT} "
                               "-defaultIPv6= -http01= -https01= -tlsalpn01= >dns.log 2>&1")
         wait_for("the DNS", lambda: self.point_domain_at(ADDRESS))
-        for host in ("ca.example.net", "s3.example.net"):
+        for host in ("ca.example.net", "s3.example.net", "mail.example.net", "hooks.example.net"):
             request(DNS_CONTROL_PORT, "/add-a", json.dumps({"host": host, "addresses": [ADDRESS]}).encode())
 
     def point_domain_at(self, address: str) -> bool:

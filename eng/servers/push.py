@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Deploys with only Git and a browser, to the servers of drill.py. Beyond what that needs: git, buildah, npm, Chromium,
-and a folder with the program `gitea` and a clone of docker-library's `postgres`. With KEEP, the
-browser's pictures stay in the work folder."""
+Debian's python3-aiosmtpd, and a folder with the program `gitea` and a clone of docker-library's `postgres`. With KEEP,
+the browser's pictures stay in the work folder."""
 import argparse
 import hmac
 import json
@@ -23,8 +23,9 @@ from images import publish
 from machines import Computer, Server
 from network import require, say, wait_for
 from providers import ADDRESS
+from receivers import Inbox
 
-PARTS = ("kinds", "speed", "limits", "rights", "webhooks", "previews", "browser", "lose-builder")
+PARTS = ("kinds", "speed", "limits", "rights", "webhooks", "browser", "previews", "large-preview", "lose-builder")
 SETTINGS = f'quil.builds {{ outbound = ["{GITEA}", "{REGISTRY}"], registry-mirror = "{REGISTRY}", ' \
     f'memory = 600MiB, disk = 400MiB }}\nquil.apps.outbound = ["{REGISTRY}"]\n'
 PACKAGE = '{"scripts": {"start": "node server.js", "build": "sh build.sh"}}'
@@ -57,6 +58,17 @@ echo
 echo $(psql -Atc "select tablename from pg_tables where schemaname = 'public' order by 1") pay=$PAY \\
   $(timeout 20 wget -qO /dev/null {REGISTRY}/v2/ && echo open || echo closed)
 """
+FILES = """services:
+  web: {image: busybox, init: true, ports: ["80:80"], command: httpd -f -h /www,
+        volumes: ["files:/files", "./cgi-bin:/www/cgi-bin:ro"]}
+"""
+FILE_MIB = 32
+FILE_SCRIPT = f"""#!/bin/sh
+file=/files/$QUERY_STRING
+[ $REQUEST_METHOD = GET ] || dd if=/dev/urandom of=$file bs=1M count={FILE_MIB} conv=fsync
+echo
+md5sum $file
+"""
 
 
 def server_saying(text: str) -> dict[str, str]:
@@ -83,8 +95,8 @@ class PushDrill(Drill):
             self.servers.append(self.join(may_fail=True)[0])
         start_registry(self.providers, work / "images")
         self.client = Server(work, 50)
-        self.client.run(f"ip route add prohibit {ADDRESS}; echo {self.first.address} example.org >>/etc/hosts; "
-                        f"git config --global http.sslCAInfo {self.providers.roots}")
+        self.client.run(f"ip route add prohibit {ADDRESS}; echo {self.first.address} example.org >>/etc/hosts")
+        os.environ["GIT_SSL_CAINFO"] = str(self.providers.roots)
         self.push("node", server_saying("one"), "-o public")
 
     @cached_property
@@ -128,21 +140,25 @@ class PushDrill(Drill):
     def kinds(self) -> None:
         self.push("image", {"Dockerfile": DOCKERFILE, "page": "built"}, "-o public")
         self.push("stack", {"Dockerfile": DOCKERFILE, "page": "composed", "compose.yaml": COMPOSE}, "-o public")
+        inbox = Inbox(self.providers, self.laptop)
         find("Using cache", self.push("image", {"Dockerfile": DOCKERFILE + "RUN false\n"}, code=1))
         find("SyntaxError", self.push("node", {"server.js": "}"}, code=1))
         for app, text in (("node", "one"), ("image", "built"), ("stack", "composed")):
             self.expect(app, text)
         self.push("node", server_saying("one"))
+        wait_for("the notification", lambda: "of the app image failed" in "".join(inbox.hooks))
 
     def speed(self) -> None:
         pushed, local = [], []
-        for number in range(3):
+        for number in range(5):
             commit(self.client, "node", server_saying(f"pushed {number}"))
             commit(self.laptop, "node", server_saying(f"local {number}"))
             began = time.monotonic()
             self.client.run(self.push_line("node"))
+            self.expect("node", f"pushed {number}")
             between = time.monotonic()
             self.laptop.run("quil app deploy node")
+            self.expect("node", f"local {number}")
             pushed.append(between - began)
             local.append(time.monotonic() - between)
         say(f"a push takes {statistics.median(pushed):.1f} s, and a local deploy {statistics.median(local):.1f} s")
@@ -153,12 +169,16 @@ class PushDrill(Drill):
                                 ("fallocate -l 300M a; fallocate -l 300M ~/b; sleep 999", "quil.builds.disk"),
                                 ("for n in $(seq 1100); do sleep 999 & done; wait", "processes and threads")):
                 find(cause, self.push("node", {"build.sh": step}, code=1))
+            self.client.run("git init -qb main large; git -C large config core.compression 0; "
+                            "head -c 300M /dev/zero >large/file")
+            find("413", self.push("large", {}, code=1))
+            self.client.run("rm -r large")
 
     def rights(self) -> None:
         step = f"""set -ex
             test ! -e /var/lib/quil -a ! -e /etc/quil -a ! -e ~/mark
             touch ~/mark
-            if mount -o remount,bind,rw /usr || env | grep -i authorization; then exit 1; fi
+            if mount -o remount,bind,rw /usr || unshare --cgroup true || env | grep -i authorization; then exit 1; fi
             for path in apps apps/shop/compose apps/node/source; do
               curl -s --oauth2-bearer {self.token} 127.0.0.1:8599/api/v1/$path | grep 'only deploy its own'
             done
@@ -194,6 +214,7 @@ class PushDrill(Drill):
         for header in ("X-Hub-Signature-256: sha256=00", "X-Gitea-Signature: 00", "X-Gitlab-Token: 00", "Other: 1"):
             require(self.deliver(hook, header) == "403", f"{header} was accepted")
         self.await_build("hooked", 2)
+        self.expect("hooked", "without a webhook")
         self.add_hook("hooked", hook)
         self.laptop.run("quil app previews hooked on")
         self.gitea.post(f"repos/{USER}/hooked/forks", organization=self.gitea.post("orgs", username="others")["name"])
@@ -231,9 +252,37 @@ class PushDrill(Drill):
         say(wait_for("the failed listing", lambda: self.api("apps/data/source").get("problem")))
         self.expect(preview, "a b c", f"cgi-bin/report -u me:{password}")
 
+    def stored_mib(self) -> int:
+        """On all servers, once it has stopped changing."""
+        sizes = [0]
+        while len(sizes) == 1 or abs(sizes[-1] - sizes[-2]) > 4:
+            time.sleep(30)
+            totals = (one.attempt("du -smx disk 2>/dev/null")[1] for one in self.servers)
+            sizes.append(sum(int(total.split()[0]) for total in totals))
+        return sizes[-1]
+
+    def large_preview(self, mib: int = 2048) -> None:
+        self.push("files", {"compose.yaml": FILES, "cgi-bin/file": FILE_SCRIPT, "app.conf": "limits.volume = 4GiB"},
+                  "-o public")
+        self.expect("files", "404")
+        sums = [find(r"\w{32} ", self.curl(f"-d '' https://files.example.org/cgi-bin/file?{number}"))
+                for number in range(mib // FILE_MIB)]
+        password = find(r"preview password +(\w+)", self.laptop.run("quil app previews files on --data-from files"))
+        before = self.stored_mib()
+        preview = find(r"files-fix-\w+", self.client.run(f"{self.push_line('files')}:refs/heads/fix"))
+        added = self.stored_mib() - before
+        say(f"a preview of {mib} MiB has added {added} MiB ({added / mib:.1%}) to the {before} MiB on all disks")
+        for number in (0, len(sums) - 1):
+            self.expect(preview, sums[number], f"cgi-bin/file?{number} -u me:{password}")
+        require(added < mib / 20, "that is not under 5 %")
+
     def browser(self) -> None:
-        self.laptop.run(f"node {CHECKOUT}/tests/Host.Tests/Ui/deploy.mjs {CHECKOUT}/src/Host/ui/node_modules/"
+        self.gitea.post("user/repos", name="linked", private=True)
+        self.push_to_gitea("linked", server_saying("linked"))
+        self.laptop.run(f"REPOSITORY='{GITEA}/{USER}/linked.git {self.gitea.token}' "
+                        f"node {CHECKOUT}/tests/Host.Tests/Ui/deploy.mjs {CHECKOUT}/src/Host/ui/node_modules/"
                         f"playwright-core {shutil.which('chromium')} https://example.org:8608 . {self.token}")
+        self.expect("linked", "linked")
 
     def lose_builder(self) -> None:
         before = len(self.api("apps/node")["versions"])

@@ -117,9 +117,10 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             ? new SessionView(Csrf(cookie), allowWrite, hasCluster)
             : new SessionView("", AllowWrite: false);
 
-    public static SessionView CloseSession(HttpContext http)
+    public SessionView CloseSession(HttpContext http)
     {
-        http.Response.Cookies.Delete(CookieName(http), new() { Secure = http.Request.IsHttps });
+        if (SessionIn(http) is not null)
+            http.Response.Cookies.Delete(CookieName(http), new() { Secure = http.Request.IsHttps });
         return new("", AllowWrite: false);
     }
 

@@ -74,7 +74,7 @@ sealed class AdminPipeline(
             NodeRoutes.ListPalettes.Handle(_ => new ItemList<PaletteView>([.. palettes.Select(ViewOf)])),
             SessionRoutes.Open.Handle(OpenSessionAsync),
             SessionRoutes.Get.Handle(http => Guard.Session(http)),
-            SessionRoutes.Close.Handle(AdminGuard.CloseSession),
+            SessionRoutes.Close.Handle(http => Guard.CloseSession(http)),
             SessionRoutes.CreateLink.Handle(http => IssueTokenAsync(http, dashboardUrl)),
         ];
         foreach (var handler in handlers)

@@ -17,7 +17,7 @@ static class SessionRoutes
 
     public static readonly AdminRoute<SessionView> Close = new(
         "DELETE session", "Delete the caller's session cookie", AdminJson.Default)
-    { Right = AdminRight.ReadOrDeploy };
+    { Right = AdminRight.Anonymous };
 
     public static readonly AdminRoute<SessionView> Get = new(
         "GET session", "Get the caller's session", AdminJson.Default)

@@ -4,6 +4,7 @@ using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Apps;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Protocols.Routes;
+using QuilActors.Protocols.Services.AdminTokens;
 
 namespace QuilActors.Cli.Tests.Alerts;
 
@@ -25,6 +26,29 @@ public sealed class ReachableTests(RunningNetwork network)
 
         Task<HttpResponseMessage> OpenAsync(int node)
             => browser.PostAsJsonAsync(UrlOf(node, SessionRoutes.Open), new(link!.Token), SessionRoutes.Open.Request);
+    }
+
+    [Fact]
+    public async Task At_any_member_a_browsers_cookie_needs_its_token_or_the_proof_of_that_URL()
+    {
+        var token = await network.MustAsync("admin-token", "create", "bound", "--scope", "read-only");
+        using var browser = new HttpClient { DefaultRequestHeaders = { Host = "localhost:8608" } };
+        browser.DefaultRequestHeaders.Add("Sec-Fetch-Site", "same-origin");
+        using var opened = await browser.PostAsJsonAsync(
+            UrlOf(0, SessionRoutes.Open), new(token), SessionRoutes.Open.Request);
+        var csrf = (await opened.Content.ReadFromJsonAsync(SessionRoutes.Open.Response))!.Csrf;
+        var proof = AdminToken.HashOf($"{AdminTokenRoutes.GetCaller.Path}?a=1\n{csrf}");
+
+        Assert.Equal((false, false, true),
+            (await OpensAsync(""), await OpensAsync($"a=2&proof={proof}"), await OpensAsync($"a=1&proof={proof}")));
+        browser.DefaultRequestHeaders.Add("x-quil-csrf", csrf);
+        Assert.True(await OpensAsync(""));
+        await browser.DeleteAsync(UrlOf(2, SessionRoutes.Close));
+        Assert.False(await OpensAsync(""));
+        await network.MustAsync("admin-token", "revoke", "bound");
+
+        async Task<bool> OpensAsync(string query)
+            => (await browser.GetAsync($"{UrlOf(1, AdminTokenRoutes.GetCaller)}?{query}")).IsSuccessStatusCode;
     }
 
     [Fact]

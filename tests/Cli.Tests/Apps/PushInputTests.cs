@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Builds;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Routes;
 using QuilActors.Sandbox;
 
@@ -34,9 +35,30 @@ public sealed class PushInputTests
         var request = new DefaultHttpContext().Request;
         (request.ContentLength, request.Body) = (AppBuildRoutes.SourceBytesMax + 1, new MemoryStream([1]));
 
-        var refused = await Assert.ThrowsAsync<BadHttpRequestException>(() => SourceFile.ReceiveAsync(request, "."));
+        var refused = await Assert.ThrowsAsync<BadHttpRequestException>(
+            () => new SourceUploads(".", () => long.MaxValue).UseAsync(request, "ann", Task.FromResult));
 
         Assert.Equal((413, 0), (refused.StatusCode, request.Body.Position));
+    }
+
+    [Fact]
+    public async Task Uploads_are_limited_for_each_caller_and_by_the_disk()
+    {
+        var (spare, done) = (3L, new TaskCompletionSource<bool>());
+        var uploads = new SourceUploads(Path.GetTempPath(), () => spare);
+        var held = Enumerable.Repeat("ann", SourceUploads.PerCallerMax).Append("bob").Select(UploadAsync).ToList();
+        var excess = UploadAsync("ann");
+        done.SetResult(true);
+
+        await Assert.ThrowsAsync<Refusal>(() => excess);
+        await Task.WhenAll(held);
+        await UploadAsync("ann");
+        spare = 2;
+        await Assert.ThrowsAsync<Refusal>(() => UploadAsync("ann"));
+
+        Task<bool> UploadAsync(string caller) => uploads.UseAsync(
+            new DefaultHttpContext { Request = { Body = new MemoryStream([1, 2, 3]) } }.Request, caller,
+            _ => done.Task);
     }
 
     [Theory]
@@ -55,11 +77,13 @@ public sealed class PushInputTests
         for (var month = 0; month < 12; month++)
         {
             File.WriteAllBytes(Path.Join(caches.Open($"app-{month}"), "file"), RandomNumberGenerator.GetBytes(400_000));
-            caches.Trim(1 << 20, DateTime.UtcNow);
+            caches.Trim(1 << 20, DateTime.UtcNow, []);
         }
         Assert.Equal(2, root.GetDirectories().Length);
 
-        caches.Trim(1 << 20, DateTime.UtcNow + (2 * BuildCaches.UnusedMax));
+        caches.Trim(1 << 20, DateTime.UtcNow, ["app-11"]);
+        Assert.InRange(caches.Bytes, 400_000, 500_000);
+        caches.Trim(1 << 20, DateTime.UtcNow + (2 * BuildCaches.UnusedMax), []);
 
         Assert.Empty(root.GetDirectories());
         root.Delete();

@@ -25,11 +25,13 @@ public sealed class PushTests(RunningNetwork network)
     public async Task A_push_deploys_a_broken_one_fails_and_a_branch_gets_a_closed_preview()
     {
         await using var app = new TestApp(network, "pushed").WriteServer(Server, "build = sh build.sh");
-        var (admin, deployer) = (await TokenAsync("push-all", "all"), await TokenAsync("push-one", "deploy:pushed"));
+        var admin = await TokenAsync("push-all", "all");
+        var deployer = await TokenAsync("push-two", "deploy:another,pushed");
         app.Write("build.sh", $"""
             set -ex
             test ! -e {network.Home} -a -z "$KEY"
-            if mount -o remount,bind,rw /usr; then exit 1; fi
+            if mount -o remount,bind,rw /usr || unshare --cgroup true; then exit 1; fi
+            test $(cat /proc/self/oom_score_adj) -gt $(cat /proc/1/oom_score_adj)
             curl -s --oauth2-bearer {admin} 127.0.0.1:8599/api/v1/apps | grep 'only deploy its own'
             seq 3000
             """);
@@ -45,12 +47,17 @@ public sealed class PushTests(RunningNetwork network)
         using var admitted = await preview.SendAsync(HttpMethod.Get, "/", headers: Basic($"me:{password}"));
         Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
         Assert.Matches($"^http://{preview.Name}.* undefined undefined$", await admitted.Content.ReadAsStringAsync());
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(deployer, HttpMethod.Get, $"{preview.Name}/builds/1/log"));
+        Assert.Equal(HttpStatusCode.Forbidden,
+            await StatusAsync(deployer, HttpMethod.Post, $"{preview.Name}/rollback"));
 
         Assert.Contains("on each member", await PushAsync(app.Write("build.sh", "no-such-tool"), deployer, "main"));
         Assert.Contains("read-only", await PushAsync(app, await TokenAsync("push-none", "read-only"), "main"));
         await GitAsync(app, "checkout", "--orphan", "unrelated");
         Assert.Contains("-o force", await PushAsync(app, deployer, "main"));
         Assert.EndsWith(" production undefined", await app.GetAsync());
+        var audit = await network.MustAsync("audit", "-o", "json");
+        Assert.All(["previews=on", "branch=main commit=", "BuildFailed"], text => Assert.Contains(text, audit));
     }
 
     [ProcessFact("chromium", "npm")]
@@ -63,9 +70,6 @@ public sealed class PushTests(RunningNetwork network)
         await Tool.RunAsync("node", ChromiumFactAttribute.ScriptOf("deploy"), ChromiumFactAttribute.Playwright,
             ChromiumFactAttribute.Browser!, (await network.MustAsync("dashboard")).Split("/#")[0],
             Environment.GetEnvironmentVariable("QUIL_PICTURES") ?? "", await TokenAsync("browser", "all"), app.Name);
-
-        // It has builds, but no version.
-        await network.MustAsync("app", "rm", "pasted");
     }
 
     static (string, string) Basic(string pair)
@@ -75,6 +79,15 @@ public sealed class PushTests(RunningNetwork network)
         => Tool.CaptureAsync(new ProcessStartInfo("git",
             ["-C", app.Folder, "-c", "user.name=a", "-c", "user.email=a@b.test", "-c", "http.proxy=", .. arguments])
         { Environment = { ["GIT_CONFIG_GLOBAL"] = "/dev/null", ["GIT_TERMINAL_PROMPT"] = "0" } });
+
+    async Task<HttpStatusCode> StatusAsync(string token, HttpMethod method, string path)
+    {
+        using var client = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", token) } };
+        using var request = new HttpRequestMessage(
+            method, $"http://127.0.0.1:{network.Layout.Nodes[0].AdminPort}/api/v1/apps/{path}");
+        using var response = await client.SendAsync(request);
+        return response.StatusCode;
+    }
 
     async Task<string> TokenAsync(string name, string scope)
         => Regex.Match(await network.MustAsync("admin-token", "create", name, "--scope", scope), @"quil_\w+").Value;

@@ -60,7 +60,7 @@ public sealed partial class AdminRouteTests
         AdminRoute[] open =
         [
             ProbeRoutes.Live, ProbeRoutes.Ready, ProbeRoutes.Health, ProbeRoutes.Metrics, SessionRoutes.Open,
-            SessionRoutes.Get, ServiceRoutes.OpenMqtt,
+            SessionRoutes.Get, SessionRoutes.Close, ServiceRoutes.OpenMqtt,
         ];
         Assert.Empty(ServedRoutes.Declared().Where(route => route.Right.IsAnonymous).Except(open));
         await using var served = new ServedRoutes(allowWrite: false);

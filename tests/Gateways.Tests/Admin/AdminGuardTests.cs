@@ -8,7 +8,10 @@ namespace QuilActors.Gateways.Tests.Admin;
 public class AdminGuardTests
 {
     static readonly string[] _open =
-        ["GET /livez", "GET /readyz", "GET /healthz", "GET /metrics", "GET /api/v1/session", "POST /api/v1/session"];
+    [
+        "GET /livez", "GET /readyz", "GET /healthz", "GET /metrics", "GET /api/v1/session", "POST /api/v1/session",
+        "DELETE /api/v1/session",
+    ];
 
     /// <summary>Spellings that a router may take for the same path.</summary>
     static IEnumerable<string> Spellings(string path)

@@ -53,8 +53,15 @@ public sealed class AppsReaderTests
     public void The_domain_may_be_written_as_in_a_DNS_zone()
         => Assert.Equal("apps.example", Load("apps.domain=\"*.Apps.Example.\"").Domain);
 
+    [Fact]
+    public void Builds_take_their_limits_and_a_mirror() => Assert.True(
+        Load("builds.memory=1GiB", "builds.time=1h", "builds.registry-mirror=\"https://mirror.test\"").Builds
+            is { IsEnabled: true, MemoryBytes: 1 << 30, Time.TotalHours: 1, Mirror.Scheme: "https" });
+
     [Theory]
     [InlineData("apps.disk=1MiB", "16 MiB")]
+    [InlineData("builds.memory=1MiB", "256 MiB")]
+    [InlineData("builds.registry-mirror=mirror", "must be an origin")]
     [InlineData("apps.tcp-ports=[\"9-8\"]", "a port or a range")]
     [InlineData("apps.tcp-address=2222", "without a port")]
     [InlineData("apps.listen=8606", "an address with a port")]

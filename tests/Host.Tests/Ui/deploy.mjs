@@ -1,5 +1,6 @@
 // Does the daily work on the Apps page. The arguments are those of apps.mjs, with an address without a token, and then
 // an admin token and an app that has data and two versions. Without an app, it deploys the Compose file that it pastes.
+// REPOSITORY may have the URL and the token of a Git repository to deploy.
 import assert from "node:assert/strict";
 import { withBrowser } from "./browser.mjs";
 
@@ -59,6 +60,22 @@ await withBrowser(async newPage => {
   assert.deepEqual(await page.evaluate(async () =>
     [(await fetch("/api/v1/apps")).status, (await (await fetch("/api/v1/session")).json()).csrf]), [401, ""]);
 
+  if (process.env.REPOSITORY) {
+    const [url, secret] = process.env.REPOSITORY.split(" ");
+    await press("Apps", "new from an image");
+    await fill("pulled", null, "busybox", "/data");
+    await see("Apps", "deploy this plan");
+    await look("image");
+    await press("Apps", "new from Git");
+    await fill("linked", null, url, null, "wrong", null);
+    await card("Apps").locator(".said .trouble").waitFor();
+    await look("git-failed");
+    await fill(null, null, null, null, secret, null);
+    await press("Apps", "deploy this plan");
+    await see("Apps", "of linked: deployed");
+    await look("git");
+  }
+
   await press("Apps", "new from Compose");
   await fill("pasted", null, null, `services: {web: {image: "\${MISSING:?${markup}}"}}`, null);
   await see("Apps", "of pasted: failed");
@@ -82,6 +99,14 @@ await withBrowser(async newPage => {
   await fill(`# two at once\nGREETING="${markup}"\nexport OTHER=canary`);
   await see("Variables", /^OTHER$/);
   await see("Log", `greeting ${markup}`);
+  for (const [label, value] of [["until", "2001-01-01T00:00"], ["service", "web"]]) {
+    const field = card("Log").getByLabel(label);
+    for (const text of [value, ""]) {
+      await field.fill(text);
+      await field.press("Enter");
+      await see("Log", text.startsWith("2001") ? "No line matches" : `greeting ${markup}`);
+    }
+  }
   await press("Domains", "add a domain");
   await fill("www.shop.test");
   await see("Domains", "www.shop.test");
@@ -102,7 +127,14 @@ await withBrowser(async newPage => {
   await page.keyboard.press("ArrowDown");
   await fill(null, app);
   await card("Apps").getByRole("button", { name: app, exact: true }).waitFor({ state: "detached" });
+  if (given) {
+    const draft = card("Latest builds").getByRole("row", { name: /^pasted / });
+    await draft.getByRole("button", { name: "discard" }).press("Enter");
+    await fill();
+    await draft.waitFor({ state: "detached" });
+  }
   await page.getByRole("button", { name: "sign out" }).press("Enter");
   await see("Sign in", "admin token");
+  assert.deepEqual(await page.context().cookies(), []);
   assert.deepEqual(errors, []);
 });

@@ -61,6 +61,18 @@ public sealed class ProcessInstanceTests : ProcessTest
     }
 
     [Fact]
+    public void A_request_that_waits_for_an_instance_does_not_pass_a_new_password()
+    {
+        RollOut(Deploy(Web with { HasDatabase = true }));
+        World.Kill(Find("serve").Node);
+        var request = Net.Await(() => Task.FromResult(Processes.RequestAsync(World.Nodes[Via], App)));
+
+        Net.Call(AppCalls.SetPassword(App, "hash"), Via).Open();
+
+        Assert.Contains("was changed", Net.Await(() => request).Text);
+    }
+
+    [Fact]
     public void A_partitioned_node_serves_on_while_its_instance_is_replaced()
     {
         RollOut(Deploy(Web));

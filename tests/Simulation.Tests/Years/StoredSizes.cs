@@ -3,6 +3,7 @@ using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Services.Alerts;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Simulation.Tests.Mishaps;
@@ -25,6 +26,8 @@ sealed class StoredSizes
     static readonly Dictionary<string, long> Limits = new()
     {
         ["rows alert/event/*"] = NetworkEvents.EventsMax,
+        [$"rows app-build/{BuildPart.App}/*"] = BuildRows.KeptCount,
+        ["rows app-build-log/*/*"] = BuildRows.KeptCount + PreviewRules.CountMax,
         ["rows app-data/*/job"] = 50,
         ["rows graph/log/*"] = GraphLogService.RetainedMax,
         ["rows join/invitation/*"] = JoinService.InvitationsMax,

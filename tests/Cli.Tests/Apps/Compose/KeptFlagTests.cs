@@ -69,6 +69,19 @@ public sealed class KeptFlagTests : ComposeTest
         Assert.Equal(90, Plan(App("ports: [90]")).Project.Draft.Resolve(live, AppConf.Parse).Process!.Port);
     }
 
+    [Fact]
+    public async Task On_a_member_stored_variables_replace_a_missing_file_and_the_build_is_not_skipped()
+    {
+        Write("shop/compose.yaml|" + App("ports: [80]"));
+        var live = new ComposeChoices { EnvFiles = ["prod.env"], SkipsBuild = true };
+        Exported[GeneratedVariables.Seed] = "seed";
+        Assert.Contains("quil app source", (await Assert.ThrowsAsync<CliException>(() => LoadAsync(live))).Hint);
+
+        Exported[GeneratedVariables.HasStored] = "1";
+
+        Assert.False((await LoadAsync(live)).Project.Flags.SkipsBuild);
+    }
+
     Task<DeployPlan> LoadAsync(ComposeChoices live, ComposeFlags? typed = null, string? path = null)
         => new KeptFlags(path ?? Shop, new(), typed ?? new(), Exported.GetValueOrDefault)
             .LoadAsync(name => Task.FromResult(name == "shop" ? live : new()), _said.Add);

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
@@ -20,7 +21,7 @@ public sealed class BuildQueueTests : BuildTest
         Assert.Null(Claim(member: 1));
         Build(Shop);
 
-        Assert.Equal((2, Commit(5)), (Live().Version, State().LiveCommit));
+        Assert.Equal((2, Commit(5)), (Live().Version, State().Head));
         Assert.Equal(3, States().Count(one => one == BuildState.Replaced));
     }
 
@@ -87,8 +88,7 @@ public sealed class BuildQueueTests : BuildTest
     {
         var wanted = Shop with { Http = new(false, ["shop.test"], []), Outbound = ["https://pay.test"] };
         var approve = BuildCalls.Approve(new("shop", "admin") { Number = 1, IsByAdmin = true });
-        Configure(new() { Flags = ["--image=shop"] });
-        World.Ask(BuildCalls.Submit(new("shop", "dev") { IsByAdmin = isByAdmin })).Open();
+        World.Ask(BuildCalls.Submit(new("shop", "dev") { IsByAdmin = isByAdmin, Commit = Commit(1) })).Open();
 
         var held = Build(wanted);
         Assert.Equal((BuildState.Held, gains), (held.State, string.Join(' ', held.Gains!.Keys)));
@@ -123,10 +123,81 @@ public sealed class BuildQueueTests : BuildTest
     {
         Push();
         World.Down.Add(ProcessWorld.Members[2]);
-        Claim(0, "off");
+        Claim(0, new("off", IsLasting: true));
         Assert.Equal([BuildState.Waiting], States());
-        Claim(1, "full");
-        Assert.EndsWith("n0: off; n1: full", State().Builds[0].Error);
+        Claim(1, new("no sandbox", IsLasting: true));
+        Assert.EndsWith("n0: off; n1: no sandbox", State().Builds[0].Error);
+    }
+
+    [Fact]
+    public void A_build_outlasts_a_passing_problem_of_all_members_and_says_so_once()
+    {
+        Push();
+        Array.ForEach([0, 1, 2, 0], member => Claim(member, new("full")));
+        Assert.Matches("^the build waits.*n2: full\n$", Ask<BuildProgress>(BuildCalls.Follow("shop", 1, 0)).Text);
+        Assert.Equal(BuildState.Deployed, Build(Shop).State);
+    }
+
+    [Fact]
+    public void Of_two_pushes_on_the_same_commit_the_second_is_refused()
+    {
+        Push(1);
+        Build(Shop);
+        Assert.False(PushOn(1, 2).IsRefusal);
+        Claim();
+
+        Assert.Equal((AppCalls.Conflict, Commit(2)), (PushOn(1, 3).Code, State().Head));
+        Assert.False(PushOn(2, 3).IsRefusal);
+
+        Answer PushOn(int head, int commit)
+            => World.Ask(BuildCalls.Submit(new("shop", "dev") { Commit = Commit(commit) }, head: Commit(head)));
+    }
+
+    [Fact]
+    public void A_failed_or_held_build_notifies_without_its_texts()
+    {
+        Push();
+        World.Ask(BuildCalls.Finish(Claim()!.Claim, "canary")).Open();
+        Push();
+        Build(Shop with { Outbound = ["https://canary.test"] });
+        World.Ask(BuildCalls.Cancel("shop", Push().Number)).Open();
+
+        var events = Events(NetworkEvent.DeployFailed);
+        Assert.Equal([false, false], events.Select(one => one.IsSilent));
+        Assert.DoesNotContain("canary", string.Concat<NetworkEvent>(events));
+    }
+
+    [Fact]
+    public void A_pasted_file_stays_with_its_build_and_is_kept_only_once_it_is_deployed()
+    {
+        var build = new BuildRow("shop", "admin") { IsByAdmin = true };
+        World.Ask(BuildCalls.Submit(build, compose: "good")).Open();
+        Build(Shop);
+        World.Ask(BuildCalls.Submit(build with { Flags = ["--dry-run"] }, compose: "abandoned")).Open();
+        Build(Shop);
+
+        World.Ask(BuildCalls.Repeat(build with { Number = 1 })).Open();
+
+        Assert.Equal(("good", "good"), (Claim()!.Compose, State().Source!.Compose));
+    }
+
+    [Fact]
+    public void Later_pushes_keep_the_dockerfile_but_do_not_skip_their_build()
+    {
+        World.Ask(BuildCalls.Submit(
+            new("shop", "admin") { IsByAdmin = true, Commit = Commit(1), Flags = ["--image=.", "--no-build"] })).Open();
+        Build(Shop);
+        Assert.Equal(["--image=."], State().Source!.Flags);
+    }
+
+    [Fact]
+    public void The_cache_of_a_removed_app_is_unused()
+    {
+        Push();
+        var find = BuildCalls.FindUnused([new BuildCommand(Claim()!, null).Cache]);
+        Assert.Empty(Ask<CacheList>(find).Names);
+        World.Ask(AppCalls.Remove("shop", withData: true)).Open();
+        Assert.Single(Ask<CacheList>(find).Names);
     }
 
     [Fact]
@@ -140,7 +211,7 @@ public sealed class BuildQueueTests : BuildTest
         Assert.Equal(["--image=a", "--public"], Ask<BuildRow>(repeat).Flags);
         Build(Shop);
 
-        Assert.Equal(["--image=a"], State().Source!.Flags);
+        Assert.Empty(State().Source!.Flags);
         Assert.Equal(["--image=a"], Ask<BuildRow>(repeat).Flags);
     }
 

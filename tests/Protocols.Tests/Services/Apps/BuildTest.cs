@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
@@ -28,7 +29,7 @@ public abstract class BuildTest
         BuildCalls.Submit(new("shop", "dev")
         { Archive = new("tar", $"{commit}", 1), Commit = Commit(commit), Branch = branch, IsByAdmin = isByAdmin }));
 
-    private protected BuildJob? Claim(int member = 0, string? problem = null)
+    private protected BuildJob? Claim(int member = 0, BuildProblem? problem = null)
         => Ask<BuildOffer>(BuildCalls.Claim(ProcessWorld.Members[member], $"n{member}", problem)).Job;
 
     private protected Answer Deploy(BuildJob job, AppManifest manifest)
@@ -44,6 +45,22 @@ public abstract class BuildTest
         Deploy(job, manifest with { Name = job.Build.App });
         World.Ask(BuildCalls.Finish(job.Claim, null)).Open();
         return State(job.Build.App).Builds.Single(one => one.Number == job.Build.Number);
+    }
+
+    /// <summary>No webhook asks for it.</summary>
+    private protected PollJob NextPoll()
+    {
+        Skip(RepositoryPoll.IntervalMs);
+        return Ask<PollOffer>(BuildCalls.ClaimPoll()).Job!;
+    }
+
+    private protected void List(params (string Branch, int Commit)[] heads) => World.Ask(
+        BuildCalls.EndPoll(NextPoll(), heads.ToDictionary(one => one.Branch, one => Commit(one.Commit)), null)).Open();
+
+    private protected NetworkEvent[] Events(string kind)
+    {
+        var tx = new TableTransaction(World.Rows, World.Account, World.Now, count => new byte[count], RowJson.Of);
+        return [.. NetworkEvents.After(tx, 0).Where(one => one.Kind == kind)];
     }
 
     private protected void Skip(long milliseconds)

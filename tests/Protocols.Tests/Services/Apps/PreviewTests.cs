@@ -1,5 +1,8 @@
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Compromise;
+using QuilActors.Protocols.Tests.Keys;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
 
@@ -129,8 +132,9 @@ public sealed class PreviewTests : BuildTest
                 World.Ask(BuildCalls.Finish(job.Claim, null)).Open();
             }
             Skip(3 * TimeSpan.MillisecondsPerDay);
-            // The tombstones of the previews' users have a limit of their own.
-            var rows = World.Rows.Under("").Where(row => !row.Key.Contains("-deleted/")).ToList();
+            // The tombstones of the previews' users and the events have limits of their own.
+            var rows = World.Rows.Under("").Where(row => row.Key.Split('/')[0] is not ("user-deleted" or "alert"))
+                .ToList();
             sizes.Add((rows.Count, rows.Sum(row => row.Bytes)));
         }
 
@@ -140,13 +144,50 @@ public sealed class PreviewTests : BuildTest
         Assert.All(World.Rows.Under(""), row => Assert.DoesNotMatch("app-(build|source|p|heads|manifest)", row.Key));
     }
 
-    /// <summary>No webhook asks for it.</summary>
-    PollJob NextPoll()
+    [Fact]
+    public void A_dry_run_neither_creates_a_preview_nor_prolongs_one()
     {
-        Skip(RepositoryPoll.IntervalMs);
-        return Ask<PollOffer>(BuildCalls.ClaimPoll()).Job!;
+        var plan = BuildCalls.Submit(new("shop", "dev") { Branch = "fix", Commit = Commit(1), Flags = ["--dry-run"] });
+        Assert.Equal(Refusal.Invalid, World.Ask(plan).Code);
+        Push(1, "fix");
+        Skip(PreviewRules.LifetimeMs / 2);
+        World.Ask(plan).Open();
+        Skip(PreviewRules.LifetimeMs / 2);
+        Assert.Equal(Fix, Assert.Single(Events(NetworkEvent.PreviewRemoved)).Subject);
     }
 
-    void List(params (string Branch, int Commit)[] heads) => World.Ask(
-        BuildCalls.EndPoll(NextPoll(), heads.ToDictionary(one => one.Branch, one => Commit(one.Commit)), null)).Open();
+    [Fact]
+    public void A_rollback_does_not_bring_back_outbound_access()
+    {
+        foreach (var outbound in (string[][])[["https://pay.test"], []])
+        {
+            Configure(new() { Previews = new() { Outbound = outbound } });
+            Push(1, "fix");
+            Build(Open);
+        }
+        Assert.Equal(Refusal.Denied, World.Ask(AppCalls.Rollback(Fix)).Code);
+    }
+
+    [Fact]
+    public void After_a_theft_the_password_is_replaced_and_the_other_secrets_are_listed()
+    {
+        Push(1, "fix");
+        Build(Open);
+        var stolen = Live(Fix).PasswordHash;
+        World.Entropy = 1;
+        var keys = World.Account.Keys;
+        keys.Publish(new KeyWorld(members: 1, keys.Current.Newest).Rotate(), keys.View);
+
+        for (var kind = SecretKind.AdminTokens; kind <= SecretKind.Apps; kind++)
+            World.Ask(CompromiseCalls.Replace(1)).Open();
+
+        Assert.NotEqual(stolen, Live(Fix).PasswordHash);
+        Assert.Equal(AppPassword.HashOf(State().Source!.Previews!.Password!), Live(Fix).PasswordHash);
+        var last = Page(Page(null).Next);
+        Assert.Matches("shop/NPM_TOKEN.*registry.test.*webhook.*SERVICE_", string.Concat(last.Names));
+        Assert.Null(last.Next);
+
+        ExposedSecrets Page(string? next)
+            => CompromiseJson.Default.Decode<ExposedSecrets>(World.Ask(CompromiseCalls.List(SecretKind.Apps, next)));
+    }
 }

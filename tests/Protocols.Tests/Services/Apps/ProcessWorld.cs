@@ -32,6 +32,9 @@ sealed class ProcessWorld
 
     public bool AreFarApart { get; set; }
 
+    /// <summary>The value of every random byte.</summary>
+    public byte Entropy { get; set; }
+
     public DeployedApp App => AppCalls.ReadApp(Ask(AppCalls.Get(Name)));
 
     public ProcessPlan Plan => App.Plan!;
@@ -103,9 +106,11 @@ sealed class ProcessWorld
         }
     }
 
+    public void Restore() => Rows = Rows.Empty.With(PortableRows.Of(Rows).Select(row => PortableRows.Restored(row, 1)));
+
     Answer Transact(string user, Func<TableTransaction, Answer> work)
     {
-        var tx = new TableTransaction(Rows, Account, Now, count => new byte[count], RowJson.Of)
+        var tx = new TableTransaction(Rows, Account, Now, count => [.. Enumerable.Repeat(Entropy, count)], RowJson.Of)
         {
             User = user,
             Level = Level,
