@@ -22,12 +22,12 @@ from git_host import GITEA, REGISTRY, USER, Gitea, start_registry
 from images import publish
 from machines import Computer, Server
 from network import require, say, wait_for
-from providers import ADDRESS
+from providers import ADDRESS, DIRECTORY
 from receivers import Inbox
 
 PARTS = ("kinds", "speed", "limits", "rights", "webhooks", "browser", "previews", "large-preview", "lose-builder")
-SETTINGS = f'quil.builds {{ outbound = ["{GITEA}", "{REGISTRY}"], registry-mirror = "{REGISTRY}", ' \
-    f'memory = 600MiB, disk = 400MiB }}\nquil.apps.outbound = ["{REGISTRY}"]\n'
+SETTINGS = (f'builds.outbound=["{GITEA}", "{REGISTRY}"]', f'builds.registry-mirror="{REGISTRY}"',
+            "builds.memory=600MiB", "builds.disk=400MiB", f'apps.outbound=["{REGISTRY}"]')
 PACKAGE = '{"scripts": {"start": "node server.js", "build": "sh build.sh"}}'
 DOCKERFILE = """FROM busybox AS pages
 COPY page /
@@ -103,10 +103,8 @@ class PushDrill(Drill):
     def gitea(self) -> Gitea:
         return Gitea(self.providers, self.sources / "gitea")
 
-    def new_server(self, install: str) -> Server:
-        server = super().new_server(install)
-        server.run("cat >>/etc/quil/site.conf", typed=SETTINGS)
-        return server
+    def with_ca(self, init: str, directory: str = DIRECTORY) -> str:
+        return super().with_ca(init, directory) + "".join(f" --set 'quil.{one}'" for one in SETTINGS)
 
     def log_in(self, printed: str) -> None:
         super().log_in(printed)

@@ -146,6 +146,9 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
 
         string Cause() => exit.Cause switch
         {
+            // Git asks for a login after HTTP 401, and has one exit code for all failures.
+            ExitCause.Exited when last.Contains("could not read Username", StringComparison.Ordinal)
+                => "the repository needs a valid token; connect it again with one that may read it",
             ExitCause.Exited => GitNames.LineOf(last),
             ExitCause.Stopped => $"git did not finish within {timeMax.TotalSeconds} seconds",
             _ => $"git was ended ({exit.Cause}); deploy a repository of this size with `quil app deploy`",

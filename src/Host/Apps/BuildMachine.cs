@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using QuilActors.Gateways.Builds;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Os.Services;
@@ -28,6 +29,11 @@ sealed class BuildMachine(
     public long SpareMemory => spareMemory();
 
     public bool HasCaches => caches.Names() is not [];
+
+    public static void RegisterMetric(Meter meter, Func<long> cacheBytes) => meter.CreateObservableGauge(
+        "quil_app_build_cache_bytes",
+        IEnumerable<Measurement<long>> () => cacheBytes() is > 0 and var bytes ? [new(bytes)] : [],
+        description: "The size of the caches of builds on this node, if it has any.");
 
     /// <param name="cgroup">That of all apps; null for none.</param>
     public static long SpareMemoryIn(string? cgroup)

@@ -96,9 +96,7 @@ sealed class NodeApps : IAsyncDisposable
     public BuildMachine CreateBuildMachine()
     {
         var caches = new BuildCaches(FolderOf("builds"));
-        _meter.CreateObservableGauge("quil_app_build_cache_bytes", IEnumerable<Measurement<long>> ()
-            => Ports.Directory.Count > 0 || caches.Bytes > 0 ? [new(caches.Bytes)] : [],
-            description: "The size of the caches of builds on this node.");
+        BuildMachine.RegisterMetric(_meter, () => caches.Bytes);
         return new(_settings.Apps.Builds!, _sandbox, caches, () => SpareBytes(DiskUse.NewData),
             () => BuildMachine.SpareMemoryIn(_settings.Apps.Processes?.Cgroup));
     }

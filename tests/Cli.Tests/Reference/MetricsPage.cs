@@ -11,6 +11,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.Mqtt;
 using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Host.Apps;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Tests.Shared;
 
@@ -65,6 +66,7 @@ static partial class MetricsPage
         AppMetrics.Register(meter, new AppActivity(node.System, new(null!, null!, null!)));
         ProcessMetrics.Register(meter, new LocalApps(node.System, new(null!, null!, null!), null!));
         ProcessMetrics.Register(meter, new TcpConnections());
+        BuildMachine.RegisterMetric(meter, () => 0);
         DatabaseMetrics.Register(meter, new(null!));
         new VolumeMetrics(meter, new(null!, null!, null!) { Databases = new(null!) }, null!).Register();
         _ = new MqttGateway(ActorRefs.Nobody, new NoAccessKeys(), meter, []);

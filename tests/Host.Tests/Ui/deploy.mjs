@@ -43,6 +43,7 @@ await withBrowser(async newPage => {
     for (const width of [390, 1280]) {
       await page.setViewportSize({ width, height: 900 });
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, name);
+      await page.evaluate(() => scrollTo(0, 0));
       if (pictures) await page.screenshot({ path: `${pictures}/${name}-${width}.png`, fullPage: true });
     }
   }
@@ -68,7 +69,7 @@ await withBrowser(async newPage => {
     await look("image");
     await press("Apps", "new from Git");
     await fill("linked", null, url, null, "wrong", null);
-    await card("Apps").locator(".said .trouble").waitFor();
+    await see("Apps", "needs a valid token");
     await look("git-failed");
     await fill(null, null, null, null, secret, null);
     await press("Apps", "deploy this plan");
@@ -90,7 +91,7 @@ await withBrowser(async newPage => {
     await see("Apps", "of pasted: running");
     await look("busy");
     await see("Apps", "of pasted: deployed");
-    await press("Builds", "redeploy");
+    await card("Builds").getByRole("row", { name: /^pasted \d+ deployed/ }).getByText("redeploy").press("Enter");
     await fill(null);
     await see("Builds", "of pasted: deployed");
   }

@@ -63,8 +63,9 @@ public sealed class ProcessInstanceTests : ProcessTest
     [Fact]
     public void A_request_that_waits_for_an_instance_does_not_pass_a_new_password()
     {
-        RollOut(Deploy(Web with { HasDatabase = true }));
-        World.Kill(Find("serve").Node);
+        RollOut(Deploy(Web with { Idle = TimeSpan.FromSeconds(3) }));
+        Net.Run(6);
+        Processes.Programs["serve"] = _ => new TaskCompletionSource<int>().Task;
         var request = Net.Await(() => Task.FromResult(Processes.RequestAsync(World.Nodes[Via], App)));
 
         Net.Call(AppCalls.SetPassword(App, "hash"), Via).Open();

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 

@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 

@@ -41,8 +41,8 @@ sealed class BuildCommand(BuildJob job, string? url)
 
     public static string? ErrorOf(ProcessExit exit, ProcessLimits limits) => exit.IsSuccess ? null : exit.Cause switch
     {
-        ExitCause.MemoryLimit => $"it needed more than {limits.MemoryBytes >> 20} MiB of memory, or more than was free; "
-            + "raise quil.builds.memory, or free memory on the member",
+        ExitCause.MemoryLimit => $"it needed more than {limits.MemoryBytes >> 20} MiB of memory, "
+            + "or more than was free; raise quil.builds.memory, or free memory on the member",
         ExitCause.DiskLimit => $"it wrote more than {limits.DiskBytes >> 20} MiB, or filled the disk; "
             + "raise quil.builds.disk, or free space on the member",
         ExitCause.Exited => "its log names the cause",
