@@ -206,11 +206,20 @@ class PushDrill(Drill):
         commit(self.laptop, app, files)
         self.laptop.run(f"git -C {app} push -q {Gitea.remote(app)} HEAD:refs/heads/{branch}")
 
-    def webhooks(self) -> None:
-        hook = self.connect("hooked", server_saying("one") | {"build.sh": "test ! -e .git && ! env | grep ^GIT_"})
+    @cached_property
+    def unused_hook(self) -> dict[str, str]:
+        """Of a repository with a commit that only the periodic listing finds. Other parts can run until then."""
+        step = "test ! -e .git -a ! -e /tmp/git && ! grep -sai 'authorization:' /proc/[0-9]*/environ | grep ."
+        hook = self.connect("hooked", server_saying("one") | {"build.sh": step})
         self.push_to_gitea("hooked", server_saying("without a webhook"))
         for header in ("X-Hub-Signature-256: sha256=00", "X-Gitea-Signature: 00", "X-Gitlab-Token: 00", "Other: 1"):
             require(self.deliver(hook, header) == "403", f"{header} was accepted")
+        time.sleep(5)
+        require(len(self.builds("hooked")) == 1, "a refused webhook has started a build")
+        return hook
+
+    def webhooks(self) -> None:
+        hook = self.unused_hook
         self.await_build("hooked", 2)
         self.expect("hooked", "without a webhook")
         self.add_hook("hooked", hook)
@@ -308,6 +317,8 @@ def main() -> None:
         return
     require(os.getpid() == 1, "--work is only for the drill's own namespaces")
     drill, failed = PushDrill(options.work, options.sources.resolve(), options.servers), []
+    if "webhooks" in options.parts:
+        say(f"nothing calls {drill.unused_hook['url']} for now")
     for part in (one for one in PARTS if one in options.parts):
         try:
             getattr(drill, part.replace("-", "_"))()
