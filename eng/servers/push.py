@@ -235,7 +235,7 @@ class PushDrill(Drill):
         for number in range(5):
             self.push_to_gitea("hooked", server_saying(f"quick {number}"))
         last = self.laptop.run("git -C hooked rev-parse HEAD").strip()
-        wait_for("the last commit", lambda: self.builds("hooked")[0]["commit"] == last)
+        wait_for("the last commit", lambda: str(self.builds("hooked")[0]["commit"]) == last)
         self.laptop.run("quil app builds log hooked; quil app builds ls hooked")
         self.expect("hooked", "quick 4")
 
@@ -249,7 +249,7 @@ class PushDrill(Drill):
         password = find(r"preview password +(\w+)", printed)
         for number, tables in ((1, "a b"), (2, "a b c")):
             self.push_to_gitea("data", {"compose.yaml": DATABASE.replace("TABLE", tables[-1])}, "fix")
-            preview = wait_for("the preview", lambda: self.api("apps/data/source")["branches"].get("fix"))
+            preview = wait_for("the preview", lambda: str(self.api("apps/data/source")["branches"].get("fix", "")))
             self.await_build(preview, number)
             self.expect(preview, "PasswordNeeded")
             self.expect(preview, f"{tables} pay=none closed", f"cgi-bin/report -u me:{password}")

@@ -48,7 +48,7 @@ static class PortableRows
     /// <summary>Advances the counter, so that fencing tokens and sequence numbers keep rising.</summary>
     /// <param name="epochs">How many account epochs after the saved one the new members have.</param>
     public static Row Restored(Row row, uint epochs)
-        => row.Key != TableTransaction.CounterKey ? BuildRows.Restored(row) : row with
+        => row.Key != TableTransaction.CounterKey ? RestoredBuilds.Cancel(row) : row with
         {
             Value = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture,
                 $"{long.Parse(row.Value, CultureInfo.InvariantCulture) + (epochs * CounterSkip)}")),

@@ -40,13 +40,14 @@ export async function findApp(app: string): Promise<AppDetail | undefined> {
   }
 }
 
+const discard = (app: string): Action => ({
+  name: "discard", warning: "the builds and settings of this app are deleted",
+  run: async () => send("DELETE", `apps/${await unused(app)}`),
+});
+
 /** An app that was never deployed appears only here. */
 export function latestBuilds(): Listing<Build> {
   const builds = buildsOf();
-  const discard = (app: string): Action => ({
-    name: "discard", warning: "the builds and settings of this app are deleted",
-    run: async () => send("DELETE", `apps/${await unused(app)}`),
-  });
   return { ...builds, acts: one => [...builds.acts(one), ...one.isDraft ? [discard(one.app)] : []] };
 }
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 
@@ -10,7 +9,7 @@ static class BuildRows
     /// <summary>Error codes.</summary>
     public const string NoSuchBuild = "NoSuchBuild", Ended = "BuildConflict";
 
-    public const string Alarm = "app-build", QueuePrefix = "app-build-queue/";
+    public const string Alarm = "app-build", Prefix = "app-build/", QueuePrefix = "app-build-queue/";
 
     public const int KeptCount = 20;
 
@@ -18,8 +17,6 @@ static class BuildRows
     public const int InlineLogChars = 8 << 10;
 
     public const int LogCharsMax = 1 << 20, ComposeBytesMax = 128 << 10;
-
-    const string Prefix = "app-build/";
 
     /// <summary>Also the topic of long polls for that build.</summary>
     public static string KeyOf(string app, int number) => PrefixOf(app) + TableTransaction.Sorted(number);
@@ -51,16 +48,6 @@ static class BuildRows
 
     /// <summary>The pasted Compose file that is a build's source.</summary>
     public static string ComposeKey(BuildRow build) => $"app-build-data/{build.App}/{build.Number}/compose";
-
-    /// <summary>Cancels an open build of a restored network, and leaves any other row as it is.</summary>
-    public static Row Restored(Row row)
-    {
-        if (!row.Key.StartsWith(Prefix, StringComparison.Ordinal)
-            || JsonSerializer.Deserialize(row.Value, BuildJson.Default.BuildRow) is not { IsOpen: true } build)
-            return row;
-        build = build with { State = BuildState.Cancelled, Error = "the network was restored" };
-        return row with { Value = JsonSerializer.SerializeToUtf8Bytes(build, BuildJson.Default.BuildRow) };
-    }
 
     public static void DropSource(TableTransaction tx, BuildRow build)
     {

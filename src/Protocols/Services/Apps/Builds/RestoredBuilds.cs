@@ -1,0 +1,18 @@
+using System.Text.Json;
+using QuilActors.Protocols.Os.Table;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>A restored network must not deploy what was under way at its backup.</summary>
+static class RestoredBuilds
+{
+    /// <summary>Cancels an open build, and leaves any other row as it is.</summary>
+    public static Row Cancel(Row row)
+    {
+        if (!row.Key.StartsWith(BuildRows.Prefix, StringComparison.Ordinal)
+            || JsonSerializer.Deserialize(row.Value, BuildJson.Default.BuildRow) is not { IsOpen: true } build)
+            return row;
+        build = build with { State = BuildState.Cancelled, Error = "the network was restored" };
+        return row with { Value = JsonSerializer.SerializeToUtf8Bytes(build, BuildJson.Default.BuildRow) };
+    }
+}
