@@ -30,6 +30,11 @@ sealed class WalIndex(SharedFile file) : IDisposable
     bool _hasBarrier;
     int _readerSlot;
 
+    /// <summary>For each read slot that was in use at the last look: its mark, and since when it has had that.
+    /// </summary>
+    readonly (uint Mark, long Since)?[] _inUse = new (uint, long)?[1 + Slots];
+    long _looked;
+
     /// <summary>The frames that are in the main file: SQLite's nBackfill.</summary>
     public uint Backfilled => ReadWord(BackfilledAt);
 
@@ -37,6 +42,21 @@ sealed class WalIndex(SharedFile file) : IDisposable
 
     /// <summary>Whether the app is in a checkpoint of a mode that locks out its writers.</summary>
     public bool HasBlockingCheckpoint => file.IsLockedByAnother(CheckpointLock) && HasWriter;
+
+    /// <summary>Call this regularly, so that a long transaction is known before a checkpoint waits for it.</summary>
+    public void WatchReaders()
+    {
+        if (Stopwatch.GetElapsedTime(_looked) >= DrainMax / 2)
+            LookAtReaders();
+    }
+
+    /// <summary>Whether a transaction that reads fewer frames has already run longer than a checkpoint would wait.
+    /// </summary>
+    public bool HasLongReader(uint frames)
+    {
+        LookAtReaders();
+        return Array.Exists(_inUse, use => use?.Mark < frames && Stopwatch.GetElapsedTime(use.Value.Since) >= DrainMax);
+    }
 
     /// <summary>Keeps the index alive, and holds read slot 0, without which nobody else can checkpoint.</summary>
     public bool TryPin(TimeSpan timeout)
@@ -204,6 +224,17 @@ sealed class WalIndex(SharedFile file) : IDisposable
         {
             (var hadBarrier, _hasBarrier) = (_hasBarrier, false);
             return hadBarrier;
+        }
+    }
+
+    void LookAtReaders()
+    {
+        _looked = Stopwatch.GetTimestamp();
+        for (var slot = 0; slot <= Slots; slot++)
+        {
+            uint? mark = file.IsLockedByAnother(SlotZero + slot) ? ReadWord(MarkOf(slot)) : null;
+            if (mark != _inUse[slot]?.Mark)
+                _inUse[slot] = mark is null ? null : (mark.Value, _looked);
         }
     }
 

@@ -32,6 +32,7 @@ sealed class WalTailer : IDisposable
     HashSet<int> _changed = [];
     WalHeader _seen;
     uint _backfilled;
+    bool _wasHeldUp;
     FileStamp? _mainStamp, _logStamp;
     MainFileSnapshot? _snapshot;
 
@@ -96,6 +97,7 @@ sealed class WalTailer : IDisposable
             throw DatabaseException.Unreplicable("the app deleted or replaced the file, its -wal or its -shm; "
                 + "do that in the release command, or use `quil app db import`");
         }
+        _index.WatchReaders();
         IsMainFileTouched = _unpinnedAt is null && main != _mainStamp;
         RequireWalWithinLimit(log.Bytes);
         var header = _index.ReadHeader();
@@ -198,6 +200,11 @@ sealed class WalTailer : IDisposable
             _barrierAt = null;
             return _seen == before && _index.HasWriter ? TryAwaitWriter() : TryBackfillQuiesced(BarrierBytesMax);
         }
+        // Waiting would stall the app, in vain. The newest slot may be in constant use by short transactions, or by a
+        // writer, so it counts only after an attempt has failed.
+        if (!IsCheckpointed && _index.HasLongReader(_seen.Frames + (_wasHeldUp && !_index.HasWriter ? 1u : 0)))
+            return false;
+        _wasHeldUp = true;
         for (var pass = 0; pass < CatchUpsMax && PendingBytes > QuiescedBytesMax / 2; pass++)
         {
             if (!_index.TryCheckpoint(_seen.Frames, Backfill))
@@ -259,7 +266,7 @@ sealed class WalTailer : IDisposable
                 RandomAccess.Write(_main.Handle, page, (number - 1L) * PageSize);
             }
             RandomAccess.SetLength(_main.Handle, (long)PageCount * PageSize);
-            (_frames, _backfilled) = ([], _seen.Frames);
+            (_frames, _backfilled, _wasHeldUp) = ([], _seen.Frames, false);
         }
         finally
         {

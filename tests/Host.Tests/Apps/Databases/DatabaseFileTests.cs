@@ -1,3 +1,4 @@
+using QuilActors.Crypto.Files;
 using QuilActors.Host.Apps;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Databases;
@@ -130,6 +131,23 @@ public sealed class DatabaseFileTests : IDisposable
         await reader.RunAsync("commit");
         await ReplicateAsync();
         Assert.NotNull(_file.ReadSnapshot());
+    }
+
+    [SqliteFact]
+    public async Task A_long_reader_is_known_without_blocking_the_others()
+    {
+        var (app, reader) = (await StartAttachedAsync(), Start());
+        _file.Detach();
+        await app.RunAsync("pragma journal_mode = wal; create table u (v)");
+        await reader.RunAsync("begin; select count(*) from u");
+        using var shared = new SharedFile(Live + "-shm");
+        using var index = new WalIndex(shared);
+        await app.RunAsync("insert into u values (1)");
+
+        await Eventually.TrueAsync(() => Task.FromResult(index.HasLongReader(index.ReadHeader().Frames)));
+        await reader.RunAsync("commit");
+
+        Assert.False(index.HasLongReader(index.ReadHeader().Frames));
     }
 
     [SqliteTheory]
