@@ -36,6 +36,12 @@ sealed record DatabasePorts(IDatabaseFiles Files)
         .Select(static one => one.Value.Status.Problem is { } problem ? $"{one.Key}: {problem}" : null)
         .OfType<string>();
 
+    /// <summary>See <see cref="DiskPolicy.ExcessCache"/>.</summary>
+    /// <param name="countsDirty">Whether the dirty content may turn out to be pieces.</param>
+    public long ExcessCache(PieceUsage usage, bool countsDirty)
+        => usage.CachedBytes + (countsDirty ? usage.DirtyBytes : 0) is > 0 and var bytes
+            ? DiskPolicy.ExcessCache(bytes, SpareBytes(DiskUse.NewData), HistoryDisk().Total) : 0;
+
     /// <returns>Why this node declines apps with a volume, with the remedy; null if it takes them.</returns>
     public async Task<string?> FindVolumeProblemAsync(CancellationToken cancel)
     {

@@ -243,7 +243,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         var rows = _router.LocalRows;
         var all = apps.Directory.All();
         apps.DataBytes = all.Where(static app => app.Manifest.Process is not null)
-            .ToDictionary(static app => app.Name, app => DatabaseRows.Find(rows, app.Name)?.Head.Image.Bytes ?? 0);
+            .ToDictionary(static app => app.Name, app => DatabaseRows.WorkingBytesOf(rows, app.Name));
         apps.FootprintBytes = AppFootprint.OfFailover(all, name => apps.DataBytes[name]);
         _router.Disks = apps.Disks;
     }

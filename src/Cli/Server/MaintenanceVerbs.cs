@@ -52,13 +52,39 @@ static class MaintenanceVerbs
     public static Command Resume(CliContext context)
     {
         var name = NameArgument();
-        const string What = "Let a drained server run apps again";
+        var stays = new Option<bool>("--no-move") { Description = "leave the running apps where they are" };
+        const string What = "Let a server run apps again, and move its share of them to it";
         return Verb.Ask(context, "resume", What, async (parsed, admin, print, cancel) =>
         {
             var server = parsed.GetValue(name) ?? await OwnNameAsync(context, parsed, admin, cancel);
             var view = await admin.CallAsync(ServerRoutes.Resume.With(ServerRoutes.Server, server), cancel);
+            if (!parsed.GetValue(stays) && !await TryRebalanceAsync(admin, server, Say, cancel))
+                Say("it may not have its share of the apps yet; repeat this when all servers are up and upgraded");
             print.One(view, ServerJson.Default.DrainView, ("resumed", view.Server));
-        }, name);
+
+            void Say(string text) => context.Say(parsed, text);
+        }, name, stays);
+    }
+
+    static async Task<bool> TryRebalanceAsync(
+        AdminClient admin, string server, Action<string> say, CancellationToken cancel)
+    {
+        DrainView? view = null;
+        try
+        {
+            var route = ServerRoutes.Rebalance.With(ServerRoutes.Server, server);
+            await foreach (var now in admin.LinesAsync(route, cancel))
+            {
+                foreach (var app in now.Pending.Except(view?.Pending ?? []))
+                    say($"{app.App}: {app.Reason}");
+                view = now;
+            }
+        }
+        catch (CliException) when (view is null)
+        {
+            // A node of 0.5.0 lacks the route, and has resumed the server all the same.
+        }
+        return view?.Pending is [];
     }
 
     static void RequireDone(DrainView view)

@@ -29,6 +29,8 @@ sealed partial class AppDatabaseEndpoints(AdminContext context) : ICommandPalett
         Branch(AppDatabaseRoutes.Branch, ImageKind.Database),
         Prune(AppDatabaseRoutes.Prune, ImageKind.Database),
         AppDatabaseRoutes.Sql.HandleRaw(context, RunSqlAsync),
+        AppVolumeRoutes.Disk.Handle(
+            context, (http, apps) => apps.Databases.MeasureAsync(apps.Disk, http.RequestAborted)),
         List(AppVolumeRoutes.List, ImageKind.Volume),
         Get(AppVolumeRoutes.Get, ImageKind.Volume),
         AppVolumeRoutes.Export.HandleRaw(context, ExportVolumeAsync),

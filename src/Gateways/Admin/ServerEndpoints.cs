@@ -19,6 +19,7 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
         ServerRoutes.List.Handle(ListAsync),
         ServerRoutes.Drain.HandleRaw(DrainAsync),
         ServerRoutes.Resume.Handle(ResumeAsync),
+        ServerRoutes.Rebalance.HandleRaw(RebalanceAsync),
         .. new ServerSettingsEndpoints(context).Handlers,
     ];
 
@@ -41,6 +42,7 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
     {
         DrainStep.AwaitsCommand => "a command is still running",
         DrainStep.AwaitsStandby => "another server is copying its volume",
+        DrainStep.MovesStandby => "its standby is moving",
         _ => move.Problem ?? "moving",
     });
 
@@ -55,6 +57,25 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
     {
         var server = Find(http, await _survey.RunAsync());
         return ViewOf(server, await ChangeAsync(http, server, DrainCalls.Resume(server.PublicKey)));
+    }
+
+    async Task RebalanceAsync(HttpContext http)
+    {
+        var server = Find(http, await _survey.RunAsync());
+        await JsonLines.AllAsync(http, MovesAsync(new(server.PublicKey, [], [])), ServerRoutes.Rebalance.Line);
+
+        // A refusal, as by a leader of 0.5.0, ends the stream before a line without moves.
+        async IAsyncEnumerable<DrainView> MovesAsync(DrainRequest request)
+        {
+            while (await TryAskAsync(http, DrainCalls.Rebalance(request)) is { } state)
+            {
+                yield return ViewOf(server, state);
+                if (state.Moves is not [var move])
+                    yield break;
+                await Task.Delay(Poll, context.Time, http.RequestAborted);
+                request = request with { Earlier = [move], Tried = [.. (request.Tried ?? []).Union([move.App])] };
+            }
+        }
     }
 
     async Task DrainAsync(HttpContext http)

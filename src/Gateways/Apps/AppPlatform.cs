@@ -39,6 +39,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     /// <summary>The disk space that a use may still take.</summary>
     public required Func<DiskUse, long> SpareBytes { get; init; }
 
+    /// <summary>Null if the node keeps no files of apps.</summary>
+    public IAppDisk? Disk { get; init; }
+
     /// <summary>Whether a backup of this node is being created.</summary>
     public Func<bool> IsBackingUp { get; init; } = static () => false;
 

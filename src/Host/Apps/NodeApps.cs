@@ -29,6 +29,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly Func<long> _spareBytes;
     readonly BackgroundWork _deletions = new();
     readonly EncryptedCopies _encrypted;
+    readonly EncryptedVolumes _encryptedVolumes;
     readonly MemberAddresses _members;
     readonly bool _isEncrypted;
     volatile LevelStatus? _level;
@@ -39,6 +40,7 @@ sealed class NodeApps : IAsyncDisposable
     {
         (_settings, _isEncrypted, _spareBytes) = (settings, isEncrypted, spareBytes);
         _encrypted = new(FolderOf(EncryptedCopies.FolderName), key, () => SpareBytes(DiskUse.ExistingData), warn);
+        _encryptedVolumes = new(key, () => SpareBytes(DiskUse.ExistingData), warn);
         var databases = new DatabaseFiles(FolderOf("databases"))
         {
             SpareBytes = () => SpareBytes(DiskUse.NewData),
@@ -46,7 +48,7 @@ sealed class NodeApps : IAsyncDisposable
             Grace = isEncrypted ? new(settings.Encryption.DatabaseGrace, TimeProvider.System, _deletions) : null,
             Encrypted = _encrypted,
         };
-        DeletePlainCopies("volumes", "uploads", "builds");
+        DeletePlainCopies("uploads", "builds");
         NodeSandbox.DeleteLeftovers(settings, FolderOf("processes"));
         foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(LastCopies.In(FolderOf("volumes"))))
             warn($"{kept} is kept in plain text, as its log was unreadable; delete it once the app runs elsewhere");
@@ -56,7 +58,8 @@ sealed class NodeApps : IAsyncDisposable
             settings, () => Ports!.Directory.All(), FetchMembersAsync, Dns.GetHostAddressesAsync, TimeProvider.System);
         _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes"), _members));
         _volumes = new(() => NodeSandbox.Volumes(
-            _sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData), () => _level?.Level ?? 0));
+            _sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData), () => _level?.Level ?? 0,
+            _encryptedVolumes.Decrypt));
         if (settings.Apps.Processes is { IsIsolated: false })
             warn("quil.apps.sandbox is off, so process apps can read this node's keys and reach any address");
         var deferred = new DeferredPorts(new(() => _runner.Value), _platform.Task);
@@ -113,6 +116,7 @@ sealed class NodeApps : IAsyncDisposable
             Outbound = _settings.Apps.Outbound,
             StartSql = static (path, prefix) => ChildProcess.StartUnder(prefix ?? [], ChildProcess.SqlVerb, path),
             SpareBytes = SpareBytes,
+            Disk = new AppDisk(FolderOf("")),
             IsBackingUp = () => DeletionHold.IsHeld(DataFolder.BlobsOf(_settings.Node.Data)),
             Network = new OutboundSockets(_members),
             RequireTcpPorts = TcpPorts.RequireUsable,
@@ -140,7 +144,7 @@ sealed class NodeApps : IAsyncDisposable
         if (_sandbox is { IsValueCreated: true, Value: IAsyncDisposable sandbox })
             await sandbox.DisposeAsync();
         await _deletions.DisposeAsync();
-        DeletePlainCopies("volumes", "uploads", "builds", "processes/archives");
+        DeletePlainCopies("uploads", "builds", "processes/archives");
         _meter.Dispose();
     }
 
@@ -151,12 +155,13 @@ sealed class NodeApps : IAsyncDisposable
         => await (await _platform.Task).Client.FindMembersAsync() is { } directory
             ? await directory.FetchAsync() : throw new IOException("the node is starting or stopping");
 
-    /// <summary>Only a running app needs them. Those of databases are kept in encrypted form.</summary>
+    /// <summary>Only a running app needs them. Those of databases and volumes are kept in encrypted form.</summary>
     void DeletePlainCopies(params string[] purposes)
     {
         if (!_isEncrypted)
             return;
         _encrypted.EncryptAll(FolderOf("databases"));
+        _encryptedVolumes.EncryptAll(FolderOf("volumes"));
         foreach (var purpose in purposes)
             LastCopies.DeleteOthers(FolderOf(purpose));
     }

@@ -50,13 +50,15 @@ static class NodeSandbox
     }
 
     /// <summary>A node without process apps still makes temporary copies, for imports and exports.</summary>
-    public static IVolumeFiles Volumes(IProcessSandbox sandbox, string folder, Func<long> spareBytes, Func<int> level)
+    public static IVolumeFiles Volumes(
+        IProcessSandbox sandbox, string folder, Func<long> spareBytes, Func<int> level, Action<string> beforeOpen)
     {
         if (!OperatingSystem.IsLinux())
             return new NoVolumeFiles();
         return new VolumeFiles(folder, sandbox is ProcessSandbox real ? real.MountAsync : RefuseAsync, spareBytes)
         {
             KeepsExtended = () => level() >= ChainLevel.Longevity,
+            BeforeOpen = beforeOpen,
         };
 
         async Task<FuseMount> RefuseAsync()

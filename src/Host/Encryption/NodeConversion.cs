@@ -88,17 +88,21 @@ static class NodeConversion
 
     static void DeleteAppCaches(string apps, StorageKey key)
     {
-        var encrypted = new EncryptedCopies(Path.Combine(apps, EncryptedCopies.FolderName), key,
-            () => DiskUsage.SpareOf(apps, DiskUse.ExistingData),
-            static problem => throw new SetupException(problem, "then repeat the command", SetupFault.DiskFull));
+        var encrypted = new EncryptedCopies(Path.Combine(apps, EncryptedCopies.FolderName), key, SpareBytes, Fail);
+        new EncryptedVolumes(key, SpareBytes, Fail).EncryptAll(Path.Combine(apps, "volumes"));
         encrypted.EncryptAll(Path.Combine(apps, "databases"));
         foreach (var folder in Directory.Exists(apps) ? Directory.GetDirectories(apps) : [])
         {
-            if (Path.GetFileName(folder) is "databases" or "volumes")
+            if (Path.GetFileName(folder) == "databases")
                 LastCopies.DeleteOthers(folder);
-            else if (Path.GetFileName(folder) != EncryptedCopies.FolderName)
+            else if (Path.GetFileName(folder) is not (EncryptedCopies.FolderName or "volumes"))
                 FileTree.Delete(folder);
         }
+
+        long SpareBytes() => DiskUsage.SpareOf(apps, DiskUse.ExistingData);
+
+        static void Fail(string problem)
+            => throw new SetupException(problem, "then repeat the command", SetupFault.DiskFull);
     }
 
     static async Task<EncryptionState?> ReadStateAsync(NodeSettings settings)

@@ -89,12 +89,30 @@ sealed record SqlEvent
     public bool? InTransaction { get; init; }
 }
 
+/// <summary>What the apps take of the answering node's disk.</summary>
+/// <param name="Items">The largest first.</param>
+sealed record AppDiskView(IReadOnlyList<AppSpaceView> Items, long FreeBytes, long DiskBytes);
+
+/// <summary>The disk space of a process app, or of the data that a removed one has left.</summary>
+/// <param name="FilesBytes">Its volume or database, as the app sees it.</param>
+/// <param name="HistoryBytes">Those files and their earlier states, as every member stores them. A branch also counts
+/// what it shares.</param>
+/// <param name="CacheBytes">This node's working copy.</param>
+/// <param name="ImageBytes">The stored code and images of its live version, and what this node has unpacked of them.
+/// </param>
+sealed record AppSpaceView(string App, long FilesBytes, long HistoryBytes, long CacheBytes, long ImageBytes)
+{
+    /// <summary>History, cache and images.</summary>
+    public long TotalBytes => HistoryBytes + CacheBytes + ImageBytes;
+}
+
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(InstantConverter)])]
 [JsonSerializable(typeof(AppDatabasePageView))]
 [JsonSerializable(typeof(AppDatabaseChangeView))]
 [JsonSerializable(typeof(AppHistoryView))]
+[JsonSerializable(typeof(AppDiskView))]
 [JsonSerializable(typeof(SqlRequest))]
 [JsonSerializable(typeof(SqlEvent))]
 sealed partial class AppDatabaseJson : JsonSerializerContext;

@@ -28,6 +28,9 @@ static class DiskPolicy
     /// <summary>An app may use this much even if another program has taken the reserve.</summary>
     public const long SmallAppBytes = 16 << 20;
 
+    /// <summary>With less space for new data, copies of volumes cache nothing.</summary>
+    public const long CacheFloorBytes = 64 << 20;
+
     const long ExhaustedBytes = 1 << 20;
 
     /// <summary>The bytes that a use must leave free on a disk of this size.</summary>
@@ -57,6 +60,16 @@ static class DiskPolicy
     /// </summary>
     public static long HeadroomOf(long footprintBytes, long diskBytes)
         => Math.Max(RoomForApps(footprintBytes, diskBytes) + (diskBytes / 20), diskBytes / 10);
+
+    /// <summary>How much of its cache a copy of a volume should give up. It aims at a quarter of free disk, but
+    /// may keep about as much as is free, so that busy files stay cached.</summary>
+    /// <param name="spareBytes">What new data may still take.</param>
+    public static long ExcessCache(long cachedBytes, long spareBytes, long diskBytes)
+    {
+        var lacking = Math.Max(diskBytes / 4, CacheFloorBytes) - spareBytes;
+        return lacking <= 0 ? 0
+            : Math.Clamp(Math.Min(lacking, (cachedBytes + (2 * CacheFloorBytes) - spareBytes) / 2), 0, cachedBytes);
+    }
 
     /// <summary>Whether an app's own writes fail, so that the node never sees them.</summary>
     public static bool IsExhausted((long Free, long Total) disk) => disk.Free < ExhaustedBytes;

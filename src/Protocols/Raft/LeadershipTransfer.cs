@@ -17,6 +17,7 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
 
     readonly SortedDictionary<Bytes32, TimeSpan> _announced = [];
     readonly HashSet<Bytes32> _disconnected = [];
+    readonly ClosedPeers _closed = new();
 
     /// <summary>On the leader: the followers that have paused, and whether they are drained.</summary>
     readonly Dictionary<Bytes32, bool> _paused = [];
@@ -36,6 +37,9 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
         || (_transfer is not null && replica is { LeaderState: null, Leader: null } && IsMajority(Staying));
 
     public IEnumerable<Bytes32> LeavingPeers => _announced.Keys.Where(IsLeaving);
+
+    /// <summary>See <see cref="ClosedPeers"/>.</summary>
+    public Bytes32[] EndedPeers => _closed.At(Now);
 
     bool IsTransferring => replica.LeaderState is not null && _transfer?.Term == log.Term;
 
@@ -79,13 +83,18 @@ sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
             replica.Send(peer, new TableMessage.Leaving(log.Term, _transfer?.Term == log.Term));
     }
 
-    public void OnDisconnected(Bytes32 peer) => _disconnected.Add(peer);
+    public void OnDisconnected(Bytes32 peer)
+    {
+        _disconnected.Add(peer);
+        _closed.OnClosed(peer, Now);
+    }
 
     /// <summary>Must see every message.</summary>
     /// <returns>Whether the message is only for this class.</returns>
     public bool On(Bytes32 from, TableMessage message)
     {
         _disconnected.Remove(from);
+        _closed.OnMessage(from, Now);
         switch (message)
         {
             case TableMessage.Leaving leaving:

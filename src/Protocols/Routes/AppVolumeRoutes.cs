@@ -14,6 +14,10 @@ static class AppVolumeRoutes
         "GET volumes", "List the volumes of apps", AppDatabaseJson.Default)
     { Commands = "quil app volume ls", Parameters = [AppRoutes.Cursor], Right = AdminRight.Read };
 
+    public static readonly AdminRoute<AppDiskView> Disk = new(
+        "GET app-disk", "List each app's files, history, cache and images on this node", AppDatabaseJson.Default)
+    { Commands = "quil app disk", Right = AdminRight.Read };
+
     public static readonly AdminRoute<AppDatabaseView> Get = new(
         "GET apps/{app}/volume", "Get a volume's primary, standby, size and history", AppDatabaseJson.Default)
     { Commands = "quil app volume show", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };

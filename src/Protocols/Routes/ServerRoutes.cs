@@ -19,6 +19,10 @@ static class ServerRoutes
         "POST servers/{server}/resume", "Let a drained member run apps again", ServerJson.Default)
     { Commands = "quil server resume", Parameters = [Server] };
 
+    public static readonly LinesRoute<DrainView> Rebalance = new("POST servers/{server}/rebalance",
+        "Move apps to a member until it has its share, and stream the progress", ServerJson.Default)
+    { Commands = "quil server resume", Parameters = [Server] };
+
     public static readonly AdminRoute<SharedSettingsView> GetSettings = new(
         "GET server-settings", "Get the shared settings, and where a server differs", ServerJson.Default)
     { Commands = "quil server settings", Right = AdminRight.Read };

@@ -178,6 +178,8 @@ sealed class RequestExecutor(
     bool TryFireAlarm()
     {
         var tx = Begin(null);
+        if (_now is not null && transfer.EndedPeers is [_, ..] ended)
+            MemberLeases.WakeEnded(tx, ended);
         if (ReadOnlyReason is not null || (Alarms.TakeDue(tx) ?? _review.Take(tx)) is not var (kind, name))
             return false;
         var key = tx.Changes[0].Key;
@@ -212,7 +214,8 @@ sealed class RequestExecutor(
         FindAppPolicy = AppKeys.PolicyOf,
         FindMembers = () => new(
             lead.Members.Count, [.. lead.Members.Where(one => lead.IsReachable(one) && !transfer.IsLeaving(one))],
-            lead.Self, HasFarMember),
+            lead.Self, HasFarMember)
+        { Ended = transfer.EndedPeers },
         RootKey = RootKey,
         Origin = call?.Origin ?? "",
         LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),

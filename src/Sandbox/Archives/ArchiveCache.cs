@@ -60,6 +60,13 @@ sealed class ArchiveCache : IDisposable
     public static string KeyOf(ServiceMount mount)
         => KeyOf(mount.Archive!.Sha256, mount.Kind == MountKind.Project ? ArchiveUse.Bound : ArchiveUse.Plain);
 
+    /// <summary>What the cache in a folder has unpacked of these archives. It blocks.</summary>
+    public static long SizeIn(string root, IEnumerable<string> hashes) => (
+        from folder in Directory.Exists(root) ? Directory.GetDirectories(root) : []
+        from hash in hashes.Where(IsHash).Distinct()
+        from use in Enum.GetValues<ArchiveUse>()
+        select FileTree.Size(Path.Join(folder, KeyOf(hash, use)))).Sum();
+
     public string PathOf(string key) => IsKey(key) ? Path.Join(_folder, key) : throw NoHash(key);
 
     /// <inheritdoc cref="IProcessSandbox.UnpackAsync"/>

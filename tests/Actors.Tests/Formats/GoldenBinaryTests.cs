@@ -32,6 +32,7 @@ public sealed class GoldenBinaryTests
             new(4, 5, "call", 6, "é", new("GET /", CallOutcome.Trap, "detail", TimeSpan.FromSeconds(7), 8, 9, 500)),
         }),
         ("logs.sample", new AppSample(1, 2, 3, 4, 5, 6, 7, 8).Encode()),
+        ("app.object-list", Protocols.Services.Apps.ObjectList.Encode([new("db/a", 2, false), new("db/b", 3, true)])),
         ("catalog.amendment", new AmendmentIntent(Bytes32.Zero, Bytes32.Zero, 1, 2, default) { IsProvisional = true }),
         ("catalog.checkpoint", new TrustedCheckpoint(default, new(8, default), new(2), [Bytes32.Zero])
         { Origin = new(1), Nodes = [Multiaddr.Tcp(IPAddress.Loopback, 1, PeerId.FromEd25519(new byte[32]))] }),

@@ -41,6 +41,7 @@ public sealed class VolumeToolTests(RunningNetwork network)
         Assert.Equal(("photo", "photo"), (await FilesAsync(app), await FilesAsync(copy)));
         Assert.Matches("volume.*/data, /files.*history, standby", await network.MustAsync("app", "show", app.Name));
         Assert.Matches(@"tools\s+replicating", await network.MustAsync("app", "volume", "ls"));
+        Assert.Matches(@"tools(\s+[1-9][\d.]* ?\w+){2}", await network.MustAsync("app", "disk"));
     }
 
     [ProcessFact(NotesApp.Needs, FilesApp.Needs)]

@@ -99,6 +99,74 @@ public sealed class VolumeReplicationTests : ProcessTest
     }
 
     [Fact]
+    public void A_short_loss_of_the_majority_only_pauses_the_app()
+    {
+        Start(WithVolume);
+        var app = Primary;
+        foreach (var node in World.Nodes)
+            World.Net.Partition([node], [.. World.Nodes.Except([node])], false);
+        Net.Apps.DatabaseOf(app).Append("b");
+        Net.Run(20);
+
+        World.Net.Heal();
+        Net.Run(20);
+
+        Assert.Equal(("a b c", app), (Write("c").Text, Primary));
+    }
+
+    [Fact]
+    public void Apps_spread_evenly_and_return_to_a_failed_member_when_asked()
+    {
+        foreach (var number in Enumerable.Range(0, 6))
+            Net.Call(AppCalls.Deploy(new() { Name = $"app{number}", Process = number < 4 ? WithVolume : Web })).Open();
+        Net.Run(10);
+        Assert.Equal([2, 2, 2], Counts());
+        // A volume without a first batch has no ready standby.
+        foreach (var process in Processes.Running.Where(one => one.Spec.Volume is not null))
+            Net.Apps.DatabaseOf(process).Append("a");
+        Net.Run(3);
+        foreach (var victim in World.Nodes)
+        {
+            var member = Net.Ask<AppScope>(new GetAppScope(), victim.Index).Self;
+            World.After(TimeSpan.Zero, () => victim.Crash(CrashMode.KeepJournal));
+            Net.Run(25);
+            Assert.Equal(6, Counts().Sum());
+
+            World.After(TimeSpan.Zero, victim.Start);
+            Net.Run(15);
+            var request = new DrainRequest(member, [], []) { Tried = [] };
+            while (ProcessCalls.Read<DrainState>(Net.Call(DrainCalls.Rebalance(request))).Moves is [var move])
+            {
+                request = request with { Earlier = [move], Tried = [.. request.Tried!, move.App] };
+                Assert.InRange(request.Tried.Count, 1, 60);
+                Net.Run(1);
+            }
+            Net.Run(5);
+            Assert.Equal([2, 2, 2], Counts());
+        }
+
+        int[] Counts() => [.. World.Nodes.Select(node => Processes.Running.Count(one => one.Node == node))];
+    }
+
+    [Fact]
+    public void The_read_of_a_stack_outlasts_its_token_but_not_its_instances()
+    {
+        RollOut(Deploy(SimServices.Stack(SimServices.Of("web", "serve"))));
+        Write("a");
+        var read = new HistoryRead(App, "primary", From: 0) { Lease = new(App, Live.Serial, Locate().Database.Token) };
+        Net.Call(DatabaseToolCalls.SetRead(read)).Open();
+
+        RollOut(ProcessCalls.Restart(App));
+        Assert.True(IsInUse());
+
+        Net.Call(AppCalls.SetDisabled(App, true)).Open();
+        Net.Run(20);
+        Assert.False(IsInUse());
+
+        bool IsInUse() => DatabaseToolCalls.Read<DatabaseGarbage>(Net.Call(DatabaseToolCalls.Prune(Locate()))).IsInUse;
+    }
+
+    [Fact]
     public void After_a_stall_the_copy_continues_with_its_unconfirmed_round()
     {
         Start(WithVolume);
@@ -108,7 +176,7 @@ public sealed class VolumeReplicationTests : ProcessTest
         Net.Apps.DatabaseOf(app).Append("b");
         Net.Run(5);
         Net.Apps.DatabaseOf(app).Append("c");
-        Net.Run(15);
+        Net.Run(DatabaseLimits.PauseMax.TotalSeconds);
         Assert.False(app.IsRunning);
 
         World.Net.Heal();

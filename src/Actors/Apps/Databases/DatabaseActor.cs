@@ -35,14 +35,14 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     DatabasePhase _phase;
     Step? _wanted;
     TimeSpan? _busySince;
-    bool _isPollDue, _isRowStale;
+    bool _isPollDue, _isRowStale, _isCopyKept;
 
     DatabaseActor(AppScope scope, DatabaseLease lease, DatabaseSession session, VolumePrimary? volume)
     {
         (_scope, _ports, _lease, _session, _volume) = (scope, scope.Ports.Databases!, lease, session, volume);
         _store = new(scope.Os, scope.Ports.Objects, _stopping);
         _writer = new(_store, lease, scope.RandomBytes);
-        On<StepWanted>(wanted => _wanted = wanted.Step);
+        On<StepWanted>(wanted => (_wanted, _store.StallMax) = (wanted.Step, DatabaseLimits.StallMax));
         On<RoundWanted>(static _ => { });
         On<WritersWait>(_ => _isPollDue = true);
         On<Tick>(_ => OnTick());
@@ -53,6 +53,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         On<StepEnded>(OnStepEnded);
         On<SegmentEnded>(ended => _upkeep.EndSegment(ended.Failure, Now));
         On<SnapshotEnded>(OnSnapshotEnded);
+        On<PassEnded>(OnPassEnded);
         Receive<Status.Failure>(failure => Fail(failure.Cause));
     }
 
@@ -60,7 +61,14 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
 
     TimeSpan Now => _scope.System.Scheduler.MonotonicClock;
 
-    bool IsSnapshotDue => _upkeep.IsSnapshotDue(_database, Now, Clock.Agreed(_scope.System)?.UnixMilliseconds);
+    bool IsSnapshotDue
+    {
+        get
+        {
+            _upkeep.Pieces = _volume?.Pieces?.Estimate(_database, _upkeep.Snapshot);
+            return _upkeep.IsSnapshotDue(_database, Now, Clock.Agreed(_scope.System)?.UnixMilliseconds);
+        }
+    }
 
     string? SizeWarning => _volume is not null ? _volume.Warning
         : DatabaseLimits.SizeWarning(_database.Head.Image.Bytes, _file.WalBytes, _ports.Files.BytesMax);
@@ -184,8 +192,9 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
 
     async Task<RoundEnded> RoundAsync(bool mustConfirm, CheckpointMode checkpoint)
     {
+        var needsPosition = _upkeep.NeedsPosition(_database);
         var batch = _phase == DatabasePhase.Detached ? null
-            : await PrepareAsync(checkpoint) ?? LogWriter.AfterDamage(_database);
+            : await PrepareAsync(checkpoint, mustConfirm) ?? (needsPosition ? LogWriter.EmptyBatch(_database) : null);
         return new(mustConfirm || batch is not null ? await _writer.AppendAsync(_database, batch) : null, batch);
     }
 
@@ -216,9 +225,9 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         return new(DatabasePhase.Detached, database, batch);
     }
 
-    async Task<PageBatch?> PrepareAsync(CheckpointMode checkpoint)
+    async Task<PageBatch?> PrepareAsync(CheckpointMode checkpoint, bool hasOutput = false)
     {
-        var changes = _volume is null ? await _file.ReadChangesAsync(checkpoint) : await _volume.ReadChangesAsync();
+        var changes = await (_volume?.ReadChangesAsync(hasOutput) ?? _file.ReadChangesAsync(checkpoint));
         return await _writer.PrepareAsync(_database, changes);
     }
 
@@ -227,8 +236,14 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     {
         // The upload outlives this session, and the next one waits for it instead.
         var snapshot = await upload.Stored.WaitAsync(_stopping);
+        var end = (await NextRoundAsync()).Head;
+        return await writer.AddSnapshotAsync(snapshot with { Row = snapshot.Row with { End = end } });
+    }
+
+    async Task<DatabaseRow> NextRoundAsync()
+    {
         await _session.Gate.WaitForRoundAsync();
-        return await writer.AddSnapshotAsync(snapshot with { Row = snapshot.Row with { End = _database.Head } });
+        return _database;
     }
 
     async Task<SegmentEnded> StoreSegmentsAsync(DatabaseRow database)
@@ -250,12 +265,40 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
 
     void OnTick()
     {
-        if (_store.StalledFor > DatabaseLimits.StallMax)
-            throw DatabaseException.Unavailable($"no majority answered for {DatabaseLimits.StallMax.TotalSeconds} s");
+        if (_store.StalledFor > _store.StallMax)
+            throw DatabaseException.Unavailable($"no majority answered for {_store.StallMax.TotalSeconds} s");
         _isPollDue = _phase == DatabasePhase.Replicating;
         if (_isPollDue && _upkeep.TryBeginSegment(Now))
             Background.Pipe(() => StoreSegmentsAsync(_database), Self);
+        if (_isPollDue && _database.Head.Image.IsVolume && _volume?.Pieces is { } pieces)
+            BeginPassIfDue(pieces);
     }
+
+    void BeginPassIfDue(PrimaryPieces pieces)
+    {
+        var (start, wantsSnapshot) = (_database, IsSnapshotDue && _volume!.Snapshot is null);
+        if (!pieces.TryBegin(start, _upkeep.Snapshot, wantsSnapshot, Now))
+            return;
+        var store = new DatabaseStore(_scope.Os, _scope.Ports.Objects, _stopping);
+        Background.Pipe(() => _volume!.TrackPass(pieces.RunAsync(store, start, wantsSnapshot ? NextRoundAsync : null)),
+            Self, success: shared => new PassEnded(start, shared, null),
+            failure: fault => new PassEnded(start, null, fault));
+    }
+
+    void OnPassEnded(PassEnded ended)
+    {
+        _volume!.Pieces!.End(ended.Fault, Now);
+        if (_volume.Pieces.IsStale)
+            throw DatabaseException.Unavailable("its copy names objects that are gone, and is loaded again");
+        MeasureSpace();
+        if (ended.Shared is not { } shared || _phase != DatabasePhase.Replicating || !IsSnapshotDue
+            || ended.Start.Head.Sequence <= Math.Max(_upkeep.Snapshot.Position.Sequence, _database.DamagedUpTo ?? 0))
+            return;
+        shared = shared with { IsRepair = _upkeep.IsDamaged(_database), RepackBytes = _upkeep.RepackBytes(_database) };
+        CommitWhenStored(_volume.BeginSnapshot(_scope.System, ended.Start, shared, BackgroundWriter, Admission()));
+    }
+
+    void CommitWhenStored(SnapshotUpload upload) => BeginSnapshot(writer => CommitAsync(upload, writer));
 
     async Task<Described> DescribeAsync() => new(
         DatabaseToolCalls.Read<DatabaseSummary>(await _scope.AskTableAsync(DatabaseToolCalls.Describe(_lease.App))));
@@ -268,6 +311,8 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         if (described.Summary is not { } summary)
             return;
         _session.Status = _session.Status with { History = summary.History };
+        if (summary.CanShare)
+            _volume?.Share(_store, _lease);
         _isRowStale = summary.Database.DamagedUpTo != _database.DamagedUpTo;
         if (summary.Newest is { } newest && newest.Position.Sequence <= _database.Head.Sequence
             && _upkeep.TryAdopt(newest))
@@ -284,7 +329,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
             _file = _session.Volume = file;
             file.OnRoundWanted = () => _session.Actor.Tell(new WritersWait(), ActorRefs.NoSender);
         }
-        _upkeep = new(opened.Plan, Now);
+        (_upkeep, _isCopyKept) = (new(opened.Plan, Now), opened.Plan.HasDamage);
         Self.Tell(new HistoryTick());
         OnStepEnded(new(DatabasePhase.Detached, opened.Plan.Database, null));
     }
@@ -292,6 +337,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     void OnStepEnded(StepEnded ended)
     {
         _phase = ended.Phase;
+        _store.StallMax = _phase == DatabasePhase.Replicating ? DatabaseLimits.PauseMax : DatabaseLimits.StallMax;
         Advance(ended.Database, ended.Batch);
         _session.CompleteCall(_phase == DatabasePhase.Staged ? new DatabaseRound(_lease, ended.Batch).Encode() : []);
     }
@@ -309,9 +355,11 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
             _snapshot?.Cancel();
         if (!IsSnapshotDue)
             return;
-        if (_volume?.ContinueSnapshot(_scope.System, _database, BackgroundWriter, Admission()) is { } upload)
-            BeginSnapshot(writer => CommitAsync(upload, writer));
-        else if (_file.ReadSnapshot() is { } pages)
+        if (_volume?.Snapshot is { } upload)
+            CommitWhenStored(upload);
+        else if (_volume is { Pieces: null })
+            CommitWhenStored(_volume.BeginSnapshot(_scope.System, _database, null, BackgroundWriter, Admission()));
+        else if (_volume is null && _file.ReadSnapshot() is { } pages)
             BeginSnapshot(writer => writer.StoreSnapshotAsync(_database, pages, Admission()));
     }
 
@@ -329,20 +377,24 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         if (batch is not null)
             _upkeep.OnAppended(batch, Now);
         if (batch is { Objects.Count: > 0 })
+        {
             MeasureSpace();
+            _volume?.Pieces?.OnObjectsAppended(Now);
+        }
         var isDamaged = _upkeep.IsDamaged(database);
-        if (isDamaged != _session.Status.IsDamaged)
-            _file.KeepCopy(isDamaged);
+        var hasLoss = isDamaged || _upkeep.Snapshot.Shared?.LostFiles is not null;
+        if (hasLoss != _isCopyKept)
+            _file.KeepCopy(_isCopyKept = hasLoss);
         _session.Status = _session.Status with
         {
             Phase = _phase,
             Sequence = database.Head.Sequence,
             Bytes = database.Head.Image.Bytes,
             WalBytes = _file.WalBytes,
-            IsDamaged = isDamaged,
+            IsDamaged = hasLoss,
             Problem = !_ports.IsGated ? "the output gate is off, so acknowledged writes can be lost"
                 : isDamaged ? DatabaseException.DamageWarning
-                : SizeWarning ?? _upkeep.Problem,
+                : SizeWarning ?? _upkeep.Problem ?? _volume?.Pieces?.Problem,
         };
     }
 
@@ -396,6 +448,9 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
 
     [Secret]
     sealed record StepEnded(DatabasePhase Phase, DatabaseRow Database, PageBatch? Batch) : IDeadLetterSuppression;
+
+    [Secret]
+    sealed record PassEnded(DatabaseRow Start, SharedUpload? Shared, Exception? Fault) : IDeadLetterSuppression;
 
     sealed record SegmentEnded(string? Failure) : IDeadLetterSuppression;
 

@@ -51,9 +51,20 @@ sealed class DatabaseCollector : ReceiveActor, IWithTimers
         var answer = await _scope.AskTableAsync(DatabaseToolCalls.Collect(from));
         var garbage = DatabaseToolCalls.Read<DatabaseGarbage>(answer);
         var store = new DatabaseStore(_scope.Os, _scope.Ports.Objects, Background.Stopping);
-        foreach (var deletion in garbage.Deletions)
-            await store.DeleteAsync(deletion);
-        return garbage.Next ?? (garbage.Deletions.Count > 0 ? from ?? "" : null);
+        var hasDeleted = false;
+        foreach (var deletions in garbage.Deletions.GroupBy(static one => one.Database))
+        {
+            try
+            {
+                await HistoryEraser.RunAsync(store, deletions);
+                hasDeleted = true;
+            }
+            catch (DatabaseException unreadableList)
+            {
+                Fail(unreadableList);
+            }
+        }
+        return garbage.Next ?? (hasDeleted ? from ?? "" : null);
     }
 
     sealed record Step(string? From);

@@ -10,9 +10,9 @@ sealed class LogWriter(DatabaseStore store, DatabaseLease lease, Func<int, byte[
     const int SegmentBatches = 8_192;
     const int NonceBytes = 8;
 
-    /// <summary>A batch without changes, if the snapshot that replaces a damaged log needs a new position.</summary>
-    public static PageBatch? AfterDamage(DatabaseRow database) => database.DamagedUpTo >= database.Head.Sequence
-        ? new(database.Head with { Sequence = database.Head.Sequence + 1 }, 0, [], ChunkObjects.None) : null;
+    /// <summary>A batch without changes, for a snapshot that needs a new position.</summary>
+    public static PageBatch EmptyBatch(DatabaseRow database)
+        => new(database.Head with { Sequence = database.Head.Sequence + 1 }, 0, [], ChunkObjects.None);
 
     /// <summary>Makes the next batch, and stores its pages as objects unless they fit into its row.</summary>
     /// <returns>Null if nothing has changed.</returns>
@@ -71,7 +71,8 @@ sealed class LogWriter(DatabaseStore store, DatabaseLease lease, Func<int, byte[
     /// <param name="pages">The whole database at its head.</param>
     public async Task<SnapshotRow> StoreSnapshotAsync(DatabaseRow database, IPageReader pages, SnapshotAdmission admit)
     {
-        var upload = await UploadSnapshotAsync(database, pages, admit);
+        var upload = await UploadSnapshotAsync(
+            database, (to, prefix) => SnapshotContent.UploadAsync(to, prefix, pages), admit);
         if (pages.Image != database.Head.Image)
             throw DatabaseException.WrittenDirectly();
         return await AddSnapshotAsync(upload);
@@ -80,13 +81,14 @@ sealed class LogWriter(DatabaseStore store, DatabaseLease lease, Func<int, byte[
     /// <summary>It records its own deletion first, so that a crash leaks nothing. That precedes the admission, since it
     /// also frees what an earlier upload has left.</summary>
     public async Task<UploadedSnapshot> UploadSnapshotAsync(
-        DatabaseRow database, IPageReader pages, SnapshotAdmission admit)
+        DatabaseRow database, SnapshotSource source, SnapshotAdmission admit)
     {
         var deletion = await TryRecordDeletionAsync(database);
         var prefix = deletion?.Import ?? NewPrefix(database, DatabaseObjects.Snapshot, database.Head.Sequence);
         try
         {
-            return new(database.SnapshotOf(await admit(() => store.UploadAsync(prefix, pages))), deletion);
+            var content = await admit(() => source(store, prefix));
+            return new(content.Into(database.SnapshotOf(content.Objects)), deletion);
         }
         catch when (deletion is not null)
         {

@@ -4,7 +4,10 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>Runs an upload, or throws if it has no room.</summary>
-delegate Task<ChunkObjects> SnapshotAdmission(Func<Task<ChunkObjects>> upload);
+delegate Task<SnapshotContent> SnapshotAdmission(Func<Task<SnapshotContent>> upload);
+
+/// <summary>Uploads the content of a snapshot under a prefix.</summary>
+delegate Task<SnapshotContent> SnapshotSource(DatabaseStore store, string prefix);
 
 /// <param name="Deletion">The record that the commit cancels; null under a leader of 0.5.0.</param>
 sealed record UploadedSnapshot(SnapshotRow Row, DatabaseDeletion? Deletion);

@@ -7,6 +7,9 @@ namespace QuilActors.Actors.Apps;
 /// a deploy or the promotion of a standby replays only what it lacks. It has one user at a time.</summary>
 sealed class VolumeCopy(IVolumeFile file) : IDisposable
 {
+    /// <summary>If the files have grown by this much up to a manifest, loading that beats a replay.</summary>
+    const long FarBehindBytes = 1 << 30;
+
     /// <summary>The last position that the content is known to include.</summary>
     VolumeCheckpoint? _base;
 
@@ -31,6 +34,9 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
 
     public IVolumeFile File => file;
 
+    /// <summary>Null until snapshots may share objects.</summary>
+    public PieceUpkeep? Pieces { get; private set; }
+
     public bool IsClosed { get; private set; }
 
     /// <summary>Set from a failed replay until a restore. Such a failure can end the helper process, and the next one
@@ -44,22 +50,52 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
         set => Interlocked.Exchange(ref field, value)?.Dispose();
     }
 
+    public bool IsExact => _content == Content.Exact;
+
     /// <summary>False during a restore.</summary>
     public bool HasPosition => _base is not null;
 
     /// <summary>Whether the content is that of the log's head, with later changes that are all still unread.</summary>
     public bool Continues(DatabaseRow log)
-        => _content == Content.Written && _unconfirmed is null && _base == new VolumeCheckpoint(log.Id, log.Head);
+        => _content == Content.Written && _unconfirmed is null && _base == new VolumeCheckpoint(log.Id, log.Head)
+            && Pieces?.IsStale != true;
+
+    /// <summary>It cancels a snapshot of all content, which could not read evicted pieces.</summary>
+    public PieceUpkeep? Share(DatabaseStore store)
+    {
+        if (Pieces is null && (Pieces = PieceUpkeep.For(file, store)) is not null)
+            Snapshot = null;
+        return Pieces;
+    }
+
+    /// <summary>Call this with each new plan, before anything may load or replace the content.</summary>
+    public void Prepare(DatabaseStore store, RestorePlan plan)
+    {
+        file.KeepCopy(plan.HasDamage);
+        if (plan.SharesFrom is not null)
+            Share(store);
+    }
+
+    /// <summary>Loads the checkpoint, if that has not been tried.</summary>
+    async Task LoadAsync(DatabaseStore store)
+    {
+        if (_content != Content.NotLoaded)
+            return;
+        var saved = await file.ResumeAsync();
+        (_base, _content) = (saved is null ? null : saved with { Base = null }, Content.Fuzzy);
+        if (saved?.Base is { } pieces)
+            Share(store)!.Base = pieces;
+    }
 
     /// <summary>Call this before the app may write, and after each round.</summary>
     /// <param name="isHeld">Whether later changes are discarded if the session ends.</param>
     public void Confirm(DatabaseRow log, bool isHeld = false) => MoveTo(log, isHeld ? Content.Held : Content.Written);
 
-    public async Task<IPageReader?> ReadChangesAsync()
+    public async Task<IPageReader?> ReadChangesAsync(bool hasOutput = false)
     {
         try
         {
-            var changes = await file.ReadChangesAsync(CheckpointMode.Never);
+            var changes = await file.ReadRoundAsync(hasOutput);
             return _unconfirmed = changes is null ? null : new(changes);
         }
         catch (DatabaseException)
@@ -97,12 +133,26 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
 
     /// <summary>Replays the log from where the copy stands.</summary>
     /// <returns>False if it needs a restore.</returns>
-    public async Task<bool> TryCatchUpAsync(DatabaseStore store, DatabaseRow log)
+    public async Task<bool> TryCatchUpAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
-        if (NeedsRestore)
+        if (NeedsRestore || Pieces?.IsStale == true)
             return false;
-        if (_content == Content.NotLoaded)
-            (_base, _content) = (await file.ResumeAsync(), Content.Fuzzy);
+        await LoadAsync(store);
+        if (IsFarBehind(plan, spareBytes) || !await TryReplayAsync(store, plan.Database))
+            return false;
+        // The objects of its absent pieces may be gone.
+        if (Pieces?.Base?.Snapshot < plan.SharesFrom)
+            await Pieces!.RebaseAsync(store, plan, spareBytes());
+        return Pieces?.IsStale != true;
+    }
+
+    bool IsFarBehind(RestorePlan plan, Func<long> spareBytes)
+        => plan is { HasDamage: false, Snapshot: { Shared: not null, Position: var manifest } }
+            && _base?.Position is { } own && own.Sequence < manifest.Sequence
+            && manifest.Image.Bytes - own.Image.Bytes > Math.Clamp(spareBytes(), 0, FarBehindBytes);
+
+    async Task<bool> TryReplayAsync(DatabaseStore store, DatabaseRow log)
+    {
         if (_base is not { Position: { Image.IsVolume: true } from } || _base.LogId != log.Id
             || from.Sequence > log.Head.Sequence || _unconfirmed is not null)
             return false;
@@ -134,9 +184,12 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
         if (NeedsRestore || file.State != default || plan.Database.DamagedUpTo is not null)
-            await RequireIntactLogAsync(store, plan.Database.App, spareBytes);
-        await ReplaceAsync(writer => plan.Database.Head.Image.Bytes > Math.Max(0, spareBytes())
+            await RequireIntactLogAsync(store, plan, spareBytes);
+        if (file.State != default)
+            await KeepUnlessStoredAsync(store, plan);
+        await ReplaceAsync(writer => (plan.CopyBytes ?? plan.Database.Head.Image.Bytes) > Math.Max(0, spareBytes())
             ? throw DatabaseException.DiskFull() : DatabaseRestore.RunAsync(store, plan, new(), writer));
+        await (Pieces?.OnRestoredAsync(store, plan) ?? Task.CompletedTask);
         MoveTo(plan.Database, Content.Exact);
     }
 
@@ -146,7 +199,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     public async Task SaveAsync()
     {
         if (_base is { Position.Image.IsVolume: true } && _unconfirmed is null && _content != Content.Fuzzy)
-            await file.TrySaveAsync(_base);
+            await file.TrySaveAsync(_base with { Base = Pieces?.Base });
     }
 
     public void Dispose()
@@ -155,11 +208,15 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
         file.Dispose();
     }
 
-    async Task RequireIntactLogAsync(DatabaseStore store, string app, Func<long> spareBytes)
+    async Task RequireIntactLogAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
+        // A replay fetches the pieces that the log changes, so only this copy may be able to reach the head.
+        var mayBeLast = _content is Content.Written or Content.Held
+            && _base?.Position.Sequence > plan.Snapshot.Position.Sequence;
+        var check = mayBeLast ? SharedCheck.Content : SharedCheck.None;
         try
         {
-            await DatabaseRestore.VerifyAsync(store, app);
+            await DatabaseRestore.VerifyAsync(store, plan.Database.App, check);
         }
         catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
         {
@@ -171,9 +228,24 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
         }
     }
 
+    /// <summary>A missing object costs only its files, so the restore goes on. The copy's content is set aside, and the
+    /// repair looks for them there.</summary>
+    async Task KeepUnlessStoredAsync(DatabaseStore store, RestorePlan plan)
+    {
+        try
+        {
+            await SharedObjects.VerifyAsync(store, plan, SharedCheck.Existence);
+        }
+        catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
+        {
+            file.KeepCopy(isLastCopy: true);
+        }
+    }
+
     Task ReplaceAsync(Func<IPageWriter, Task> write)
     {
         (_base, _unconfirmed, _content, Snapshot) = (null, null, Content.Fuzzy, null);
+        Pieces?.OnEmptied();
         return file.RestoreAsync(write);
     }
 

@@ -12,12 +12,18 @@ namespace QuilActors.Actors.Apps;
 sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
 {
     VolumeCopy? _copy;
-    Task _step = Task.CompletedTask;
+    Task _step = Task.CompletedTask, _pass = Task.CompletedTask;
 
     /// <summary>Whether services write to the copy even while no session is attached.</summary>
     public Func<bool> HasWriters { get; init; } = static () => false;
 
     public IVolumeFile File => Copy.File;
+
+    /// <summary>Null until snapshots may share objects.</summary>
+    public PrimaryPieces? Pieces { get; private set; }
+
+    /// <summary>The upload that this or an earlier session has begun.</summary>
+    public SnapshotUpload? Snapshot => Copy.Snapshot;
 
     /// <summary>Null while the volume has room.</summary>
     public string? Warning => VolumeRules.SizeWarning(File.State, bytesMax);
@@ -33,7 +39,13 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
         try
         {
             var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Open(lease));
-            File.KeepCopy(plan.Database.DamagedUpTo is not null);
+            if (plan.SharesFrom is not null && Share(store, lease) is { } pieces)
+            {
+                // Until the copy's base is known, nothing may expire.
+                await pieces.HoldAsync(store, from: 0);
+                plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Open(lease));
+            }
+            Copy.Prepare(store, plan);
             if (plan.Snapshot.Position.Sequence >= Copy.Snapshot?.Start.Head.Sequence)
                 EndSnapshot();
             if (await Copy.TryFlushAsync(writer, plan.Database))
@@ -45,7 +57,7 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
             }
             if (!plan.Database.Head.Image.IsVolume)
                 await MoveDatabaseAsync(store, plan, lease.Serial);
-            else if (!await Copy.TryCatchUpAsync(store, plan.Database))
+            else if (!await Copy.TryCatchUpAsync(store, plan, () => ports.SpareBytes(DiskUse.ExistingData)))
                 await Copy.RestoreAsync(store, plan, () => ports.SpareBytes(DiskUse.ExistingData));
             return plan;
         }
@@ -58,13 +70,21 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
         }
     }
 
-    public Task<IPageReader?> ReadChangesAsync() => Copy.ReadChangesAsync();
+    public PrimaryPieces? Share(DatabaseStore store, DatabaseLease lease)
+        => Pieces ??= Copy.Share(store) is { } upkeep ? new(upkeep, ports, lease) : null;
 
-    /// <summary>Begins an upload, unless an earlier session has left one.</summary>
-    public SnapshotUpload ContinueSnapshot(
-        ActorSystem system, DatabaseRow log, Func<CancellationToken, LogWriter> writerOf, SnapshotAdmission admit)
-        => Copy.Snapshot ??= new(
-            system, log, cancel => writerOf(cancel).UploadSnapshotAsync(log, File.ReadSnapshot()!, admit));
+    public Task<IPageReader?> ReadChangesAsync(bool hasOutput) => Copy.ReadChangesAsync(hasOutput);
+
+    /// <param name="log">As it was before the snapshot began.</param>
+    /// <param name="shared">Null for a snapshot with all content.</param>
+    public SnapshotUpload BeginSnapshot(
+        ActorSystem system, DatabaseRow log, SharedUpload? shared, Func<CancellationToken, LogWriter> writerOf,
+        SnapshotAdmission admit)
+    {
+        var pages = shared is null ? File.ReadSnapshot() : null;
+        return Copy.Snapshot = new(system, log, cancel => writerOf(cancel).UploadSnapshotAsync(log, (store, prefix)
+            => shared?.RunAsync(store, log.Id, prefix) ?? SnapshotContent.UploadAsync(store, prefix, pages), admit));
+    }
 
     public void EndSnapshot() => Copy.Snapshot = null;
 
@@ -78,9 +98,17 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
     /// <summary>The copy is passed on only after this step or round has ended.</summary>
     public void Track(Task step) => _step = step;
 
+    /// <summary>Likewise for a pass of <see cref="Pieces"/>.</summary>
+    public Task<T> TrackPass<T>(Task<T> pass)
+    {
+        _pass = pass;
+        return pass;
+    }
+
     public async Task CloseAsync(ActorSystem system)
     {
-        if (!_step.IsCompleted && await Task.WhenAny(_step, system.Delay(DatabaseLimits.StallMax)) != _step)
+        var work = _pass.IsCompleted ? _step : Task.WhenAll(Task.WhenAny(_step), Task.WhenAny(_pass));
+        if (!work.IsCompleted && await Task.WhenAny(work, system.Delay(DatabaseLimits.StallMax)) != work)
             _copy?.Dispose();
         if (Interlocked.Exchange(ref _copy, null) is not { File: var file })
             return;

@@ -18,7 +18,8 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
     static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(15);
 
     readonly DatabasePorts _ports = scope.Ports.Databases!;
-    (DatabasePosition Position, TimeSpan At)? _saved;
+    readonly StandbyPieces _pieces = new(scope.Ports.Databases!);
+    (DatabasePosition? Position, TimeSpan At)? _saved;
     (int Version, TimeSpan Until) _prepared;
 
     IVolumeFiles Files => _ports.Volumes!.Value;
@@ -68,12 +69,60 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
             await app.Changes.UntilAsync(() => Role != role || app.IsNodeStopping);
         if (Role != role)
             return;
-        if (role == VolumeRole.None)
+        if (role == VolumeRole.None && await IsDispensableAsync())
             await UseAsync(role, DeleteAsync);
-        else if (role == VolumeRole.Idle && app.Volume.IsOpen)
-            await UseAsync(role, CloseAsync);
+        else if (role != VolumeRole.Primary)
+            await RestAsync(role);
         await app.Changes.UntilAsync(() => Role != role);
     }
+
+    /// <summary>Its work ends when the copy is needed for something else.</summary>
+    DatabaseStore StoreFor(VolumeRole role) => new(scope.Os, scope.Ports.Objects, Background.Stopping)
+    {
+        IsUnwanted = () => Role != role || app.IsNodeStopping,
+    };
+
+    /// <summary>Closes the copy, and opens it once more if the disk needs the space of its cache.</summary>
+    async Task RestAsync(VolumeRole role)
+    {
+        if (app.Volume.IsOpen)
+            await UseAsync(role, CloseAsync);
+        // It is not known after a restart of the node.
+        var usage = new PieceUsage { CachedBytes = Files.HasCopy(app.Serial) ? VolumeRules.LimitMax : 0 };
+        while (usage != default && !await app.Changes.UntilAsync(() => Role != role, IdleInterval))
+        {
+            if (_ports.ExcessCache(usage, countsDirty: false) > 0)
+                await UseAsync(role, async copy => usage = await ShrinkAsync(StoreFor(role), copy));
+        }
+    }
+
+    async Task<PieceUsage> ShrinkAsync(DatabaseStore store, VolumeCopy copy)
+    {
+        var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app.Name, new()));
+        var canShrink = plan is { SharesFrom: not null, HasDamage: false };
+        if (canShrink)
+            copy.Prepare(store, plan);
+        canShrink = canShrink && await copy.TryCatchUpAsync(store, plan, SpareBytes);
+        while (canShrink && copy.Pieces is { } upkeep && await _pieces.RunAsync(store, plan, upkeep))
+            continue;
+        await CloseAsync(copy);
+        return canShrink ? copy.Pieces?.Pieces.Usage ?? default : default;
+    }
+
+    /// <summary>The primary and the standby may lack content that this copy has, so the history must have it.</summary>
+    async Task<bool> IsDispensableAsync()
+    {
+        if (!Files.HasCopy(app.Serial))
+            return true;
+        var store = StoreFor(VolumeRole.None);
+        var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app.Name, new()));
+        if (plan.HasDamage && plan.CopyBytes is not null)
+            return false;
+        await SharedObjects.VerifyAsync(store, plan, SharedCheck.Content);
+        return true;
+    }
+
+    long SpareBytes() => _ports.SpareBytes(DiskUse.NewData);
 
     async Task StandByAsync()
     {
@@ -123,17 +172,22 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         var head = plan.Database.Head;
         if (!head.Image.IsVolume)
             return;
-        if (head.Image.Bytes > copy.File.State.Bytes && _ports.SpareBytes(DiskUse.NewData) <= 0)
+        copy.Prepare(store, plan);
+        if (copy is { IsExact: true, Pieces: { } cache } && SpareBytes() <= 0)
+            await _pieces.EvictAsync(StoreFor(VolumeRole.Standby), cache);
+        if (head.Image.Bytes > copy.File.State.Bytes && SpareBytes() <= 0)
             throw DatabaseException.DiskFull();
-        copy.File.KeepCopy(plan.Database.DamagedUpTo is not null);
-        var isReady = await copy.TryCatchUpAsync(store, plan.Database);
+        var isReady = await copy.TryCatchUpAsync(store, plan, SpareBytes);
         if (isReady != Plan.Standby?.IsReady)
             await ReportAsync(new(isReady ? InstanceState.Ready : InstanceState.Pending));
         if (!isReady)
         {
             _saved = null;
-            await copy.RestoreAsync(store, plan, () => _ports.SpareBytes(DiskUse.NewData));
+            await copy.RestoreAsync(store, plan, SpareBytes);
         }
+        // An eviction deletes the checkpoint, so the next one is due even if the log stands still.
+        if (copy.Pieces is { } upkeep && await _pieces.RunAsync(StoreFor(VolumeRole.Standby), plan, upkeep))
+            _saved = (null, _saved?.At ?? default);
         if (_saved is var (position, at) && (position == head || app.Changes.Now - at < SaveInterval))
             return;
         await copy.SaveAsync();
@@ -171,7 +225,7 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
 
     Task DeleteAsync(VolumeCopy copy)
     {
-        // Two other members have current copies.
+        // Two other members have current copies, and the history has what they lack.
         copy.File.KeepCopy(isLastCopy: false);
         copy.Dispose();
         return Files.DeleteAsync(serial => serial == app.Serial);

@@ -29,6 +29,9 @@ sealed class DatabaseCopies
     /// <summary>Null on a node that keeps no volumes.</summary>
     public Lazy<IVolumeFiles>? Volumes { get; init; }
 
+    /// <summary>What a prune may store again. It needs that space twice.</summary>
+    public long RepackBytes => _spareBytes(DiskUse.NewData) / 4;
+
     /// <summary>Without a write-ahead log, a file also opens in a read-only folder.</summary>
     public static void SetJournalMode(FileStream file, bool isWal)
     {
@@ -50,7 +53,7 @@ sealed class DatabaseCopies
     public ITemporaryCopy CreateFor(RestorePlan plan)
     {
         var image = plan.Snapshot.Position.Image;
-        RequireSpace(DiskUse.ExistingData, Math.Max(image.Bytes, plan.Database.Head.Image.Bytes));
+        RequireSpace(DiskUse.ExistingData, plan.CopyBytes ?? Math.Max(image.Bytes, plan.Database.Head.Image.Bytes));
         return image.IsVolume ? CreateVolume() : new TemporaryDatabase(Create());
     }
 

@@ -5,6 +5,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Apps;
 
+/// <summary>Measures what apps keep on this node's own disk.</summary>
+interface IAppDisk
+{
+    (long Free, long Total) Space { get; }
+
+    /// <returns>The sizes of its working copy, and of its unpacked archives.</returns>
+    Task<(long Cache, long Unpacked)> MeasureAsync(DeployedApp app);
+}
+
 /// <summary>Describes databases and volumes, from their rows and the plans of their apps. Failures are a
 /// <see cref="Refusal"/>.</summary>
 sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvider time)
@@ -38,6 +47,27 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         var page = DatabaseToolCalls.Read<DatabaseSummaryPage>(answer);
         var items = page.Items.Where(one => Has(kind, one.Database.App, one));
         return new(await Task.WhenAll(items.Select(ViewOfAsync)), page.Next);
+    }
+
+    public async Task<AppDiskView> MeasureAsync(IAppDisk? disk, CancellationToken cancel)
+    {
+        var items = new SortedDictionary<string, AppSpaceView>(StringComparer.Ordinal);
+        for (string? cursor = ""; cursor is not null;)
+        {
+            var answer = await services.AskAsync(DatabaseToolCalls.List(cursor), cancel);
+            (var page, cursor) = DatabaseToolCalls.Read<DatabaseSummaryPage>(answer);
+            foreach (var (data, _, _, history) in page)
+                items[data.App] = new(data.App, data.Head.Image.Bytes, history.Bytes, 0, 0);
+        }
+        foreach (var app in apps.Directory.All().Where(static one => one.Manifest.Process is not null))
+        {
+            var (cache, unpacked) = disk is null ? default : await disk.MeasureAsync(app);
+            var stored = app.Manifest.Process!.AllArchives().DistinctBy(static one => one.Sha256).Sum(one => one.Size);
+            var data = items.GetValueOrDefault(app.Name) ?? new(app.Name, 0, 0, 0, 0);
+            items[app.Name] = data with { CacheBytes = cache, ImageBytes = stored + unpacked };
+        }
+        var (free, total) = disk?.Space ?? default;
+        return new([.. items.Values.OrderByDescending(static one => one.TotalBytes)], free, total);
     }
 
     /// <summary>Waits until the app has restarted on the new content, or has failed to.</summary>
@@ -100,7 +130,7 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
     {
         var (name, head) = (summary.Database.App, summary.Database.Head);
         var app = summary.HasApp ? apps.Directory.Find(name) : null;
-        var problem = app is null ? null : ProblemOf(app);
+        var problem = (app is null ? null : ProblemOf(app)) ?? summary.Newest?.Shared?.Warning;
         if (summary.Database.DamagedUpTo is not null && StateOf(app) != Failing)
             problem = DatabaseException.DamageWarning;
         var view = new AppDatabaseView(name, summary.HasApp ? StateOf(app) : "unused",

@@ -23,7 +23,7 @@ sealed class DatabaseTools(
     public Task ExportAsync(string app, RestoreTarget at, Func<Stream, Task> send, CancellationToken cancel)
         => EditAsync(app, async history =>
         {
-            var file = (await history.AsDatabaseAsync(await history.RestoreAsync(at))).Content;
+            var file = (await history.UseAsync(at, history.AsDatabaseAsync)).Content;
             DatabaseCopies.SetJournalMode(file, isWal: false);
             file.Position = 0;
             await send(file);
@@ -32,11 +32,11 @@ sealed class DatabaseTools(
 
     /// <param name="folder">Relative to the volume's root.</param>
     public Task ExportVolumeAsync(string app, RestoreTarget at, string folder, Stream tar, CancellationToken cancel)
-        => EditAsync(app, async history =>
+        => EditAsync(app, history => history.UseAsync(at, async copy =>
         {
-            await (await history.AsVolumeAsync(await history.RestoreAsync(at))).Files.ExportAsync(folder, tar);
+            await (await history.AsVolumeAsync(copy)).Files.ExportAsync(folder, tar);
             return true;
-        }, cancel);
+        }), cancel);
 
     public Task<DataChange> ImportAsync(string app, Stream upload, CancellationToken cancel)
         => ChangeAsync(app, async history =>
@@ -117,6 +117,7 @@ sealed class DatabaseTools(
             }
             var left = await history.Store.CallToolAsync<DatabaseSummary>(DatabaseToolCalls.Describe(app));
             var earliest = Instant.FromUnixMilliseconds(left.Earliest);
+            problem ??= left.Newest?.Shared?.Warning;
             return new AppHistoryView(app, freed, left.History.Bytes, earliest, problem);
         }, cancel);
 
@@ -125,12 +126,12 @@ sealed class DatabaseTools(
         const string FilesToo = "the files in the volume went back too";
         try
         {
-            return (named, await history.RestoreAsync(at)) switch
+            return await history.UseAsync<DataChange>(at, async restored => (named, restored) switch
             {
                 (ImageKind.Volume, var copy) => new(await history.ReplaceAsync(await history.AsVolumeAsync(copy))),
                 (_, TemporaryDatabase database) => await ReplaceDatabaseAsync(history, database),
                 (_, var volume) => new(await history.ReplaceAsync(volume), FilesToo),
-            };
+            });
         }
         catch (Exception full) when (DatabaseException.From(full).Fault == DatabaseFault.NoSpace)
         {

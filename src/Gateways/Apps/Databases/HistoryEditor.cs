@@ -36,14 +36,16 @@ sealed class HistoryEditor(
         => fault is DatabaseException failure && await FindHeadAsync() is { Image.IsVolume: true }
             ? failure.About(ImageKind.Volume).Message : fault.Message;
 
-    public async Task<ITemporaryCopy> RestoreAsync(RestoreTarget at)
+    /// <summary>Restores a state. A volume's content is fetched during its use, so the history is held until then.
+    /// </summary>
+    public async Task<T> UseAsync<T>(RestoreTarget at, Func<ITemporaryCopy, Task<T>> use)
     {
         var sequence = await ResolveAsync(at);
         return await new HistoryReader(store, app, $"{Guid.NewGuid():N}").ReadAsync(sequence, async plan =>
         {
             var copy = Own(copies.CreateFor(plan));
-            await copy.RestoreAsync(writer => DatabaseRestore.RunAsync(store, plan, new(sequence), writer));
-            return copy;
+            await copy.RestoreAsync(store, plan, sequence);
+            return await use(copy);
         });
     }
 
@@ -66,15 +68,16 @@ sealed class HistoryEditor(
 
     /// <param name="onlyAt">If set, the position that must still be the head.</param>
     public Task<DatabaseReplaced> ReplaceAsync(ITemporaryCopy copy, long? onlyAt = null)
-        => StoreAsync<DatabaseReplaced>(copy, stored => DatabaseToolCalls.Replace(stored with { OnlyAt = onlyAt }));
+        => StoreAsync<DatabaseReplaced>(copy, (import, stored) => DatabaseToolCalls.Replace(
+            new(app, import, stored.Image, stored.Objects) { OnlyAt = onlyAt, Shared = stored.Shared }));
 
     /// <summary>Stores the objects for a snapshot that has none yet.</summary>
-    public async Task CompactAsync(SnapshotRow snapshot)
-        => await StoreAsync<DatabaseRow>(await RestoreAsync(new(snapshot.Position.Sequence)), stored =>
-        {
-            var complete = snapshot with { Objects = stored.Objects, Source = null };
-            return DatabaseToolCalls.Compact(new(app, stored.Import, complete));
-        });
+    public Task CompactAsync(SnapshotRow snapshot) => UseAsync(new(snapshot.Position.Sequence), copy =>
+    {
+        (copy as TemporaryVolume)?.Pieces.RepackBytes = copies.RepackBytes;
+        return StoreAsync<DatabaseRow>(
+            copy, (import, stored) => DatabaseToolCalls.Compact(new(app, import, stored.Into(snapshot))));
+    });
 
     /// <summary>Changes a part of the volume, and loses no write to the rest. If the app writes meanwhile, it is
     /// disabled for a second attempt.</summary>
@@ -93,9 +96,14 @@ sealed class HistoryEditor(
         {
             var head = (await FindHeadAsync())?.Sequence;
             using var attempt = new HistoryEditor(node, store, copies, app, cancel);
-            var volume = await attempt.AsVolumeAsync(head is null ? null : await attempt.RestoreAsync(new(head)));
-            await change(volume);
-            return await ReplaceAsync(volume, onlyAt: head ?? 0);
+            return await (head is null ? ChangeAsync(null) : attempt.UseAsync(new(head), ChangeAsync));
+
+            async Task<DatabaseReplaced> ChangeAsync(ITemporaryCopy? copy)
+            {
+                var volume = await attempt.AsVolumeAsync(copy);
+                await change(volume);
+                return await ReplaceAsync(volume, onlyAt: head ?? 0);
+            }
         }
     }
 
@@ -138,22 +146,6 @@ sealed class HistoryEditor(
     async Task<AppUpdate> SetDisabledAsync(bool isDisabled) => AppCalls.ReadUpdate(
         await node.Services.AskAsync(AppCalls.SetDisabled(app, isDisabled), CancellationToken.None));
 
-    /// <summary>Uploads a copy as a snapshot, which is deleted unless the call commits it.</summary>
-    async Task<T> StoreAsync<T>(ITemporaryCopy copy, Func<ReplaceRequest, Call> commit)
-    {
-        var import = await AskAsync<DatabaseDeletion>(DatabaseToolCalls.BeginImport(app));
-        try
-        {
-            var pages = copy.ReadSnapshot();
-            var objects = pages is null ? new(import.Import!, 0, 0) : await store.UploadAsync(import.Import!, pages);
-            return await AskAsync<T>(commit(new(app, import, pages?.Image ?? default, objects)));
-        }
-        catch
-        {
-            await node.Services.AskAsync(DatabaseToolCalls.Abandon(import), CancellationToken.None);
-            throw;
-        }
-    }
-
-    async Task<T> AskAsync<T>(Call call) => DatabaseToolCalls.Read<T>(await node.Services.AskAsync(call, cancel));
+    Task<T> StoreAsync<T>(ITemporaryCopy copy, Func<DatabaseDeletion, SnapshotContent, Call> commit)
+        => SnapshotContent.StoreAsync<T>(store, app, import => copy.UploadAsync(store, app, import), commit);
 }

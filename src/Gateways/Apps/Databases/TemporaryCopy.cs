@@ -1,3 +1,4 @@
+using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Databases;
 
@@ -6,31 +7,37 @@ namespace QuilActors.Gateways.Apps;
 /// <summary>A tool's copy of an app's data. Disposing deletes it.</summary>
 interface ITemporaryCopy : IDisposable
 {
-    Task RestoreAsync(Func<IPageWriter, Task> write);
+    /// <param name="sequence">Null for the newest position.</param>
+    Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence);
 
-    /// <returns>Null for a database without a file.</returns>
-    IPageReader? ReadSnapshot();
+    Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import);
 }
 
 sealed record TemporaryDatabase(FileStream Content) : ITemporaryCopy
 {
-    public async Task RestoreAsync(Func<IPageWriter, Task> write)
+    public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
     {
         using var writer = new PageWriter(
             File.OpenHandle(Content.Name, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete));
-        await write(writer);
+        await DatabaseRestore.RunAsync(store, plan, new(sequence), writer);
     }
 
-    public IPageReader? ReadSnapshot() => Content.Length == 0 ? null : PageReader.Of(Content.SafeFileHandle);
+    public Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
+        => SnapshotContent.UploadAsync(
+            store, import.Import!, Content.Length == 0 ? null : PageReader.Of(Content.SafeFileHandle));
 
     public void Dispose() => Content.Dispose();
 }
 
 sealed record TemporaryVolume(IVolumeFile Files) : ITemporaryCopy
 {
-    public Task RestoreAsync(Func<IPageWriter, Task> write) => Files.RestoreAsync(write);
+    public TemporaryPieces Pieces { get; } = new(Files);
 
-    public IPageReader? ReadSnapshot() => Files.ReadSnapshot();
+    public Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
+        => Pieces.RestoreAsync(store, plan, sequence);
+
+    public Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
+        => Pieces.UploadAsync(store, app, import);
 
     /// <summary>Replaces the database in the volume. An empty file stands for none.</summary>
     public async Task PutDatabaseAsync(FileStream database)

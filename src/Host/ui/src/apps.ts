@@ -1,6 +1,7 @@
 import "./apps.css";
 import { get, may, onlyApps, post } from "./api";
 import { App, Paged, totals } from "./app-api";
+import { diskCard } from "./app-disk";
 import { jobsOf } from "./app-jobs";
 import { AppPanel } from "./app-panel";
 import { formationText, stateLabel } from "./app-processes";
@@ -33,7 +34,9 @@ export class Apps {
   });
   private readonly commands = new ServiceCard(jobsOf());
   private readonly builds = new ServiceCard(latestBuilds());
-  readonly root = el("main", { class: "services apps" }, this.list.root, this.builds.root, this.commands.root);
+  private readonly disk = diskCard();
+  readonly root = el(
+    "main", { class: "services apps" }, this.list.root, this.builds.root, this.commands.root, this.disk.root);
   readonly pollMilliseconds = 3000;
   private panel?: AppPanel;
 
@@ -41,7 +44,7 @@ export class Apps {
 
   async load(): Promise<void> {
     await this.list.load();
-    const others = [this.builds, this.commands];
+    const others = [this.builds, this.commands, this.disk];
     others.forEach(one => one.root.hidden = !may("read"));
     await Promise.all([this.panel?.load(), ...others.filter(one => !one.root.hidden).map(one => one.load())]);
   }

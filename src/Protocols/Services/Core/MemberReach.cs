@@ -11,4 +11,13 @@ sealed record MemberReach(
 {
     /// <summary>Those that an operator is about to stop, whether they are reachable or not.</summary>
     public IReadOnlyList<Bytes32> Drained { get; init; } = [];
+
+    /// <summary>Those whose connections closed a few seconds ago, as when a process is killed.</summary>
+    public IReadOnlyList<Bytes32> Ended { get; init; } = [];
+
+    /// <summary>How many other apps have instances on a member.</summary>
+    public Func<Bytes32, int> AppsOn { get; init; } = static _ => 0;
+
+    /// <summary>The primaries of the other apps whose standby a member is.</summary>
+    public Func<Bytes32, IEnumerable<Bytes32>> StandsInFor { get; init; } = static _ => [];
 }

@@ -7,7 +7,7 @@ namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>Keeps content in files that are named by inode number, so no name, owner or link of the app reaches the
 /// host's file system. A file that has gone missing is an error. Not thread-safe.</summary>
-sealed class ContentFiles(string folder, Action beforeChange) : IVolumeContent
+sealed class ContentFiles(string folder, Action beforeChange, Action beforeCacheChange) : IVolumeContent
 {
     const int OpenMax = 512, Subfolders = 256, NeighbourBits = 10;
 
@@ -92,13 +92,23 @@ sealed class ContentFiles(string folder, Action beforeChange) : IVolumeContent
             File.Delete(PathOf(inode));
     }
 
-    public void DeleteAll()
+    public void BeforeCacheChange() => beforeCacheChange();
+
+    /// <param name="aside">If set, the files are moved to this folder instead.</param>
+    public void DeleteAll(string? aside = null)
+    {
+        CloseAll();
+        _subfolders.Clear();
+        _unsynced = [];
+        if (aside is not null && Directory.Exists(folder))
+            Directory.Move(folder, aside);
+        FileTree.Delete(folder);
+    }
+
+    public void CloseAll()
     {
         while (_openOrder.TryDequeue(out var inode))
             Close(inode);
-        _subfolders.Clear();
-        _unsynced = [];
-        FileTree.Delete(folder);
     }
 
     /// <summary>Takes over the files of an earlier process, and deletes all but these.</summary>

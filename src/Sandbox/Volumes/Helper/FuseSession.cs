@@ -6,15 +6,12 @@ namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>Serves one mount. An operation is in the log before its caller gets the reply. Call all but
 /// <see cref="Serve"/> under the lock.</summary>
-sealed class FuseSession(SafeFileHandle device, LocalCopy copy, Lock gate, Action wantRound)
+sealed class FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fetcher, Lock gate, Action wantRound)
 {
-    /// <summary>Beyond this, writers wait for the next round, since a large batch delays all of the app's output.
-    /// </summary>
-    public const int UnreadBytesMax = 1 << 20;
-
     readonly Dictionary<long, byte[]> _withheld = [];
-    readonly FuseReply _reply = new(new byte[FuseRequest.BytesMax]);
     bool _hasAsked;
+
+    public WriteWindow Window { get; } = new();
 
     public bool HasEnded { get; private set; }
 
@@ -25,21 +22,31 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, Lock gate, Actio
     /// operation; the process must then end.</summary>
     public void Serve(FileOperations files, IdMap ids)
     {
-        var (input, protocol) = (new byte[FuseRequest.BytesMax], new FuseProtocol(files, ids, _reply));
+        // This thread sends its replies outside the lock, so parked requests need a buffer of their own.
+        var (input, own, late) = (new byte[FuseRequest.BytesMax], NewHandler(), new Lazy<Handler>(NewHandler));
+        var parked = new ParkedRequests(copy, fetcher, gate, message => Send(HasEnded
+            ? late.Value.Reply.Finish(new FuseRequest(message).Unique, FileError.Io)
+            : Handle(new(message), late.Value)));
         while (FuseDevice.Receive(device, input) is > 0 and var length)
         {
             gate.Enter();
             var hasEnded = HasEnded;
-            var reply = hasEnded ? [] : Handle(new(input.AsSpan(0, length)), protocol);
+            var message = input.AsSpan(0, length);
+            var reply = hasEnded || parked.TryPark(message) ? [] : Handle(new(message), own);
             gate.Exit();
             if (hasEnded)
                 break;
-            if (!reply.IsEmpty)
-                FuseDevice.Send(device, reply);
+            Send(reply);
         }
         lock (gate)
             End();
         device.Dispose();
+
+        Handler NewHandler()
+        {
+            var reply = new FuseReply(new byte[FuseRequest.BytesMax]);
+            return new(new(files, ids, reply), reply);
+        }
     }
 
     public void ReleaseWriters()
@@ -62,17 +69,17 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, Lock gate, Actio
     }
 
     /// <returns>Empty if there is no reply, or it comes later.</returns>
-    ReadOnlySpan<byte> Handle(FuseRequest request, FuseProtocol protocol)
+    ReadOnlySpan<byte> Handle(FuseRequest request, Handler handler)
     {
         // The caller has a signal, and could not even be killed while it waits.
         if (request.Operation == FuseOperation.Interrupt)
             return _withheld.Remove(request.I64(), out var withheld) ? withheld : [];
         var before = copy.UnreadBytes;
-        if ((request.Operation == FuseOperation.Read ? Read(request) : protocol.Handle(request)) is not { } error)
+        if (Run(request, handler) is not { } error)
             return [];
         copy.RequireBoundedLog();
-        var reply = _reply.Finish(request.Unique, error);
-        if (!IsAttached || copy.UnreadBytes <= Math.Max(before, UnreadBytesMax))
+        var reply = handler.Reply.Finish(request.Unique, error);
+        if (!IsAttached || copy.UnreadBytes <= Math.Max(before, Window.Bytes))
             return reply;
         _withheld[request.Unique] = reply.ToArray();
         if (!_hasAsked)
@@ -81,21 +88,42 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, Lock gate, Actio
         return [];
     }
 
+    FileError? Run(FuseRequest request, Handler handler)
+    {
+        try
+        {
+            return request.Operation == FuseOperation.Read ? Read(request, handler.Reply)
+                : handler.Protocol.Handle(request);
+        }
+        catch (UnreadablePieceException)
+        {
+            return FileError.Io;
+        }
+    }
+
     /// <returns>Null if another thread waits for the disk, and replies.</returns>
-    FileError? Read(FuseRequest request)
+    FileError? Read(FuseRequest request, FuseReply reply)
     {
         if (copy.Store.Find(request.Inode) is not { } inode)
             return FileError.NotFound;
         var (offset, wanted) = request.Range();
         var length = (int)Math.Clamp(inode.Attributes.Size - offset, 0, wanted);
-        var bytes = _reply.Append(length);
-        if (inode.Content.Blocks == 0)
-            bytes.Clear();
-        if (inode.Content.Blocks == 0 || copy.Content.TryReadCached(inode.Id, offset, bytes))
+        var bytes = reply.Append(length);
+        copy.Store.Pieces.NoteUse(inode, offset);
+        var isOnDisk = inode.LocalBlocks > 0 && PieceTable.Absent(inode, offset, offset + length) is [];
+        if (!isOnDisk)
+            copy.Store.Read(inode, offset, bytes);
+        if (!isOnDisk || copy.Content.TryReadCached(inode.Id, offset, bytes))
             return FileError.None;
-        _reply.Reset();
+        reply.Reset();
         var (unique, file) = (request.Unique, copy.Content.Open(inode.Id));
-        ThreadPool.QueueUserWorkItem(_ => ReadFromDisk(unique, file, offset, length));
+        inode.DiskReads++;
+        ThreadPool.QueueUserWorkItem(_ =>
+        {
+            ReadFromDisk(unique, file, offset, length);
+            lock (gate)
+                inode.DiskReads--;
+        });
         return null;
     }
 
@@ -105,14 +133,22 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, Lock gate, Actio
         var reply = new FuseReply(buffer);
         using (file)
             ContentFiles.Read(file, offset, reply.Append(length));
+        Send(reply.Finish(unique, FileError.None));
+        ArrayPool<byte>.Shared.Return(buffer);
+    }
+
+    void Send(ReadOnlySpan<byte> reply)
+    {
         try
         {
-            FuseDevice.Send(device, reply.Finish(unique, FileError.None));
+            if (!reply.IsEmpty)
+                FuseDevice.Send(device, reply);
         }
         catch (ObjectDisposedException)
         {
             // The mount is gone.
         }
-        ArrayPool<byte>.Shared.Return(buffer);
     }
+
+    sealed record Handler(FuseProtocol Protocol, FuseReply Reply);
 }

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Files;
+
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>A store in a folder of the node, with its checkpoint and its unread records. It leaves the folder alone
@@ -6,6 +8,15 @@ sealed class LocalCopy
 {
     /// <summary>Unread records may take twice the volume's limit, and this much.</summary>
     const long SpareLogBytes = 1 << 30;
+
+    /// <summary>Writers leave this much and two manifests, so that a prune can store a snapshot.</summary>
+    const long PruneBytes = 8 << 20;
+
+    /// <summary>Pieces up to this size are always worth caching, since one object has many.</summary>
+    const int SmallPieceBytes = 256 << 10;
+
+    /// <summary>Estimates of the compressed records in a manifest.</summary>
+    const int FileRecordBytes = 32, PieceRecordBytes = 24;
 
     readonly string _folder;
     readonly bool _isLogged;
@@ -17,7 +28,7 @@ sealed class LocalCopy
     public LocalCopy(string folder, bool isLogged)
     {
         (_folder, _isLogged, _checkpoint, Taken) = (folder, isLogged, new(folder), new(OpenSpill));
-        Content = new($"{folder}/content", BeforeChange);
+        Content = new($"{folder}/content", BeforeChange, _checkpoint.Delete);
     }
 
     public ContentFiles Content { get; }
@@ -32,7 +43,40 @@ sealed class LocalCopy
     /// <summary>It takes effect with <see cref="SetLimits"/>.</summary>
     public bool KeepsExtended { get; set; }
 
+    /// <summary>Whether snapshots share objects. It takes effect with <see cref="SetLimits"/>.</summary>
+    public bool Shares { get; set; }
+
+    /// <inheritdoc cref="PieceTable.Fetch"/>
+    public Func<string, ObjectWrites>? Fetch { get; init; }
+
+    /// <summary>Nanoseconds since 1970.</summary>
+    public Func<long> Now { get; init; } = static () => InodeAttributes.TimeOf(DateTime.UtcNow);
+
+    public bool IsTemporary => !_isLogged;
+
+    public bool CanRepair { get; set; }
+
+    public PieceUsage Usage
+    {
+        get
+        {
+            if (_files?.Store is not { Pieces: var pieces } store)
+                return default;
+            var cached = pieces.PresentBlocks * VolumeState.BlockBytes;
+            var manifest = (store.Used.Files * FileRecordBytes) + (pieces.Count * PieceRecordBytes);
+            return new(store.LocalBytes - cached, cached, manifest, pieces.Damaged, CanRepair);
+        }
+    }
+
     public long UnreadBytes => _files?.Store.Log?.Bytes ?? 0;
+
+    /// <inheritdoc cref="IDatabaseFile.KeepCopy"/>
+    public static void Keep(string folder, bool isLastCopy)
+    {
+        if (!isLastCopy && LastCopies.IsMarked(folder))
+            FileTree.Delete(SetAsideIn(folder));
+        LastCopies.Mark(folder, isLastCopy);
+    }
 
     public VolumeState Settle() => _files?.Store.Settle() ?? default;
 
@@ -40,6 +84,9 @@ sealed class LocalCopy
     public void SetLimits(long bytesMax, long? spareBytes)
     {
         (_bytesMax, _spareBytes) = (bytesMax, spareBytes ?? _spareBytes);
+        // What the app writes is stored a second time, in the history.
+        if (Shares && _isLogged)
+            spareBytes = (spareBytes - PruneBytes - (2 * Usage.ManifestBytes) - UnreadBytes - Taken.Bytes) / 2;
         _files?.KeepsExtended = KeepsExtended;
         _files?.Quota = new(bytesMax, _files.Store.DiskBytes + spareBytes ?? _files.Quota.DiskBytes);
     }
@@ -56,8 +103,48 @@ sealed class LocalCopy
     public FileOperations Clear()
     {
         _checkpoint.Delete();
-        Content.DeleteAll();
+        // A restore that fails again and again has nothing new to set aside.
+        var aside = Shares && LastCopies.IsMarked(_folder) ? Directory.CreateDirectory(SetAsideIn(_folder)) : null;
+        var count = aside?.GetDirectories().Length;
+        Content.DeleteAll(count == 0 || (count > 0 && _files is not null) ? $"{aside!.FullName}/{count}" : null);
         return Use(new(Content));
+    }
+
+    /// <summary>Looks for a piece in the content that was set aside. Inode numbers are the same in all copies.
+    /// </summary>
+    public bool TryReadSetAside(Piece piece, Span<byte> blocks)
+    {
+        var aside = SetAsideIn(_folder);
+        foreach (var folder in Directory.Exists(aside) ? Directory.GetDirectories(aside) : [])
+        {
+            var content = new ContentFiles(folder, BeforeChange, BeforeChange);
+            if (!content.Has(piece.Inode.Id))
+                continue;
+            using var file = content.Open(piece.Inode.Id);
+            ContentFiles.Read(file, piece.From, blocks);
+            if (piece.Matches(blocks))
+                return true;
+        }
+        return false;
+    }
+
+    /// <summary>Reduces a closed copy to its dirty content. Each piece was read back when it was made.</summary>
+    /// <returns>False, without any change, unless the folder has an exact checkpoint with pieces.</returns>
+    public bool TryDropCache()
+    {
+        if (!_checkpoint.IsExact || Load(static one => one.Base is not null) is not { } checkpoint)
+            return false;
+        try
+        {
+            var cached = Store.Pieces.Objects.Values.Where(static one => !one.IsLost)
+                .SelectMany(static one => one.Pieces).Where(static one => one.IsPresent).ToList();
+            cached.ForEach(Store.Pieces.Evict);
+            return cached is [] || TrySave(checkpoint);
+        }
+        finally
+        {
+            Content.CloseAll();
+        }
     }
 
     /// <summary>Keeps the next process from trusting these files.</summary>
@@ -89,8 +176,14 @@ sealed class LocalCopy
         if (UnreadBytes > 0)
             throw new InvalidOperationException("a copy with changes of its own cannot follow the log");
         _isReplaying = true;
-        Store.Replay(records);
-        _isReplaying = false;
+        try
+        {
+            Store.Replay(records);
+        }
+        finally
+        {
+            _isReplaying = false;
+        }
     }
 
     /// <summary>Moves all records so far to <see cref="Taken"/>.</summary>
@@ -103,6 +196,9 @@ sealed class LocalCopy
             (Taken, Store.Log) = (log, Taken);
     }
 
+    /// <summary>Has the content that a restore replaced while the history was damaged.</summary>
+    static string SetAsideIn(string folder) => $"{folder}/replaced";
+
     bool IsAt(DatabaseImage image) => Store.Settle().ToImage() == image && UnreadBytes + Taken.Bytes == 0;
 
     VolumeCheckpoint? Load(Func<VolumeCheckpoint, bool> isWanted)
@@ -110,7 +206,7 @@ sealed class LocalCopy
         var store = new VolumeStore(Content);
         if (_checkpoint.Load(store, isWanted) is not { } checkpoint)
             return null;
-        var stored = store.Inodes.Where(static inode => inode.Content.Blocks > 0).ToList();
+        var stored = store.Inodes.Where(static inode => inode.LocalBlocks > 0).ToList();
         // The replay that an inexact checkpoint needs deletes the missing files again.
         if (!Content.Adopt([.. stored.Select(static inode => inode.Id)], _checkpoint.IsExact) && _checkpoint.IsExact)
             return null;
@@ -124,10 +220,16 @@ sealed class LocalCopy
         _files?.Store.Log?.Clear();
         Taken.Clear();
         store.Log = _isLogged ? new(OpenSpill) : null;
-        _files = new(store, static () => InodeAttributes.TimeOf(DateTime.UtcNow));
+        (store.Pieces.Fetch, store.Pieces.ShouldCache) = (Fetch ?? store.Pieces.Fetch, ShouldCache);
+        (_files, CanRepair) = (new(store, Now), false);
         SetLimits(_bytesMax, _spareBytes);
         return _files;
     }
+
+    /// <summary>A tool reads a large file only once. A file that awaits its rehash has no reliable sum.</summary>
+    bool ShouldCache(Piece piece) => (_isLogged || piece.Length <= SmallPieceBytes)
+        && !(_isReplaying && piece.Inode.NeedsRehash)
+        && Files.FreeOnDisk * VolumeState.BlockBytes > DiskPolicy.CacheFloorBytes / 2;
 
     void BeforeChange()
     {
@@ -137,7 +239,7 @@ sealed class LocalCopy
             _checkpoint.Delete();
     }
 
-    FileStream OpenSpill()
+    public FileStream OpenSpill()
     {
         var file = File.Create($"{_folder}/unread");
         File.Delete(file.Name);

@@ -9,9 +9,12 @@ sealed class SnapshotServer(LocalCopy copy, Lock gate)
     readonly byte[] _prefetched = new byte[ContentScan.PieceBytes];
     IEnumerator<UpcomingRead?>? _steps;
     VolumeStore? _store;
+    PieceServer? _pieces;
 
-    public (VolumeReply, ReadOnlyMemory<byte>) Answer(VolumeRequest request, ReadOnlyMemory<byte> _)
+    public (VolumeReply, ReadOnlyMemory<byte>) Answer(VolumeRequest request, ReadOnlyMemory<byte> body)
     {
+        if (request.Verb == VolumeVerb.Pieces)
+            return Answer(VolumeJson.Decode<PieceRequest>(body.Span[..request.HeadBytes]), body[request.HeadBytes..]);
         if (request.Verb == VolumeVerb.FirstOfSnapshot)
         {
             lock (gate)
@@ -33,6 +36,22 @@ sealed class SnapshotServer(LocalCopy copy, Lock gate)
         }
         var refusal = new VolumeRefusal(Refusal.Unavailable, "the volume was restored during its snapshot");
         return (new() { IsRefused = true }, VolumeJson.Encode(refusal));
+    }
+
+    (VolumeReply, ReadOnlyMemory<byte>) Answer(PieceRequest request, ReadOnlyMemory<byte> chunk)
+    {
+        lock (gate)
+            _pieces = _pieces?.Store == copy.Store ? _pieces : new(copy, gate, _chunk);
+        try
+        {
+            var result = _pieces.Answer(request, chunk.Span);
+            lock (gate)
+                return (new() { State = copy.Settle(), Usage = copy.Usage }, result);
+        }
+        catch (Refusal refusal)
+        {
+            return (new() { IsRefused = true }, VolumeJson.Encode(new VolumeRefusal(refusal.Code, refusal.Message)));
+        }
     }
 
     bool TryStep()

@@ -23,9 +23,12 @@ sealed class VolumeChannel(SafeFileHandle socket) : IDisposable
         return new(new(handle), ownsSocket: true);
     }
 
-    public async Task<(VolumeReply Reply, byte[] Body)> CallAsync(VolumeRequest request, ReadOnlyMemory<byte> body)
+    public async Task<(VolumeReply Reply, byte[] Body)> CallAsync(
+        VolumeRequest request, ReadOnlyMemory<byte> body, ReadOnlyMemory<byte> head = default)
     {
-        await _stream.WriteAsync(Header<VolumeRequest>.Encode(request, body.Length));
+        request = request with { HeadBytes = head.Length };
+        await _stream.WriteAsync(Header<VolumeRequest>.Encode(request, head.Length + body.Length));
+        await _stream.WriteAsync(head);
         await _stream.WriteAsync(body);
         await _stream.FlushAsync();
         var header = new byte[Header<VolumeReply>.Bytes];

@@ -30,10 +30,18 @@ enum VolumeVerb
     // These have their own channel, so that rounds do not wait for them.
     FirstOfSnapshot,
     NextOfSnapshot,
+    Pieces,
 }
 
 /// <param name="SpareBytes">See <see cref="LocalCopy.SetLimits"/>.</param>
-readonly record struct VolumeRequest(VolumeVerb Verb, long BytesMax, long? SpareBytes, bool KeepsExtended = false);
+readonly record struct VolumeRequest(VolumeVerb Verb, long BytesMax, long? SpareBytes, bool KeepsExtended = false)
+{
+    /// <inheritdoc cref="LocalCopy.Shares"/>
+    public bool Shares { get; init; }
+
+    /// <summary>The size of the <see cref="PieceRequest"/> with which the body begins.</summary>
+    public int HeadBytes { get; init; }
+}
 
 readonly record struct VolumeReply(VolumeState State, long UnreadBytes, bool IsMounted)
 {
@@ -44,9 +52,21 @@ readonly record struct VolumeReply(VolumeState State, long UnreadBytes, bool IsM
     public int RecordBytes { get; init; }
 
     public bool HasMore { get; init; }
+
+    public PieceUsage Usage { get; init; }
 }
 
-sealed record VolumeRefusal(string Code, string Message);
+sealed record VolumeRefusal(string Code, string Message)
+{
+    /// <returns>Null if the helper must end.</returns>
+    public static VolumeRefusal? Of(Exception fault) => fault switch
+    {
+        Refusal refusal => new(refusal.Code, refusal.Message),
+        UnreadablePieceException { IsDamage: true } => new(UnreadablePieceException.Code, fault.Message),
+        UnreadablePieceException => new(Refusal.Unavailable, fault.Message),
+        _ => null,
+    };
+}
 
 /// <param name="KeepsMount">Services are running on other folders.</param>
 sealed record SeedRequest(VolumeSeed[] Seeds, int HiddenMax, bool KeepsMount = false);
@@ -55,6 +75,8 @@ sealed record SeedRequest(VolumeSeed[] Seeds, int HiddenMax, bool KeepsMount = f
 [JsonSerializable(typeof(VolumeRefusal))]
 [JsonSerializable(typeof(SeedRequest))]
 [JsonSerializable(typeof(IdMap))]
+[JsonSerializable(typeof(PieceRequest))]
+[JsonSerializable(typeof(SelectedObject[]))]
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(long))]
 sealed partial class VolumeJson : JsonSerializerContext

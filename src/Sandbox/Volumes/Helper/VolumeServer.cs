@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
@@ -10,12 +11,17 @@ namespace QuilActors.Sandbox.Volumes;
 /// then differ.</summary>
 /// <param name="signals">Brings descriptors from the node, and tells it that a round is wanted.</param>
 [SupportedOSPlatform("linux")]
-sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
+sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, SafeFileHandle signals)
 {
     /// <summary>The exit code is this plus the <see cref="DatabaseFault"/>.</summary>
     public const int FirstFaultCode = 64;
 
-    const int SignalsDescriptor = 0, RequestsDescriptor = 3, SnapshotsDescriptor = 4, TransferBytes = 64 << 10;
+    public const string LockFile = "lock";
+
+    const int SignalsDescriptor = 0, RequestsDescriptor = 3, SnapshotsDescriptor = 4, ObjectsDescriptor = 5;
+    const int TransferBytes = 64 << 10;
+
+    static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(10);
 
     readonly RecordChunk _chunk = new();
     FuseSession? _mount;
@@ -27,17 +33,21 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
     {
         Directory.CreateDirectory(folder, FileTree.OwnerOnly);
         // Keeps a second helper out of the folder.
-        using var owned = File.OpenHandle($"{folder}/lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
-        var (copy, gate) = (new LocalCopy(folder, isLogged), new Lock());
+        using var owned = File.OpenHandle(
+            $"{folder}/{LockFile}", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        var fetcher = new ObjectFetcher(VolumeChannel.StreamOf(new(ObjectsDescriptor, ownsHandle: true)));
+        var (copy, gate) = (new LocalCopy(folder, isLogged) { Fetch = fetcher.Get }, new Lock());
         AppDomain.CurrentDomain.UnhandledException += (_, thrown) => Abort((Exception)thrown.ExceptionObject, copy);
-        var server = new VolumeServer(copy, gate, new(SignalsDescriptor, ownsHandle: true));
+        var server = new VolumeServer(copy, fetcher, gate, new(SignalsDescriptor, ownsHandle: true));
         using VolumeChannel requests = new(new(RequestsDescriptor, ownsHandle: true)),
             snapshots = new(new(SnapshotsDescriptor, ownsHandle: true));
         // Either may be busy when the node ends.
         using var orphaned = new SemaphoreSlim(0);
         StartThread("requests", () => requests.Serve(server.Answer), orphaned);
         StartThread("snapshots", () => snapshots.Serve(new SnapshotServer(copy, gate).Answer), orphaned);
-        orphaned.Wait();
+        StartThread("objects", fetcher.Receive, orphaned);
+        while (!orphaned.Wait(TrimInterval))
+            fetcher.Trim();
         Environment.Exit(0);
         return 0;
     }
@@ -75,7 +85,7 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
         VolumeReply reply;
         lock (gate)
         {
-            copy.KeepsExtended = request.KeepsExtended;
+            (copy.KeepsExtended, copy.Shares) = (request.KeepsExtended, request.Shares);
             copy.SetLimits(request.BytesMax, request.SpareBytes);
             try
             {
@@ -84,9 +94,8 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
                 if (request.Verb is not (VolumeVerb.FirstChanges or VolumeVerb.NextChanges))
                     return (reply, result);
             }
-            catch (Refusal refusal)
+            catch (Exception fault) when (VolumeRefusal.Of(fault) is { } refused)
             {
-                var refused = new VolumeRefusal(refusal.Code, refusal.Message);
                 return (Status() with { IsRefused = true }, VolumeJson.Encode(refused));
             }
         }
@@ -94,7 +103,7 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
         return (reply with { RecordBytes = records.Length, HasMore = copy.Taken.Bytes > 0 }, _chunk.Encode(records));
     }
 
-    VolumeReply Status() => new(copy.Settle(), copy.UnreadBytes, _mount is { HasEnded: false });
+    VolumeReply Status() => new(copy.Settle(), copy.UnreadBytes, _mount is { HasEnded: false }) { Usage = copy.Usage };
 
     byte[] Handle(VolumeVerb verb, ReadOnlySpan<byte> body)
     {
@@ -129,6 +138,7 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
                 break;
             case VolumeVerb.FirstChanges:
                 copy.TakeChanges();
+                _mount?.Window.OnRound(copy.Taken.Bytes, Stopwatch.GetElapsedTime(0), hasOutput: body is [1]);
                 _mount?.ReleaseWriters();
                 break;
             case VolumeVerb.DeleteFile:
@@ -144,7 +154,7 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
     void Mount(IdMap ids)
     {
         var files = copy.Files;
-        var mount = _mount = new(ReceiveDescriptor(), copy, gate, () => Descriptors.Send(signals, [1], []));
+        var mount = _mount = new(ReceiveDescriptor(), copy, fetcher, gate, () => Descriptors.Send(signals, [1], []));
         mount.IsAttached = _isAttached;
         StartThread("fuse", () => mount.Serve(files, ids));
     }
@@ -169,7 +179,7 @@ sealed class VolumeServer(LocalCopy copy, Lock gate, SafeFileHandle signals)
         if (verb == VolumeVerb.Import)
             new VolumeTar(Tree, path).Import(content, StartsAsGzip(socket.Socket));
         else if (verb == VolumeVerb.Export)
-            new VolumeTar(Tree, path).Export(content);
+            new VolumeTar(Tree, path) { IsRescue = !copy.IsTemporary }.Export(content);
         else if (verb == VolumeVerb.WriteFile)
             Tree.ReplaceFile(VolumeTree.Split(path), content);
         else if (FindFile(path) is { } file)

@@ -43,13 +43,14 @@ sealed class HelperClient : IDisposable
     readonly Task<HelperProcess> _process;
     readonly Func<long> _spareBytes;
     volatile Tuple<VolumeReply> _last = new(default);
-    volatile DatabaseException? _timeout;
+    volatile Tuple<PieceUsage> _usage = new(default);
+    volatile DatabaseException? _timeout, _damage;
     long _measured;
 
     /// <param name="folderFree">Completes when the folder's previous user has ended.</param>
     public HelperClient(string folder, bool isLogged, Task folderFree, Func<long> spareBytes)
     {
-        _spareBytes = spareBytes;
+        (_spareBytes, Pieces) = (spareBytes, new(CallPiecesAsync, () => _usage.Item1));
         _process = Task.Run(async () =>
         {
             await folderFree;
@@ -68,6 +69,8 @@ sealed class HelperClient : IDisposable
     public TimeSpan RoundWaitMax { get; init; } = TimeSpan.FromMinutes(5);
 
     public Action? OnRoundWanted { get; set; }
+
+    public PieceClient Pieces { get; }
 
     public VolumeReply Last => _last.Item1;
 
@@ -88,9 +91,10 @@ sealed class HelperClient : IDisposable
             {
                 if (passed is not null)
                     process.Pass(passed);
-                return process.Requests.CallAsync(new(verb, BytesMax, MeasureSpareIfDue(), KeepsExtended()), body);
+                var request = new VolumeRequest(verb, BytesMax, MeasureSpareIfDue(), KeepsExtended());
+                return process.Requests.CallAsync(request with { Shares = Pieces.Source is not null }, body);
             });
-            _last = new(answer.Reply);
+            (_last, _usage) = (new(answer.Reply), new(answer.Reply.Usage));
             return Accept(answer);
         });
 
@@ -133,9 +137,33 @@ sealed class HelperClient : IDisposable
 
     static DatabaseException Closed() => new(DatabaseFault.Closed, "this node's copy of the volume has been closed");
 
-    static (VolumeReply, byte[]) Accept((VolumeReply Reply, byte[] Body) answer)
-        => answer.Reply.IsRefused && VolumeJson.Decode<VolumeRefusal>(answer.Body) is var refusal
-            ? throw new Refusal(refusal.Code, refusal.Message) : answer;
+    /// <summary>Only the node knows whether damage may be temporary.</summary>
+    (VolumeReply, byte[]) Accept((VolumeReply Reply, byte[] Body) answer)
+    {
+        if (!answer.Reply.IsRefused)
+            return answer;
+        var (code, message) = VolumeJson.Decode<VolumeRefusal>(answer.Body);
+        throw code != UnreadablePieceException.Code ? new Refusal(code, message)
+            : _damage?.Copy() ?? DatabaseException.Damaged(message);
+    }
+
+    Task<(VolumeReply, byte[])> CallPiecesAsync(byte[] request, ReadOnlyMemory<byte> chunk)
+        => _snapshots.RunAsync(async () =>
+        {
+            var (reply, body) = Accept(await ExchangeAsync(VolumeVerb.Pieces,
+                process => process.Snapshots.CallAsync(new(VolumeVerb.Pieces, 0, null), chunk, request)));
+            _usage = new(reply.Usage);
+            return (reply, body);
+        });
+
+    async Task<ReadOnlyMemory<byte>> FetchAsync(string key, Task helperEnded)
+    {
+        var read = Pieces.Source?.Invoke(key) ?? throw Closed();
+        if (await Task.WhenAny(read, helperEnded) != read)
+            throw Closed();
+        _damage = read.Exception?.InnerException as DatabaseException;
+        return await read;
+    }
 
     /// <summary>If the helper stops reading, its reply says why.</summary>
     static async Task UploadAsync(Stream content, NetworkStream socket)
@@ -198,8 +226,9 @@ sealed class HelperClient : IDisposable
         if (!(await Task.WhenAny(_process).ConfigureAwait(false)).IsCompletedSuccessfully)
             return;
         var process = await _process;
+        var feed = ObjectFeed.RunAsync(process.Objects, key => FetchAsync(key, process.Ended));
         using (process)
             await Task.WhenAny(process.Ended, _disposed.Task).ConfigureAwait(false);
-        await process.Ended.ConfigureAwait(false);
+        await Task.WhenAll(process.Ended, feed).ConfigureAwait(false);
     }
 }

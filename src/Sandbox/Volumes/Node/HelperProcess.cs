@@ -23,14 +23,16 @@ sealed class HelperProcess : IDisposable
         (_signals, var signals) = Descriptors.SocketPair();
         var (ourRequests, requests) = Descriptors.SocketPair(isStream: true);
         var (ourSnapshots, snapshots) = Descriptors.SocketPair(isStream: true);
-        (Requests, Snapshots) = (new(ourRequests), new(ourSnapshots));
+        var (ourObjects, objects) = Descriptors.SocketPair(isStream: true);
+        (Requests, Snapshots, Objects) = (new(ourRequests), new(ourSnapshots), VolumeChannel.StreamOf(ourObjects));
         using (signals)
         using (requests)
         using (snapshots)
+        using (objects)
         {
             var environment = start.Environment.Select(pair => $"{pair.Key}={pair.Value}");
-            Id = NativeProcesses.Spawn(
-                [start.FileName, .. start.ArgumentList], environment, signals, errors, errors, requests, snapshots);
+            Id = NativeProcesses.Spawn([start.FileName, .. start.ArgumentList], environment,
+                signals, errors, errors, requests, snapshots, objects);
         }
         Ended = Blocking.RunAsync(() => Watch(errors, wantRound));
     }
@@ -40,6 +42,9 @@ sealed class HelperProcess : IDisposable
     public VolumeChannel Requests { get; }
 
     public VolumeChannel Snapshots { get; }
+
+    /// <summary>For an <see cref="ObjectFeed"/>, which closes it.</summary>
+    public Stream Objects { get; }
 
     /// <summary>Completes with the cause.</summary>
     public Task<DatabaseException> Ended { get; }

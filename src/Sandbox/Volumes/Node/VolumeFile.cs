@@ -42,6 +42,8 @@ sealed class VolumeFile : IVolumeFile
 
     public VolumeState State => _helper.Last.State;
 
+    public IVolumePieces Pieces => _helper.Pieces;
+
     public long WalBytes => _helper.Last.UnreadBytes;
 
     public long BytesMax { get => _helper.BytesMax; set => _helper.BytesMax = value; }
@@ -71,9 +73,11 @@ sealed class VolumeFile : IVolumeFile
     public void Detach()
         => _detached = _helper.CallAsync(VolumeVerb.Detach).ContinueWith(static call => call.Exception);
 
-    public async Task<IPageReader?> ReadChangesAsync(CheckpointMode checkpoint)
+    public Task<IPageReader?> ReadChangesAsync(CheckpointMode checkpoint) => ReadRoundAsync(hasOutput: true);
+
+    public async Task<IPageReader?> ReadRoundAsync(bool hasOutput)
     {
-        var first = await _helper.CallAsync(VolumeVerb.FirstChanges);
+        var first = await _helper.CallAsync(VolumeVerb.FirstChanges, new[] { Convert.ToByte(hasOutput) });
         return first.Body.Length == 0 ? null : new ChunkReader(first.Reply.State, async isFirst =>
         {
             var (reply, chunk) = isFirst ? first : await _helper.CallAsync(VolumeVerb.NextChanges);
@@ -144,7 +148,7 @@ sealed class VolumeFile : IVolumeFile
         return _mount.Access;
     });
 
-    public void KeepCopy(bool isLastCopy) => LastCopies.Mark(Folder, isLastCopy);
+    public void KeepCopy(bool isLastCopy) => LocalCopy.Keep(Folder, isLastCopy);
 
     public void Dispose() => _helper.Dispose();
 

@@ -20,6 +20,13 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
     /// <inheritdoc cref="FileOperations.KeepsExtended"/>
     public Func<bool> KeepsExtended { get; init; } = static () => true;
 
+    /// <summary>Gets the folder of a copy before it is opened, to put back what a stopping node has encrypted.
+    /// </summary>
+    public Action<string>? BeforeOpen { get; init; }
+
+    public bool HasCopy(long serial) => Directory.Exists($"{root}/{serial}") && Directory.EnumerateFileSystemEntries(
+        $"{root}/{serial}").Any(static path => Path.GetFileName(path) != VolumeServer.LockFile);
+
     public async Task<string?> FindProblemAsync(CancellationToken cancel)
     {
         try
@@ -78,12 +85,19 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
                 throw new DatabaseException(DatabaseFault.Closed, "the node is stopping");
             foreach (var (unused, _) in _folders.Where(static one => one.Value.Free.IsCompleted).ToList())
                 _folders.Remove(unused);
-            HelperClient helper = new(folder, !isTemporary, Close(name), spareBytes) { KeepsExtended = KeepsExtended };
+            var free = PrepareAfterAsync(Close(name), folder);
+            HelperClient helper = new(folder, !isTemporary, free, spareBytes) { KeepsExtended = KeepsExtended };
             var file = new VolumeFile(folder, helper, createMount);
             _folders[name] = (file, isTemporary ? DeleteAfterAsync(file.Ended, name) : file.Ended);
             return file;
         }
     }
+
+    Task PrepareAfterAsync(Task closed, string folder) => Task.Run(async () =>
+    {
+        await closed;
+        BeforeOpen?.Invoke(folder);
+    });
 
     Task Close(string name)
     {

@@ -18,6 +18,11 @@ interface IVolumeContent
     void PunchHole(long inode, long offset, int length);
 
     void Delete(long inode);
+
+    /// <summary>Precedes a change that no replay would repeat: a piece is fetched or evicted.</summary>
+    void BeforeCacheChange()
+    {
+    }
 }
 
 /// <summary>One read-modify-write at a time: load a range, change <see cref="New"/>, and commit the blocks that differ.
@@ -44,19 +49,37 @@ sealed class BlockEditor(IVolumeContent content)
         Cleared,
     }
 
+    public long Offset => _start + _range.Start.Value;
+
     public ReadOnlySpan<byte> Old => _old.AsSpan(_range);
 
     public Span<byte> New => _new.AsSpan(_range);
 
     public static long BlocksOf(long bytes) => (bytes + Block - 1) / Block;
 
+    /// <summary>The ranges of whole blocks that are not all zeros.</summary>
+    public static List<(int Start, int End)> DataRuns(ReadOnlySpan<byte> blocks)
+    {
+        var runs = new List<(int, int)>();
+        for (int start = 0, at = 0; at <= blocks.Length; at += Block)
+        {
+            if (at < blocks.Length && HasData(blocks, at))
+                continue;
+            if (at > start)
+                runs.Add((start, at));
+            start = at + Block;
+        }
+        return runs;
+    }
+
+    /// <summary>No piece in the range may be absent.</summary>
     public void Load(Inode inode, long offset, int length)
     {
         var skipped = (int)(offset % Block);
         (_inode, _start, _range) = (inode, offset - skipped, skipped..(skipped + length));
         _length = (int)BlocksOf(skipped + length) * Block;
         var blocks = _old.AsSpan(0, _length);
-        if (inode.Content.Blocks == 0)
+        if (inode.LocalBlocks == 0)
             blocks.Clear();
         else
             content.Read(inode.Id, _start, blocks);
@@ -78,7 +101,7 @@ sealed class BlockEditor(IVolumeContent content)
         var (sum, runStart, run) = (_inode.Content, 0, Change.None);
         if (Old.SequenceEqual(New))
             return sum;
-        if (sum.Blocks == 0)
+        if (_inode.LocalBlocks == 0)
             content.Create(_inode.Id);
         for (var at = 0; at < _length; at += Block)
         {
@@ -95,12 +118,12 @@ sealed class BlockEditor(IVolumeContent content)
             sum += difference;
         }
         Store(run, runStart, _length);
-        if (sum.Blocks == 0)
+        if (sum.Blocks == _inode.AbsentBlocks)
             content.Delete(_inode.Id);
         return sum;
     }
 
-    static bool HasData(byte[] blocks, int at) => blocks.AsSpan(at, Block).ContainsAnyExcept((byte)0);
+    static bool HasData(ReadOnlySpan<byte> blocks, int at) => blocks.Slice(at, Block).ContainsAnyExcept((byte)0);
 
     Change ChangeAt(int at) => _old.AsSpan(at, Block).SequenceEqual(_new.AsSpan(at, Block)) ? Change.None
         : HasData(_new, at) ? Change.Written : Change.Cleared;

@@ -23,11 +23,29 @@ sealed class ContentScan(IVolumeContent content, Inode inode, long size)
     {
         if (Position < _end)
             Position = Math.Min(_end, content.NextData(inode.Id, Position) ?? _end) & -VolumeState.BlockBytes;
-        var blocks = buffer.AsSpan(0, NextBytes);
-        content.Read(inode.Id, Position, blocks);
-        Sum += VolumeHashes.OfBlocks(inode.Id, Position, blocks);
-        Position += blocks.Length;
-        return blocks;
+        return Take(buffer.AsSpan(0, NextBytes));
+    }
+
+    /// <summary>Like <see cref="Read"/>, for blocks that can be one piece.</summary>
+    /// <param name="limit">Where the next piece begins.</param>
+    public ReadOnlySpan<byte> ReadDirty(byte[] buffer, long limit)
+    {
+        var (end, data) = (Math.Min(limit, _end), inode.LocalBlocks == 0 ? null : content.NextData(inode.Id, Position));
+        Position = Math.Min(end, data ?? end) & -VolumeState.BlockBytes;
+        var length = (int)(Math.Min(end, Piece.LimitAfter(Position)) - Position);
+        return length == 0 ? [] : Take(buffer.AsSpan(0, length));
+    }
+
+    public void Skip(Piece piece) => (Position, Sum) = (piece.To, Sum + piece.Sum);
+
+    /// <summary>Whether only a part of the range is still to be read.</summary>
+    public bool Divides(long from, long to) => (from < Position && Position < to) || (from < _end && _end < to);
+
+    /// <summary>A damaged snapshot must not replace the history that could repair it.</summary>
+    public void RequireIntact()
+    {
+        if (Sum != inode.Content)
+            throw new IOException($"the local content of inode {inode.Id} does not match its checksum; check the disk");
     }
 
     public void OnChanged(long offset, ContentSum difference)
@@ -37,4 +55,12 @@ sealed class ContentScan(IVolumeContent content, Inode inode, long size)
     }
 
     public void OnEmptied() => Sum = default;
+
+    Span<byte> Take(Span<byte> blocks)
+    {
+        content.Read(inode.Id, Position, blocks);
+        Sum += VolumeHashes.OfBlocks(inode.Id, Position, blocks);
+        Position += blocks.Length;
+        return blocks;
+    }
 }

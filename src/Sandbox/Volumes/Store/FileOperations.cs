@@ -52,7 +52,7 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
 
     long FreeInVolume => Math.Max(0, (Quota.Bytes / Block) - store.Used.Blocks);
 
-    long FreeOnDisk => Math.Max(0, (Quota.DiskBytes - store.DiskBytes) / Block);
+    public long FreeOnDisk => Math.Max(0, (Quota.DiskBytes - store.DiskBytes) / Block);
 
     public FileError Create(Inode directory, string name, InodeAttributes attributes)
     {
@@ -173,7 +173,8 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
         var (old, end, blocksMax) = (file.Attributes, offset + data.Length, file.ChargedBlocks + FreeInVolume);
         var reserved = old.Reserved + AppendedBlocks(old, offset, end);
         var spare = Math.Min(blocksMax - file.Content.Blocks, FreeOnDisk);
-        if (reserved > blocksMax || !store.TryWrite(file, offset, data, spare))
+        var fetched = PieceTable.Absent(file, offset, end).Sum(static one => one.Sum.Blocks);
+        if (reserved > blocksMax || fetched > FreeOnDisk || !store.TryWrite(file, offset, data, spare))
             return FileError.NoSpace;
         var size = Math.Max(old.Size, end);
         Modify(file, old with { Size = size, Reserved = reserved });

@@ -73,6 +73,17 @@ sealed class Inode(long id)
 
     public ContentSum Content { get; set; }
 
+    /// <summary>In the order of their offsets; null until it has had one. See <see cref="PieceTable"/>.</summary>
+    public List<Piece>? Pieces { get; set; }
+
+    public long AbsentBlocks { get; set; }
+
+    /// <summary>It has a content file unless this is zero.</summary>
+    public long LocalBlocks => Content.Blocks - AbsentBlocks;
+
+    /// <summary>The reads that run outside the lock, which an eviction would give zeros.</summary>
+    public int DiskReads { get; set; }
+
     /// <summary>Null until it has had an entry.</summary>
     public DirectoryEntries? Entries { get; set; }
 

@@ -24,7 +24,9 @@ sealed class RecordChunk
             ? Buffer.AsMemory(0, 1 + length) : throw new InvalidOperationException("the records exceed a chunk");
     }
 
-    public ReadOnlySpan<byte> Decode(ReadOnlySpan<byte> chunk)
+    public ReadOnlySpan<byte> Decode(ReadOnlySpan<byte> chunk) => DecodeToMemory(chunk).Span;
+
+    public ReadOnlyMemory<byte> DecodeToMemory(ReadOnlySpan<byte> chunk)
         => chunk is [Version, .. var packed] && BrotliDecoder.TryDecompress(packed, Buffer, out var length)
-            ? Buffer.AsSpan(0, length) : throw RecordReader.Malformed();
+            ? Buffer.AsMemory(0, length) : throw RecordReader.Malformed();
 }

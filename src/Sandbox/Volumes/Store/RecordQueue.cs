@@ -1,17 +1,24 @@
+using System.Buffers;
+
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>The records of one batch, which are first all written and then all read. Only the last chunk stays in
+/// <summary>The records of one batch, which are first all written and then all read. Only a few chunks stay in
 /// memory, since a migration can rewrite the whole volume before anything is replicated.</summary>
 /// <param name="openSpill">Creates a temporary file.</param>
 sealed class RecordQueue(Func<Stream> openSpill)
 {
+    /// <summary>What it holds before it spills.</summary>
+    public const int MemoryBytes = 4 * RecordChunk.FullBytes;
+
     readonly RecordWriter _last = new();
+    readonly Queue<ArraySegment<byte>> _first = [];
     readonly Queue<int> _spilled = [];
     Stream? _spill;
+    int _firstBytes;
 
     public long SpilledBytes { get; private set; }
 
-    public long Bytes => SpilledBytes + _last.Written.Length;
+    public long Bytes => _firstBytes + SpilledBytes + _last.Written.Length;
 
     byte[] Buffer => field ??= GC.AllocateUninitializedArray<byte>(RecordChunk.BytesMax);
 
@@ -20,9 +27,20 @@ sealed class RecordQueue(Func<Stream> openSpill)
     {
         if (!_last.IsFull)
             return _last;
-        (_spill ??= openSpill()).Write(_last.Written);
-        _spilled.Enqueue(_last.Written.Length);
-        SpilledBytes += _last.Written.Length;
+        var records = _last.Written;
+        if (_firstBytes < MemoryBytes)
+        {
+            var kept = ArrayPool<byte>.Shared.Rent(records.Length);
+            records.CopyTo(kept);
+            _first.Enqueue(new(kept, 0, records.Length));
+            _firstBytes += records.Length;
+        }
+        else
+        {
+            (_spill ??= openSpill()).Write(records);
+            _spilled.Enqueue(records.Length);
+            SpilledBytes += records.Length;
+        }
         _last.Reset();
         return _last;
     }
@@ -30,6 +48,13 @@ sealed class RecordQueue(Func<Stream> openSpill)
     /// <summary>The records of the oldest chunk, which are valid until the next call.</summary>
     public ReadOnlySpan<byte> Dequeue()
     {
+        if (_first.TryDequeue(out var kept))
+        {
+            kept.CopyTo(Buffer);
+            ArrayPool<byte>.Shared.Return(kept.Array!);
+            _firstBytes -= kept.Count;
+            return Buffer.AsSpan(0, kept.Count);
+        }
         if (_spilled.TryDequeue(out var length))
         {
             _spill!.Seek(-SpilledBytes, SeekOrigin.End);
@@ -45,7 +70,8 @@ sealed class RecordQueue(Func<Stream> openSpill)
     public void Clear()
     {
         _spill?.Dispose();
-        (_spill, SpilledBytes) = (null, 0);
+        (_spill, SpilledBytes, _firstBytes) = (null, 0, 0);
+        _first.Clear();
         _spilled.Clear();
         _last.Reset();
     }

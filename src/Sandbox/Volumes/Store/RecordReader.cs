@@ -7,6 +7,8 @@ ref struct RecordReader(ReadOnlySpan<byte> records)
 
     public readonly bool HasMore => !_rest.IsEmpty;
 
+    public readonly int Remaining => _rest.Length;
+
     public static InvalidDataException Malformed() => new("stored records cannot be decoded");
 
     public long Number()
@@ -24,6 +26,8 @@ ref struct RecordReader(ReadOnlySpan<byte> records)
 
     public long UpTo(long max) => Number() is >= 0 and var number && number <= max ? number : throw Malformed();
 
+    public RecordKind Kind() => (RecordKind)UpTo(byte.MaxValue);
+
     public string Name(int bytesMax) => ByteNames.Encoding.GetString(Take((int)UpTo(bytesMax)));
 
     public InodeAttributes Attributes() => new(Word(), new(Word(), Word()))
@@ -38,17 +42,42 @@ ref struct RecordReader(ReadOnlySpan<byte> records)
         Target = Name(ByteNames.TargetBytesMax),
     };
 
-    /// <summary>Copies the changed runs over the old content.</summary>
-    public void Runs(scoped Span<byte> content)
+    public ContentSum Sum() => new(UpTo(BlockEditor.SizeMax), unchecked((ulong)Number()));
+
+    public PieceObject Source()
+        => new(Name(ObjectList.KeyBytesMax), Number()) { Bytes = (Number(), Number()), IsLost = UpTo(1) == 1 };
+
+    /// <param name="sources">The number of objects so far.</param>
+    public PieceRecord Piece(int sources) => new(Blocks(BlockEditor.SizeMax), (int)Blocks(BlockEditor.RangeBytesMax),
+        Sum(), (int)UpTo(sources - 1), UpTo(1) == 1);
+
+    /// <summary>Copies the changed runs of a write over the old content, as far as they lie within it.</summary>
+    /// <param name="start">Where the write begins in the content; it may be negative.</param>
+    public void Runs(int length, scoped Span<byte> content, int start)
     {
-        while (!content.IsEmpty)
+        for (var (at, end) = (start, start + length); at < end;)
         {
-            content = content[(int)UpTo(content.Length)..];
-            var run = Take((int)UpTo(content.Length));
-            run.CopyTo(content);
-            content = content[run.Length..];
+            at += (int)UpTo(end - at);
+            var run = Take((int)UpTo(end - at));
+            var (from, to) = (Math.Max(at, 0), Math.Min(at + run.Length, content.Length));
+            if (from < to)
+                run[(from - at)..(to - at)].CopyTo(content[from..]);
+            at += run.Length;
         }
     }
+
+    /// <summary>Passes the fields of a record that has no content.</summary>
+    public void Skip(RecordKind kind) => _ = kind switch
+    {
+        RecordKind.Zero => Number() ^ Number(),
+        RecordKind.Entry => Number() ^ Take((int)UpTo(ByteNames.NameBytesMax)).Length,
+        RecordKind.Attributes => Attributes().Size,
+        RecordKind.Extended => Take((int)UpTo(ExtendedAttributes.BytesMax)).Length,
+        RecordKind.Drop => 0,
+        _ => throw Malformed(),
+    };
+
+    long Blocks(long bytesMax) => UpTo(bytesMax / VolumeState.BlockBytes) * VolumeState.BlockBytes;
 
     uint Word() => (uint)UpTo(uint.MaxValue);
 

@@ -17,7 +17,16 @@ enum RecordKind : byte
 
     /// <summary>0.5.0 cannot read it.</summary>
     Extended = 7,
+
+    /// <summary>Only in a manifest or a checkpoint. It numbers an object, in the place of an inode.</summary>
+    Source = 8,
+
+    /// <summary>Only in a manifest or a checkpoint, after its <see cref="Source"/>.</summary>
+    Piece = 9,
 }
+
+/// <param name="Source">The number of its object.</param>
+readonly record struct PieceRecord(long From, int Length, ContentSum Sum, int Source, bool IsPresent);
 
 /// <summary>Encodes records: a kind, an inode number and fields, with numbers in LEB128.</summary>
 sealed class RecordWriter
@@ -84,6 +93,17 @@ sealed class RecordWriter
     public void Drop(long inode) => Begin(RecordKind.Drop, inode);
 
     public void Sum(long inode, ContentSum sum) => Begin(RecordKind.Sum, inode, sum.Blocks, unchecked((long)sum.Hash));
+
+    public void Source(int number, PieceObject source)
+    {
+        Begin(RecordKind.Source, number);
+        Name(source.Key);
+        Numbers(source.Sequence, source.Bytes.Stored, source.Bytes.Records, source.IsLost ? 1 : 0);
+    }
+
+    public void Piece(Piece piece, int source, bool isPresent) => Begin(RecordKind.Piece, piece.Inode.Id,
+        piece.From / VolumeState.BlockBytes, piece.Length / VolumeState.BlockBytes, piece.Sum.Blocks,
+        unchecked((long)piece.Sum.Hash), source, isPresent ? 1 : 0);
 
     void Begin(RecordKind kind, params ReadOnlySpan<long> fields)
     {

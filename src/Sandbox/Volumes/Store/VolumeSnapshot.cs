@@ -7,33 +7,56 @@ readonly record struct UpcomingRead(long Inode, long Offset, int Length);
 /// the copy then misses or anticipates, the log of that time assigns again.</summary>
 static class VolumeSnapshot
 {
-    static readonly byte[] Zeros = new byte[ContentScan.PieceBytes];
+    public static readonly byte[] Zeros = new byte[Piece.BytesMax];
 
     /// <summary>Each step writes at most one record, or the attributes of one inode.</summary>
-    /// <param name="isCheckpoint">Whether to write the sum of each file instead of its content.</param>
+    /// <param name="isCheckpoint">Whether to write the pieces and the sum of each file instead of its content.</param>
     /// <exception cref="IOException">The local content does not match its checksum.</exception>
     public static IEnumerable<UpcomingRead?> Steps(VolumeStore store, RecordWriter output, bool isCheckpoint = false)
     {
         var buffer = new byte[ContentScan.PieceBytes];
-        // This tells a restored copy which numbers have been used.
-        if (store.Find(store.LastId) is null or { IsOrphan: true })
-            output.Drop(store.LastId);
+        var numbers = new Dictionary<PieceObject, int>();
+        foreach (var source in isCheckpoint ? store.Pieces.Objects.Values : [])
+        {
+            output.Source(numbers[source] = numbers.Count, source);
+            yield return null;
+        }
+        WriteLastId(store, output);
         yield return null;
         foreach (var inode in store.Inodes.ToArray().Where(static one => !one.IsOrphan))
         {
-            output.AllAttributes(inode.Id, inode.Attributes);
-            yield return null;
-            foreach (var entry in inode.Entries?.ToArray() ?? [])
-            {
-                output.Entry(inode.Id, entry.Name, entry.Inode);
-                yield return null;
-            }
+            foreach (var step in Describe(inode, () => output))
+                yield return step;
             if (inode.Content.Blocks == 0)
                 continue;
+            foreach (var piece in isCheckpoint ? inode.Pieces ?? [] : [])
+            {
+                output.Piece(piece, numbers[piece.Source], piece.IsPresent);
+                yield return null;
+            }
             if (isCheckpoint)
                 output.Sum(inode.Id, inode.Content);
             foreach (var read in isCheckpoint ? [] : CopyContent(store, inode, output, buffer))
                 yield return read;
+            yield return null;
+        }
+    }
+
+    /// <summary>Tells a restored copy which numbers have been used.</summary>
+    public static void WriteLastId(VolumeStore store, RecordWriter output)
+    {
+        if (store.Find(store.LastId) is null or { IsOrphan: true })
+            output.Drop(store.LastId);
+    }
+
+    /// <summary>The steps for the attributes and entries of an inode.</summary>
+    public static IEnumerable<UpcomingRead?> Describe(Inode inode, Func<RecordWriter> output)
+    {
+        output().AllAttributes(inode.Id, inode.Attributes);
+        yield return null;
+        foreach (var entry in inode.Entries?.ToArray() ?? [])
+        {
+            output().Entry(inode.Id, entry.Name, entry.Inode);
             yield return null;
         }
     }
@@ -49,8 +72,6 @@ static class VolumeSnapshot
             var blocks = scan.Read(buffer);
             output.Bytes(inode.Id, scan.Position - blocks.Length, Zeros, blocks);
         }
-        // A damaged snapshot must not replace the history that could repair it.
-        if (scan.Sum != inode.Content)
-            throw new IOException($"the local content of inode {inode.Id} does not match its checksum; check the disk");
+        scan.RequireIntact();
     }
 }

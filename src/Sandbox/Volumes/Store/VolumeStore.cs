@@ -19,16 +19,21 @@ sealed class VolumeStore
     readonly HashSet<Inode> _touched = [];
     readonly RecordWriter _hashed = new();
     readonly BlockEditor _editor;
+
+    /// <summary>The objects of the manifest or checkpoint that it was loaded from.</summary>
+    readonly List<PieceObject> _sources = [];
     long _blocks, _files, _orphanBlocks, _orphans;
     ulong _checksum;
 
     public VolumeStore(IVolumeContent content)
     {
-        (Content, _editor, Root) = (content, new(content), GetOrAdd(Inode.RootId));
+        (Content, Pieces, _editor, Root) = (content, new(content), new(content), GetOrAdd(Inode.RootId));
         Root.Attributes = EmptyRoot;
     }
 
     public IVolumeContent Content { get; }
+
+    public PieceTable Pieces { get; }
 
     public Inode Root { get; }
 
@@ -47,7 +52,9 @@ sealed class VolumeStore
     public (long Blocks, long Files) Used => (_blocks + _orphanBlocks, _files + _orphans);
 
     /// <summary>What the content and the log take on the local disk.</summary>
-    public long DiskBytes => (StoredBlocks * VolumeState.BlockBytes) + (Log?.SpilledBytes ?? 0);
+    public long DiskBytes => LocalBytes + (Log?.SpilledBytes ?? 0);
+
+    public long LocalBytes => (StoredBlocks - Pieces.AbsentBlocks) * VolumeState.BlockBytes;
 
     long StoredBlocks { get; set; }
 
@@ -100,9 +107,25 @@ sealed class VolumeStore
         inode?.Parent = directory.Id;
     }
 
+    /// <summary>Whether a snapshot has read only a part of the range, which therefore cannot become a piece.</summary>
+    public bool IsScanWithin(Inode inode, long from, long to) => ScanOf(inode)?.Divides(from, to) == true;
+
+    /// <summary>This and all changes of content fetch the absent pieces that they need.</summary>
+    /// <exception cref="UnreadablePieceException">One cannot be fetched.</exception>
     public void Read(Inode inode, long offset, Span<byte> bytes)
     {
-        if (inode.Content.Blocks == 0)
+        ReadLocal(inode, offset, bytes);
+        foreach (var piece in PieceTable.Absent(inode, offset, offset + bytes.Length))
+        {
+            var (from, to) = (Math.Max(offset, piece.From), Math.Min(offset + bytes.Length, piece.To));
+            Pieces.Load(piece).Slice((int)(from - piece.From), (int)(to - from)).CopyTo(bytes[(int)(from - offset)..]);
+        }
+    }
+
+    /// <summary>Has zeros in the place of absent pieces.</summary>
+    public void ReadLocal(Inode inode, long offset, Span<byte> bytes)
+    {
+        if (inode.LocalBlocks == 0)
             bytes.Clear();
         else
             Content.Read(inode.Id, offset, bytes);
@@ -111,7 +134,7 @@ sealed class VolumeStore
     /// <returns>False, without any change, if that needs more new blocks than are spare.</returns>
     public bool TryWrite(Inode inode, long offset, ReadOnlySpan<byte> data, long spareBlocks)
     {
-        _editor.Load(inode, offset, data.Length);
+        Edit(inode, offset, data.Length);
         if (_editor.Old.SequenceEqual(data))
             return true;
         data.CopyTo(_editor.New);
@@ -124,10 +147,17 @@ sealed class VolumeStore
 
     public void Zero(Inode inode, long from, long to)
     {
+        Pieces.MakePresent(PieceTable.AbsentAtEdges(inode, from, to));
         LogOf(inode)?.Zero(inode.Id, from, to);
         if (from == 0 && to == BlockEditor.SizeMax)
             Empty(inode);
-        while (inode.Content.Blocks > 0 && Content.NextData(inode.Id, from) is { } data && data < to)
+        foreach (var piece in PieceTable.Absent(inode, from, to))
+        {
+            ScanOf(inode)?.OnChanged(piece.From, default(ContentSum) - piece.Sum);
+            SetContent(inode, inode.Content - piece.Sum);
+        }
+        Pieces.Remove(inode, from, to);
+        while (inode.LocalBlocks > 0 && Content.NextData(inode.Id, from) is { } data && data < to)
         {
             from = Math.Min(to, data + ContentScan.PieceBytes);
             _editor.Load(inode, data, (int)(from - data));
@@ -165,23 +195,34 @@ sealed class VolumeStore
     {
         var log = Log;
         Log = null;
-        for (var reader = new RecordReader(records); reader.HasMore;)
-            ReplayNext(ref reader, isCheckpoint);
-        Settle();
-        Log = log;
+        try
+        {
+            for (var reader = new RecordReader(records); reader.HasMore;)
+                ReplayNext(ref reader, isCheckpoint);
+        }
+        finally
+        {
+            Settle();
+            Log = log;
+        }
     }
 
     void ReplayNext(ref RecordReader reader, bool isCheckpoint)
     {
-        var kind = (RecordKind)reader.UpTo(byte.MaxValue);
+        var kind = reader.Kind();
+        if (kind == RecordKind.Source)
+        {
+            _sources.Add(reader.Number() == _sources.Count ? reader.Source() : throw RecordReader.Malformed());
+            return;
+        }
         var inode = ReadInode(ref reader) ?? throw RecordReader.Malformed();
         if (inode.NeedsRehash && kind is RecordKind.Bytes or RecordKind.Zero)
             Rehash(inode);
         switch (kind)
         {
             case RecordKind.Bytes:
-                _editor.Load(inode, reader.UpTo(BlockEditor.SizeMax), (int)reader.UpTo(BlockEditor.RangeBytesMax));
-                reader.Runs(_editor.New);
+                Edit(inode, reader.UpTo(BlockEditor.SizeMax), (int)reader.UpTo(BlockEditor.RangeBytesMax));
+                reader.Runs(_editor.New.Length, _editor.New, 0);
                 Commit(inode);
                 break;
             case RecordKind.Zero:
@@ -202,7 +243,12 @@ sealed class VolumeStore
                 Drop(inode);
                 break;
             case RecordKind.Sum when isCheckpoint:
-                SetContent(inode, new(reader.UpTo(BlockEditor.SizeMax), unchecked((ulong)reader.Number())));
+                SetContent(inode, reader.Sum());
+                break;
+            case RecordKind.Piece:
+                var (from, length, sum, source, isPresent) = reader.Piece(_sources.Count);
+                Pieces.Add(new(inode, from, length, sum, _sources[source]) { IsPresent = isPresent && isCheckpoint });
+                SetContent(inode, inode.Content + sum);
                 break;
             default:
                 throw RecordReader.Malformed();
@@ -218,28 +264,49 @@ sealed class VolumeStore
         return Find(id) ?? (_inodes[id] = new(id));
     }
 
+    /// <summary>An interrupted replay may have changed present pieces, and replaced absent ones.</summary>
     void Rehash(Inode inode)
     {
+        var absent = default(ContentSum);
+        foreach (var piece in Enumerable.Reverse(PieceTable.Overlapping(inode, 0, long.MaxValue)))
+        {
+            if (piece.IsPresent)
+                Pieces.Remove(piece);
+            else if (Content.Has(inode.Id))
+                Content.PunchHole(inode.Id, piece.From, piece.Length);
+            absent += piece.IsPresent ? default : piece.Sum;
+        }
         var scan = new ContentScan(Content, inode, BlockEditor.SizeMax);
         for (var hasMore = Content.Has(inode.Id); hasMore;)
             hasMore = !scan.Read(RehashBuffer).IsEmpty;
         inode.NeedsRehash = false;
         if (scan.Sum.Blocks == 0)
-            Empty(inode);
-        else
-            SetContent(inode, scan.Sum);
+            Content.Delete(inode.Id);
+        SetContent(inode, scan.Sum + absent);
     }
 
     RecordWriter? LogOf(Inode inode) => inode.IsOrphan ? null : Log?.Next();
 
     ContentScan? ScanOf(Inode inode) => Scan?.Inode == inode ? Scan : null;
 
-    void Commit(Inode inode) => SetContent(inode, _editor.Commit(ScanOf(inode)));
+    void Edit(Inode inode, long offset, int length)
+    {
+        Pieces.MakePresent(PieceTable.Absent(inode, offset, offset + length));
+        _editor.Load(inode, offset, length);
+    }
+
+    void Commit(Inode inode)
+    {
+        if (inode.Pieces is not null && !_editor.Old.SequenceEqual(_editor.New))
+            Pieces.Remove(inode, _editor.Offset, _editor.Offset + _editor.New.Length);
+        SetContent(inode, _editor.Commit(ScanOf(inode)));
+    }
 
     void Empty(Inode inode)
     {
-        if (inode.Content.Blocks > 0)
+        if (inode.LocalBlocks > 0)
             Content.Delete(inode.Id);
+        Pieces.Remove(inode, 0, long.MaxValue);
         ScanOf(inode)?.OnEmptied();
         SetContent(inode, default);
     }

@@ -48,14 +48,22 @@ sealed class VolumeSeeder(VolumeTree tree, VolumeSeed seed)
         ? shipped.List().SelectMany(child => FindHidden(child, Find(kept, child), $"{path}/{child.Top.Name}"))
         : kept is not null && IsSame(shipped, kept) ? [] : [path];
 
-    bool IsSame(Shipped shipped, Inode kept)
+    static bool IsSame(Shipped shipped, Inode kept)
     {
         var (ours, theirs) = (kept.Attributes, shipped.Describe());
         if (ours.Kind != InodeKind.File || theirs.Kind != InodeKind.File)
             return ours.Kind == theirs.Kind && ours.Target == theirs.Target;
-        using var content = new BinaryReader(shipped.Open());
-        return ours.Size == theirs.Size
-            && tree.Read(kept).All(piece => piece.Span.SequenceEqual(content.ReadBytes(piece.Length)));
+        using var content = shipped.Open();
+        if (ours.Size != theirs.Size)
+            return false;
+        // The sum needs no content, which may be absent.
+        var (sum, block) = (default(ContentSum), new byte[VolumeState.BlockBytes]);
+        for (var offset = 0L; offset < ours.Size; offset += block.Length)
+        {
+            block.AsSpan(content.ReadAtLeast(block, block.Length, throwOnEndOfStream: false)).Clear();
+            sum += VolumeHashes.OfBlocks(kept.Id, offset, block);
+        }
+        return sum == kept.Content;
     }
 
     (long Blocks, long Files) Measure(Shipped shipped, Inode? kept)

@@ -7,6 +7,10 @@ sealed class VolumeTar(VolumeTree tree, string folder)
 {
     readonly string[] _folder = VolumeTree.Split(folder);
 
+    /// <summary>Whether an export has an empty NAME.lost for a file with a damaged piece, instead of failing.
+    /// </summary>
+    public bool IsRescue { get; init; }
+
     /// <summary>Leaves out sockets, which tar cannot hold, and placeholders, which an import creates again.</summary>
     public void Export(Stream tar)
     {
@@ -22,7 +26,9 @@ sealed class VolumeTar(VolumeTree tree, string folder)
             var (path, attributes) = (string.Join('/', names), inode.Attributes);
             if (attributes.IsPlaceholder || attributes.Kind == InodeKind.Socket)
                 continue;
-            if (!inode.IsDirectory && attributes.Links > 1 && !firstPaths.TryAdd(inode, path))
+            if (IsRescue && IsLost(inode))
+                TarHeaders.Write(tar, new($"{path}.lost", attributes with { Size = 0 }));
+            else if (!inode.IsDirectory && attributes.Links > 1 && !firstPaths.TryAdd(inode, path))
                 TarHeaders.Write(tar, new(path, attributes with { Target = firstPaths[inode] }, IsHardLink: true));
             else
                 Write(tar, inode.IsDirectory ? path + '/' : path, inode);
@@ -47,6 +53,20 @@ sealed class VolumeTar(VolumeTree tree, string folder)
             var cause = fault is EndOfStreamException ? "it is cut off" : fault.Message;
             throw new Refusal(Refusal.Invalid,
                 $"the file is no usable tar archive: {cause}; create one with `tar -czf FILE -C FOLDER .`");
+        }
+    }
+
+    bool IsLost(Inode inode)
+    {
+        try
+        {
+            foreach (var piece in PieceTable.Absent(inode, 0, long.MaxValue))
+                tree.Store.Pieces.Load(piece);
+            return false;
+        }
+        catch (UnreadablePieceException unreadable) when (unreadable.IsDamage)
+        {
+            return true;
         }
     }
 

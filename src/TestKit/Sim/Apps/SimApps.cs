@@ -67,7 +67,8 @@ sealed class SimApps
                 DeletesVolumesAtStop = true,
                 HistoryDisk = () => Volumes.HistoryDisks.GetValueOrDefault(context.Node),
                 SpareBytes = use => Volumes.FullDisks.Contains(context.Node)
-                    || (use == DiskUse.NewData && context.Node.Blobs.IsAtReserve) ? 0 : long.MaxValue,
+                    || (use == DiskUse.NewData && context.Node.Blobs.IsAtReserve) ? 0
+                    : Volumes.SpareBytes.GetValueOrDefault(context.Node, long.MaxValue),
             },
             Processes = new(Processes.PortsOf(context, os)),
         };

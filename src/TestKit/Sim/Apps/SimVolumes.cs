@@ -43,7 +43,14 @@ sealed class SimVolumes
     /// <summary>Is called between the chunks of a snapshot.</summary>
     public Action<SimNode>? DuringSnapshot { get; set; }
 
-    public IVolumeFiles Of(SimNode node, ActorSystem system) => new Files(this, node, system);
+    /// <summary>What new data may take on a disk that is not full; by default, any amount.</summary>
+    public Dictionary<SimNode, long> SpareBytes { get; } = [];
+
+    /// <summary>If set, it supplies the copies instead.</summary>
+    public Func<SimNode, ActorSystem, IVolumeFiles>? Replacement { get; set; }
+
+    public IVolumeFiles Of(SimNode node, ActorSystem system)
+        => Replacement?.Invoke(node, system) ?? new Files(this, node, system);
 
     sealed class Files(SimVolumes all, SimNode node, ActorSystem system) : IVolumeFiles
     {

@@ -31,7 +31,7 @@ public sealed class ProcessPlanTests
 
     [Theory]
     [InlineData(false, false, 3)]
-    [InlineData(true, false, 1)]
+    [InlineData(true, false, 0)]
     [InlineData(true, true, 3)]
     public void A_new_primary_runs_on_a_leader_that_is_idle_or_far_from_others(bool isBusy, bool isFar, int onLeader)
         => Assert.Equal(onLeader, Members.Count(leader =>

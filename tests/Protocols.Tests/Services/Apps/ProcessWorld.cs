@@ -28,6 +28,9 @@ sealed class ProcessWorld
 
     public HashSet<Bytes32> Down { get; } = [];
 
+    /// <summary>Those of <see cref="Down"/> whose connections have closed.</summary>
+    public List<Bytes32> Ended { get; } = [];
+
     public Bytes32? Leader { get; set; }
 
     public bool AreFarApart { get; set; }
@@ -99,6 +102,7 @@ sealed class ProcessWorld
                 Ask(ProcessCalls.Renew(member)).Open();
             Transact(Call.Root, tx =>
             {
+                MemberLeases.WakeEnded(tx, Ended);
                 while (Alarms.TakeDue(tx) is var (kind, name))
                     ServiceDispatcher.FireAlarm(tx, kind, name);
                 return Answer.Of([]);
@@ -115,7 +119,7 @@ sealed class ProcessWorld
             User = user,
             Level = Level,
             LeaderClock = (1, _elapsed),
-            FindMembers = () => new(Members.Length, [.. Members.Except(Down)], Leader, AreFarApart),
+            FindMembers = () => new(Members.Length, [.. Members.Except(Down)], Leader, AreFarApart) { Ended = Ended },
         };
         try
         {

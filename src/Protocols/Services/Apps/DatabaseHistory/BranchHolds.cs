@@ -1,16 +1,18 @@
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>A branch uses the objects of another database, from the snapshot at one sequence up to another.</summary>
-/// <param name="Fork">The last sequence that the branch shares. A later snapshot makes it independent.</param>
+/// <param name="Fork">The last sequence that the branch shares. A later snapshot makes it independent, unless
+/// that <see cref="SharedContent.UsesOrigin"/>.</param>
 sealed record BranchHold(long Branch, long Origin, long From, long To, long Fork);
 
 /// <summary>Stores each <see cref="BranchHold"/> under both of its databases.</summary>
 static class BranchHolds
 {
     /// <summary>The branch of a branch also holds what its origin still shares.</summary>
-    public static void Add(TableTransaction tx, BranchHold hold)
+    public static void Add(TableTransaction tx, BranchHold hold, SnapshotRow snapshot)
     {
-        var inherited = tx.All<BranchHold>(ByBranch(hold.Origin)).Where(one => hold.From <= one.Fork)
+        var inherited = tx.All<BranchHold>(ByBranch(hold.Origin))
+            .Where(one => hold.From <= one.Fork || snapshot.Shared?.UsesOrigin == true)
             .Select(one => one with { Branch = hold.Branch, Fork = Math.Min(one.Fork, hold.Fork) });
         foreach (var one in inherited.Append(hold))
             Array.ForEach(KeysOf(one), key => tx.Put(key, one));

@@ -12,6 +12,10 @@ sealed record DatabaseDeletion(long Number, long Due, long Database, long From, 
     /// <summary>The stored size of expired history; otherwise 0.</summary>
     public long Bytes { get; init; }
 
+    /// <summary>The snapshot's <see cref="ObjectList"/>. Those are garbage too, unless they belong to its origin.
+    /// <see cref="KeptObjects"/> overrides both this and the ranges.</summary>
+    public ChunkObjects? List { get; init; }
+
     public IEnumerable<ObjectRange> Ranges()
     {
         if (Import is not null)
@@ -56,6 +60,7 @@ static class DatabaseDeletions
         Save(tx, new(tx.NextNumber(), tx.Now + delayMs, database, snapshot.Position.Sequence, to, import)
         {
             Bytes = bytes,
+            List = snapshot.ListIn(database),
         });
     }
 
@@ -92,7 +97,7 @@ static class DatabaseDeletions
     {
         if (tx.Get<DatabaseDeletion>(KeyOf(deletion)) is not { IsClaimed: false })
             return false;
-        Remove(tx, deletion);
+        tx.Remove(KeyOf(deletion));
         return true;
     }
 
@@ -107,19 +112,38 @@ static class DatabaseDeletions
     public static List<DatabaseDeletion> Claim(TableTransaction tx) =>
     [
         .. tx.All<DatabaseDeletion>(Prefix).TakeWhile(one => one.Due <= tx.Now)
-            .Where(one => !BranchHolds.Covers(tx, one)).Take(ClaimsMax)
-            .Select(one => one.IsClaimed ? one : Save(tx, one with { IsClaimed = true })),
+            .Where(one => !BranchHolds.Covers(tx, one)).GroupBy(static one => one.Database).Take(ClaimsMax)
+            .SelectMany(some => ClaimSome(tx, [.. some])),
     ];
 
     /// <summary>Like <see cref="Claim"/> for one database, but expired history need not be due.</summary>
-    public static List<DatabaseDeletion> ClaimEarly(TableTransaction tx, long database) =>
+    public static List<DatabaseDeletion> ClaimEarly(TableTransaction tx, long database) => ClaimSome(tx,
     [
         .. tx.All<DatabaseDeletion>(Prefix)
             .Where(one => one.Database == database && (one.From < one.To || one.IsClaimed))
-            .Where(one => !BranchHolds.Covers(tx, one)).Take(ClaimsMax),
-    ];
+            .Where(one => !BranchHolds.Covers(tx, one)),
+    ]);
 
-    public static void Remove(TableTransaction tx, DatabaseDeletion deletion) => tx.Remove(KeyOf(deletion));
+    /// <summary>A list goes last, under a record of its own, so that an interrupted deletion can be repeated.
+    /// </summary>
+    public static void Remove(TableTransaction tx, DatabaseDeletion deletion)
+    {
+        if (tx.Get<DatabaseDeletion>(KeyOf(deletion))?.List is { } list)
+            MarkClaimed(tx, new(tx.NextNumber(), tx.Now, deletion.Database, 0, 0, list.Prefix));
+        tx.Remove(KeyOf(deletion));
+    }
+
+    /// <summary>Each call claims more, since the damaged list of an unclaimed one would hold up the first for good.
+    /// </summary>
+    static List<DatabaseDeletion> ClaimSome(TableTransaction tx, List<DatabaseDeletion> due)
+    {
+        foreach (var deletion in due.Where(static one => !one.IsClaimed).Take(ClaimsMax))
+            MarkClaimed(tx, deletion);
+        return [.. due.Take(ClaimsMax).Select(static one => one with { IsClaimed = true })];
+    }
+
+    static DatabaseDeletion MarkClaimed(TableTransaction tx, DatabaseDeletion deletion)
+        => deletion.IsClaimed ? deletion : Save(tx, deletion with { IsClaimed = true });
 
     static DatabaseDeletion Save(TableTransaction tx, DatabaseDeletion deletion)
     {

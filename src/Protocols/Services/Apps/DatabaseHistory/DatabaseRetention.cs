@@ -10,6 +10,7 @@ namespace QuilActors.Protocols.Services.Apps;
 static class DatabaseRetention
 {
     public const string Alarm = "app-db-removal";
+    public const long LastSequence = 1L << 47;
 
     const long HistoryMs = 7 * 86_400_000;
 
@@ -22,8 +23,6 @@ static class DatabaseRetention
 
     /// <summary>Longer than a fenced primary goes on uploading.</summary>
     const long RemovalDelayMs = 30_000;
-
-    const long LastSequence = 1L << 47;
 
     /// <summary>Whether there is work for a collector, even if no app is left.</summary>
     public static bool HasRows(Rows rows)
@@ -53,12 +52,12 @@ static class DatabaseRetention
         // Batch rows belong to the primary, which will still file a segment under their sequence. While the newest
         // state is damaged, an older one may be the last that can be restored.
         if (snapshots is not [var oldest, var next, ..] || database.DamagedUpTo is not null
-            || UpTo(tx, DatabaseRows.BatchPrefix(id), next).Any())
+            || snapshots[^1].Shared?.LostFiles is not null || UpTo(tx, DatabaseRows.BatchPrefix(id), next).Any())
             return false;
         if (SnapshotLinks.SuccessorOfOldest(snapshots) is not { } successor
             || HistoryReads.AnyBefore(tx, id, successor))
             return false;
-        var size = HistorySize.Of(database, snapshots, app).Within(tx.Disks, database, expiredBytes);
+        var size = HistorySize.Of(database, snapshots, app).Within(tx.Disks, database, expiredBytes, snapshots[^1]);
         var isOverLimit = app is not null && tx.Level >= ChainLevel.Resilience && size.Bytes > size.Limit
             && snapshots.Take(1..(snapshots.IndexOf(successor) + 1))
                 .All(one => !DatabaseDeletions.IsImport(id, one) || IsOlder(tx, id, one, UndoMs));
@@ -160,9 +159,10 @@ static class DatabaseRetention
 
     static void Expire(TableTransaction tx, long id, SnapshotRow oldest, SnapshotRow next, long delayMs)
     {
-        var bytes = oldest.Objects.Bytes + Math.Max(0, next.LogBytes - oldest.LogBytes);
-        Drop(tx, id, oldest, next.Position.Sequence, delayMs, bytes);
-        BranchHolds.Release(tx, id, next.Position.Sequence);
+        var bytes = oldest.OwnBytes + oldest.EarlierBytes + Math.Max(0, next.LogBytes - oldest.LogBytes);
+        Drop(tx, id, oldest, next.Position.Sequence, delayMs, Math.Max(0, bytes - next.EarlierBytes));
+        if (!DatabaseRows.Snapshots(tx, id).Any(static one => one.Shared?.UsesOrigin == true))
+            BranchHolds.Release(tx, id, next.Position.Sequence);
     }
 
     static void Drop(TableTransaction tx, long id, SnapshotRow snapshot, long end, long delayMs, long bytes = 0)

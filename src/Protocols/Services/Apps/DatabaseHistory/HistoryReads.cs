@@ -4,7 +4,11 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="Reader">Unique for each read.</param>
 /// <param name="From">Null ends the read.</param>
 /// <param name="Renewed">The leader's time, in milliseconds since 1970.</param>
-sealed record HistoryRead(string App, string Reader, long? From, long Renewed = 0);
+sealed record HistoryRead(string App, string Reader, long? From, long Renewed = 0)
+{
+    /// <summary>Set for the read of a volume's primary, which lasts as long as this and needs no renewal.</summary>
+    public DatabaseLease? Lease { get; init; }
+}
 
 /// <summary>The leases that keep a history from being shortened under its readers.</summary>
 static class HistoryReads
@@ -15,6 +19,8 @@ static class HistoryReads
 
     public static void Set(TableTransaction tx, HistoryRead read)
     {
+        if (read.Lease is { } lease)
+            AppLeases.Require(tx, lease.Serial, lease.Token);
         var prefix = PrefixOf(DatabaseRows.Require(tx, read.App).Id);
         foreach (var expired in tx.All<HistoryRead>(prefix).Where(one => !IsLive(tx, one)))
             tx.Remove(prefix + expired.Reader);
@@ -29,5 +35,12 @@ static class HistoryReads
 
     /// <summary>A lease also ends if the clock that dated it was far ahead.</summary>
     static bool IsLive(TableTransaction tx, HistoryRead read)
-        => Math.Abs(tx.Now - read.Renewed) < Lease.TotalMilliseconds;
+        => read.Lease is { } held ? IsRunning(tx, held)
+            : Math.Abs(tx.Now - read.Renewed) < Lease.TotalMilliseconds;
+
+    /// <summary>An app that cannot start, as on a full disk, keeps its token but must not hold up a prune. The services
+    /// of a stack run on between its sessions.</summary>
+    static bool IsRunning(TableTransaction tx, DatabaseLease lease) => ProcessRows.Plan(tx, lease.Serial) is { } plan
+        && (plan.Instances.Exists(static one => one is { Generation.HasStack: true, Member: not null })
+            || (AppLeases.IsHeld(tx, lease.Serial, lease.Token) && plan.Primary()?.State != InstanceState.Crashed));
 }

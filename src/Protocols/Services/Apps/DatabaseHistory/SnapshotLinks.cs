@@ -22,7 +22,7 @@ static class SnapshotLinks
     }
 
     /// <summary>The snapshot with objects at which a restore of a sequence begins; null if it has expired.</summary>
-    static SnapshotRow? BaseOf(List<SnapshotRow> snapshots, long? sequence)
+    public static SnapshotRow? BaseOf(List<SnapshotRow> snapshots, long? sequence)
     {
         SnapshotRow? found = null;
         for (; sequence is not null; sequence = found?.Source)

@@ -9,6 +9,9 @@ sealed record DatabaseSummary(DatabaseRow Database, long Earliest, bool HasApp, 
 {
     /// <summary>Null from a leader of 0.5.0.</summary>
     public SnapshotRow? Newest { get; init; }
+
+    /// <summary>Whether snapshots may share objects.</summary>
+    public bool CanShare { get; init; }
 }
 
 sealed record BeginSnapshotRequest(DatabaseLease Lease, long Sequence);
@@ -26,6 +29,8 @@ sealed record ReplaceRequest(string App, DatabaseDeletion Import, DatabaseImage 
 
     /// <summary>Only for <see cref="DatabaseToolCalls.Link"/>.</summary>
     public long? Source { get; init; }
+
+    public SharedContent? Shared { get; init; }
 }
 
 /// <param name="Revision">That of the app once its primary is fenced; null if it has no app.</param>
@@ -97,6 +102,9 @@ static class DatabaseToolCalls
     /// <summary>Trims some histories. Returns <see cref="DatabaseGarbage"/>.</summary>
     public static Call Collect(string? from) => Named(nameof(Collect), from);
 
+    /// <summary>Returns the <see cref="KeptObjects"/> of a claimed deletion's database.</summary>
+    public static Call Kept(DatabaseDeletion deletion) => Of(nameof(Kept), deletion);
+
     public static Call Deleted(DatabaseDeletion deletion) => Of(nameof(Deleted), deletion);
 
     public static T Read<T>(Answer answer) => DatabaseToolJson.Default.Decode<T>(answer);
@@ -117,6 +125,7 @@ static class DatabaseToolCalls
 [JsonSerializable(typeof(BranchRequest))]
 [JsonSerializable(typeof(DatabaseGarbage))]
 [JsonSerializable(typeof(BranchHold))]
+[JsonSerializable(typeof(KeptObjects))]
 [JsonSerializable(typeof(CompactRequest))]
 [JsonSerializable(typeof(HistoryRead))]
 [JsonSerializable(typeof(BeginSnapshotRequest))]

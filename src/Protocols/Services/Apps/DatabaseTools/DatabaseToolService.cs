@@ -31,6 +31,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         nameof(DatabaseToolCalls.Compact) => Reply(Compact(Request<CompactRequest>())),
         nameof(DatabaseToolCalls.Prune) => Reply(Prune(Request<RestorePlan>())),
         nameof(DatabaseToolCalls.Collect) => Reply(new DatabaseGarbage(DatabaseDeletions.Claim(tx), Trim())),
+        nameof(DatabaseToolCalls.Kept) => Reply(KeptObjects.Of(tx, Request<DatabaseDeletion>().Database)),
         nameof(DatabaseToolCalls.Abandon) => Apply<DatabaseDeletion>(DatabaseDeletions.Abandon),
         nameof(DatabaseToolCalls.Deleted) => Apply<DatabaseDeletion>(DatabaseDeletions.Remove),
         nameof(DatabaseToolCalls.SetRead) => Apply<HistoryRead>(HistoryReads.Set),
@@ -56,8 +57,12 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
     DatabaseSummary SummaryOf(DatabaseRow database)
     {
         var (snapshots, app) = (SnapshotsOf(database).ToList(), ManifestOf(database.App));
-        var size = HistorySize.Of(database, snapshots, app).Within(tx.Disks, database, ExpiredBytes);
-        return new(database, snapshots[0].ValidFrom.Time, app is not null, size) { Newest = snapshots[^1] };
+        var size = HistorySize.Of(database, snapshots, app).Within(tx.Disks, database, ExpiredBytes, snapshots[^1]);
+        return new(database, snapshots[0].ValidFrom.Time, app is not null, size)
+        {
+            Newest = snapshots[^1],
+            CanShare = DatabaseRows.CanShare(tx, snapshots[^1]),
+        };
     }
 
     DatabaseSummaryPage List()
@@ -108,7 +113,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
             ProcessRollouts.Reload(tx, app);
         // The replaced content keeps a millisecond of its own, so that it can be restored.
         var before = database with { Head = database.Head with { Time = database.Head.Time + 1 } };
-        return DatabaseRows.Replace(tx, before, request.Image, request.Objects, request.Source).Head;
+        return DatabaseRows.Replace(tx, before, request.Image, request.Objects, request.Source, request.Shared).Head;
     }
 
     DatabaseRow Compact(CompactRequest request)
@@ -128,7 +133,8 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         var database = DatabaseRows.Require(tx, app);
         if (database.Id != id)
             throw new Refusal(AppCalls.Conflict, $"the data of '{app}' was deleted meanwhile");
-        if (HistoryReads.AnyBefore(tx, id, plan.Snapshot))
+        var firstKept = SnapshotLinks.BaseOf([.. SnapshotsOf(database)], plan.Snapshot.Source) ?? plan.Snapshot;
+        if (HistoryReads.AnyBefore(tx, id, firstKept))
             return new([], Next: app, IsInUse: true);
         if (DatabaseRetention.Prune(tx, database, plan.Snapshot))
             return new([], Next: app);
@@ -195,7 +201,8 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
             ClockSteps.Add(tx, id, step);
         var cost = snapshot.ReplayCost + point.Segments.Sum(one => one.Bytes + DatabaseLimits.ObjectCost);
         DatabaseRows.Save(tx, new(name, id, point.Head, ReplayCost: cost) { LogBytes = snapshot.LogBytes });
-        BranchHolds.Add(tx, new(id, origin.Id, from, point.Segments is [.., var last] ? last.Last : from, fork));
+        BranchHolds.Add(tx, new(id, origin.Id, from, point.Segments is [.., var last] ? last.Last : from, fork),
+            snapshot);
     }
 
     /// <returns>The database at which to continue.</returns>

@@ -24,6 +24,15 @@ sealed record RestorePlan(DatabaseRow Database, SnapshotRow Snapshot, long RowBy
 {
     /// <summary>Those of the whole history; null if there are none.</summary>
     public IReadOnlyList<ClockStep>? ClockSteps { get; init; }
+
+    /// <summary>The sequence of the oldest snapshot; null until snapshots may share objects.</summary>
+    public long? SharesFrom { get; init; }
+
+    /// <summary>An estimate of the disk space that a restore takes; null if it needs all content.</summary>
+    public long? CopyBytes { get; init; }
+
+    /// <summary>Whether a working copy may have content that the history has lost.</summary>
+    public bool HasDamage => Database.DamagedUpTo is not null || Snapshot.Shared?.LostFiles is not null;
 }
 
 /// <summary>The next part of a log: segments if there are any, otherwise concatenated batch rows.</summary>

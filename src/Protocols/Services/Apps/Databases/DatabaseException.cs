@@ -55,7 +55,7 @@ sealed class DatabaseException(
 
     bool IsOfVolume => kind == ImageKind.Volume;
 
-    bool MayBeTemporary { get; init; }
+    public bool MayBeTemporary { get; private init; }
 
     public static DatabaseException From(Exception cause) => cause switch
     {
@@ -75,6 +75,8 @@ sealed class DatabaseException(
 
     public static DatabaseException Damaged(string cause) => new(DatabaseFault.Damaged, terms
         => $"the {terms.Noun}'s history is damaged: {cause}; go back with `{terms.Command} restore`, or import a copy");
+
+    public static DatabaseException Missing(string key) => Damaged($"the object {AppNames.Bucket}/{key} is missing");
 
     /// <summary>The nodes guard their working copies even if the block may return. The user is then not told that it
     /// is damaged, since going back would discard writes.</summary>

@@ -38,6 +38,9 @@ static class DatabaseLimits
     /// <summary>A primary gives up after waiting this long for the network without any progress.</summary>
     public static readonly TimeSpan StallMax = TimeSpan.FromSeconds(15);
 
+    /// <summary>The same while its app is running, which a short loss of the majority then only pauses.</summary>
+    public static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(1);
+
     public static bool IsPageSize(long bytes) => bytes is >= 512 and <= 65_536 && long.IsPow2(bytes);
 
     /// <returns>Null below 80% of the limit.</returns>

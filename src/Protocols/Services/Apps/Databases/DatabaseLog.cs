@@ -87,7 +87,8 @@ static class DatabaseLog
     static RestorePlan Locate(TableTransaction tx, LocateRequest request)
     {
         var database = DatabaseRows.Require(tx, request.App);
-        var earliest = DatabaseRows.Snapshots(tx, database.Id).First().ValidFrom;
+        var oldest = DatabaseRows.Snapshots(tx, database.Id).First();
+        var earliest = oldest.ValidFrom;
         var snapshot = DatabaseRows.SnapshotFor(tx, database.Id, request.Target)
             ?? throw new Refusal(DatabaseCalls.TooEarly, $"the history of '{request.App}' begins at "
                 + $"{Labels.Time(earliest.Time)}, with position {earliest.Sequence}; choose a later time");
@@ -95,16 +96,35 @@ static class DatabaseLog
         return new(database, snapshot, tx.Rows.BytesUnder(DatabaseRows.BatchPrefix(database.Id)))
         {
             ClockSteps = steps.Count > 0 ? steps : null,
+            SharesFrom = DatabaseRows.CanShare(tx, snapshot) ? oldest.Position.Sequence : null,
+            CopyBytes = CopyBytesOf(tx, database, snapshot),
         };
     }
 
-    /// <summary>Damage before the newest snapshot does not endanger the current data.</summary>
+    /// <summary>After a manifest, a restore writes only what the log up to the next snapshot has.</summary>
+    static long? CopyBytesOf(TableTransaction tx, DatabaseRow database, SnapshotRow snapshot)
+    {
+        var linked = snapshot.Source is null ? null : DatabaseRows.SnapshotFor(tx, database.Id, new(snapshot.Source));
+        var before = linked is null ? null : CopyBytesOf(tx, database, linked);
+        if (snapshot.Shared is null && before is null)
+            return null;
+        var next = tx.Rows
+            .Under(DatabaseRows.SnapshotPrefix(database.Id), TableTransaction.Sorted(snapshot.Position.Sequence + 1))
+            .Select(tx.Read<SnapshotRow>).FirstOrDefault() ?? database.SnapshotOf(ChunkObjects.None);
+        return (before ?? 0) + Math.Clamp(next.ReplayCost - snapshot.ReplayCost, 0, next.Position.Image.Bytes);
+    }
+
+    /// <summary>Damage before the newest snapshot endangers the current data only if that shares objects. Those of an
+    /// expired snapshot may just have been deleted.</summary>
     static DatabaseRow ReportDamage(TableTransaction tx, RestorePlan plan)
     {
         var database = DatabaseRows.Require(tx, plan.Database.App);
-        if (database.Id == plan.Database.Id && database.DamagedUpTo is null
-            && DatabaseRows.SnapshotFor(tx, database.Id, new()) == plan.Snapshot)
-            DatabaseRows.Save(tx, database = database with { DamagedUpTo = plan.Database.Head.Sequence });
+        var newest = DatabaseRows.SnapshotFor(tx, database.Id, new())!;
+        var isInherited = newest.InheritsDamage
+            && tx.Rows[DatabaseRows.SnapshotKey(database.Id, plan.Snapshot.Position.Sequence)] is not null;
+        var upTo = Math.Max(plan.Database.Head.Sequence, newest.Position.Sequence);
+        if (database.Id == plan.Database.Id && database.DamagedUpTo is null && (newest == plan.Snapshot || isInherited))
+            DatabaseRows.Save(tx, database = database with { DamagedUpTo = upTo });
         return database;
     }
 

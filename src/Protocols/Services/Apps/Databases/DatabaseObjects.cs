@@ -11,6 +11,8 @@ static class DatabaseObjects
 
     public static string PrefixOf(long id) => $"{Prefix}{TableTransaction.Sorted(id)}/";
 
+    public static bool IsOf(long id, string key) => key.StartsWith(PrefixOf(id), StringComparison.Ordinal);
+
     public static string Upload(long id, string kind, long sequence, long token, ReadOnlySpan<byte> nonce)
         => Upload(id, kind, sequence, token, Convert.ToHexStringLower(nonce));
 

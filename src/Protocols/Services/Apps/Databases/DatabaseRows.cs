@@ -66,8 +66,27 @@ sealed record SnapshotRow(DatabasePosition Position, ChunkObjects Objects, long 
     /// <summary>When a snapshot of an earlier position was committed; 0 if that is not recorded.</summary>
     public long StoredAt { get; init; }
 
+    /// <summary>Set if its objects are a manifest.</summary>
+    public SharedContent? Shared { get; init; }
+
     /// <summary>The first position that can be restored from it.</summary>
     public DatabasePosition ValidFrom => End ?? Position;
+
+    /// <summary>Whether it names earlier objects without having read them, and so has any damage that they have.
+    /// </summary>
+    public bool InheritsDamage => Shared is { Base: not null, IsRepair: false };
+
+    /// <summary>The stored size of what was uploaded for it.</summary>
+    public long OwnBytes => Objects.Bytes + (Shared is null ? 0 : Shared.NewBytes + Shared.List.Bytes);
+
+    /// <summary>The stored size of the earlier objects that it names.</summary>
+    public long EarlierBytes => Shared?.EarlierBytes ?? 0;
+
+    /// <summary>An estimate of what the app changes between two snapshots; null if each has all content.</summary>
+    public long? WorkingBytes => Shared is null ? null : End is null ? Objects.Bytes : OwnBytes;
+
+    /// <summary>Null for the first snapshot of a branch, which lists only objects of its origin.</summary>
+    public ChunkObjects? ListIn(long id) => DatabaseObjects.IsOf(id, Objects.Prefix) ? Shared?.List : null;
 }
 
 /// <summary>An object with batches. Only those from <paramref name="First"/> to <paramref name="Last"/> count, so a
@@ -104,14 +123,19 @@ static class DatabaseRows
 
     /// <summary>Gives a database new content and keeps its history. The caller must revoke the lease.</summary>
     public static DatabaseRow Replace(
-        TableTransaction tx, DatabaseRow database, DatabaseImage image, ChunkObjects objects, long? source = null)
+        TableTransaction tx, DatabaseRow database, DatabaseImage image, ChunkObjects objects, long? source = null,
+        SharedContent? shared = null)
     {
+        RequireBase(tx, database.Id, shared);
         if (image.IsVolume)
             tx.RequireLevel(ChainLevel.Resilience, "a volume");
         else if (database.Head.Image.IsVolume)
             throw new Refusal(Refusal.Invalid, $"the database of '{database.App}' is now in its volume; try again");
-        database = database with { Head = Next(tx, database, image), DamagedUpTo = null };
-        tx.Put(SnapshotKey(database.Id, database.Head.Sequence), database.SnapshotOf(objects) with { Source = source });
+        var head = Next(tx, database, image);
+        var inheritsDamage = shared is { Base: not null, IsRepair: false } && database.DamagedUpTo is not null;
+        database = database with { Head = head, DamagedUpTo = inheritsDamage ? head.Sequence : null };
+        tx.Put(SnapshotKey(database.Id, database.Head.Sequence),
+            database.SnapshotOf(objects) with { Source = source, Shared = shared });
         Save(tx, database);
         return database;
     }
@@ -127,13 +151,22 @@ static class DatabaseRows
         var sequence = snapshot.Position.Sequence;
         if (!LacksSnapshot(tx, database.Id, sequence))
             return database;
+        RequireBase(tx, database.Id, snapshot.Shared);
         // A member of 0.5.0 would drop the time from the plan with which it reports damage.
         tx.Put(SnapshotKey(database.Id, sequence),
             tx.Level >= ChainLevel.Longevity ? snapshot with { StoredAt = tx.Now } : snapshot);
         if (sequence > database.DamagedUpTo)
-            Save(tx, database = database with { DamagedUpTo = null });
+            Save(tx, database = database with { DamagedUpTo = snapshot.InheritsDamage ? sequence : null });
         return database;
     }
+
+    /// <summary>An estimate of the disk space without which a member cannot run an app.</summary>
+    public static long WorkingBytesOf(TableTransaction tx, string app) => Find(tx, app) is not { } database ? 0
+        : Math.Min(database.Head.Image.Bytes, SnapshotFor(tx, database.Id, new())?.WorkingBytes ?? long.MaxValue);
+
+    /// <summary>A collector of 0.5.0 deletes by range, and would not spare shared objects.</summary>
+    public static bool CanShare(TableTransaction tx, SnapshotRow snapshot)
+        => tx.Level >= ChainLevel.Longevity || snapshot.Shared is not null;
 
     public static DatabasePosition Next(TableTransaction tx, DatabaseRow database, DatabaseImage image)
         => new(database.Head.Sequence + 1, ClockSteps.NextTime(tx, database), image);
@@ -158,4 +191,11 @@ static class DatabaseRows
     public static string SegmentKey(long id, long last) => SegmentPrefix(id) + TableTransaction.Sorted(last);
 
     public static string SnapshotKey(long id, long sequence) => SnapshotPrefix(id) + TableTransaction.Sorted(sequence);
+
+    /// <summary>Once the base has expired, a collector may be deleting objects that the new snapshot names.</summary>
+    static void RequireBase(TableTransaction tx, long id, SharedContent? shared)
+    {
+        if (shared?.Base is { } sequence && tx.Rows[SnapshotKey(id, sequence)] is null)
+            throw new Refusal(AppCalls.Conflict, "the history that it builds on has just expired; try again");
+    }
 }

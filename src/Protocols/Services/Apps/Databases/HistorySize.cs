@@ -14,18 +14,21 @@ readonly record struct HistorySize(long Bytes, long Limit)
         // A leader of version 0.4.0 resets the database's count.
         var log = Math.Max(0, database.LogBytes - snapshots[0].LogBytes);
         var limit = app?.Limits.HistoryBytes ?? Math.Max(LimitMin, LimitFactor * largest);
-        return new(log + snapshots.Sum(static one => one.Objects.Bytes), limit);
+        var bytes = snapshots[0].EarlierBytes + log + snapshots.Sum(static one => one.OwnBytes);
+        // A restored state can name objects that the oldest snapshot no longer does.
+        return new(Math.Max(bytes, snapshots.Max(static one => one.OwnBytes + one.EarlierBytes)), limit);
     }
 
     /// <summary>Lowers the limit until each disk has its headroom, and room for the next snapshot. A history may always
     /// take a hundredth of the disk, since deleting less would not help.</summary>
     /// <param name="expiredBytes">What the disks will regain soon.</param>
-    public HistorySize Within(IEnumerable<MemberDisk> disks, DatabaseRow database, long expiredBytes)
+    public HistorySize Within(
+        IEnumerable<MemberDisk> disks, DatabaseRow database, long expiredBytes, SnapshotRow? newest = null)
     {
-        var limit = Limit;
+        var (limit, next) = (Limit, newest?.WorkingBytes ?? database.Head.Image.Bytes);
         foreach (var disk in disks)
         {
-            var wanted = Math.Max(disk.HeadroomBytes, disk.NeededFor(database.Head.Image.Bytes));
+            var wanted = Math.Max(disk.HeadroomBytes, disk.NeededFor(next));
             var least = Math.Max(DatabaseLimits.ReplayCostMin, disk.TotalBytes / DiskShareMin);
             limit = Math.Min(limit, Math.Max(least, Bytes + expiredBytes + disk.SpareBytes - wanted));
         }

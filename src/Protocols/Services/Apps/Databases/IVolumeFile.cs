@@ -11,11 +11,18 @@ interface IVolumeFile : IDatabaseFile
     /// <summary>As of the last call, including changes that have not been read.</summary>
     VolumeState State { get; }
 
+    /// <summary>Null for a copy that always has all of its content.</summary>
+    IVolumePieces? Pieces => null;
+
     /// <summary>Beyond this, writes fail with <c>ENOSPC</c>. It takes effect with the next call.</summary>
     long BytesMax { get; set; }
 
     /// <summary>Called on any thread when writers wait for the next round.</summary>
     Action? OnRoundWanted { get; set; }
+
+    /// <summary>Like <see cref="IDatabaseFile.ReadChangesAsync"/>. While output waits for rounds, they stay small.
+    /// </summary>
+    Task<IPageReader?> ReadRoundAsync(bool hasOutput) => ReadChangesAsync(CheckpointMode.Never);
 
     /// <summary>Loads the last checkpoint. The files may be ahead of it, so replay the log to its head, and verify
     /// only there.</summary>
@@ -70,6 +77,9 @@ interface IVolumeFiles
     /// <summary>Closes the app's previous copy, if it is still open. It does not block.</summary>
     IVolumeFile Open(long serial);
 
+    /// <summary>Whether the disk has content of the app.</summary>
+    bool HasCopy(long serial) => false;
+
     /// <summary>A copy that records no changes, and is deleted when disposed.</summary>
     IVolumeFile OpenTemporary();
 
@@ -89,7 +99,11 @@ readonly record struct VolumeState(long Bytes, long Files, ulong Checksum)
 }
 
 /// <param name="LogId">The <see cref="DatabaseRow.Id"/> that the position belongs to.</param>
-sealed record VolumeCheckpoint(long LogId, DatabasePosition Position);
+sealed record VolumeCheckpoint(long LogId, DatabasePosition Position)
+{
+    /// <summary>Null if the copy has no pieces.</summary>
+    public PieceBase? Base { get; init; }
+}
 
 /// <param name="Prefix">Put before a command, it runs that where the volume is mounted.</param>
 /// <param name="Root">The volume's root for that command. The app controls the links below it.</param>

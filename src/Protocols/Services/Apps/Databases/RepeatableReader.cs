@@ -3,7 +3,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>Keeps the chunks of a round, so that the next session can append them if this one fails to.</summary>
 sealed class RepeatableReader(IPageReader source) : IPageReader
 {
-    const int BytesMax = 2 * DatabaseLimits.ChunkBytes;
+    const int BytesMax = 5 * DatabaseLimits.ChunkBytes;
 
     readonly List<byte[]> _chunks = [];
     long _bytes;

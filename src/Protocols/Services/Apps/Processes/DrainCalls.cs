@@ -18,13 +18,20 @@ static class DrainCalls
 
     public static Call Resume(Bytes32 member) => Of(nameof(Resume), new(member, [], []));
 
+    /// <summary>Moves one app or standby to the member. Repeat it until no move is left.</summary>
+    public static Call Rebalance(DrainRequest request) => Of(nameof(Rebalance), request);
+
     static Call Of(string action, DrainRequest request)
         => new Call(Service, action, Call.Root, "", ProcessJson.Default.Encode(request)).Idempotent();
 }
 
 /// <param name="Unready">Members that may answer the leader, but cannot serve.</param>
 /// <param name="Earlier">From the previous response. A blocked app is not tried again.</param>
-sealed record DrainRequest(Bytes32 Member, IReadOnlyList<Bytes32> Unready, IReadOnlyList<AppMove> Earlier);
+sealed record DrainRequest(Bytes32 Member, IReadOnlyList<Bytes32> Unready, IReadOnlyList<AppMove> Earlier)
+{
+    /// <summary>The apps that a rebalancing has already tried to move.</summary>
+    public IReadOnlyList<string>? Tried { get; init; }
+}
 
 /// <param name="Apps">The number of apps with instances on the member.</param>
 sealed record DrainState(bool IsDrained, int Apps, IReadOnlyList<AppMove> Moves);

@@ -16,6 +16,9 @@ enum DrainStep
 
     /// <summary>No other member takes it.</summary>
     Blocked,
+
+    /// <summary>In a rebalancing: only its standby moves.</summary>
+    MovesStandby,
 }
 
 /// <summary>How apps leave a member that keeps running. A drained member gets only what no other one takes.</summary>

@@ -3,8 +3,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Chooses the member for an instance by rendezvous hashing. Only a member knows its runtimes and free memory,
-/// so one that cannot run the instance declines it, and the next in the order is asked.</summary>
+/// <summary>Chooses the member for an instance: the one with the fewest apps, and among equals by rendezvous hashing.
+/// Only a member knows its runtimes and free memory, so one that cannot run the instance declines it, and the next in
+/// the order is asked.</summary>
 static class InstancePlacement
 {
     /// <summary>A member that has declined an instance is not asked again for this long.</summary>
@@ -37,7 +38,7 @@ static class InstancePlacement
             let isStandby = member == plan.Standby?.Member
             let isPreferred = instance.OwnsLog && member == members.Preferred
             orderby isLastResort, isDrained, load, hasFiles descending, isStandby descending, isPreferred descending,
-                RankOf(member, app, instance.Type)
+                members.AppsOn(member), RankOf(member, app, instance.Type)
             select (Bytes32?)member).FirstOrDefault();
     }
 

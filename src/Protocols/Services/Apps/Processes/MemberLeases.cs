@@ -39,6 +39,14 @@ static class MemberLeases
             Grant(tx, member);
     }
 
+    /// <summary>Makes the alarm of one of <see cref="MemberReach.Ended"/> due, unless they have no instances.
+    /// </summary>
+    public static void WakeEnded(TableTransaction tx, IEnumerable<Bytes32> ended)
+    {
+        foreach (var member in ended.Where(one => HasInstances(tx, one) && HasEnded(tx, one)).Take(1))
+            tx.SetAlarm(0, Alarm, $"{member}");
+    }
+
     /// <summary>Handles the member's alarm, which stays set for as long as it has a lease.</summary>
     /// <returns>If the lease has expired, the serial of the next app whose instances must move.</returns>
     public static long? NextExpired(TableTransaction tx, Bytes32 member)
@@ -49,8 +57,11 @@ static class MemberLeases
             return null;
         }
         var left = tx.Get<LeaseGrant>(Prefix + member)!.MillisecondsLeft(tx);
+        // A leader that was frozen has not heard from anybody yet.
+        var graceMs = !HasMajority(tx) ? DatabaseLimits.PauseMax.TotalMilliseconds
+            : tx.Members.Reachable.Contains(member) ? GraceMs : 0;
         // More than the full time is left only in a restored account, whose terms have started over.
-        var isHeld = left <= Seconds * 1_000 && left > (tx.Members.Reachable.Contains(member) ? -GraceMs : 0);
+        var isHeld = left <= Seconds * 1_000 && left > -graceMs && !HasEnded(tx, member);
         tx.SetAlarm(tx.Now + (isHeld ? Math.Max(left, RecheckMs) : 0), Alarm, $"{member}");
         return isHeld ? null : TableTransaction.NumberAt(app.Key, ^12);
     }
@@ -63,6 +74,16 @@ static class MemberLeases
     /// <summary>The serials of the apps that have instances on a member.</summary>
     public static List<long> Apps(TableTransaction tx, Bytes32 member)
         => [.. tx.Rows.Under(AppsOf(member)).Select(row => TableTransaction.NumberAt(row.Key, ^12))];
+
+    /// <summary>The plans of the apps that have instances anywhere.</summary>
+    public static IEnumerable<ProcessPlan> Plans(TableTransaction tx, long except = 0) => tx.Rows.Under(AppsPrefix)
+        .Select(static row => TableTransaction.NumberAt(row.Key, ^12)).Except([except])
+        .Select(serial => ProcessRows.Plan(tx, serial)).OfType<ProcessPlan>();
+
+    static bool HasMajority(TableTransaction tx) => 2 * tx.Members.Reachable.Count > tx.Members.Count;
+
+    static bool HasEnded(TableTransaction tx, Bytes32 member)
+        => tx.Members.Ended.Contains(member) && !tx.Members.Reachable.Contains(member) && HasMajority(tx);
 
     static string AppsOf(Bytes32 member) => $"{AppsPrefix}{member}/";
 }

@@ -23,7 +23,7 @@ static class StandbyRules
     /// <summary>A member that cannot be the standby is not asked again for this long.</summary>
     public const int DeclineMs = 600_000;
 
-    /// <summary>A new standby downloads the whole volume, so one that only restarts keeps its role.</summary>
+    /// <summary>A new standby begins with an empty cache, so one that only restarts keeps its role.</summary>
     const int AbsenceMs = 120_000;
 
     public static VolumeRole RoleOf(Bytes32 member, ProcessPlan plan)
@@ -60,7 +60,9 @@ static class StandbyRules
         return (
             from member in inputs.Members.Reachable.Except(excluded)
             let rank = InstancePlacement.RankOf(member, inputs.App, AppProcess.WebType)
-            orderby earlier.Contains(member) descending, rank
+            let others = inputs.Members.StandsInFor(member).ToList()
+            // The apps of a failed member should not all move to the same one.
+            orderby earlier.Contains(member) descending, others.Count(plan.LastMembers.Contains), others.Count, rank
             select new Standby(member)).FirstOrDefault();
     }
 }

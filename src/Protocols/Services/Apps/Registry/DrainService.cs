@@ -28,6 +28,7 @@ sealed class DrainService(TableTransaction tx, Input input)
             nameof(DrainCalls.Begin) => Begin(),
             nameof(DrainCalls.Advance) => IsDrained ? Advance() : [],
             nameof(DrainCalls.Resume) => Resume(),
+            nameof(DrainCalls.Rebalance) => Rebalance() is { } move ? [move] : [],
             _ => throw Refusal.UnknownAction(action),
         };
         return ProcessJson.Default.ToOutput(new DrainState(IsDrained, MemberLeases.Apps(tx, Member).Count, moves));
@@ -64,6 +65,19 @@ sealed class DrainService(TableTransaction tx, Input input)
                 Retire(app);
         }
         return moves;
+    }
+
+    AppMove? Rebalance()
+    {
+        if (IsDrained || !tx.Members.Reachable.Contains(Member))
+            return null;
+        var rebalancing = new Rebalancing(tx, Member);
+        var current = _request.Earlier switch
+        {
+            [{ Step: DrainStep.Blocked }] or not [_] => null,
+            [var earlier] => rebalancing.Continue(earlier) ?? ArrivalOf(earlier.App),
+        };
+        return current ?? rebalancing.BeginNext(_request.Tried ?? []);
     }
 
     void RequireMajority(MemberReach members)

@@ -170,6 +170,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         {
             Reachable = [.. tx.Members.Reachable.Where(one => one != lost)],
             Drained = DrainRules.Drained(tx),
+            AppsOn = member => MemberLeases.Apps(tx, member).Count(other => other != serial),
+            StandsInFor = member => MemberLeases.Plans(tx, except: serial)
+                .Where(other => other.Standby?.Member == member).SelectMany(static other => other.LastMembers),
         };
         if (members is { AreFarApart: false, Preferred: { } leader } && MemberLeases.HasInstances(tx, leader))
             members = members with { Preferred = null };

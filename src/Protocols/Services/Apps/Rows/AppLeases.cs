@@ -12,9 +12,12 @@ static class AppLeases
     /// <summary>Reads one small row, and needs no clock.</summary>
     public static void Require(TableTransaction tx, long serial, long token)
     {
-        if (token == 0 || tx.Get<long>(KeyOf(serial)) != token)
+        if (!IsHeld(tx, serial, token))
             throw new Refusal(Fenced, "this node no longer holds the lease of the app's data");
     }
+
+    public static bool IsHeld(TableTransaction tx, long serial, long token)
+        => token != 0 && tx.Get<long>(KeyOf(serial)) == token;
 
     /// <returns>A token that is higher than all earlier ones, which it revokes.</returns>
     public static long Grant(TableTransaction tx, long serial)

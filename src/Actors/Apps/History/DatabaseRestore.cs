@@ -47,10 +47,14 @@ sealed class DatabaseRestore
 
     /// <summary>Reads every object that the newest state needs. The object store verifies their blocks.</summary>
     /// <returns>The plan that is intact.</returns>
-    public static async Task<RestorePlan> VerifyAsync(DatabaseStore store, string app)
+    public static async Task<RestorePlan> VerifyAsync(
+        DatabaseStore store, string app, SharedCheck check = SharedCheck.Content)
     {
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, new()));
         await VerifyAsync(store, plan, new());
+        // The scrub's finding may be in an object that exists.
+        var isSuspect = check == SharedCheck.Existence && plan.Database.DamagedUpTo is not null;
+        await SharedObjects.VerifyAsync(store, plan, isSuspect ? SharedCheck.Content : check);
         return plan;
     }
 

@@ -12,7 +12,7 @@ sealed class HistoryUndo(DatabaseStore store, string app)
     {
         try
         {
-            await DatabaseRestore.VerifyAsync(store, app);
+            await DatabaseRestore.VerifyAsync(store, app, SharedCheck.Existence);
             return true;
         }
         catch (Refusal neverStarted) when (neverStarted.Code == DatabaseRows.NoSuchDatabase)
@@ -36,6 +36,7 @@ sealed class HistoryUndo(DatabaseStore store, string app)
     {
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, new(sequence)));
         var source = await DatabaseRestore.VerifyAsync(store, plan, new(sequence));
+        await SharedObjects.VerifyAsync(store, plan, plan.HasDamage ? SharedCheck.Content : SharedCheck.Existence);
         var import = await store.CallToolAsync<DatabaseDeletion>(DatabaseToolCalls.BeginImport(app));
         try
         {

@@ -33,6 +33,12 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         }
     }
 
+    /// <summary>How long requests are repeated without any progress.</summary>
+    public TimeSpan StallMax { get; set; } = DatabaseLimits.StallMax;
+
+    /// <summary>Cancels the next request, like the token.</summary>
+    public Func<bool>? IsUnwanted { get; init; }
+
     TimeSpan Now => _system.Scheduler.MonotonicClock;
 
     /// <param name="call">One of <see cref="DatabaseCalls"/>.</param>
@@ -55,15 +61,42 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
 
     public Task DelayAsync(TimeSpan time) => _system.Delay(time);
 
-    /// <summary>Deletes the objects that a deletion names, and then the deletion.</summary>
-    /// <returns>Their size.</returns>
-    public async Task<long> DeleteAsync(DatabaseDeletion deletion)
+    public void ThrowIfCancelled()
+    {
+        cancel.ThrowIfCancellationRequested();
+        if (IsUnwanted?.Invoke() == true)
+            throw new OperationCanceledException();
+    }
+
+    public async Task RunAsync(Call call) => await RetryAsync(async () => (await _table.AskAsync(call, cancel)).Open());
+
+    /// <summary>For <see cref="IVolumePieces.Source"/>. It belongs to the node, since a copy outlives its users.
+    /// </summary>
+    public Task<ReadOnlyMemory<byte>> FetchAsync(string key) => Background.OfNode(_system).RunAsync(
+        () => new DatabaseStore(os, objects, Background.Stopping) { StallMax = DatabaseLimits.PauseMax }
+            .GetAsync(key, static size => GC.AllocateUninitializedArray<byte>(size)));
+
+    public Task<IReadOnlyList<AppObjectInfo>> ListAsync(string prefix, string after)
+        => RetryAsync(() => objects.ListAsync(IAppObjects.Root, AppNames.Bucket, prefix, after, cancel));
+
+    /// <returns>The size of the deleted objects.</returns>
+    public async Task<long> DeleteAsync(ObjectRange range, Func<string, bool> isKept)
     {
         var bytes = 0L;
-        foreach (var range in deletion.Ranges())
-            bytes += await DeleteAsync(range);
-        await RetryAsync(async () => (await _table.AskAsync(DatabaseToolCalls.Deleted(deletion), cancel)).Open());
+        for (var after = range.After; after is not null;)
+        {
+            var page = (await ListAsync(range.Prefix, after)).Where(one => range.Contains(one.Key)).ToList();
+            var garbage = page.FindAll(one => !isKept(one.Key));
+            await DeleteAsync(garbage.Select(static one => one.Key));
+            (bytes, after) = (bytes + garbage.Sum(static one => one.Size), page.LastOrDefault()?.Key);
+        }
         return bytes;
+    }
+
+    public async Task DeleteAsync(IEnumerable<string> keys)
+    {
+        foreach (var some in keys.Chunk(DownloadsMax))
+            await Task.WhenAll(some.Select(DeleteAsync));
     }
 
     public Task PutAsync(string key, ReadOnlyMemory<byte> content) => RetryAsync(
@@ -81,7 +114,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         catch (Refusal refusal) when (DatabaseException.From(refusal).Fault == DatabaseFault.NoSpace)
         {
             // No row refers to these chunks, and they would keep the disk full.
-            await DeleteAsync(ObjectRange.Under(prefix));
+            await DeleteAsync(ObjectRange.Under(prefix), static _ => false);
             throw;
         }
     }
@@ -109,8 +142,10 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
     /// <summary>Passes on the contents of objects in order, while the next ones are being fetched.</summary>
     /// <param name="consume">Must not keep the content. Its buffer is reused, since large arrays cause full garbage
     /// collections.</param>
+    /// <param name="tolerates">If it accepts the damage of an object, that is passed on as empty.</param>
     public async Task DownloadAsync<T>(
-        IEnumerable<T> items, Func<T, string> keyOf, Func<T, ReadOnlyMemory<byte>, Task> consume)
+        IEnumerable<T> items, Func<T, string> keyOf, Func<T, ReadOnlyMemory<byte>, Task> consume,
+        Func<DatabaseException, bool>? tolerates = null)
     {
         var running = new Queue<(T Item, Task<ReadOnlyMemory<byte>> Content)>();
         var buffers = new byte[]?[DownloadsMax];
@@ -118,7 +153,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         {
             foreach (var (index, item) in items.Index())
             {
-                running.Enqueue((item, GetAsync(keyOf(item), size => Reuse(ref buffers[index % DownloadsMax], size))));
+                running.Enqueue((item, ReadAsync(keyOf(item), index % DownloadsMax)));
                 if (running.Count == DownloadsMax)
                     await ConsumeNextAsync();
             }
@@ -128,6 +163,18 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         finally
         {
             await Task.WhenAll(running.Select(static one => one.Content));
+        }
+
+        async Task<ReadOnlyMemory<byte>> ReadAsync(string key, int buffer)
+        {
+            try
+            {
+                return await GetAsync(key, size => Reuse(ref buffers[buffer], size));
+            }
+            catch (DatabaseException damage) when (tolerates?.Invoke(damage) == true)
+            {
+                return default;
+            }
         }
 
         async Task ConsumeNextAsync()
@@ -146,7 +193,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         {
             var found = await RetryAsync(() => objects.GetAsync(
                 IAppObjects.Root, AppNames.Bucket, key, DatabaseLimits.ObjectBytesMax, cancel, allocate));
-            return found?.Content ?? throw DatabaseException.Damaged($"the object {AppNames.Bucket}/{key} is missing");
+            return found?.Content ?? throw DatabaseException.Missing(key);
         }
         catch (Refusal lost) when (lost.Code == IAppObjects.Unreadable)
         {
@@ -154,25 +201,10 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         }
     }
 
-    async Task<long> DeleteAsync(ObjectRange range)
+    Task<bool> DeleteAsync(string key) => RetryAsync(async () =>
     {
-        var bytes = 0L;
-        for (var after = range.After; after is not null;)
-        {
-            var page = await RetryAsync(
-                () => objects.ListAsync(IAppObjects.Root, AppNames.Bucket, range.Prefix, after, cancel));
-            var garbage = page.Where(one => range.Contains(one.Key)).ToList();
-            foreach (var some in garbage.Chunk(DownloadsMax))
-                bytes += (await Task.WhenAll(some.Select(DeleteAsync))).Sum();
-            after = garbage.LastOrDefault()?.Key;
-        }
-        return bytes;
-    }
-
-    Task<long> DeleteAsync(AppObjectInfo garbage) => RetryAsync(async () =>
-    {
-        await objects.DeleteAsync(IAppObjects.Root, AppNames.Bucket, garbage.Key, cancel);
-        return garbage.Size;
+        await objects.DeleteAsync(IAppObjects.Root, AppNames.Bucket, key, cancel);
+        return true;
     });
 
     async Task<T> RetryAsync<T>(Func<Task<T>> request)
@@ -183,13 +215,13 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         {
             while (true)
             {
-                cancel.ThrowIfCancellationRequested();
+                ThrowIfCancelled();
                 try
                 {
                     return await request();
                 }
                 catch (Refusal refusal) when (
-                    refusal.Code == Refusal.Unavailable && StalledFor + (3 * Pause) < DatabaseLimits.StallMax)
+                    refusal.Code == Refusal.Unavailable && StalledFor + (3 * Pause) < StallMax)
                 {
                     await _system.Delay(Pause);
                 }

@@ -1,0 +1,159 @@
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Keeps the pieces of one copy in step with the history. Each piece names an object that its
+/// <see cref="Base"/> lists, or one of the history after that. Call one method at a time.</summary>
+sealed class PieceUpkeep(IVolumePieces pieces)
+{
+    int _reported;
+    bool _hasSkipped;
+
+    public IVolumePieces Pieces => pieces;
+
+    /// <summary>Null while the copy has no pieces.</summary>
+    public PieceBase? Base { get; set; }
+
+    /// <summary>Whether it needs an object that the history no longer has. Only a restore helps then.</summary>
+    public bool IsStale { get; private set; }
+
+    public bool HasNewDamage => _hasSkipped || pieces.Usage.Damaged > _reported;
+
+    /// <summary>Lets a copy fetch objects.</summary>
+    /// <returns>Null if it has no pieces.</returns>
+    public static PieceUpkeep? For(IVolumeFile file, DatabaseStore store)
+    {
+        file.Pieces?.Source = store.FetchAsync;
+        return file.Pieces is { } pieces ? new(pieces) : null;
+    }
+
+    public void OnEmptied() => (Base, IsStale, _reported) = (null, false, 0);
+
+    public async Task OnRestoredAsync(DatabaseStore store, RestorePlan plan)
+    {
+        var root = (await SharedObjects.RootOfAsync(store, plan)).Position.Sequence;
+        Base = new(root, IsAdopted: true, IndexedTo: root);
+    }
+
+    /// <summary>Moves to the plan's snapshot, which the content must have reached, so that the earlier ones may expire.
+    /// What its manifest lacks becomes dirty, as do deleted files that are still open.</summary>
+    public async Task RebaseAsync(DatabaseStore store, RestorePlan plan, long spareBytes)
+    {
+        var root = await SharedObjects.RootOfAsync(store, plan);
+        var sequence = root.Position.Sequence;
+        Base ??= new(sequence, IsAdopted: false, IndexedTo: sequence);
+        if (Base.IsAdopted && Base.Snapshot >= sequence)
+            return;
+        var hasExpired = Base.Snapshot < plan.SharesFrom;
+        if (!await TryAdoptAsync(store, root) && !hasExpired)
+            return;
+        var unlisted = await pieces.SelectAsync(ObjectChoice.Unlisted, sequence);
+        var fits = unlisted.Sum(static one => one.AbsentBytes) <= Math.Max(spareBytes, DiskPolicy.SmallAppBytes);
+        if (!fits && !hasExpired)
+            throw DatabaseException.DiskFull();
+        IsStale = !fits || await ApplyAsync(store, PieceAction.Dissolve, unlisted, waits: !hasExpired) < unlisted.Count;
+        if (!IsStale)
+            Base = new(sequence, IsAdopted: true, Math.Max(sequence, Base.IndexedTo));
+    }
+
+    /// <summary>Reads back the objects that are new to it, and makes pieces of the content that they have.</summary>
+    /// <param name="last">A sequence that the content has reached.</param>
+    public async Task IndexAsync(DatabaseStore store, RestorePlan plan, long last)
+    {
+        var root = await SharedObjects.RootOfAsync(store, plan);
+        var whole = root.Shared is null && root.Position.Sequence == Base!.Snapshot ? root.Objects : ChunkObjects.None;
+        await store.DownloadAsync(whole.Keys().Skip(Base!.IndexedObjects), static key => key, async (key, chunk) =>
+        {
+            await pieces.IndexAsync(key, Base.Snapshot, chunk);
+            Base = Base with { IndexedObjects = Base.IndexedObjects + 1 };
+        }, Skip);
+        while (Base.IndexedTo < last)
+        {
+            var page = await store.CallAsync<LogPage>(DatabaseCalls.Read(plan.Database.Id, Base.IndexedTo));
+            await store.DownloadAsync(page.Segments.TakeWhile(_ => Base.IndexedTo < last), static one => one.Key,
+                (one, rows) => IndexAsync(store, PageBatch.DecodeAll(rows.Span), Math.Min(last, one.Last)), Skip);
+            if (page.Segments is [] && PageBatch.DecodeAll(page.Batches) is var batches)
+                await IndexAsync(store, batches, Math.Min(last, batches.LastOrDefault()?.Position.Sequence ?? last));
+        }
+    }
+
+    public async Task EvictAsync(DatabaseStore store, long bytes)
+    {
+        if (bytes > 0)
+            await ApplyAsync(store, PieceAction.Evict, await pieces.SelectAsync(ObjectChoice.Cold, bytes), waits: true);
+    }
+
+    /// <summary>Reads objects, and makes dirty what the copy still has of the damaged ones. It may run beside the other
+    /// methods, and a snapshot should follow.</summary>
+    /// <returns>How many of them no file has lost anything with.</returns>
+    public async Task<int> CheckAsync(DatabaseStore store, ObjectChoice choice)
+    {
+        var intact = await ApplyAsync(store, PieceAction.Check, await pieces.SelectAsync(choice, 0), waits: false);
+        if (choice == ObjectChoice.All)
+            _reported = pieces.Usage.Damaged;
+        return intact;
+    }
+
+    /// <summary>Makes the rest of mostly unused objects dirty. It may run beside the other methods.</summary>
+    public async Task DissolveSparseAsync(DatabaseStore store, long bytes)
+        => await ApplyAsync(store, PieceAction.Dissolve, await pieces.SelectAsync(ObjectChoice.Sparse, bytes), false);
+
+    /// <summary>The primary then checks all objects, and stores a snapshot.</summary>
+    public async Task ReportDamageAsync(DatabaseStore store, RestorePlan plan)
+    {
+        if (!HasNewDamage)
+            return;
+        var found = pieces.Usage.Damaged;
+        await store.CallAsync<DatabaseRow>(DatabaseCalls.ReportDamage(plan));
+        (_reported, _hasSkipped) = (found, false);
+    }
+
+    bool Skip(DatabaseException damage) => _hasSkipped = true;
+
+    /// <returns>False if the manifest is damaged.</returns>
+    async Task<bool> TryAdoptAsync(DatabaseStore store, SnapshotRow snapshot)
+    {
+        var isIntact = true;
+        await pieces.AdoptAsync(default, isFirst: true, from: 0);
+        var manifest = snapshot.Shared is null ? ChunkObjects.None : snapshot.Objects;
+        await store.DownloadAsync(manifest.Keys(), static key => key, async (_, chunk) =>
+        {
+            isIntact &= !chunk.IsEmpty;
+            for (int? from = 0; isIntact && from is not null; store.ThrowIfCancelled())
+                from = await pieces.AdoptAsync(chunk, isFirst: false, from.Value);
+        }, Skip);
+        return isIntact;
+    }
+
+    async Task IndexAsync(DatabaseStore store, List<PageBatch> batches, long last)
+    {
+        var objects =
+            from batch in batches
+            let sequence = batch.Position.Sequence
+            where sequence > Base!.IndexedTo && sequence <= last
+            from key in batch.Objects.Keys()
+            select (Key: key, Sequence: sequence);
+        await store.DownloadAsync(
+            objects, static one => one.Key, (one, chunk) => pieces.IndexAsync(one.Key, one.Sequence, chunk), Skip);
+        Base = Base! with { IndexedTo = last };
+    }
+
+    /// <param name="waits">Whether it fails at an object that may only be out of reach.</param>
+    async Task<int> ApplyAsync(DatabaseStore store, PieceAction action, List<SelectedObject> objects, bool waits)
+    {
+        var (intact, needed) = (0, new List<string>());
+        foreach (var (key, absentBytes) in objects)
+        {
+            store.ThrowIfCancelled();
+            if (action == PieceAction.Dissolve && absentBytes == 0 && await pieces.ApplyAsync(action, key, default))
+                intact++;
+            else
+                needed.Add(key);
+        }
+        await store.DownloadAsync(needed, static key => key,
+            async (key, chunk) => intact += await pieces.ApplyAsync(action, key, chunk) ? 1 : 0,
+            tolerates: damage => !waits || !damage.MayBeTemporary);
+        return intact;
+    }
+}

@@ -1,0 +1,43 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Restores a tool's copy of a volume without its content, and stores only what has changed in it. The tool
+/// must hold a <see cref="HistoryRead"/> from the one to the other.</summary>
+sealed class TemporaryPieces(IVolumeFile file)
+{
+    PieceUpkeep? _upkeep;
+    (RestorePlan Plan, long Sequence)? _origin;
+
+    /// <inheritdoc cref="SharedUpload.RepackBytes"/>
+    public long RepackBytes { get; set; }
+
+    public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
+    {
+        _upkeep = plan.SharesFrom is null ? null : PieceUpkeep.For(file, store);
+        await file.RestoreAsync(writer => DatabaseRestore.RunAsync(store, plan, new(sequence), writer));
+        _origin = (plan, sequence ?? plan.Database.Head.Sequence);
+    }
+
+    public async Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
+    {
+        var newest = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, new()));
+        _upkeep ??= newest.SharesFrom is null ? null : PieceUpkeep.For(file, store);
+        if (_upkeep is null)
+            return await SnapshotContent.UploadAsync(store, import.Import!, file.ReadSnapshot());
+        if (_origin is var (plan, sequence))
+        {
+            if (plan.Database.Id != import.Database)
+                throw new Refusal(AppCalls.Conflict, $"the data of '{app}' was deleted meanwhile");
+            await _upkeep.OnRestoredAsync(store, plan);
+            await _upkeep.IndexAsync(store, plan, sequence);
+        }
+        var upload = await SharedUpload.BeginAsync(_upkeep) with
+        {
+            IsRepair = newest.Database.DamagedUpTo is not null,
+            RepackBytes = RepackBytes,
+        };
+        return await upload.RunAsync(store, import.Database, import.Import!);
+    }
+}

@@ -1,0 +1,82 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The pieces of a copy of a volume: ranges of files whose content also lies in an object of the history, and
+/// may therefore be absent from the disk. All other content is dirty. The app may run during every call.</summary>
+interface IVolumePieces
+{
+    /// <summary>As of the last call to the copy.</summary>
+    PieceUsage Usage { get; }
+
+    /// <summary>Reads an object for an absent piece. It is null until snapshots may share objects.</summary>
+    Func<string, Task<ReadOnlyMemory<byte>>>? Source { get; set; }
+
+    /// <summary>Makes pieces of the dirty content that this object has too.</summary>
+    /// <param name="sequence">That of its batch or snapshot.</param>
+    Task IndexAsync(string key, long sequence, ReadOnlyMemory<byte> chunk);
+
+    /// <summary>Takes over those pieces of a manifest that match the content.</summary>
+    /// <param name="from">Zero, or the previous result for this chunk.</param>
+    /// <returns>Where to continue; null at the end of the chunk.</returns>
+    Task<int?> AdoptAsync(ReadOnlyMemory<byte> chunk, bool isFirst, int from);
+
+    Task<List<SelectedObject>> SelectAsync(ObjectChoice choice, long bound);
+
+    /// <summary>Checks an object's pieces against it, and then acts on them. If it is damaged, those that are present
+    /// become dirty instead.</summary>
+    /// <param name="chunk">Empty if it cannot be read.</param>
+    /// <returns>False if a file then still depends on a damaged object.</returns>
+    Task<bool> ApplyAsync(PieceAction action, string key, ReadOnlyMemory<byte> chunk);
+
+    /// <summary>Begins a fuzzy snapshot. It leaves what is appended from now on to the log.</summary>
+    Task<ISharedSnapshot> BeginSnapshotAsync();
+}
+
+/// <summary>Read each part to its end, in their order.</summary>
+interface ISharedSnapshot
+{
+    /// <param name="prefix">That under which the part is stored.</param>
+    IPageReader Read(SnapshotPart part, string prefix);
+
+    /// <returns><see cref="SharedContent.LostFiles"/></returns>
+    Task<string?> EndAsync();
+}
+
+enum SnapshotPart { Data, Manifest, List }
+
+enum ObjectChoice
+{
+    All,
+    Lost,
+
+    /// <summary>Neither named by the manifest that was adopted last, nor in the log after the given sequence.</summary>
+    Unlisted,
+
+    /// <summary>Less than half in use, up to the given bytes of content.</summary>
+    Sparse,
+
+    /// <summary>The least recently used, until their present pieces have the given bytes.</summary>
+    Cold,
+}
+
+enum PieceAction
+{
+    Check,
+    Evict,
+
+    /// <summary>They become dirty. The object is needed only if some are absent.</summary>
+    Dissolve,
+}
+
+readonly record struct SelectedObject(string Key, long AbsentBytes);
+
+/// <param name="CachedBytes">Of the pieces that are present.</param>
+/// <param name="ManifestBytes">An estimate of its stored size.</param>
+/// <param name="Damaged">How many objects the copy has found damaged so far.</param>
+/// <param name="CanRepair">Whether it has content that the manifest it adopted last has lost.</param>
+readonly record struct PieceUsage(long DirtyBytes, long CachedBytes, long ManifestBytes, int Damaged, bool CanRepair);
+
+/// <summary>The snapshot on which a copy's pieces depend: their objects exist as long as it is retained.</summary>
+/// <param name="IsAdopted">Whether the copy has compared its content with the manifest.</param>
+/// <param name="IndexedTo">The last batch in which the copy has looked for pieces.</param>
+/// <param name="IndexedObjects">Likewise for the objects of a snapshot without a manifest.</param>
+sealed record PieceBase(long Snapshot, bool IsAdopted, long IndexedTo, int IndexedObjects = 0);

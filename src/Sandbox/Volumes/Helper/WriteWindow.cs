@@ -1,0 +1,25 @@
+namespace QuilActors.Sandbox.Volumes;
+
+/// <summary>How many bytes of records may wait for the next round before their writers do. A large batch keeps several
+/// objects in flight, but delays all of the app's output, so the window follows the rate of the rounds.</summary>
+sealed class WriteWindow
+{
+    public const int BytesMin = 1 << 20, BytesMax = RecordQueue.MemoryBytes;
+
+    static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(200);
+
+    (long Bytes, TimeSpan At) _last;
+
+    public long Bytes { get; private set; } = BytesMin;
+
+    /// <summary>Call this when a round takes its records, and so the previous one has ended.</summary>
+    /// <param name="hasOutput">Whether output waits for this round.</param>
+    public void OnRound(long bytes, TimeSpan now, bool hasOutput)
+    {
+        if (hasOutput)
+            Bytes = BytesMin;
+        else if (_last.Bytes > BytesMin && bytes > BytesMin && now > _last.At)
+            Bytes = (long)Math.Clamp(_last.Bytes * (RoundTime / (now - _last.At)), BytesMin, BytesMax);
+        _last = (bytes, now);
+    }
+}

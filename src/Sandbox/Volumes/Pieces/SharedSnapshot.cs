@@ -1,0 +1,108 @@
+namespace QuilActors.Sandbox.Volumes;
+
+/// <summary>A fuzzy snapshot like <see cref="VolumeSnapshot"/>, which copies only the dirty content. Its manifest has
+/// the objects, and then the names, attributes and pieces.</summary>
+/// <param name="manifest">Keeps the latter until all objects are known.</param>
+sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
+{
+    const int LostNamesMax = 10, NameCharactersMax = 200;
+
+    /// <summary>The log assigns whatever is added later, so a bulk write is not stored twice.</summary>
+    readonly (Inode Inode, long Size)[] _inodes = [.. store.Inodes.Select(static one => (one, one.Attributes.Size))];
+    readonly OrderedDictionary<string, PieceObject> _objects = [];
+    readonly HashSet<Inode> _lost = [];
+    PieceObject? _open;
+    int _closed;
+
+    /// <summary>The records of the next new object.</summary>
+    public RecordWriter Data { get; } = new();
+
+    /// <summary>Each step adds at most one piece.</summary>
+    /// <exception cref="IOException">The local content does not match its checksum.</exception>
+    public IEnumerable<UpcomingRead?> Steps(string dataPrefix)
+    {
+        var (keys, buffer) = (new ChunkObjects(dataPrefix, 0, 0), new byte[Piece.BytesMax]);
+        VolumeSnapshot.WriteLastId(store, manifest.Next());
+        foreach (var (inode, size) in _inodes.Where(static one => !one.Inode.IsOrphan))
+        {
+            foreach (var step in VolumeSnapshot.Describe(inode, manifest.Next))
+                yield return step;
+            var scan = store.Scan = new(store.Content, inode, inode.Attributes.Size);
+            while (HasContent(inode) && scan.NextBytes > 0)
+            {
+                var isDirty = PieceTable.Next(inode, scan.Position)?.From != scan.Position;
+                yield return isDirty ? new(inode.Id, scan.Position, scan.NextBytes) : null;
+                if (HasContent(inode) && ReadNext(scan, size, keys, buffer) is { } piece)
+                    Add(piece);
+            }
+            store.Scan = null;
+            if (HasContent(inode))
+                scan.RequireIntact();
+        }
+
+        static bool HasContent(Inode inode) => inode is { IsOrphan: false, Content.Blocks: > 0 };
+    }
+
+    /// <summary>Call this when <see cref="Data"/> has become a chunk.</summary>
+    public void CloseObject(int storedBytes)
+    {
+        _open?.Bytes = (storedBytes, Data.Written.Length);
+        (_open, _closed) = (null, _closed + 1);
+        Data.Reset();
+    }
+
+    public IEnumerable<ReadOnlyMemory<byte>> ManifestChunks(RecordChunk encoder)
+    {
+        foreach (var some in _objects.Values.Index().Chunk(ObjectList.ChunkEntries))
+        {
+            Array.ForEach(some, one => Data.Source(one.Index, one.Item));
+            yield return encoder.Encode(Data.Written);
+            Data.Reset();
+        }
+        while (manifest.Bytes > 0)
+            yield return encoder.Encode(manifest.Dequeue());
+    }
+
+    public IEnumerable<ReadOnlyMemory<byte>> ListChunks() => _objects.Values
+        .Select(static one => new ListedObject(one.Key, one.Bytes.Stored, one.IsLost)).Chunk(ObjectList.ChunkEntries)
+        .Select(static some => (ReadOnlyMemory<byte>)ObjectList.Encode(some));
+
+    /// <inheritdoc cref="SharedContent.LostFiles"/>
+    public string? NameLostFiles(VolumeTree tree)
+    {
+        var (path, names) = (new List<string>(), new List<string>());
+        foreach (var (_, name, inode, depth) in _lost.Count == 0 ? [] : tree.Walk(store.Root))
+        {
+            path.RemoveRange(depth, path.Count - depth);
+            path.Add(name);
+            if (names.Count < LostNamesMax && _lost.Remove(inode) && string.Join('/', path) is var whole)
+                names.Add(AppPaths.Quote(ByteNames.ToText('/' + whole[..Math.Min(whole.Length, NameCharactersMax)])));
+        }
+        return names is [] ? null : string.Join(", ", names) + (_lost.Count > 0 ? $" and {_lost.Count} more" : "");
+    }
+
+    Piece? ReadNext(ContentScan scan, long size, ChunkObjects keys, byte[] buffer)
+    {
+        var next = PieceTable.Next(scan.Inode, scan.Position);
+        if (next?.From == scan.Position)
+        {
+            scan.Skip(next);
+            return next.From < size ? next : null;
+        }
+        var before = scan.Sum;
+        var blocks = scan.ReadDirty(buffer, next?.From ?? long.MaxValue);
+        var (from, sum) = (scan.Position - blocks.Length, scan.Sum - before);
+        if (sum.Blocks == 0 || from >= size)
+            return null;
+        Data.Bytes(scan.Inode.Id, from, VolumeSnapshot.Zeros, blocks);
+        return new(scan.Inode, from, blocks.Length, sum, _open ??= new(keys.KeyOf(_closed), sequence: 0));
+    }
+
+    void Add(Piece piece)
+    {
+        _objects.TryAdd(piece.Source.Key, piece.Source, out var number);
+        manifest.Next().Piece(piece, number, isPresent: false);
+        if (piece.Source.IsLost)
+            _lost.Add(piece.Inode);
+    }
+}

@@ -1,0 +1,84 @@
+namespace QuilActors.Sandbox.Volumes;
+
+/// <summary>The writes among the records of one object, by inode. Immutable.</summary>
+sealed class ObjectWrites
+{
+    const int Block = VolumeState.BlockBytes;
+
+    readonly ReadOnlyMemory<byte> _records;
+    readonly Dictionary<long, List<Write>> _writes = [];
+
+    ObjectWrites(ReadOnlyMemory<byte> records)
+    {
+        _records = records;
+        for (var reader = new RecordReader(records.Span); reader.HasMore;)
+        {
+            var (kind, inode) = (reader.Kind(), reader.Number());
+            if (kind != RecordKind.Bytes)
+            {
+                reader.Skip(kind);
+                continue;
+            }
+            var write = new Write(reader.UpTo(BlockEditor.SizeMax), (int)reader.UpTo(BlockEditor.RangeBytesMax),
+                records.Length - reader.Remaining);
+            reader.Runs(write.Length, [], 0);
+            (_writes.TryGetValue(inode, out var writes) ? writes : _writes[inode] = []).Add(write);
+        }
+    }
+
+    public int RecordBytes => _records.Length;
+
+    /// <param name="isKept">Otherwise the result is valid only until the decoder's next use.</param>
+    /// <returns>Null if the chunk is malformed.</returns>
+    public static ObjectWrites? Decode(RecordChunk decoder, ReadOnlySpan<byte> chunk, bool isKept)
+    {
+        try
+        {
+            var records = decoder.DecodeToMemory(chunk);
+            return new(isKept ? records.ToArray() : records);
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The written blocks, in ranges that could each be a piece.</summary>
+    public IEnumerable<(long Inode, long From, int Length)> Ranges()
+    {
+        foreach (var (inode, writes) in _writes)
+        {
+            var sorted = writes.OrderBy(static one => one.Offset).ToList();
+            for (var next = 0; next < sorted.Count;)
+            {
+                var from = sorted[next].Offset & -Block;
+                var to = from;
+                for (; next < sorted.Count && sorted[next].Offset < to + Block; next++)
+                    to = Math.Max(to, BlockEditor.BlocksOf(sorted[next].Offset + sorted[next].Length) * Block);
+                for (; from < to; from = Piece.LimitAfter(from))
+                    yield return (inode, from, (int)(Math.Min(to, Piece.LimitAfter(from)) - from));
+            }
+        }
+    }
+
+    /// <summary>Applies the writes within a range to zeros.</summary>
+    public void Read(long inode, long from, Span<byte> blocks)
+    {
+        blocks.Clear();
+        foreach (var write in _writes.GetValueOrDefault(inode) ?? [])
+        {
+            if (write.Offset < from + blocks.Length && from < write.Offset + write.Length)
+                new RecordReader(_records.Span[write.Runs..]).Runs(write.Length, blocks, (int)(write.Offset - from));
+        }
+    }
+
+    /// <returns>False if the result does not have the piece's sum.</returns>
+    public bool TryRead(Piece piece, Span<byte> blocks)
+    {
+        Read(piece.Inode.Id, piece.From, blocks);
+        return piece.Matches(blocks);
+    }
+
+    /// <param name="Runs">Where they begin in the records.</param>
+    readonly record struct Write(long Offset, int Length, int Runs);
+}

@@ -1,0 +1,63 @@
+namespace QuilActors.Sandbox.Volumes;
+
+/// <summary>An object of the history that holds pieces.</summary>
+/// <param name="sequence">That of its batch. For an object of a snapshot, it is not above that one's.</param>
+sealed class PieceObject(string key, long sequence)
+{
+    public string Key => key;
+
+    public long Sequence => sequence;
+
+    /// <summary>Its size as stored, and before compression.</summary>
+    public (long Stored, long Records) Bytes { get; set; }
+
+    /// <summary>It could not be read. Each use tries again.</summary>
+    public bool IsLost { get; set; }
+
+    /// <summary>Orders the objects by their last use.</summary>
+    public long Used { get; set; }
+
+    public HashSet<Piece> Pieces { get; } = [];
+
+    public long BytesOf(bool arePresent)
+        => Pieces.Where(one => one.IsPresent == arePresent).Sum(static one => one.Sum.Blocks) * VolumeState.BlockBytes;
+}
+
+/// <summary>Whole blocks of a file, which result from applying an object's writes to zeros.</summary>
+sealed class Piece(Inode inode, long from, int length, ContentSum sum, PieceObject source)
+{
+    /// <summary>No piece crosses a multiple of this, which bounds what one write makes dirty.</summary>
+    public const int BytesMax = BlockEditor.RangeBytesMax;
+
+    public Inode Inode => inode;
+
+    public long From => from;
+
+    public int Length => length;
+
+    public long To => from + length;
+
+    public ContentSum Sum => sum;
+
+    public PieceObject Source => source;
+
+    /// <summary>Otherwise the local file has a hole there.</summary>
+    public bool IsPresent { get; set; }
+
+    public static long LimitAfter(long offset) => (offset & -BytesMax) + BytesMax;
+
+    public bool Matches(ReadOnlySpan<byte> blocks) => VolumeHashes.OfBlocks(inode.Id, from, blocks) == sum;
+}
+
+/// <summary>An absent piece could not be read. The operation has changed nothing.</summary>
+/// <param name="isDamage">Otherwise the network did not answer.</param>
+sealed class UnreadablePieceException(string key, bool isDamage)
+    : Exception($"the object {AppNames.Bucket}/{key} {(isDamage ? "is missing or damaged" : "cannot be read now")}")
+{
+    /// <summary>The code of the helper's refusal, if it is damage.</summary>
+    public const string Code = "UnreadablePiece";
+
+    public string Key => key;
+
+    public bool IsDamage => isDamage;
+}

@@ -1,0 +1,62 @@
+using QuilActors.Host.Apps;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox.Volumes;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+public sealed class EncryptedVolumesTests : IDisposable
+{
+    static readonly byte[] Content = [.. new byte[600_000], .. "a secret"u8];
+
+    readonly string _root = Directory.CreateTempSubdirectory("quil-volumes-").FullName;
+    readonly List<string> _warnings = [];
+    long _spareBytes = long.MaxValue;
+
+    string Folder => $"{_root}/volumes/1";
+
+    EncryptedVolumes Volumes => new(new(new byte[32]), () => _spareBytes, _warnings.Add);
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [ProcessFact(FilesApp.Needs)]
+    public void Dirty_content_stays_plain_until_it_fits_and_then_comes_back_from_one_encrypted_file()
+    {
+        var checkpoint = Save();
+        _spareBytes = 0;
+        Volumes.EncryptAll($"{_root}/volumes");
+        Assert.Contains("stays in plain text", Assert.Single(_warnings));
+
+        _spareBytes = long.MaxValue;
+        Volumes.EncryptAll($"{_root}/volumes");
+        Volumes.EncryptAll($"{_root}/volumes");
+        var stored = File.ReadAllBytes(Assert.Single(Directory.GetFileSystemEntries(Folder)));
+        Assert.Equal(-1, stored.AsSpan().IndexOf("secret"u8));
+
+        Volumes.Decrypt(Folder);
+        var copy = new LocalCopy(Folder, isLogged: false);
+        Assert.Equal(checkpoint, copy.Resume());
+        var tree = new VolumeTree(copy.Files);
+        Assert.Equal(Content, tree.Read(tree.Find(["file"])!).SelectMany(part => part.ToArray()).ToArray());
+    }
+
+    [ProcessFact(FilesApp.Needs)]
+    public void A_cut_file_leaves_an_empty_copy()
+    {
+        Save();
+        Volumes.EncryptAll($"{_root}/volumes");
+        File.WriteAllBytes($"{Folder}/encrypted", File.ReadAllBytes($"{Folder}/encrypted")[..^1]);
+
+        Volumes.Decrypt(Folder);
+
+        Assert.Empty(Directory.GetFileSystemEntries(Folder));
+    }
+
+    VolumeCheckpoint Save()
+    {
+        var copy = new LocalCopy(Directory.CreateDirectory(Folder).FullName, isLogged: false);
+        new VolumeTree(copy.Files).ReplaceFile(["file"], new MemoryStream(Content));
+        var checkpoint = new VolumeCheckpoint(7, new(1, 2, copy.Settle().ToImage())) { Base = new(1, true, 1) };
+        Assert.True(copy.TrySave(checkpoint));
+        return checkpoint;
+    }
+}

@@ -1,0 +1,122 @@
+using QuilActors.Sandbox.Volumes;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Sandbox.Tests;
+
+public sealed class VolumePieceTests : IDisposable
+{
+    readonly string _folder = Directory.CreateTempSubdirectory("quil-volume-").FullName;
+    readonly Dictionary<string, ObjectWrites> _objects = [];
+    readonly List<byte[]> _log = [];
+    readonly MemoryVolume _primary = new(), _model = new();
+    readonly RecordChunk _codec = new();
+    readonly Random _random = new(1);
+
+    public VolumePieceTests() => _primary.Store.Pieces.Fetch = key => _objects[key];
+
+    public void Dispose() => FileTree.Delete(_folder);
+
+    [Fact]
+    public void A_manifest_and_its_log_restore_a_store_that_was_changed_indexed_and_evicted_meanwhile()
+    {
+        var absent = 0L;
+        for (var round = 0; round < Tier.Count(fast: 10, all: 25, soak: 100); round++)
+        {
+            Change(15);
+            var (start, restored) = (_log.Count, new MemoryVolume());
+            var manifest = Snapshot(() => Change(_random.Next(8) / 6));
+            restored.Store.Pieces.Fetch = key => _objects[key];
+            restored.Store.Pieces.ShouldCache = _ => _random.Next(2) == 0;
+
+            restored.Store.Replay([.. manifest, .. _log[start..].SelectMany(records => records)]);
+
+            absent += Math.Min(restored.Store.Pieces.AbsentBlocks, _primary.Store.Pieces.AbsentBlocks);
+            Assert.Equal(_model.Store.Settle(), restored.Store.Settle());
+            Assert.Equal(MemoryVolume.Describe(_model.Tree), MemoryVolume.Describe(restored.Tree));
+        }
+        Assert.Equal(MemoryVolume.Describe(_model.Tree), MemoryVolume.Describe(_primary.Tree));
+        Assert.NotEqual(0, absent);
+    }
+
+    [LinuxFact]
+    public void A_killed_standby_with_pieces_resumes_with_the_right_content_or_not_at_all()
+    {
+        var resumed = 0;
+        for (var kill = 0; kill < Tier.Count(fast: 10, all: 20, soak: 100); kill++)
+        {
+            Change(10);
+            var (standby, start) = (Open(), _log.Count);
+            standby.Replay(Snapshot(() => { }));
+            standby.Store.Pieces.ShouldCache = _ => false;
+            standby.Store.Pieces.MakePresent([.. PiecesOf(standby.Store).Where(_ => _random.Next(4) > 0)]);
+            Assert.True(standby.TrySave(new(7, new(1, 2, standby.Settle().ToImage())) { Base = new(1, true, 1) }));
+            Change(10);
+            standby.Replay(_log[start]);
+
+            if ((standby = Open()).Resume() is null)
+                continue;
+            resumed++;
+            standby.Replay(_log[start]);
+            PiecesOf(standby.Store).FindAll(one => one.IsPresent).ForEach(standby.Store.Pieces.Evict);
+            Assert.Equal(_model.Store.Settle(), standby.Settle());
+            Assert.Equal(MemoryVolume.Describe(_model.Tree), MemoryVolume.Describe(new(standby.Files)));
+        }
+        Assert.NotEqual(0, resumed);
+
+        LocalCopy Open() => new(_folder, isLogged: true) { Fetch = key => _objects[key] };
+    }
+
+    [Fact]
+    public void The_records_of_a_manifest_keep_their_bytes()
+    {
+        var (writer, source) = (new RecordWriter(), new PieceObject("k", 3) { Bytes = (4, 5), IsLost = true });
+
+        writer.Source(0, source);
+        writer.Piece(new(new(2), 8_192, 4_096, new(1, 300), source), 0, isPresent: false);
+
+        Assert.Equal("0800016B03040501" + "0902020101AC020000", Convert.ToHexString(writer.Written));
+    }
+
+    [Fact]
+    public void The_write_window_follows_the_rate_until_output_waits()
+    {
+        var window = new WriteWindow();
+        window.OnRound(2 << 20, TimeSpan.Zero, hasOutput: false);
+        window.OnRound(2 << 20, TimeSpan.FromMilliseconds(10), hasOutput: false);
+        Assert.Equal(WriteWindow.BytesMax, window.Bytes);
+
+        window.OnRound(2 << 20, TimeSpan.FromMilliseconds(20), hasOutput: true);
+        Assert.Equal(WriteWindow.BytesMin, window.Bytes);
+    }
+
+    static List<Piece> PiecesOf(VolumeStore store) => [.. store.Pieces.Objects.Values.SelectMany(one => one.Pieces)];
+
+    /// <summary>Makes a batch, indexes it, and evicts some pieces.</summary>
+    void Change(int steps)
+    {
+        if (steps == 0)
+            return;
+        for (var step = 0; step < steps; step++)
+            _primary.ChangeRandomly(_random);
+        _log.Add(_primary.TakeBatch().Records);
+        _model.Store.Replay(_log[^1]);
+        var (source, matcher) = (new PieceObject($"batch{_log.Count}", _log.Count), new PieceMatcher(_primary.Store));
+        foreach (var (inode, from, length) in _log[^1] is [] ? [] : Store(source.Key, _log[^1]).Ranges())
+            matcher.Index(source, _objects[source.Key], inode, from, length);
+        PiecesOf(_primary.Store).FindAll(one => one.IsPresent && _random.Next(3) == 0)
+            .ForEach(_primary.Store.Pieces.Evict);
+    }
+
+    ObjectWrites Store(string key, ReadOnlySpan<byte> records)
+        => _objects[key] = ObjectWrites.Decode(_codec, _codec.Encode(records).ToArray(), isKept: true)!;
+
+    byte[] Snapshot(Action betweenSteps)
+    {
+        var (snapshot, prefix) = (new SharedSnapshot(_primary.Store, new(() => new MemoryStream())), $"{_log.Count}/");
+        foreach (var _ in snapshot.Steps(prefix))
+            betweenSteps();
+        Store(prefix + "0000", snapshot.Data.Written);
+        snapshot.CloseObject(storedBytes: 0);
+        return [.. snapshot.ManifestChunks(_codec).SelectMany(chunk => _codec.Decode(chunk.ToArray()).ToArray())];
+    }
+}

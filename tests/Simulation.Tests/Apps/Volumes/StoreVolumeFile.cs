@@ -1,0 +1,214 @@
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
+using QuilActors.Sandbox.Volumes;
+
+namespace QuilActors.Simulation.Tests.Apps;
+
+/// <summary>The helper's own store, checkpoints and pieces, in a real folder, but without a process or a mount. Where a
+/// helper waits for an object, this fetches it in virtual time and repeats the operation.</summary>
+sealed class StoreVolumeFile : IVolumeFile, IPageWriter
+{
+    static readonly TimeSpan CallTime = TimeSpan.FromMilliseconds(5);
+
+    readonly Dictionary<string, ObjectWrites?> _fetched = [];
+    readonly RecordChunk _codec = new();
+    readonly LocalCopy _copy;
+    readonly SnapshotServer _server;
+    readonly ActorSystem _system;
+
+    public StoreVolumeFile(string folder, bool isLogged, ActorSystem system)
+    {
+        (Folder, _system) = (Directory.CreateDirectory(folder).FullName, system);
+        _copy = new(folder, isLogged) { Fetch = Fetch, Now = () => system.Scheduler.MonotonicClock.Ticks };
+        (_server, Pieces) = (new(_copy, new()), new PieceClient(CallAsync, () => _copy.Usage));
+    }
+
+    /// <summary>Runs before each call to the pieces.</summary>
+    public Func<PieceRequest, Task>? OnRequest { get; init; }
+
+    public bool IsClosed { get; private set; }
+
+    public string Folder { get; }
+
+    public IVolumePieces Pieces { get; }
+
+    public VolumeState State => _copy.Settle();
+
+    public DatabaseImage Image => State.ToImage();
+
+    public long WalBytes => 0;
+
+    public long BytesMax { get; set; }
+
+    public Action? OnRoundWanted { get; set; }
+
+    LocalCopy Copy
+    {
+        get
+        {
+            _copy.Shares = Pieces.Source is not null;
+            return IsClosed ? throw DatabaseException.Unavailable("its helper has ended") : _copy;
+        }
+    }
+
+    /// <param name="operation">It must be repeatable.</param>
+    public async Task UseAsync(Action<VolumeTree> operation)
+    {
+        while (TryRun(operation) is { } key)
+        {
+            try
+            {
+                _fetched[key] = ObjectWrites.Decode(_codec, (await Pieces.Source!(key)).Span, isKept: true);
+            }
+            catch (DatabaseException)
+            {
+                _fetched[key] = null;
+            }
+        }
+    }
+
+    public Task<VolumeCheckpoint?> ResumeAsync() => Task.FromResult(Copy.Resume());
+
+    public Task<bool> TryReuseAsync(DatabaseImage image) => Task.FromResult(Copy.TryReuse(image));
+
+    public Task<bool> TrySaveAsync(VolumeCheckpoint checkpoint) => Task.FromResult(Copy.TrySave(checkpoint));
+
+    public void KeepCopy(bool isLastCopy) => LocalCopy.Keep(Folder, isLastCopy);
+
+    public Task RestoreAsync(Func<IPageWriter, Task> write)
+    {
+        Copy.Clear();
+        return write(this);
+    }
+
+    public Task ReplayAsync(Func<IPageWriter, Task> write) => write(this);
+
+    public Task WriteAsync(DatabaseImage image, ReadOnlyMemory<byte> chunk)
+        => chunk.IsEmpty ? Task.CompletedTask : UseAsync(_ => Copy.Replay(_codec.Decode(chunk.Span)));
+
+    public Task<IPageReader?> ReadChangesAsync(CheckpointMode checkpoint)
+    {
+        Copy.TakeChanges();
+        var chunks = new Queue<byte[]>();
+        while (Copy.Taken.Bytes > 0)
+            chunks.Enqueue(_codec.Encode(Copy.Taken.Dequeue()).ToArray());
+        return Task.FromResult<IPageReader?>(chunks.Count == 0 ? null : new Reader(Image, chunks));
+    }
+
+    public IPageReader ReadSnapshot()
+    {
+        var chunks = new Queue<byte[]>();
+        for (var verb = VolumeVerb.FirstOfSnapshot; ; verb = VolumeVerb.NextOfSnapshot)
+        {
+            var (reply, chunk) = _server.Answer(new(verb, 0, null), default);
+            chunks.Enqueue(chunk.ToArray());
+            if (!reply.HasMore)
+                return new Reader(Image, chunks);
+        }
+    }
+
+    public Task AttachAsync() => Task.CompletedTask;
+
+    public void Detach()
+    {
+    }
+
+    public Task<string> SaveArchiveAsync() => Task.FromResult("saved.tar");
+
+    public Task ImportAsync(string folder, Stream tar) => throw new NotSupportedException();
+
+    public Task ExportAsync(string folder, Stream tar) => throw new NotSupportedException();
+
+    public Task<long> SizeOfAsync(string path) => throw new NotSupportedException();
+
+    public Task<bool> TryReadFileAsync(string path, Stream content) => throw new NotSupportedException();
+
+    public Task WriteFileAsync(string path, Stream? content) => throw new NotSupportedException();
+
+    public Task<VolumeAccess> AccessAsync() => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+        IsClosed = true;
+        _copy.Content.CloseAll();
+    }
+
+    /// <returns>The key of an object that it needs first.</returns>
+    string? TryRun(Action<VolumeTree> operation)
+    {
+        try
+        {
+            operation(new(Copy.Files));
+            _fetched.Clear();
+            return null;
+        }
+        catch (UnreadablePieceException absent)
+        {
+            if (!absent.IsDamage)
+                return absent.Key;
+            _fetched.Clear();
+            throw DatabaseException.Damaged(absent.Message);
+        }
+    }
+
+    ObjectWrites Fetch(string key)
+        => _fetched.GetValueOrDefault(key) ?? throw new UnreadablePieceException(key, _fetched.ContainsKey(key));
+
+    async Task<(VolumeReply, byte[])> CallAsync(byte[] request, ReadOnlyMemory<byte> chunk)
+    {
+        byte[] body = [.. request, .. chunk.Span];
+        await _system.Delay(CallTime);
+        await (OnRequest?.Invoke(VolumeJson.Decode<PieceRequest>(request)) ?? Task.CompletedTask);
+        var header = new VolumeRequest(VolumeVerb.Pieces, 0, null) { HeadBytes = request.Length, Shares = Copy.Shares };
+        var (reply, result) = _server.Answer(header, body);
+        return reply.IsRefused && VolumeJson.Decode<VolumeRefusal>(result.Span) is var refusal
+            ? throw new Refusal(refusal.Code, refusal.Message) : (reply, result.ToArray());
+    }
+
+    sealed class Reader(DatabaseImage image, Queue<byte[]> chunks) : IPageReader
+    {
+        public DatabaseImage Image => image;
+
+        public int Pages { get; } = (int)BlockEditor.BlocksOf(chunks.Sum(one => one.Length));
+
+        public bool HasMore => chunks.Count > 0;
+
+        public Task<byte[]> ReadAsync() => Task.FromResult(chunks.TryDequeue(out var chunk) ? chunk : []);
+    }
+}
+
+/// <summary>The copies of one life of a node.</summary>
+/// <param name="open">Those of all nodes, by folder.</param>
+sealed class StoreVolumeFiles(
+    string root, ActorSystem system, Dictionary<string, StoreVolumeFile> open, Func<PieceRequest, Task> onRequest)
+    : IVolumeFiles
+{
+    public Task<string?> FindProblemAsync(CancellationToken cancel) => Task.FromResult<string?>(null);
+
+    public bool HasCopy(long serial) => open.ContainsKey($"{root}/{serial}");
+
+    public IVolumeFile Open(long serial)
+    {
+        var folder = $"{root}/{serial}";
+        open.GetValueOrDefault(folder)?.Dispose();
+        return open[folder] = new(folder, isLogged: true, system) { OnRequest = onRequest };
+    }
+
+    public IVolumeFile OpenTemporary() => throw new NotSupportedException();
+
+    public Task DeleteAsync(Func<long, bool> isRemoved)
+    {
+        foreach (var (folder, file) in open.Where(one => Path.GetDirectoryName(one.Key) == root).ToList())
+        {
+            if (!isRemoved(long.Parse(Path.GetFileName(folder), provider: null)))
+                continue;
+            file.Dispose();
+            open.Remove(folder);
+            FileTree.Delete(folder);
+        }
+        return Task.CompletedTask;
+    }
+}

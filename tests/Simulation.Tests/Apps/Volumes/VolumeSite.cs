@@ -1,0 +1,146 @@
+using QuilActors.Actors.Apps;
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
+using QuilActors.Sandbox.Volumes;
+using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Apps;
+
+namespace QuilActors.Simulation.Tests.Apps;
+
+/// <summary>Three simulated nodes with real stores, and what apps, tools and operators do with their volumes.</summary>
+sealed class VolumeSite : IDisposable
+{
+    /// <summary>In memory if possible, since checkpoints are synced.</summary>
+    readonly string _root = Path.Join(
+        Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(), $"quil-volumes-{Guid.NewGuid():N}");
+    readonly Dictionary<string, StoreVolumeFile> _open = [];
+    readonly List<string> _timeline = [];
+    Func<SimInstance, Task> _request = _ => Task.CompletedTask;
+    int _tools;
+
+    public VolumeSite(ulong seed)
+    {
+        var apps = new SimApps();
+        apps.Volumes.Replacement = (node, system) => new StoreVolumeFiles(
+            $"{_root}/{node.Name}", system, _open, request => OnRequest?.Invoke(request) ?? Task.CompletedTask);
+        apps.Processes.Programs["serve"] = process => process.ServeAsync(async _ =>
+        {
+            await _request(process);
+            return "";
+        });
+        Net = new(seed: seed, apps: apps);
+        World.OnWarning = _timeline.Add;
+        Net.Ask<object>(new CreateBucket(AppNames.Bucket));
+    }
+
+    public AppNetwork Net { get; }
+
+    public World World => Net.World;
+
+    /// <summary>Runs before each call to the pieces of a node's copy.</summary>
+    public Func<PieceRequest, Task>? OnRequest { get; set; }
+
+    public string Timeline => string.Join('\n', _timeline.TakeLast(40));
+
+    public DatabaseStore Store => new(Net.Os(Via.Index), new SimAppObjects(() => Net.Os(Via.Index)), default);
+
+    SimNode Via => World.Nodes.First(node => node.IsUp);
+
+    public static StoreVolumeFile FileOf(SimInstance process) => (StoreVolumeFile)process.Spec.Volume!.Volume;
+
+    public void Note(string step) => _timeline.Add($"{World.Now}: {step}");
+
+    public Answer Call(Call call) => Net.Call(call, Via.Index);
+
+    public void Await(Func<Task> work) => Net.Await(async () =>
+    {
+        await work();
+        return true;
+    });
+
+    public void Until(string what, Func<bool> condition)
+    {
+        for (var second = 0; !condition(); second++, Net.Run(1))
+            Assert.True(second < 200, $"timed out waiting for {what}");
+    }
+
+    /// <summary>Runs a repeatable operation in the app, until the gate has released its response.</summary>
+    public SimInstance InApp(string app, Action<VolumeTree> operation)
+    {
+        (SimInstance? Process, Task Work) last = (null, Task.CompletedTask);
+        _request = process => Task.WhenAny((last = (process, FileOf(process).UseAsync(operation))).Item2);
+        Until($"an answer of {app}", () => Net.Await(() => Net.Apps.Processes.RequestAsync(Via, app)).IsOk
+            && last.Work.Exception?.InnerException
+                is not (Refusal or DatabaseException { Fault: not DatabaseFault.Damaged }));
+        Await(() => last.Work);
+        return last.Process!;
+    }
+
+    public RestorePlan Locate(string app, long? sequence = null)
+        => Net.Await(() => Store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, new(sequence))));
+
+    public IReadOnlyList<AppObjectInfo> Objects(string prefix) => Net.Await(() => Store.ListAsync(prefix, ""));
+
+    /// <summary>Restores a position without any working copy.</summary>
+    public void WithTool(string app, long sequence, Action<StoreVolumeFile, TemporaryPieces> use, bool hasLease = true)
+    {
+        var read = new HistoryRead(app, $"tool{++_tools}", From: 0);
+        using var file = new StoreVolumeFile($"{_root}/{read.Reader}", isLogged: false, Via.System!);
+        if (hasLease)
+            Await(() => Store.RunAsync(DatabaseToolCalls.SetRead(read)));
+        var (pieces, plan) = (new TemporaryPieces(file) { RepackBytes = 1 << 20 }, Locate(app, sequence));
+        Await(() => pieces.RestoreAsync(Store, plan, sequence));
+        use(file, pieces);
+        if (hasLease)
+            Await(() => Store.RunAsync(DatabaseToolCalls.SetRead(read with { From = null })));
+        FileTree.Delete(file.Folder);
+    }
+
+    public void Replace(string app, TemporaryPieces pieces) => Await(() => SnapshotContent.StoreAsync<DatabaseReplaced>(
+        Store, app, import => pieces.UploadAsync(Store, app, import), (import, stored)
+            => DatabaseToolCalls.Replace(new(app, import, stored.Image, stored.Objects) { Shared = stored.Shared })));
+
+    public void Compact(string app, SnapshotRow? link = null)
+    {
+        var row = link ?? Locate(app).Database.SnapshotOf(ChunkObjects.None);
+        WithTool(app, row.Position.Sequence, (_, pieces) => Await(() => SnapshotContent.StoreAsync<DatabaseRow>(
+            Store, app, import => pieces.UploadAsync(Store, app, import),
+            (import, stored) => DatabaseToolCalls.Compact(new(app, import, stored.Into(row))))));
+    }
+
+    public void Prune(string app)
+    {
+        Compact(app);
+        Await(() => HistoryPruner.PruneAsync(Store, app, null));
+    }
+
+    /// <summary>Makes these nodes' disks so full for a moment that they cache nothing.</summary>
+    public void Evict(IEnumerable<SimNode> nodes)
+    {
+        foreach (var node in nodes)
+            Net.Apps.Volumes.SpareBytes[node] = 32 << 20;
+        Net.Run(3);
+        Net.Apps.Volumes.SpareBytes.Clear();
+    }
+
+    /// <summary>Does to the copies of a stopped node what encryption at rest does.</summary>
+    public void DropCaches(SimNode node)
+    {
+        foreach (var (folder, file) in _open.Where(one => Path.GetDirectoryName(one.Key) == $"{_root}/{node.Name}"))
+        {
+            file.Dispose();
+            if (!LastCopies.IsMarked(folder) && !new LocalCopy(folder, isLogged: false).TryDropCache())
+                FileTree.Delete(folder);
+        }
+    }
+
+    public void Dispose()
+    {
+        Net.Dispose();
+        foreach (var file in _open.Values)
+            file.Dispose();
+        FileTree.Delete(_root);
+    }
+}
