@@ -4,6 +4,7 @@ import functools
 import hashlib
 import json
 import os
+import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -11,10 +12,11 @@ from pathlib import Path
 from programs import ERRORS, KINDS
 
 STARTING = {name: threading.Lock() for name in (*KINDS, "files")}
+RUN_ID = os.urandom(8).hex()
 
 
 class Files:
-    """Folders of incompressible files. Both methods return the hash of a folder's content."""
+    """Folders of incompressible files. `fill` and `digest` return the hash of a folder's content."""
 
     def fill(self, folder: str, count: int, size: int) -> str:
         digest = hashlib.sha256()
@@ -26,6 +28,16 @@ class Files:
 
     def digest(self, folder: str) -> str:
         return hashlib.sha256(b"".join(map(Path.read_bytes, sorted(Path("/data", folder).iterdir())))).hexdigest()
+
+    def shell(self, script: str) -> tuple[int, str]:
+        return subprocess.getstatusoutput(f"cd /data; {script}")
+
+    def append(self, line: str) -> None:
+        with open("/data/lines", "a") as lines:
+            print(line, file=lines)
+
+    def run_id(self) -> str:
+        return RUN_ID
 
 
 @functools.cache
@@ -48,7 +60,7 @@ class Handler(BaseHTTPRequestHandler):
         try:
             results = [call(*one) for one in calls]
             status, body = 200, json.dumps({"node": os.environ["QUIL_NODE"], "results": results}).encode()
-        except ERRORS as error:
+        except (*ERRORS, OSError) as error:
             status, body = 500, repr(error).encode()
         self.send_response_only(status)
         self.send_header("Content-Length", str(len(body)))

@@ -1,0 +1,198 @@
+"""Members with volume apps, for the drills that measure what those cost. Weeks pass with faketime."""
+import collections
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+from mishaps import Home
+from network import (
+    ADMIN,
+    APPS,
+    BASE_PORT,
+    PATIENCE,
+    VOLUME_APP,
+    descendants,
+    port_of,
+    read_proc,
+    request,
+    require,
+    say,
+    wait_for,
+)
+
+MIB = 1 << 20
+PHOTO = 3 * MIB
+
+
+def field(pid: int, file: str, name: str) -> int:
+    return sum(map(int, re.findall(rf"^{name}:\s*(\d+)", read_proc(pid, file), re.MULTILINE)))
+
+
+def disk_use(folder: Path) -> int:
+    return int(subprocess.run(["du", "-sxB1", folder], capture_output=True, text=True, check=False).stdout.split()[0])
+
+
+def seconds_of(work: Callable[[], object]) -> float:
+    started = time.monotonic()
+    work()
+    return time.monotonic() - started
+
+
+class VolumeHome(Home):
+    def __init__(self, work: Path, count: int) -> None:
+        super().__init__(work, count)
+        self.weeks, self.written_by_ended = 0, 0
+        self.digests: dict[str, dict[str, str]] = collections.defaultdict(dict)
+
+    @property
+    def via(self) -> str:
+        return next(node for node in self.nodes if self.processes[node].returncode is None)
+
+    def start_all(self) -> None:
+        for node in self.nodes:
+            self.start(node)
+        self.wait_until_ready()
+
+    def end(self, node: str, how: signal.Signals) -> None:
+        """Its counters are read last, since a node also writes while it stops."""
+        process = self.processes[node]
+        process.send_signal(how)
+        os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
+        self.written_by_ended += field(process.pid, "io", "write_bytes")
+        process.wait()
+
+    def restart(self, node: str, how: signal.Signals = signal.SIGTERM) -> None:
+        self.end(node, how)
+        self.start(node)
+        self.wait_until_ready()
+
+    def insist(self, *words: object) -> str:
+        for _ in range(3):
+            if (done := self.attempt(*words)).returncode == 0:
+                return done.stdout
+            say(done.stderr)
+            time.sleep(5)
+        return self.quil(*words)
+
+    def deploy(self, app: str) -> None:
+        self.insist("app", "deploy", *VOLUME_APP, "--name", app, "--public")
+
+    def post(self, app: str, *call: object) -> dict[str, Any]:
+        host = {"Host": f"{app}.localhost"}
+        return dict(json.loads(request(port_of(self.via, APPS), "/", json.dumps([call]), host, PATIENCE)))
+
+    def call(self, app: str, *call: object) -> Any:
+        return wait_for(f"{app} {call[:3]}", lambda: self.post(app, *call))["results"][0]
+
+    def shell(self, app: str, script: str) -> str:
+        code, output = self.call(app, "files", "shell", script)
+        require(code == 0, f"{script}: {output}")
+        return str(output)
+
+    def primary(self, app: str) -> str:
+        return str(wait_for(app, lambda: self.post(app, "files", "run_id"))["node"])
+
+    def fill(self, app: str, count: int, size: int = PHOTO) -> str:
+        """Returns the last of the new folders."""
+        step, folder = max(1, min(2000, 24 * MIB // size)), ""
+        for done in range(0, count, step):
+            folder = f"folder{len(self.digests[app])}"
+            self.digests[app][folder] = self.call(app, "files", "fill", folder, min(step, count - done), size)
+        return folder
+
+    def check_files(self, app: str) -> None:
+        for folder, digest in self.digests[app].items():
+            require(self.call(app, "files", "digest", folder) == digest, f"{folder} of {app} has changed")
+
+    def branch(self, app: str, name: str) -> None:
+        self.quil("app", "volume", "branch", app, name)
+        self.deploy(name)
+        self.digests[name] = dict(self.digests[app])
+
+    def volumes(self) -> dict[str, Any]:
+        token = {"Authorization": "Bearer " + (self.folder / self.via / "admin.token").read_text().strip()}
+        page = wait_for("the volumes", lambda: request(port_of(self.via, ADMIN), "/api/v1/volumes", None, token, 30))
+        return {one["app"]: one for one in json.loads(page)["items"]}
+
+    def own_pids(self, node: str) -> set[int]:
+        """The node and its helpers, without the apps."""
+        below = descendants(self.processes[node].pid)
+        apps = [pid for pid, arguments in below.items() if arguments[1:2] == ["volume_server.py"]]
+        return {self.processes[node].pid, *below}.difference(apps, *map(descendants, apps))
+
+    def memory(self, node: str) -> int:
+        return sum(field(pid, "status", "Rss(?:Anon|Shmem)") << 10 for pid in self.own_pids(node))
+
+    def bytes_written(self) -> int:
+        pids = (pid for node in self.nodes for pid in self.own_pids(node))
+        return self.written_by_ended + sum(field(pid, "io", "write_bytes") for pid in pids)
+
+    def fullest(self) -> int:
+        return max(disk_use(self.folder / node / "data") for node in self.nodes)
+
+    def wait_for_standbys(self) -> None:
+        if len(self.nodes) > 1:
+            wait_for("the standbys", lambda: all(one.get("isStandbyReady") for one in self.volumes().values()))
+
+    def settle(self) -> None:
+        def is_quiet() -> bool:
+            before = self.bytes_written()
+            time.sleep(4)
+            return self.bytes_written() - before < 2 * MIB
+
+        self.wait_for_standbys()
+        wait_for("the members to stop writing", is_quiet)
+
+    def pass_week(self, app: str) -> None:
+        self.weeks += 1
+        (self.work / "next-clock").write_text(f"+{170 * self.weeks}h")
+        (self.work / "next-clock").replace(self.work / "clock")
+        time.sleep(3)
+        self.call(app, "files", "append", f"week {self.weeks}")
+        time.sleep(5)
+
+
+def use_fake_clock(work: Path) -> None:
+    library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
+    require(library, "faketime is not installed")
+    (work / "clock").write_text("+0h")
+    os.environ.update(LD_PRELOAD=str(library), FAKETIME_TIMESTAMP_FILE=f"{work}/clock", FAKETIME_CACHE_DURATION="1",
+                      FAKETIME_DONT_FAKE_MONOTONIC="1", FAKETIME_FORCE_MONOTONIC_FIX="0", NO_FAKE_STAT="1")
+
+
+@contextlib.contextmanager
+def members(count: int, disk_bytes: int = 0, has_weeks: bool = False) -> Iterator[VolumeHome]:
+    """With `disk_bytes`, each data folder is a tmpfs."""
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+    home = VolumeHome(Path(tempfile.mkdtemp(prefix="quil-drill-")), count)
+    home.work.chmod(0o711)
+    say(f"the home and the logs are in {home.work}")
+    home.quil("init", "--nodes", count, "--base-port", BASE_PORT)
+    disks = [home.folder / node / "data" for node in home.nodes if disk_bytes]
+    try:
+        for disk in disks:
+            disk.mkdir(exist_ok=True)
+            subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={disk_bytes},mode=711", "tmpfs", disk], check=True)
+        if has_weeks:
+            use_fake_clock(home.work)
+        home.start_all()
+        yield home
+    finally:
+        os.environ.pop("LD_PRELOAD", None)
+        for process in home.processes.values():
+            process.kill()
+            process.wait()
+        for disk in disks:
+            subprocess.run(["umount", "--lazy", disk], check=False)
+    if not os.environ.get("KEEP"):
+        shutil.rmtree(home.work, ignore_errors=True)
