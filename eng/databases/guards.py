@@ -20,14 +20,16 @@ GUARDS = {
     "3-unlisted-dissolve": ("PieceServer", "one.Sequence <= bound", "!OFF && SAME"),
     "4-hold": ("DatabaseRetention", "one.Shared?.UsesOrigin == true", "!OFF && SAME"),
     "4-inherited-hold": ("BranchHolds", "snapshot.Shared?.UsesOrigin == true", "!OFF && SAME"),
-    "5-read-back": ("SharedUpload", "await SharedObjects.ReadAsync(store, keys);", "if (!OFF) SAME"),
+    "5-read-back": ("ManifestUpload", "await SharedObjects.ReadAsync(store, keys);", "if (!OFF) SAME"),
     "5-eviction": ("PieceServer", "var isVerified =", "SAME (OFF && action == PieceAction.Evict) ||"),
+    "5-set-aside": ("SetAsideContent", "File.Exists(_mark) || (isLastCopy && Count == 0)", "!OFF && (SAME)"),
+    "5-read-before-drop": ("PieceUpkeep", "due is [] && !plan.HasDamage && !HasNewDamage", "OFF || (SAME)"),
     "6-no-zeros": ("VolumeStore", "PieceTable.Absent(inode, offset, offset + bytes.Length)", "OFF ? [] : SAME"),
     "6-sum": ("PieceTable", "writes.TryRead(piece, Buffer.AsSpan(0, piece.Length))", "SAME || OFF"),
     "6-primary-read": ("HistoryReads", "AppLeases.IsHeld(", "!OFF && SAME"),
     "7-names": ("SharedSnapshot", "if (piece.Source.IsLost", "SAME && !OFF"),
     "7-standby": ("StandbyPieces", "plan.Snapshot != _checked", "!OFF && SAME"),
-    "7-set-aside": ("LocalCopy", "Shares && LastCopies", "!OFF && SAME"),
+    "7-one-file": ("ReplayGaps", "unreadable.IsFinal", "!OFF && SAME"),
 }
 
 TEST = """

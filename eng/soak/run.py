@@ -124,7 +124,7 @@ class Soak:
                 for resource, value in self.account.usage_of(name).items():
                     samples.setdefault((name, resource), []).append(value)
         require(all(one.acknowledged > count for one, count in before.items()), f"a client is stuck: {self.progress()}")
-        self.account.insist("server", "resume", "n1")
+        self.account.insist("server", "resume", "n1", "--no-move")
         say(f"the holders list {sum(one['usedBytes'] for one in self.account.storage()['holders']) >> 20} MiB")
         return {key: statistics.median(values) for key, values in samples.items()}
 

@@ -11,17 +11,25 @@ sealed class UploadRoom(Func<long> footprint, Func<(long Free, long Total)> disk
     /// <summary>More than a stored block. A disk that uploads have filled has less than this to spare.</summary>
     const int MarginBytes = 2 * FilesLimits.BlockBytes;
 
+    /// <summary>Whether the blob store would let an upload take the room that is meant for a prune.</summary>
+    public Func<bool> IsReserveLent { get; init; } = static () => false;
+
     /// <summary>Whether an ordinary upload is likely to be refused.</summary>
     public bool IsFull => disk() is { Total: > 0 } now
         && DiskPolicy.SpareBytes(DiskUse.NewData, now) < DiskPolicy.RoomForApps(footprint(), now.Total) + MarginBytes;
 
     /// <summary>With holders no room is reserved: uploads wait for striping instead.</summary>
     public static UploadRoom Of(NodePorts ports)
-        => new(() => ports.Feed.Storage.Code is null ? ports.Apps?.FootprintBytes ?? 0 : 0, ports.Admin.Disk);
+        => new(() => ports.Feed.Storage.Code is null ? ports.Apps?.FootprintBytes ?? 0 : 0, ports.Admin.Disk)
+        {
+            IsReserveLent = () => ports.Blobs.LendsReserve,
+        };
 
     /// <returns>Null if the upload may store another block.</returns>
     public FilesFailed? Refuse(UploadGoal goal)
     {
+        if (IsReserveLent() && DiskPolicy.SpareBytes(DiskUse.NewData, disk()) <= 0 && !IsSnapshotOfTool(goal))
+            return new(FilesError.DiskFull, "the node's disk is full; try again when the running prune has ended");
         if (footprint() is not (> 0 and var needed) || IsDataOfApp(goal) || disk() is not { Total: > 0 } now)
             return null;
         var room = DiskPolicy.RoomForApps(needed, now.Total);
@@ -29,6 +37,9 @@ sealed class UploadRoom(Func<long> footprint, Func<(long Free, long Total)> disk
             $"the node's disk is full: {(room + DiskPolicy.ReserveOf(DiskUse.NewData, now.Total)) >> 20} MiB are kept "
                 + "free for the journal, and for the deployed apps to start");
     }
+
+    static bool IsSnapshotOfTool(UploadGoal goal)
+        => IsDataOfApp(goal) && ((UploadGoal.Whole)goal).Target.Key.Split('/') is [_, _, DatabaseObjects.Import, ..];
 
     static bool IsDataOfApp(UploadGoal goal) => goal is UploadGoal.Whole { Target: { Bucket: AppNames.Bucket } target }
         && target.Key.StartsWith(DatabaseObjects.Prefix, StringComparison.Ordinal);

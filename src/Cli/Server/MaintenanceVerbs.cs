@@ -80,9 +80,9 @@ static class MaintenanceVerbs
                 view = now;
             }
         }
-        catch (CliException) when (view is null)
+        catch (CliException)
         {
-            // A node of 0.5.0 lacks the route, and has resumed the server all the same.
+            // The server is resumed all the same, also by a node of 0.5.0, which lacks the route.
         }
         return view?.Pending is [];
     }

@@ -8,7 +8,7 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Routes that list, drain and resume servers.</summary>
 sealed class ServerEndpoints(AdminContext context) : ICommandPalette
 {
-    static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan Poll = TimeSpan.FromSeconds(1), MoveWaitMax = TimeSpan.FromMinutes(5);
 
     readonly ServerSurvey _survey = new(context);
 
@@ -67,10 +67,15 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
         // A refusal, as by a leader of 0.5.0, ends the stream before a line without moves.
         async IAsyncEnumerable<DrainView> MovesAsync(DrainRequest request)
         {
+            var began = context.Time.GetTimestamp();
             while (await TryAskAsync(http, DrainCalls.Rebalance(request)) is { } state)
             {
                 yield return ViewOf(server, state);
                 if (state.Moves is not [var move])
+                    yield break;
+                if (request.Tried?.Contains(move.App) != true)
+                    began = context.Time.GetTimestamp();
+                else if (context.Time.GetElapsedTime(began) > MoveWaitMax)
                     yield break;
                 await Task.Delay(Poll, context.Time, http.RequestAborted);
                 request = request with { Earlier = [move], Tried = [.. (request.Tried ?? []).Union([move.App])] };

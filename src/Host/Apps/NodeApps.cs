@@ -48,7 +48,7 @@ sealed class NodeApps : IAsyncDisposable
             Grace = isEncrypted ? new(settings.Encryption.DatabaseGrace, TimeProvider.System, _deletions) : null,
             Encrypted = _encrypted,
         };
-        DeletePlainCopies("uploads", "builds");
+        DeletePlainCopies(isStarting: true, "uploads", "builds");
         NodeSandbox.DeleteLeftovers(settings, FolderOf("processes"));
         foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(LastCopies.In(FolderOf("volumes"))))
             warn($"{kept} is kept in plain text, as its log was unreadable; delete it once the app runs elsewhere");
@@ -144,7 +144,7 @@ sealed class NodeApps : IAsyncDisposable
         if (_sandbox is { IsValueCreated: true, Value: IAsyncDisposable sandbox })
             await sandbox.DisposeAsync();
         await _deletions.DisposeAsync();
-        DeletePlainCopies("uploads", "builds", "processes/archives");
+        DeletePlainCopies(isStarting: false, "uploads", "builds", "processes/archives");
         _meter.Dispose();
     }
 
@@ -156,12 +156,12 @@ sealed class NodeApps : IAsyncDisposable
             ? await directory.FetchAsync() : throw new IOException("the node is starting or stopping");
 
     /// <summary>Only a running app needs them. Those of databases and volumes are kept in encrypted form.</summary>
-    void DeletePlainCopies(params string[] purposes)
+    void DeletePlainCopies(bool isStarting, params string[] purposes)
     {
         if (!_isEncrypted)
             return;
         _encrypted.EncryptAll(FolderOf("databases"));
-        _encryptedVolumes.EncryptAll(FolderOf("volumes"));
+        _encryptedVolumes.EncryptAll(FolderOf("volumes"), isStarting);
         foreach (var purpose in purposes)
             LastCopies.DeleteOthers(FolderOf(purpose));
     }

@@ -37,7 +37,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     long? _countedAt;
     TimeSpan _countAfter;
     BlobStaging? _staging;
-    volatile bool _mayStage, _usesSegments;
+    volatile bool _mayStage, _usesSegments, _lendsReserve;
 
     /// <param name="root">The folder; created if missing.</param>
     /// <param name="reserveBytes">Disk space to leave free; null for <see cref="ReserveBytes"/>.</param>
@@ -62,6 +62,11 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     }
 
     bool IBlobStore.CanStage => Staging is not null;
+
+    bool IBlobStore.LendsReserve { get => _lendsReserve; set => _lendsReserve = value; }
+
+    /// <summary>A loan leaves room for the indexes, which deleting needs.</summary>
+    long KeptBytes => _lendsReserve ? _metadataReserveBytes + (_reserveBytes / 16) : _reserveBytes;
 
     BlobStaging? Staging => _mayStage && _staging is { HasFailed: false } staging ? staging : null;
 
@@ -105,7 +110,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
             return;
         try
         {
-            var borrowed = usesReserve ? _reserveBytes - _metadataReserveBytes : 0;
+            var borrowed = usesReserve ? KeptBytes - _metadataReserveBytes : 0;
             if (LackOfRoom(fresh.Sum(static blob => blob.Data.Length) - borrowed) is { } lack)
                 throw lack;
             await staging.StageAsync(fresh);
@@ -265,7 +270,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     }
 
     BlobStoreException? LackOfRoom(long bytes)
-        => new DriveInfo(_root).AvailableFreeSpace >= bytes + _reserveBytes ? null : new BlobStoreException(
+        => new DriveInfo(_root).AvailableFreeSpace >= bytes + KeptBytes ? null : new BlobStoreException(
             BlobFault.DiskFull,
             $"the disk of {_root} is full: {_reserveBytes >> 20} MiB are kept free for the journal");
 

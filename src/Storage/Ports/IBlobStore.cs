@@ -51,6 +51,13 @@ public interface IBlobStore
     /// <summary>Whether a blob that is not found may be in a file that could not be indexed.</summary>
     internal bool HasUnreadFiles => false;
 
+    /// <summary>While this is set, blobs may take about half of the space that is kept free for the journal.</summary>
+    internal bool LendsReserve
+    {
+        get => false;
+        set { }
+    }
+
     /// <summary>Stores a blob under its hash. A blob that is there already is left alone.</summary>
     /// <exception cref="BlobStoreException">DiskFull, Io; Integrity when the bytes do not have this hash.</exception>
     ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data);

@@ -42,7 +42,7 @@ public sealed class SimBlobStore : IBlobStore
         _given[hash] = _disk.Now;
         if (IsIntact(hash) && (isStaged || !_staged.ContainsKey(hash)))
             return;
-        if (IsAtReserve && !usesReserve)
+        if (IsAtReserve && !usesReserve && !((IBlobStore)this).LendsReserve)
             throw new BlobStoreException(BlobFault.DiskFull, "the disk is full");
         if (WriteDelay > TimeSpan.Zero)
             await _disk.DelayAsync(WriteDelay);
@@ -136,6 +136,8 @@ public sealed class SimBlobStore : IBlobStore
 
     /// <summary>Only the space that is kept for the journal is left.</summary>
     internal bool IsAtReserve { get; set; }
+
+    bool IBlobStore.LendsReserve { get; set; }
 
     /// <summary>The bytes of the disk, as the health check sees them.</summary>
     internal (long Free, long Total) Room => (IsAtReserve ? 128 << 20 : DiskBytes, DiskBytes);

@@ -51,6 +51,22 @@ public sealed class EncryptedVolumesTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(Folder));
     }
 
+    [ProcessFact(FilesApp.Needs)]
+    public void The_content_of_a_crashed_copy_outlives_a_start_and_a_stop()
+    {
+        Save();
+        File.Delete($"{Folder}/checkpoint");
+
+        Volumes.EncryptAll($"{_root}/volumes", isStarting: true);
+        Assert.True(Directory.Exists($"{Folder}/content"));
+        Volumes.EncryptAll($"{_root}/volumes");
+        Assert.Single(Directory.GetFileSystemEntries(Folder));
+        Volumes.Decrypt(Folder);
+
+        Assert.Null(new LocalCopy(Folder, isLogged: false).Resume());
+        Assert.Equal(Content, File.ReadAllBytes($"{Folder}/replaced/0/00/2")[..Content.Length]);
+    }
+
     VolumeCheckpoint Save()
     {
         var copy = new LocalCopy(Directory.CreateDirectory(Folder).FullName, isLogged: false);

@@ -450,7 +450,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     sealed record StepEnded(DatabasePhase Phase, DatabaseRow Database, PageBatch? Batch) : IDeadLetterSuppression;
 
     [Secret]
-    sealed record PassEnded(DatabaseRow Start, SharedUpload? Shared, Exception? Fault) : IDeadLetterSuppression;
+    sealed record PassEnded(DatabaseRow Start, ManifestUpload? Shared, Exception? Fault) : IDeadLetterSuppression;
 
     sealed record SegmentEnded(string? Failure) : IDeadLetterSuppression;
 

@@ -10,6 +10,9 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     /// <summary>If the files have grown by this much up to a manifest, loading that beats a replay.</summary>
     const long FarBehindBytes = 1 << 30;
 
+    /// <summary>With more earlier copies, a restore waits until they can be deleted.</summary>
+    const int SetAsideMax = 3;
+
     /// <summary>The last position that the content is known to include.</summary>
     VolumeCheckpoint? _base;
 
@@ -179,18 +182,26 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
         return true;
     }
 
-    /// <summary>Deletes the old content only after it has read the whole log, since this copy may be the last one.
-    /// </summary>
+    /// <summary>Replaces the old content only after it has read the whole log, since this copy may be the last one.
+    /// With pieces, that content is set aside until their objects have been read too.</summary>
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
         if (NeedsRestore || file.State != default || plan.Database.DamagedUpTo is not null)
             await RequireIntactLogAsync(store, plan, spareBytes);
-        if (file.State != default)
-            await KeepUnlessStoredAsync(store, plan);
-        await ReplaceAsync(writer => (plan.CopyBytes ?? plan.Database.Head.Image.Bytes) > Math.Max(0, spareBytes())
-            ? throw DatabaseException.DiskFull() : DatabaseRestore.RunAsync(store, plan, new(), writer));
+        await ReplaceAsync(async writer =>
+        {
+            if (Pieces?.Pieces is { Usage.SetAsideCopies: > 0 and var copies } pieces && !plan.HasDamage
+                && (copies > SetAsideMax || !Fits()))
+            {
+                await DatabaseRestore.VerifyAsync(store, plan.Database.App);
+                await pieces.DropSetAsideAsync();
+            }
+            await (Fits() ? DatabaseRestore.RunAsync(store, plan, new(), writer) : throw DatabaseException.DiskFull());
+        });
         await (Pieces?.OnRestoredAsync(store, plan) ?? Task.CompletedTask);
         MoveTo(plan.Database, Content.Exact);
+
+        bool Fits() => (plan.CopyBytes ?? plan.Database.Head.Image.Bytes) <= Math.Max(0, spareBytes());
     }
 
     public Task EmptyAsync() => ReplaceAsync(static _ => Task.CompletedTask);
@@ -210,13 +221,9 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
 
     async Task RequireIntactLogAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
-        // A replay fetches the pieces that the log changes, so only this copy may be able to reach the head.
-        var mayBeLast = _content is Content.Written or Content.Held
-            && _base?.Position.Sequence > plan.Snapshot.Position.Sequence;
-        var check = mayBeLast ? SharedCheck.Content : SharedCheck.None;
         try
         {
-            await DatabaseRestore.VerifyAsync(store, plan.Database.App, check);
+            await DatabaseRestore.VerifyAsync(store, plan.Database.App, SharedCheck.None);
         }
         catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
         {
@@ -228,20 +235,6 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
         }
     }
 
-    /// <summary>A missing object costs only its files, so the restore goes on. The copy's content is set aside, and the
-    /// repair looks for them there.</summary>
-    async Task KeepUnlessStoredAsync(DatabaseStore store, RestorePlan plan)
-    {
-        try
-        {
-            await SharedObjects.VerifyAsync(store, plan, SharedCheck.Existence);
-        }
-        catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
-        {
-            file.KeepCopy(isLastCopy: true);
-        }
-    }
-
     Task ReplaceAsync(Func<IPageWriter, Task> write)
     {
         (_base, _unconfirmed, _content, Snapshot) = (null, null, Content.Fuzzy, null);
@@ -250,5 +243,8 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     }
 
     void MoveTo(DatabaseRow log, Content content)
-        => (_base, _unconfirmed, _content, NeedsRestore) = (new(log.Id, log.Head), null, content, false);
+    {
+        (_base, _unconfirmed, _content, NeedsRestore) = (new(log.Id, log.Head), null, content, false);
+        Pieces?.InUseAt = content == Content.Exact ? null : log;
+    }
 }

@@ -78,7 +78,7 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
     /// <param name="log">As it was before the snapshot began.</param>
     /// <param name="shared">Null for a snapshot with all content.</param>
     public SnapshotUpload BeginSnapshot(
-        ActorSystem system, DatabaseRow log, SharedUpload? shared, Func<CancellationToken, LogWriter> writerOf,
+        ActorSystem system, DatabaseRow log, ManifestUpload? shared, Func<CancellationToken, LogWriter> writerOf,
         SnapshotAdmission admit)
     {
         var pages = shared is null ? File.ReadSnapshot() : null;

@@ -38,11 +38,14 @@ sealed class DatabaseRestore
     /// <summary>Brings a file from an earlier position to the head. Its content takes the place of a snapshot, so a
     /// failure does not mean that the history is damaged.</summary>
     /// <param name="isFuzzy">Whether the file may already have parts of later batches.</param>
-    public static Task ContinueAsync(
+    public static async Task ContinueAsync(
         DatabaseStore store, DatabaseRow database, DatabasePosition from, bool isFuzzy, IPageWriter file)
     {
         var content = new SnapshotRow(from, ChunkObjects.None) { End = isFuzzy ? database.Head : null };
-        return RestoreAsync(store, new(database, content, RowBytes: 0), new(), file);
+        var position = await RestoreAsync(store, new(database, content, RowBytes: 0), new(), file);
+        // A newer snapshot may have that content.
+        if (file.HasGaps)
+            throw Mismatch(position);
     }
 
     /// <summary>Reads every object that the newest state needs. The object store verifies their blocks.</summary>
@@ -71,7 +74,12 @@ sealed class DatabaseRestore
     {
         try
         {
-            return await RestoreAsync(store, plan, target, file);
+            var position = await RestoreAsync(store, plan, target, file);
+            if (!file.HasGaps)
+                return position;
+            await store.ReportDamageAsync(plan);
+            await file.CloseGapsAsync(position.Image);
+            return file.Image == position.Image ? position : throw Mismatch(position);
         }
         catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
         {
@@ -79,6 +87,9 @@ sealed class DatabaseRestore
             throw;
         }
     }
+
+    static DatabaseException Mismatch(DatabasePosition position)
+        => DatabaseException.Damaged($"the pages at position {position.Sequence} do not match their checksum");
 
     static async Task<DatabasePosition> RestoreAsync(
         DatabaseStore store, RestorePlan plan, RestoreTarget target, IPageWriter file)
@@ -136,8 +147,8 @@ sealed class DatabaseRestore
         await _file.WriteAsync(position.Image, inline);
         await _store.DownloadAsync(
             objects.Keys(), static key => key, (_, chunk) => _file.WriteAsync(position.Image, chunk));
-        _position = position.Sequence < _verifiedFrom || _file.Image == position.Image ? position
-            : throw DatabaseException.Damaged($"the pages at position {position.Sequence} do not match their checksum");
+        _position = position.Sequence < _verifiedFrom || _file.HasGaps || _file.Image == position.Image ? position
+            : throw Mismatch(position);
     }
 
     sealed class DiscardingWriter : IPageWriter

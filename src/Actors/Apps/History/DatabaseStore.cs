@@ -39,7 +39,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
     /// <summary>Cancels the next request, like the token.</summary>
     public Func<bool>? IsUnwanted { get; init; }
 
-    TimeSpan Now => _system.Scheduler.MonotonicClock;
+    public TimeSpan Now => _system.Scheduler.MonotonicClock;
 
     /// <param name="call">One of <see cref="DatabaseCalls"/>.</param>
     public Task<T> CallAsync<T>(Call call)
@@ -70,11 +70,12 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
 
     public async Task RunAsync(Call call) => await RetryAsync(async () => (await _table.AskAsync(call, cancel)).Open());
 
-    /// <summary>For <see cref="IVolumePieces.Source"/>. It belongs to the node, since a copy outlives its users.
-    /// </summary>
-    public Task<ReadOnlyMemory<byte>> FetchAsync(string key) => Background.OfNode(_system).RunAsync(
-        () => new DatabaseStore(os, objects, Background.Stopping) { StallMax = DatabaseLimits.PauseMax }
-            .GetAsync(key, static size => GC.AllocateUninitializedArray<byte>(size)));
+    /// <summary>Runs work that belongs to the node, since a copy outlives its users.</summary>
+    public Task<T> OnNodeAsync<T>(Func<DatabaseStore, Task<T>> work) => Background.OfNode(_system).RunAsync(
+        () => work(new(os, objects, Background.Stopping) { StallMax = DatabaseLimits.PauseMax }));
+
+    public Task<ReadOnlyMemory<byte>> FetchAsync(string key)
+        => GetAsync(key, static size => GC.AllocateUninitializedArray<byte>(size));
 
     public Task<IReadOnlyList<AppObjectInfo>> ListAsync(string prefix, string after)
         => RetryAsync(() => objects.ListAsync(IAppObjects.Root, AppNames.Bucket, prefix, after, cancel));

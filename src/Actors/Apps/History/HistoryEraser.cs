@@ -49,7 +49,7 @@ sealed class HistoryEraser(DatabaseStore store)
                 _skipped.UnionWith((await SharedObjects.ReadListAsync(store, list)).Select(static one => one.Key));
             return kept;
         }
-        catch (Refusal older) when (older.Code == Refusal.NoAction)
+        catch (Refusal older) when (older.Code == Refusal.NoAction && deletion.List is null)
         {
             // No snapshot shares objects while a member of 0.5.0 can lead.
             return new([], []);

@@ -30,8 +30,9 @@ static class HistoryPruner
         {
             if (garbage.IsInUse && (held += Poll) > ReadersWaitMax)
             {
-                throw new Refusal(AppCalls.Conflict, "the history is still in use by an export, a restore or the app; "
-                    + $"see `quil status`, and try again later or after `quil app disable {app}`");
+                throw new Refusal(AppCalls.Conflict, $"{bytes >> 20} MiB were deleted, and the rest is in use by an "
+                    + "export, a restore, or deleted files that the app still has open; try again later, or after "
+                    + $"`quil app restart {app}`");
             }
             if (garbage.IsInUse)
                 await store.DelayAsync(Poll);

@@ -20,8 +20,11 @@ sealed class AppPeerChannel(
 
     static readonly TimeSpan LivenessPoll = TimeSpan.FromMilliseconds(250);
 
+    static readonly TimeSpan LoanTime = TimeSpan.FromSeconds(30);
+
     readonly ConcurrentDictionary<Bytes32, SlotGate> _inFlight = [];
     readonly ConcurrentDictionary<Bytes32, MemberReport> _reports = [];
+    int _loans;
 
     public IReadOnlyList<Bytes32> InReach => members.All.Where(static one => one.IsActive && one.RunsApps)
         .Select(static one => one.Key).DefaultIfEmpty(members.Self).ToArray();
@@ -34,6 +37,9 @@ sealed class AppPeerChannel(
     public Task<ReportingMember[]> CollectReportsAsync() => Task.WhenAll(members.All
         .Where(static one => one.IsActive && one.IsConnected).OrderBy(static one => one.Name, StringComparer.Ordinal)
         .Select(ReportOfAsync));
+
+    public Task BorrowReservesAsync() => Task.WhenAll(
+        InReach.Union([members.Self]).Select(one => AskAsync(one, new() { LendReserve = true }, Deadlines.Replica)));
 
     public async Task<bool> AskToDialAsync(Bytes32 member, TimeSpan timeout)
         => await AskAsync(member, new AppPeerMessage { DialBack = true }, timeout) is not null;
@@ -113,9 +119,20 @@ sealed class AppPeerChannel(
             case { DialBack: true } when node.Ports.Apps.DialMemberAsync is { } dial:
                 await dial(from);
                 return new AppPeerMessage();
+            case { LendReserve: true }:
+                Background.OfNode(system).Run(LendReserveAsync);
+                return new AppPeerMessage();
             default:
                 return null;
         }
+    }
+
+    async Task LendReserveAsync()
+    {
+        var loan = Interlocked.Increment(ref _loans);
+        node.Ports.Blobs.LendsReserve = true;
+        await system.Delay(LoanTime);
+        node.Ports.Blobs.LendsReserve &= loan != Volatile.Read(ref _loans);
     }
 
     byte[] Seal(AppPeerMessage message)

@@ -14,4 +14,7 @@ interface IMemberDirectory
     /// <summary>Asks a member to open a connection for streams to this node.</summary>
     /// <returns>Whether it has done so.</returns>
     Task<bool> AskToDialAsync(Bytes32 member, TimeSpan timeout);
+
+    /// <summary>Lets the snapshot of a prune use a part of each member's disk reserve, for half a minute.</summary>
+    Task BorrowReservesAsync() => Task.CompletedTask;
 }

@@ -7,8 +7,17 @@ namespace QuilActors.Actors.Apps;
 /// <see cref="Base"/> lists, or one of the history after that. Call one method at a time.</summary>
 sealed class PieceUpkeep(IVolumePieces pieces)
 {
+    /// <summary>Bounds the reading of one pass.</summary>
+    const long VerifiedMax = 128 << 20;
+
+    static readonly TimeSpan VerifyInterval = TimeSpan.FromHours(1), AdoptionPoll = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>A helper that fetches under its lock cannot adopt anything meanwhile.</summary>
+    static readonly TimeSpan AdoptionWaitMax = TimeSpan.FromSeconds(10);
+
     int _reported;
-    bool _hasSkipped;
+    bool _hasSkipped, _isAdopting;
+    TimeSpan _verifyAt;
 
     public IVolumePieces Pieces => pieces;
 
@@ -18,17 +27,25 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     /// <summary>Whether it needs an object that the history no longer has. Only a restore helps then.</summary>
     public bool IsStale { get; private set; }
 
+    /// <summary>The log's state while an app may read the copy; otherwise null.</summary>
+    public DatabaseRow? InUseAt { get; set; }
+
     public bool HasNewDamage => _hasSkipped || pieces.Usage.Damaged > _reported;
 
     /// <summary>Lets a copy fetch objects.</summary>
     /// <returns>Null if it has no pieces.</returns>
     public static PieceUpkeep? For(IVolumeFile file, DatabaseStore store)
     {
-        file.Pieces?.Source = store.FetchAsync;
-        return file.Pieces is { } pieces ? new(pieces) : null;
+        if (file.Pieces is not { } pieces)
+            return null;
+        var upkeep = new PieceUpkeep(pieces);
+        pieces.Source = key => store.OnNodeAsync(own => upkeep.FetchAsync(own, key));
+        return upkeep;
     }
 
-    public void OnEmptied() => (Base, IsStale, _reported) = (null, false, 0);
+    public bool IsVerificationDue(TimeSpan now) => now >= _verifyAt;
+
+    public void OnEmptied() => (Base, IsStale, InUseAt, _reported, _verifyAt) = (null, false, null, 0, default);
 
     public async Task OnRestoredAsync(DatabaseStore store, RestorePlan plan)
     {
@@ -46,9 +63,10 @@ sealed class PieceUpkeep(IVolumePieces pieces)
         if (Base.IsAdopted && Base.Snapshot >= sequence)
             return;
         var hasExpired = Base.Snapshot < plan.SharesFrom;
-        if (!await TryAdoptAsync(store, root) && !hasExpired)
+        var (isIntact, unlisted) = await AdoptAsync(store, root);
+        if (!isIntact && !hasExpired)
             return;
-        var unlisted = await pieces.SelectAsync(ObjectChoice.Unlisted, sequence);
+        _verifyAt = default;
         var fits = unlisted.Sum(static one => one.AbsentBytes) <= Math.Max(spareBytes, DiskPolicy.SmallAppBytes);
         if (!fits && !hasExpired)
             throw DatabaseException.DiskFull();
@@ -91,8 +109,24 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     {
         var intact = await ApplyAsync(store, PieceAction.Check, await pieces.SelectAsync(choice, 0), waits: false);
         if (choice == ObjectChoice.All)
-            _reported = pieces.Usage.Damaged;
+            (_reported, _hasSkipped) = (pieces.Usage.Damaged, false);
         return intact;
+    }
+
+    /// <summary>Reads some of the objects for which content was set aside, and deletes that after the last.</summary>
+    /// <param name="includesCache">Whether it also reads those whose pieces the node drops when it stops.</param>
+    public async Task VerifyIfDueAsync(DatabaseStore store, RestorePlan plan, bool includesCache)
+    {
+        if (!IsVerificationDue(store.Now))
+            return;
+        var due = await pieces.SelectAsync(ObjectChoice.SetAside, VerifiedMax);
+        if (due is [] && !plan.HasDamage && !HasNewDamage)
+            await pieces.DropSetAsideAsync();
+        if (due is [] && includesCache)
+            due = await pieces.SelectAsync(ObjectChoice.Unverified, VerifiedMax);
+        await ApplyAsync(store, PieceAction.Check, due, waits: true);
+        if (due is [])
+            _verifyAt = store.Now + VerifyInterval;
     }
 
     /// <summary>Makes the rest of mostly unused objects dirty. It may run beside the other methods.</summary>
@@ -110,6 +144,43 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     }
 
     bool Skip(DatabaseException damage) => _hasSkipped = true;
+
+    /// <summary>If the object is gone, the newest manifest may name another one, which the helper then asks for.
+    /// </summary>
+    async Task<ReadOnlyMemory<byte>> FetchAsync(DatabaseStore store, string key)
+    {
+        try
+        {
+            return await store.FetchAsync(key);
+        }
+        catch (DatabaseException) when (InUseAt is { } log)
+        {
+            var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(log.App, new(log.Head.Sequence)));
+            if (plan.Database.Id == log.Id && plan.Snapshot is { Shared: not null } newest
+                && newest.Position.Sequence > Base?.Snapshot)
+            {
+                var adoption = store.OnNodeAsync(own => Task.WhenAny(AdoptAsync(own, newest)));
+                await Task.WhenAny(adoption, store.DelayAsync(AdoptionWaitMax));
+            }
+            throw;
+        }
+    }
+
+    /// <summary>Adoptions take turns, since the copy remembers only the last manifest.</summary>
+    async Task<(bool IsIntact, List<SelectedObject> Unlisted)> AdoptAsync(DatabaseStore store, SnapshotRow snapshot)
+    {
+        for (; Interlocked.Exchange(ref _isAdopting, true); store.ThrowIfCancelled())
+            await store.DelayAsync(AdoptionPoll);
+        try
+        {
+            return (await TryAdoptAsync(store, snapshot),
+                await pieces.SelectAsync(ObjectChoice.Unlisted, snapshot.Position.Sequence));
+        }
+        finally
+        {
+            Volatile.Write(ref _isAdopting, false);
+        }
+    }
 
     /// <returns>False if the manifest is damaged.</returns>
     async Task<bool> TryAdoptAsync(DatabaseStore store, SnapshotRow snapshot)

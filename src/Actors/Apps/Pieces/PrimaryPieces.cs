@@ -46,8 +46,9 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
             return false;
         var isShort = now >= _measureAt && ports.ExcessCache(upkeep.Pieces.Usage, _hasNewObjects) > 0;
         _measureAt = now >= _measureAt ? now + Pause : _measureAt;
-        _isRunning = isShort || newest != _followed || upkeep.HasNewDamage || (wantsSnapshot
-            && (now >= _quietFrom || BacklogOf(log, newest) > BacklogMax || log.DamagedUpTo is not null));
+        _isRunning = isShort || newest != _followed || upkeep.HasNewDamage
+            || (upkeep.IsVerificationDue(now) && now >= _quietFrom) || (wantsSnapshot
+                && (now >= _quietFrom || BacklogOf(log, newest) > BacklogMax || log.DamagedUpTo is not null));
         (_followed, _hasNewObjects) = (newest, _hasNewObjects && !isShort);
         if (_isRunning && !isShort)
             _allowed = now + Pause;
@@ -72,7 +73,7 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
 
     /// <param name="log">A state that the content has reached.</param>
     /// <param name="nextRound">Set if a snapshot is wanted. It gives the log after a further round.</param>
-    public async Task<SharedUpload?> RunAsync(DatabaseStore store, DatabaseRow log, Func<Task<DatabaseRow>>? nextRound)
+    public async Task<ManifestUpload?> RunAsync(DatabaseStore store, DatabaseRow log, Func<Task<DatabaseRow>>? nextRound)
     {
         await HoldAsync(store, upkeep.Base?.Snapshot ?? 0);
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(lease.App, new(log.Head.Sequence)));
@@ -90,7 +91,7 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
         if (upkeep.IsStale)
             return null;
         await HoldAsync(store, upkeep.Base!.Snapshot);
-        var upload = nextRound is null ? null : await SharedUpload.BeginAsync(upkeep);
+        var upload = nextRound is null ? null : await ManifestUpload.BeginAsync(upkeep);
         // All that the snapshot covers is then in the log, and can be shared.
         log = nextRound is null ? log : await nextRound();
         if (upload is not null || ports.ExcessCache(upkeep.Pieces.Usage, countsDirty: true) > 0)
@@ -99,7 +100,10 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
             _indexedCost = Math.Max(1, log.ReplayCost);
             await EvictAsync(store);
         }
-        await upkeep.ReportDamageAsync(store, plan);
+        await upkeep.VerifyIfDueAsync(store, plan, ports.DeletesVolumesAtStop);
+        // A running repair may already have passed the object.
+        if (plan.Database.DamagedUpTo is null)
+            await upkeep.ReportDamageAsync(store, plan);
         return upload;
     }
 

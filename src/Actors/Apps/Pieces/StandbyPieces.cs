@@ -23,6 +23,7 @@ sealed class StandbyPieces(DatabasePorts ports)
         if (ports.ExcessCache(upkeep.Pieces.Usage, countsDirty: true) > 0)
             await upkeep.IndexAsync(store, plan, plan.Database.Head.Sequence);
         var hasEvicted = await EvictAsync(store, upkeep);
+        await upkeep.VerifyIfDueAsync(store, plan, ports.DeletesVolumesAtStop);
         await upkeep.ReportDamageAsync(store, plan);
         if (plan.Snapshot.Shared?.LostFiles is not null && plan.Snapshot != _checked
             && plan.Database.Head.Sequence > plan.Snapshot.Position.Sequence)
@@ -43,7 +44,7 @@ sealed class StandbyPieces(DatabasePorts ports)
         var (app, row) = (plan.Database.App, plan.Database.SnapshotOf(ChunkObjects.None));
         if (await upkeep.CheckAsync(store, ObjectChoice.Lost) > 0 || upkeep.Pieces.Usage.CanRepair)
         {
-            var upload = await SharedUpload.BeginAsync(upkeep) with { IsRepair = plan.Database.DamagedUpTo != null };
+            var upload = await ManifestUpload.BeginAsync(upkeep) with { IsRepair = plan.Database.DamagedUpTo != null };
             await SnapshotContent.StoreAsync<DatabaseRow>(store, app,
                 import => upload.RunAsync(store, import.Database, import.Import!),
                 (import, content) => DatabaseToolCalls.Compact(new(app, import, content.Into(row))));

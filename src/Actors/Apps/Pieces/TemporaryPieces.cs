@@ -9,8 +9,9 @@ sealed class TemporaryPieces(IVolumeFile file)
 {
     PieceUpkeep? _upkeep;
     (RestorePlan Plan, long Sequence)? _origin;
+    bool _hasMetDamage;
 
-    /// <inheritdoc cref="SharedUpload.RepackBytes"/>
+    /// <inheritdoc cref="ManifestUpload.RepackBytes"/>
     public long RepackBytes { get; set; }
 
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
@@ -18,6 +19,7 @@ sealed class TemporaryPieces(IVolumeFile file)
         _upkeep = plan.SharesFrom is null ? null : PieceUpkeep.For(file, store);
         await file.RestoreAsync(writer => DatabaseRestore.RunAsync(store, plan, new(sequence), writer));
         _origin = (plan, sequence ?? plan.Database.Head.Sequence);
+        _hasMetDamage = _upkeep?.HasNewDamage == true;
     }
 
     public async Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
@@ -33,11 +35,14 @@ sealed class TemporaryPieces(IVolumeFile file)
             await _upkeep.OnRestoredAsync(store, plan);
             await _upkeep.IndexAsync(store, plan, sequence);
         }
-        var upload = await SharedUpload.BeginAsync(_upkeep) with
+        var upload = await ManifestUpload.BeginAsync(_upkeep) with
         {
             IsRepair = newest.Database.DamagedUpTo is not null,
             RepackBytes = RepackBytes,
         };
-        return await upload.RunAsync(store, import.Database, import.Import!);
+        var content = await upload.RunAsync(store, import.Database, import.Import!);
+        // The primary may have what the replay lacked, and stores a snapshot of its own.
+        return _hasMetDamage && content.Shared!.LostFiles is { } lost
+            ? throw DatabaseException.Damaged($"these files cannot be read: {lost}") : content;
     }
 }

@@ -17,6 +17,9 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
     /// <summary>How long an unused copy stays open, and how often the log of a stopped app is checked.</summary>
     static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(15);
 
+    /// <summary>How often a closed copy is opened to verify what it has cached or set aside.</summary>
+    static readonly TimeSpan VerifyInterval = TimeSpan.FromHours(20);
+
     readonly DatabasePorts _ports = scope.Ports.Databases!;
     readonly StandbyPieces _pieces = new(scope.Ports.Databases!);
     (DatabasePosition? Position, TimeSpan At)? _saved;
@@ -82,28 +85,34 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         IsUnwanted = () => Role != role || app.IsNodeStopping,
     };
 
-    /// <summary>Closes the copy, and opens it once more if the disk needs the space of its cache.</summary>
+    /// <summary>Closes the copy, and opens it again to verify its cache, or if the disk needs that space.</summary>
     async Task RestAsync(VolumeRole role)
     {
+        // An encrypted copy that this run has not opened stays as it is.
+        TimeSpan? verifyAt = app.Volume.IsOpen ? app.Changes.Now + VerifyInterval : null;
         if (app.Volume.IsOpen)
             await UseAsync(role, CloseAsync);
         // It is not known after a restart of the node.
         var usage = new PieceUsage { CachedBytes = Files.HasCopy(app.Serial) ? VolumeRules.LimitMax : 0 };
         while (usage != default && !await app.Changes.UntilAsync(() => Role != role, IdleInterval))
         {
-            if (_ports.ExcessCache(usage, countsDirty: false) > 0)
-                await UseAsync(role, async copy => usage = await ShrinkAsync(StoreFor(role), copy));
+            if (_ports.ExcessCache(usage, countsDirty: false) <= 0 && !(app.Changes.Now >= verifyAt))
+                continue;
+            await UseAsync(role, async copy => usage = await ShrinkAsync(StoreFor(role), copy));
+            verifyAt = _ports.DeletesVolumesAtStop && usage.CachedBytes > 0 ? app.Changes.Now + VerifyInterval : null;
         }
     }
 
     async Task<PieceUsage> ShrinkAsync(DatabaseStore store, VolumeCopy copy)
     {
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app.Name, new()));
-        var canShrink = plan is { SharesFrom: not null, HasDamage: false };
+        var canShrink = plan is { SharesFrom: not null, HasDamage: false, Database.Head.Image.IsVolume: true };
         if (canShrink)
             copy.Prepare(store, plan);
-        canShrink = canShrink && await copy.TryCatchUpAsync(store, plan, SpareBytes);
-        while (canShrink && copy.Pieces is { } upkeep && await _pieces.RunAsync(store, plan, upkeep))
+        if (canShrink && !await copy.TryCatchUpAsync(store, plan, SpareBytes))
+            await copy.RestoreAsync(store, plan, SpareBytes);
+        while (canShrink && copy.Pieces is { IsStale: false } upkeep
+            && (await _pieces.RunAsync(store, plan, upkeep) || upkeep.IsVerificationDue(store.Now)))
             continue;
         await CloseAsync(copy);
         return canShrink ? copy.Pieces?.Pieces.Usage ?? default : default;
@@ -118,7 +127,8 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app.Name, new()));
         if (plan.HasDamage && plan.CopyBytes is not null)
             return false;
-        await SharedObjects.VerifyAsync(store, plan, SharedCheck.Content);
+        if (plan.SharesFrom is not null && !plan.HasDamage)
+            await DatabaseRestore.VerifyAsync(store, app.Name);
         return true;
     }
 

@@ -14,7 +14,8 @@ sealed record DataChange(DatabaseReplaced Replaced, string? Note = null, bool Ca
 /// no primary, and the app runs on until one transaction makes the change. Failures are a <see cref="Refusal"/>.
 /// Thread-safe.</summary>
 sealed class DatabaseTools(
-    NodeServices node, Func<CancellationToken, DatabaseStore> openStore, DatabaseCopies copies, Func<bool> isBackingUp)
+    NodeServices node, Func<CancellationToken, DatabaseStore> openStore, DatabaseCopies copies, Func<bool> isBackingUp,
+    Func<Task<IMemberDirectory?>> findMembers)
 {
     /// <summary>Deleted blocks leave the disks a few frames later.</summary>
     static readonly TimeSpan FreeingMax = TimeSpan.FromMinutes(1), FreeingPoll = TimeSpan.FromSeconds(2);
@@ -185,18 +186,24 @@ sealed class DatabaseTools(
     /// <returns>Null if the newest state now has a snapshot, and otherwise the reason.</returns>
     async Task<string?> TryCompactAsync(string app, CancellationToken cancel)
     {
+        var isStoreFull = false;
         for (var started = node.Time.GetTimestamp(); ; await Task.Delay(FreeingPoll, node.Time, cancel))
         {
             try
             {
                 using var attempt = Open(app, cancel);
-                await attempt.CompactAsync((await attempt.LocateAsync()).Database.SnapshotOf(ChunkObjects.None));
+                var plan = await attempt.LocateAsync();
+                // A manifest is small, and is all that keeps deleted files on the disks.
+                var lenders = isStoreFull && plan is { SharesFrom: not null, Database.Head.Image.IsVolume: true }
+                    ? await findMembers() : null;
+                await attempt.CompactAsync(plan.Database.SnapshotOf(ChunkObjects.None), lenders);
                 return null;
             }
             catch (Exception full) when (DatabaseException.From(full).Fault == DatabaseFault.NoSpace)
             {
+                var isFirstRefusal = !isStoreFull && (isStoreFull = full is Refusal { Code: Refusal.DiskFull });
                 await node.Files.AskAsync(new CollectGarbage(IsDryRun: false), cancel);
-                if (node.Time.GetElapsedTime(started) > FreeingMax)
+                if (node.Time.GetElapsedTime(started) > FreeingMax && !isFirstRefusal)
                     return $"the log since the last snapshot is kept, as a new snapshot does not fit: {full.Message}";
             }
         }

@@ -72,12 +72,15 @@ sealed class HistoryEditor(
             new(app, import, stored.Image, stored.Objects) { OnlyAt = onlyAt, Shared = stored.Shared }));
 
     /// <summary>Stores the objects for a snapshot that has none yet.</summary>
-    public Task CompactAsync(SnapshotRow snapshot) => UseAsync(new(snapshot.Position.Sequence), copy =>
-    {
-        (copy as TemporaryVolume)?.Pieces.RepackBytes = copies.RepackBytes;
-        return StoreAsync<DatabaseRow>(
-            copy, (import, stored) => DatabaseToolCalls.Compact(new(app, import, stored.Into(snapshot))));
-    });
+    /// <param name="lenders">If set, the objects may take a part of these members' reserves.</param>
+    public Task CompactAsync(SnapshotRow snapshot, IMemberDirectory? lenders = null)
+        => UseAsync(new(snapshot.Position.Sequence), async copy =>
+        {
+            (copy as TemporaryVolume)?.Pieces.RepackBytes = lenders is null ? copies.RepackBytes : 0;
+            await (lenders?.BorrowReservesAsync() ?? Task.CompletedTask);
+            return await StoreAsync<DatabaseRow>(
+                copy, (import, stored) => DatabaseToolCalls.Compact(new(app, import, stored.Into(snapshot))));
+        });
 
     /// <summary>Changes a part of the volume, and loses no write to the rest. If the app writes meanwhile, it is
     /// disabled for a second attempt.</summary>

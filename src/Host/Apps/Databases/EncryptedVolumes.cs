@@ -10,24 +10,27 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Apps;
 
-/// <summary>Leaves no plain copy of a volume on a stopped node. Pieces have a verified stored copy, and are dropped.
-/// The log has the dirty content too, but nobody has read it back, so that is encrypted, into one file in the copy's
-/// folder. While that file exists, it counts and the others do not.</summary>
+/// <summary>Leaves no plain copy of a volume on a stopped node. Pieces whose objects were read lately are dropped. All
+/// other content is encrypted, into one file in the copy's folder. While that file exists, it counts and the others do
+/// not.</summary>
 /// <param name="spareBytes">The disk space that a second copy may take for a moment.</param>
 sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<string> warn)
 {
     const string FileName = "encrypted";
     const int ChunkBytes = 256 << 10;
 
-    /// <summary>It deletes what cannot be resumed, such as the copy of a crashed primary, which has no names. So it
-    /// does with copies without pieces, as 0.5.0 expects.</summary>
-    public void EncryptAll(string volumes)
+    /// <summary><c>quil up</c> kills a stopping node that shows no progress.</summary>
+    const int RecordsPerReport = 2_048;
+
+    /// <summary>It deletes the copies from before snapshots shared objects, as 0.5.0 expects.</summary>
+    /// <param name="isStarting">The node is about to use what a crash has left, so that stays as it is.</param>
+    public void EncryptAll(string volumes, bool isStarting = false)
     {
         foreach (var folder in Directory.Exists(volumes) ? Directory.GetDirectories(volumes) : [])
         {
             try
             {
-                if (!LastCopies.IsMarked(folder))
+                if (!LastCopies.IsMarked(folder) && !(isStarting && new SetAsideContent(folder).IsProtected))
                     Encrypt(folder);
             }
             catch (Exception fault) when (FileTree.IsFileError(fault))
@@ -48,7 +51,9 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
         DeletePlain(folder);
         if (stored.Length > spareBytes())
             throw DatabaseException.DiskFull();
-        if (!TryLoad(folder))
+        if (TryLoad(folder))
+            new SetAsideContent(folder).Protect();
+        else
             DeletePlain(folder);
         stored.Delete();
     }
@@ -97,13 +102,14 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
     void Encrypt(string folder)
     {
         var path = Path.Join(folder, FileName);
-        if (!File.Exists(path) && new LocalCopy(folder, isLogged: false) is var copy && copy.TryDropCache())
+        if (!File.Exists(path) && new SetAsideContent(folder).IsProtected)
         {
-            if (copy.Store.LocalBytes > spareBytes())
-                throw new IOException("the disk is full");
+            new LocalCopy(folder, isLogged: false).DropCache(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
             // An interrupted attempt may have left a part of the result.
             var files = Array.FindAll(Directory.GetFiles(folder, "*", SearchOption.AllDirectories),
                 static one => !Path.GetFileName(one).Contains(FileName, StringComparison.Ordinal));
+            if (files.Sum(static one => Inodes.Allocation(one).Bytes) > spareBytes())
+                throw new IOException("the disk is full");
             AtomicFile.Replace(path, stream => Store(stream, folder, files), isSecret: true);
         }
         if (File.Exists(path))
@@ -121,6 +127,8 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
             var encrypted = key.Encrypt(record, ContextOf(folder, index));
             writer.Write(encrypted.Length);
             writer.Write(encrypted);
+            if ((index + 1) % RecordsPerReport == 0 && stream.Position > RecordsPerReport * ChunkBytes / 2)
+                warn($"encrypting {folder}: {stream.Position >> 20} MiB so far; it stays in plain text until the end");
         }
     }
 

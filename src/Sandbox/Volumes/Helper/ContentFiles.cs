@@ -21,6 +21,9 @@ sealed class ContentFiles(string folder, Action beforeChange, Action beforeCache
     // Null if there are too many, or an earlier process may have left some.
     HashSet<long>? _unsynced = [];
 
+    /// <summary>For files whose changes concern no checkpoint.</summary>
+    public static ContentFiles At(string folder) => new(folder, static () => { }, static () => { });
+
     public static void Read(SafeFileHandle file, long offset, Span<byte> bytes)
     {
         var done = 0;

@@ -33,6 +33,8 @@ sealed class LocalCopy
 
     public ContentFiles Content { get; }
 
+    public SetAsideContent SetAside => field ??= new(_folder);
+
     public FileOperations Files => _files ?? Clear();
 
     public VolumeStore Store => Files.Store;
@@ -64,19 +66,15 @@ sealed class LocalCopy
                 return default;
             var cached = pieces.PresentBlocks * VolumeState.BlockBytes;
             var manifest = (store.Used.Files * FileRecordBytes) + (pieces.Count * PieceRecordBytes);
-            return new(store.LocalBytes - cached, cached, manifest, pieces.Damaged, CanRepair);
+            return new(store.LocalBytes - cached, cached, manifest, pieces.Damaged, CanRepair)
+            {
+                SetAsideCopies = SetAside.Count,
+                HasGaps = store.Gaps.AreOpen,
+            };
         }
     }
 
     public long UnreadBytes => _files?.Store.Log?.Bytes ?? 0;
-
-    /// <inheritdoc cref="IDatabaseFile.KeepCopy"/>
-    public static void Keep(string folder, bool isLastCopy)
-    {
-        if (!isLastCopy && LastCopies.IsMarked(folder))
-            FileTree.Delete(SetAsideIn(folder));
-        LastCopies.Mark(folder, isLastCopy);
-    }
 
     public VolumeState Settle() => _files?.Store.Settle() ?? default;
 
@@ -103,49 +101,26 @@ sealed class LocalCopy
     public FileOperations Clear()
     {
         _checkpoint.Delete();
-        // A restore that fails again and again has nothing new to set aside.
-        var aside = Shares && LastCopies.IsMarked(_folder) ? Directory.CreateDirectory(SetAsideIn(_folder)) : null;
-        var count = aside?.GetDirectories().Length;
-        Content.DeleteAll(count == 0 || (count > 0 && _files is not null) ? $"{aside!.FullName}/{count}" : null);
+        SetAside.Take(Content, isLastCopy: Shares && LastCopies.IsMarked(_folder));
         return Use(new(Content));
     }
 
-    /// <summary>Looks for a piece in the content that was set aside. Inode numbers are the same in all copies.
-    /// </summary>
-    public bool TryReadSetAside(Piece piece, Span<byte> blocks)
-    {
-        var aside = SetAsideIn(_folder);
-        foreach (var folder in Directory.Exists(aside) ? Directory.GetDirectories(aside) : [])
-        {
-            var content = new ContentFiles(folder, BeforeChange, BeforeChange);
-            if (!content.Has(piece.Inode.Id))
-                continue;
-            using var file = content.Open(piece.Inode.Id);
-            ContentFiles.Read(file, piece.From, blocks);
-            if (piece.Matches(blocks))
-                return true;
-        }
-        return false;
-    }
-
-    /// <summary>Reduces a closed copy to its dirty content. Each piece was read back when it was made.</summary>
-    /// <returns>False, without any change, unless the folder has an exact checkpoint with pieces.</returns>
-    public bool TryDropCache()
+    /// <summary>If a closed copy has an exact checkpoint, this drops the pieces that were verified lately. The new
+    /// checkpoint comes first, and loading it frees the space, so an interruption loses nothing.</summary>
+    /// <param name="now">In seconds since 1970.</param>
+    public void DropCache(long now)
     {
         if (!_checkpoint.IsExact || Load(static one => one.Base is not null) is not { } checkpoint)
-            return false;
-        try
-        {
-            var cached = Store.Pieces.Objects.Values.Where(static one => !one.IsLost)
-                .SelectMany(static one => one.Pieces).Where(static one => one.IsPresent).ToList();
-            cached.ForEach(Store.Pieces.Evict);
-            return cached is [] || TrySave(checkpoint);
-        }
-        finally
-        {
-            Content.CloseAll();
-        }
+            return;
+        var cached = Store.Pieces.Objects.Values.Where(one => one.WasVerifiedWithin(PieceObject.TrustedAge, now))
+            .SelectMany(static one => one.Pieces).Where(static one => one.IsPresent).ToList();
+        cached.ForEach(one => Store.Pieces.SetPresent(one, false));
+        if (cached is not [] && TrySave(checkpoint))
+            TakeOverFiles(Store);
     }
+
+    /// <inheritdoc cref="IPageWriter.CloseGapsAsync"/>
+    public void CloseGaps(DatabaseImage image) => Store.Gaps.Close(image, SetAside.Sums);
 
     /// <summary>Keeps the next process from trusting these files.</summary>
     public void Distrust() => _checkpoint.Delete();
@@ -165,6 +140,8 @@ sealed class LocalCopy
     {
         if (!IsAt(checkpoint.Position.Image))
             return false;
+        if (checkpoint.Base is not null)
+            SetAside.Protect();
         Content.Sync();
         _checkpoint.Save(checkpoint, Store);
         return true;
@@ -191,28 +168,42 @@ sealed class LocalCopy
     {
         if (Taken.Bytes > 0)
             throw new InvalidOperationException("the previous changes were not read to their end");
+        if (Shares)
+            SetAside.Protect();
         Store.Settle();
         if (Store.Log is { } log)
             (Taken, Store.Log) = (log, Taken);
     }
-
-    /// <summary>Has the content that a restore replaced while the history was damaged.</summary>
-    static string SetAsideIn(string folder) => $"{folder}/replaced";
 
     bool IsAt(DatabaseImage image) => Store.Settle().ToImage() == image && UnreadBytes + Taken.Bytes == 0;
 
     VolumeCheckpoint? Load(Func<VolumeCheckpoint, bool> isWanted)
     {
         var store = new VolumeStore(Content);
-        if (_checkpoint.Load(store, isWanted) is not { } checkpoint)
+        if (_checkpoint.Load(store, isWanted) is not { } checkpoint || !TakeOverFiles(store))
             return null;
+        Use(store);
+        return checkpoint;
+    }
+
+    /// <summary>Deletes what the checkpoint does not count as local.</summary>
+    /// <returns>False if a file is missing.</returns>
+    bool TakeOverFiles(VolumeStore store)
+    {
         var stored = store.Inodes.Where(static inode => inode.LocalBlocks > 0).ToList();
         // The replay that an inexact checkpoint needs deletes the missing files again.
         if (!Content.Adopt([.. stored.Select(static inode => inode.Id)], _checkpoint.IsExact) && _checkpoint.IsExact)
-            return null;
+            return false;
         stored.ForEach(inode => inode.NeedsRehash = !_checkpoint.IsExact);
-        Use(store);
-        return checkpoint;
+        var files = ContentFiles.At($"{_folder}/content");
+        foreach (var piece in stored.Where(inode => inode.AbsentBlocks > 0 && files.Has(inode.Id))
+            .SelectMany(static inode => PieceTable.Absent(inode, 0, long.MaxValue)))
+        {
+            if (files.NextData(piece.Inode.Id, piece.From) < piece.To)
+                files.PunchHole(piece.Inode.Id, piece.From, piece.Length);
+        }
+        files.CloseAll();
+        return true;
     }
 
     FileOperations Use(VolumeStore store)
@@ -221,6 +212,7 @@ sealed class LocalCopy
         Taken.Clear();
         store.Log = _isLogged ? new(OpenSpill) : null;
         (store.Pieces.Fetch, store.Pieces.ShouldCache) = (Fetch ?? store.Pieces.Fetch, ShouldCache);
+        store.Pieces.TrySalvage = SetAside.TryRead;
         (_files, CanRepair) = (new(store, Now), false);
         SetLimits(_bytesMax, _spareBytes);
         return _files;

@@ -1,6 +1,6 @@
 namespace QuilActors.Sandbox.Volumes;
 
-enum PieceVerb { Index, Adopt, Select, Apply, BeginSnapshot, ReadSnapshot, EndSnapshot }
+enum PieceVerb { Index, Adopt, Select, Apply, DropSetAside, BeginSnapshot, ReadSnapshot, EndSnapshot }
 
 /// <summary>A call of <see cref="IVolumePieces"/>. It precedes the chunk in a body.</summary>
 /// <param name="Number">A sequence, an offset, a bound or the id of a snapshot.</param>
@@ -11,13 +11,16 @@ sealed record PieceRequest(PieceVerb Verb, string Key = "", long Number = 0, boo
     public PieceAction Action { get; init; }
 
     public SnapshotPart Part { get; init; }
+
+    /// <inheritdoc cref="PieceTable.Now"/>
+    public long Time { get; init; }
 }
 
 /// <summary>The node's side of <see cref="PieceServer"/>.</summary>
 /// <param name="call">Sends an encoded request and a chunk.</param>
 sealed class PieceClient(
-    Func<byte[], ReadOnlyMemory<byte>, Task<(VolumeReply Reply, byte[] Body)>> call, Func<PieceUsage> usage)
-    : IVolumePieces
+    Func<byte[], ReadOnlyMemory<byte>, Task<(VolumeReply Reply, byte[] Body)>> call, Func<PieceUsage> usage,
+    Func<DateTimeOffset> now) : IVolumePieces
 {
     long _snapshots;
 
@@ -43,6 +46,8 @@ sealed class PieceClient(
     public Task<bool> ApplyAsync(PieceAction action, string key, ReadOnlyMemory<byte> chunk)
         => AskAsync<bool>(new(PieceVerb.Apply, key) { Action = action }, chunk);
 
+    public Task DropSetAsideAsync() => CallAsync(new(PieceVerb.DropSetAside));
+
     public async Task<ISharedSnapshot> BeginSnapshotAsync()
     {
         var id = Interlocked.Increment(ref _snapshots);
@@ -51,7 +56,7 @@ sealed class PieceClient(
     }
 
     Task<(VolumeReply Reply, byte[] Body)> CallAsync(PieceRequest request, ReadOnlyMemory<byte> chunk = default)
-        => call(VolumeJson.Encode(request), chunk);
+        => call(VolumeJson.Encode(request with { Time = now().ToUnixTimeSeconds() }), chunk);
 
     async Task<T> AskAsync<T>(PieceRequest request, ReadOnlyMemory<byte> chunk = default)
         => VolumeJson.Decode<T>((await CallAsync(request, chunk)).Body);

@@ -26,6 +26,7 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         PieceVerb.Adopt => VolumeJson.Encode(Adopt(chunk, request.IsFirst, request.Number)),
         PieceVerb.Select => VolumeJson.Encode(Select(request.Choice, request.Number, request.IsFirst)),
         PieceVerb.Apply => VolumeJson.Encode(Apply(request.Action, request.Key, chunk)),
+        PieceVerb.DropSetAside => DropSetAside(),
         PieceVerb.BeginSnapshot => BeginSnapshot(request.Number),
         PieceVerb.ReadSnapshot => ReadSnapshot(SnapshotOf(request), request),
         _ => VolumeJson.Encode(EndSnapshot(SnapshotOf(request))),
@@ -61,6 +62,7 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         if (ObjectWrites.Decode(codec, chunk, isKept: false) is not { } writes)
             return [];
         var source = new PieceObject(key, sequence) { Bytes = (chunk.Length, writes.RecordBytes) };
+        (source.VerifiedAt, source.IsChecked) = (Store.Pieces.Now, true);
         foreach (var (inode, from, length) in writes.Ranges())
         {
             using (Enter())
@@ -99,6 +101,7 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         var listed = reader.Source();
         _adopted.Add(Store.Pieces.Intern(listed));
         _adopted[^1].IsLost = listed.IsLost;
+        _adopted[^1].VerifiedAt = Math.Max(_adopted[^1].VerifiedAt, listed.VerifiedAt);
         return 0;
     }
 
@@ -125,8 +128,25 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
             ObjectChoice.Cold => UpTo(bound,
                 all.Where(static one => one.Pieces.Any(static piece => piece.IsPresent)).OrderBy(one => one.Used),
                 static one => one.BytesOf(arePresent: true)),
+            ObjectChoice.SetAside => UpTo(bound, all.Where(AwaitsCheck), static one => one.Bytes.Records),
+            ObjectChoice.Unverified => UpTo(bound, all.Where(NeedsRereading), static one => one.Bytes.Records),
             _ => all,
         };
+    }
+
+    bool AwaitsCheck(PieceObject source)
+        => !(source.IsChecked = source.IsChecked || !source.Pieces.Any(copy.SetAside.MayHave));
+
+    bool NeedsRereading(PieceObject source) => !source.IsLost
+        && !source.WasVerifiedWithin(PieceObject.RereadAge, Store.Pieces.Now) && source.BytesOf(arePresent: true) > 0;
+
+    byte[] DropSetAside()
+    {
+        string dropped;
+        using (Enter())
+            dropped = copy.SetAside.Drop();
+        FileTree.Delete(dropped);
+        return [];
     }
 
     bool Apply(PieceAction action, string key, ReadOnlySpan<byte> chunk)
@@ -141,8 +161,9 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
             using (Enter())
                 isIntact &= !piece.Source.Pieces.Contains(piece) || Apply(action, piece, isVerified);
         }
-        using (Enter())
-            Store.Pieces.Objects.GetValueOrDefault(key)?.IsLost = !isIntact;
+        using var scope = Enter();
+        if (Store.Pieces.Objects.GetValueOrDefault(key) is { } source)
+            (source.IsLost, source.IsChecked, source.VerifiedAt) = (!isIntact, true, isIntact ? Store.Pieces.Now : 0);
         return isIntact;
     }
 
@@ -156,7 +177,7 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         }
         if (!isVerified && action != PieceAction.Dissolve)
             Store.Pieces.NoteDamage(piece.Source);
-        if (!piece.IsPresent && !isVerified && !copy.TryReadSetAside(piece, Buffer.AsSpan(0, piece.Length)))
+        if (!piece.IsPresent && !isVerified && !copy.SetAside.TryRead(piece, Buffer))
             return piece.Inode.IsOrphan;
         Store.Pieces.Fill(piece, Buffer);
         Store.Pieces.Remove(piece);

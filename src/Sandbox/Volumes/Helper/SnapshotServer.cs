@@ -41,7 +41,10 @@ sealed class SnapshotServer(LocalCopy copy, Lock gate)
     (VolumeReply, ReadOnlyMemory<byte>) Answer(PieceRequest request, ReadOnlyMemory<byte> chunk)
     {
         lock (gate)
+        {
             _pieces = _pieces?.Store == copy.Store ? _pieces : new(copy, gate, _chunk);
+            copy.Store.Pieces.Now = request.Time;
+        }
         try
         {
             var result = _pieces.Answer(request, chunk.Span);

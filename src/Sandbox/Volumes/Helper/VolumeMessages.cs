@@ -11,6 +11,7 @@ enum VolumeVerb
     Resume,
     Clear,
     Replay,
+    CloseGaps,
     Save,
     Attach,
     Detach,

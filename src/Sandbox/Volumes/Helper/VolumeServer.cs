@@ -131,6 +131,9 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
             case VolumeVerb.Replay:
                 copy.Replay(_chunk.Decode(body));
                 break;
+            case VolumeVerb.CloseGaps:
+                copy.CloseGaps(VolumeJson.Decode<DatabaseImage>(body));
+                break;
             case VolumeVerb.Attach or VolumeVerb.Detach:
                 _isAttached = verb == VolumeVerb.Attach;
                 _mount?.IsAttached = _isAttached;

@@ -50,7 +50,7 @@ sealed class HelperClient : IDisposable
     /// <param name="folderFree">Completes when the folder's previous user has ended.</param>
     public HelperClient(string folder, bool isLogged, Task folderFree, Func<long> spareBytes)
     {
-        (_spareBytes, Pieces) = (spareBytes, new(CallPiecesAsync, () => _usage.Item1));
+        (_spareBytes, Pieces) = (spareBytes, new(CallPiecesAsync, () => _usage.Item1, TimeProvider.System.GetUtcNow));
         _process = Task.Run(async () =>
         {
             await folderFree;

@@ -148,7 +148,7 @@ sealed class VolumeFile : IVolumeFile
         return _mount.Access;
     });
 
-    public void KeepCopy(bool isLastCopy) => LocalCopy.Keep(Folder, isLastCopy);
+    public void KeepCopy(bool isLastCopy) => LastCopies.Mark(Folder, isLastCopy);
 
     public void Dispose() => _helper.Dispose();
 
@@ -180,6 +180,11 @@ sealed class VolumeFile : IVolumeFile
     sealed class ChunkWriter(HelperClient helper) : IPageWriter
     {
         public DatabaseImage Image => helper.Last.State.ToImage();
+
+        public bool HasGaps => helper.Last.Usage.HasGaps;
+
+        public Task CloseGapsAsync(DatabaseImage image)
+            => helper.CallAsync(VolumeVerb.CloseGaps, VolumeJson.Encode(image));
 
         public Task WriteAsync(DatabaseImage image, ReadOnlyMemory<byte> chunk)
             => chunk.IsEmpty ? Task.CompletedTask : helper.CallAsync(VolumeVerb.Replay, chunk);

@@ -7,7 +7,7 @@ namespace QuilActors.Sandbox.Volumes;
 /// same order, each as a length or a failure, and a chunk.</summary>
 static class ObjectFeed
 {
-    public const int Damaged = -1, Unavailable = -2;
+    public const int Damaged = -1, Unavailable = -2, OutOfReach = -3;
 
     /// <summary>Ends with the helper. That bounds the open requests.</summary>
     public static async Task RunAsync(Stream socket, Func<string, Task<ReadOnlyMemory<byte>>> read)
@@ -47,9 +47,13 @@ static class ObjectFeed
                 var chunk = await read(key);
                 return chunk.Length <= RecordChunk.BytesMax ? (chunk.Length, chunk) : (Damaged, default);
             }
-            catch (Exception fault)
+            catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
             {
-                return (fault is DatabaseException { Fault: DatabaseFault.Damaged } ? Damaged : Unavailable, default);
+                return (damage.MayBeTemporary ? OutOfReach : Damaged, default);
+            }
+            catch (Exception)
+            {
+                return (Unavailable, default);
             }
         }
     }

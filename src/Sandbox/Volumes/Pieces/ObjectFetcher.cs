@@ -22,7 +22,10 @@ sealed class ObjectFetcher(Stream socket)
     public ObjectWrites Get(string key)
     {
         var request = Prepared?.GetValueOrDefault(key) ?? Begin(key);
-        return request.Wait() ?? throw new UnreadablePieceException(key, request.IsDamaged);
+        return request.Wait() ?? throw new UnreadablePieceException(key, request.Answer != ObjectFeed.Unavailable)
+        {
+            IsFinal = request.Answer is not (ObjectFeed.Unavailable or ObjectFeed.OutOfReach),
+        };
     }
 
     public Request Begin(string key)
@@ -87,7 +90,7 @@ sealed class ObjectFetcher(Stream socket)
             var request = _open.Dequeue();
             if (writes is null)
                 _recent.Remove(request.Key);
-            request.Complete(writes, isDamaged: length != ObjectFeed.Unavailable);
+            request.Complete(writes, length);
         }
     }
 
@@ -99,8 +102,8 @@ sealed class ObjectFetcher(Stream socket)
 
         public string Key => key;
 
-        /// <summary>Why there is no result.</summary>
-        public bool IsDamaged { get; private set; }
+        /// <summary>The length of the chunk, or a failure of <see cref="ObjectFeed"/>.</summary>
+        public int Answer { get; private set; }
 
         public ObjectWrites? Wait()
         {
@@ -112,11 +115,11 @@ sealed class ObjectFetcher(Stream socket)
             }
         }
 
-        public void Complete(ObjectWrites? writes, bool isDamaged)
+        public void Complete(ObjectWrites? writes, int answer)
         {
             lock (_done)
             {
-                (_writes, IsDamaged, _isDone) = (writes, isDamaged, true);
+                (_writes, Answer, _isDone) = (writes, answer, true);
                 Monitor.PulseAll(_done);
             }
         }

@@ -50,6 +50,7 @@ sealed class PieceMatcher(VolumeStore store)
         var absent = PieceTable.Absent(inode, from, to).Aggregate(default(ContentSum), (sum, one) => sum + one.Sum);
         var isSameRange = old is [var only] && (only.From, only.To) == (from, to);
         var (read, isPresent) = (isSameRange ? 0 : offered.Length, absent.Blocks == 0);
+        canRepair |= isPresent && ReplayGaps.IsGap(source);
         if (PieceTable.AbsentAtEdges(inode, from, to) is not []
             || (isSameRange ? old[0].Sum : absent + LocalSum(inode, from, read)) != offered.Sum)
             return read;

@@ -95,7 +95,9 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
         if (sum.Blocks == 0 || from >= size)
             return null;
         Data.Bytes(scan.Inode.Id, from, VolumeSnapshot.Zeros, blocks);
-        return new(scan.Inode, from, blocks.Length, sum, _open ??= new(keys.KeyOf(_closed), sequence: 0));
+        // It is read back before the manifest counts.
+        _open ??= new(keys.KeyOf(_closed), sequence: 0) { VerifiedAt = store.Pieces.Now };
+        return new(scan.Inode, from, blocks.Length, sum, _open);
     }
 
     void Add(Piece piece)

@@ -72,7 +72,7 @@ sealed class BlockEditor(IVolumeContent content)
         return runs;
     }
 
-    /// <summary>No piece in the range may be absent.</summary>
+    /// <summary>An absent piece in the range has zeros, which must not be changed.</summary>
     public void Load(Inode inode, long offset, int length)
     {
         var skipped = (int)(offset % Block);

@@ -4,6 +4,10 @@ namespace QuilActors.Sandbox.Volumes;
 /// <param name="sequence">That of its batch. For an object of a snapshot, it is not above that one's.</param>
 sealed class PieceObject(string key, long sequence)
 {
+    /// <summary>A stopping node trusts a reading for the second time, so a running one repeats it after the first.
+    /// </summary>
+    public static readonly TimeSpan RereadAge = TimeSpan.FromDays(6), TrustedAge = TimeSpan.FromDays(7);
+
     public string Key => key;
 
     public long Sequence => sequence;
@@ -14,10 +18,19 @@ sealed class PieceObject(string key, long sequence)
     /// <summary>It could not be read. Each use tries again.</summary>
     public bool IsLost { get; set; }
 
+    /// <summary>When any copy last read it and found it intact, in seconds since 1970.</summary>
+    public long VerifiedAt { get; set; }
+
+    /// <summary>Whether content that was set aside need no longer be kept for it.</summary>
+    public bool IsChecked { get; set; }
+
     /// <summary>Orders the objects by their last use.</summary>
     public long Used { get; set; }
 
     public HashSet<Piece> Pieces { get; } = [];
+
+    /// <summary>A clock may have been ahead.</summary>
+    public bool WasVerifiedWithin(TimeSpan age, long now) => !IsLost && Math.Abs(now - VerifiedAt) < age.TotalSeconds;
 
     public long BytesOf(bool arePresent)
         => Pieces.Where(one => one.IsPresent == arePresent).Sum(static one => one.Sum.Blocks) * VolumeState.BlockBytes;
@@ -59,5 +72,8 @@ sealed class UnreadablePieceException(string key, bool isDamage)
 
     public string Key => key;
 
-    public bool IsDamage => isDamage;
+    public bool IsDamage { get; } = isDamage;
+
+    /// <summary>Damage that no absent member can undo.</summary>
+    public bool IsFinal { get; init; } = isDamage;
 }

@@ -14,6 +14,12 @@ sealed class PieceTable(IVolumeContent content)
     /// <summary>Whether a piece should go to the disk when its object has been fetched.</summary>
     public Func<Piece, bool> ShouldCache { get; set; } = static _ => false;
 
+    /// <summary>Looks elsewhere for a piece whose object is damaged, and reads it into a buffer.</summary>
+    public Func<Piece, byte[], bool> TrySalvage { get; set; } = static (_, _) => false;
+
+    /// <summary>The node's time at its last request, in seconds since 1970.</summary>
+    public long Now { get; set; }
+
     /// <summary>Those that have pieces.</summary>
     public IReadOnlyDictionary<string, PieceObject> Objects => _objects;
 
@@ -73,11 +79,15 @@ sealed class PieceTable(IVolumeContent content)
         Tally(piece, -1);
     }
 
-    public void Remove(Inode inode, long from, long to)
+    /// <summary>An absent piece stays unless <paramref name="withAbsent"/> is set and the range covers it.</summary>
+    public void Remove(Inode inode, long from, long to, bool withAbsent = true)
     {
         var pieces = Overlapping(inode, from, to);
         for (var index = pieces.Length - 1; index >= 0; index--)
-            Remove(pieces[index]);
+        {
+            if (pieces[index].IsPresent || (withAbsent && pieces[index].From >= from && pieces[index].To <= to))
+                Remove(pieces[index]);
+        }
     }
 
     public void NoteUse(Inode inode, long offset) => Next(inode, offset)?.Source.Used = ++_uses;
@@ -102,14 +112,17 @@ sealed class PieceTable(IVolumeContent content)
                 if (!other.IsPresent && ShouldCache(other) && TryBuffer(other, writes))
                     Fill(other, Buffer);
             }
-            return TryBuffer(piece, writes) ? Buffer.AsSpan(0, piece.Length)
-                : throw new UnreadablePieceException(piece.Source.Key, isDamage: true);
+            if (!TryBuffer(piece, writes))
+                throw new UnreadablePieceException(piece.Source.Key, isDamage: true);
+            piece.Source.VerifiedAt = Now;
         }
         catch (UnreadablePieceException unreadable) when (unreadable.IsDamage)
         {
             NoteDamage(piece.Source);
-            throw;
+            if ((_buffered = TrySalvage(piece, Buffer) ? piece : null) is null)
+                throw;
         }
+        return Buffer.AsSpan(0, piece.Length);
     }
 
     public void MakePresent(Piece[] pieces)
@@ -145,6 +158,14 @@ sealed class PieceTable(IVolumeContent content)
             content.PunchHole(piece.Inode.Id, piece.From, piece.Length);
     }
 
+    /// <summary>It leaves the disk alone.</summary>
+    public void SetPresent(Piece piece, bool isPresent)
+    {
+        Tally(piece, -1);
+        piece.IsPresent = isPresent;
+        Tally(piece, 1);
+    }
+
     static int IndexOf(Inode inode, long offset)
     {
         var (low, high) = (0, inode.Pieces!.Count);
@@ -161,13 +182,6 @@ sealed class PieceTable(IVolumeContent content)
         if (_buffered != piece)
             _buffered = writes.TryRead(piece, Buffer.AsSpan(0, piece.Length)) ? piece : null;
         return _buffered == piece;
-    }
-
-    void SetPresent(Piece piece, bool isPresent)
-    {
-        Tally(piece, -1);
-        piece.IsPresent = isPresent;
-        Tally(piece, 1);
     }
 
     void Tally(Piece piece, int sign)

@@ -44,8 +44,12 @@ ref struct RecordReader(ReadOnlySpan<byte> records)
 
     public ContentSum Sum() => new(UpTo(BlockEditor.SizeMax), unchecked((ulong)Number()));
 
-    public PieceObject Source()
-        => new(Name(ObjectList.KeyBytesMax), Number()) { Bytes = (Number(), Number()), IsLost = UpTo(1) == 1 };
+    public PieceObject Source() => new(Name(ObjectList.KeyBytesMax), Number())
+    {
+        Bytes = (Number(), Number()),
+        IsLost = UpTo(1) == 1,
+        VerifiedAt = Number(),
+    };
 
     /// <param name="sources">The number of objects so far.</param>
     public PieceRecord Piece(int sources) => new(Blocks(BlockEditor.SizeMax), (int)Blocks(BlockEditor.RangeBytesMax),

@@ -98,7 +98,7 @@ sealed class RecordWriter
     {
         Begin(RecordKind.Source, number);
         Name(source.Key);
-        Numbers(source.Sequence, source.Bytes.Stored, source.Bytes.Records, source.IsLost ? 1 : 0);
+        Numbers(source.Sequence, source.Bytes.Stored, source.Bytes.Records, source.IsLost ? 1 : 0, source.VerifiedAt);
     }
 
     public void Piece(Piece piece, int source, bool isPresent) => Begin(RecordKind.Piece, piece.Inode.Id,

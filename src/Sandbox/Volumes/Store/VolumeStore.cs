@@ -35,6 +35,8 @@ sealed class VolumeStore
 
     public PieceTable Pieces { get; }
 
+    public ReplayGaps Gaps => field ??= new(this);
+
     public Inode Root { get; }
 
     public IReadOnlyCollection<Inode> Inodes => _inodes.Values;
@@ -134,7 +136,8 @@ sealed class VolumeStore
     /// <returns>False, without any change, if that needs more new blocks than are spare.</returns>
     public bool TryWrite(Inode inode, long offset, ReadOnlySpan<byte> data, long spareBlocks)
     {
-        Edit(inode, offset, data.Length);
+        Pieces.MakePresent(PieceTable.Absent(inode, offset, offset + data.Length));
+        _editor.Load(inode, offset, data.Length);
         if (_editor.Old.SequenceEqual(data))
             return true;
         data.CopyTo(_editor.New);
@@ -149,21 +152,17 @@ sealed class VolumeStore
     {
         Pieces.MakePresent(PieceTable.AbsentAtEdges(inode, from, to));
         LogOf(inode)?.Zero(inode.Id, from, to);
-        if (from == 0 && to == BlockEditor.SizeMax)
-            Empty(inode);
-        foreach (var piece in PieceTable.Absent(inode, from, to))
-        {
-            ScanOf(inode)?.OnChanged(piece.From, default(ContentSum) - piece.Sum);
-            SetContent(inode, inode.Content - piece.Sum);
-        }
-        Pieces.Remove(inode, from, to);
-        while (inode.LocalBlocks > 0 && Content.NextData(inode.Id, from) is { } data && data < to)
-        {
-            from = Math.Min(to, data + ContentScan.PieceBytes);
-            _editor.Load(inode, data, (int)(from - data));
-            _editor.New.Clear();
-            Commit(inode);
-        }
+        Clear(inode, from, to);
+    }
+
+    /// <returns>The new piece of that range.</returns>
+    public Piece ReplaceAbsent(Piece piece, ContentSum sum, PieceObject source)
+    {
+        var next = new Piece(piece.Inode, piece.From, piece.Length, sum, source);
+        Pieces.Remove(piece);
+        Pieces.Add(next);
+        SetContent(piece.Inode, piece.Inode.Content - piece.Sum + sum);
+        return next;
     }
 
     /// <summary>Removes an inode from the replicated state. It stays usable until the kernel forgets it.</summary>
@@ -221,12 +220,12 @@ sealed class VolumeStore
         switch (kind)
         {
             case RecordKind.Bytes:
-                Edit(inode, reader.UpTo(BlockEditor.SizeMax), (int)reader.UpTo(BlockEditor.RangeBytesMax));
-                reader.Runs(_editor.New.Length, _editor.New, 0);
-                Commit(inode);
+                ReplayWrite(inode, ref reader);
                 break;
             case RecordKind.Zero:
-                Zero(inode, reader.UpTo(BlockEditor.SizeMax), reader.UpTo(BlockEditor.SizeMax));
+                var (start, end) = (reader.UpTo(BlockEditor.SizeMax), reader.UpTo(BlockEditor.SizeMax));
+                Gaps.Prepare(PieceTable.AbsentAtEdges(inode, start, end));
+                Clear(inode, start, end);
                 break;
             case RecordKind.Entry:
                 var child = ReadInode(ref reader);
@@ -289,16 +288,40 @@ sealed class VolumeStore
 
     ContentScan? ScanOf(Inode inode) => Scan?.Inode == inode ? Scan : null;
 
-    void Edit(Inode inode, long offset, int length)
+    void ReplayWrite(Inode inode, ref RecordReader reader)
     {
-        Pieces.MakePresent(PieceTable.Absent(inode, offset, offset + length));
+        var (offset, length) = (reader.UpTo(BlockEditor.SizeMax), (int)reader.UpTo(BlockEditor.RangeBytesMax));
+        Gaps.Prepare(PieceTable.Absent(inode, offset, offset + length));
         _editor.Load(inode, offset, length);
+        reader.Runs(length, _editor.New, 0);
+        foreach (var gap in PieceTable.Absent(inode, offset, offset + length))
+            _editor.New[(int)Math.Max(0, gap.From - offset)..(int)Math.Min(length, gap.To - offset)].Clear();
+        Commit(inode);
+    }
+
+    void Clear(Inode inode, long from, long to)
+    {
+        if (from == 0 && to == BlockEditor.SizeMax)
+            Empty(inode);
+        foreach (var piece in PieceTable.Absent(inode, from, to).Except(PieceTable.AbsentAtEdges(inode, from, to)))
+        {
+            ScanOf(inode)?.OnChanged(piece.From, default(ContentSum) - piece.Sum);
+            SetContent(inode, inode.Content - piece.Sum);
+        }
+        Pieces.Remove(inode, from, to);
+        while (inode.LocalBlocks > 0 && Content.NextData(inode.Id, from) is { } data && data < to)
+        {
+            from = Math.Min(to, data + ContentScan.PieceBytes);
+            _editor.Load(inode, data, (int)(from - data));
+            _editor.New.Clear();
+            Commit(inode);
+        }
     }
 
     void Commit(Inode inode)
     {
         if (inode.Pieces is not null && !_editor.Old.SequenceEqual(_editor.New))
-            Pieces.Remove(inode, _editor.Offset, _editor.Offset + _editor.New.Length);
+            Pieces.Remove(inode, _editor.Offset, _editor.Offset + _editor.New.Length, withAbsent: false);
         SetContent(inode, _editor.Commit(ScanOf(inode)));
     }
 

@@ -52,20 +52,116 @@ public sealed class SharedHistoryTests : IDisposable
     }
 
     [LinuxFact]
-    public void A_primary_keeps_its_files_if_a_replay_would_need_a_lost_piece()
+    public void A_restore_takes_changed_pieces_of_a_lost_object_from_the_content_that_it_replaced()
     {
-        _site.InApp(App, tree => tree.Files.Write(tree.Find(["photo"])!, 0, [1, 2, 3]));
+        var (names, key) = ChangeTwoFilesOfOneObject();
         var plan = Plan;
         WithHead(file =>
         {
             using var copy = new VolumeCopy(file);
-            copy.Confirm(plan.Database, isHeld: true);
-            Destroy(_key);
+            copy.Prepare(Store, plan);
+            new SetAsideContent(file.Folder).Protect();
+            Destroy(key);
 
-            Assert.Throws<DatabaseException>(() => _site.Await(() => copy.RestoreAsync(Store, plan, () => 1 << 30)));
+            _site.Await(() => copy.RestoreAsync(Store, plan, () => 1 << 30));
 
-            Assert.Equal(plan.Database.Head.Image, file.Image);
+            Assert.All(names, name => Assert.Equal([7, .. _content[1..9_000]], Read(file, name)));
         });
+    }
+
+    [LinuxFact]
+    public void Changed_pieces_of_a_lost_object_fail_alone_until_the_standby_stores_them()
+    {
+        var (names, key) = ChangeTwoFilesOfOneObject();
+        var killed = VolumeSite.FileOf(_site.InApp(App, _ => { }));
+        killed.Dispose();
+        Directory.Delete($"{killed.Folder}/content", recursive: true);
+        Destroy(key);
+
+        WithHead(file =>
+        {
+            Assert.All(names, name => Assert.Throws<DatabaseException>(() => Read(file, name)));
+            Assert.Equal(_content, Read(file, "photo"));
+        });
+        Put("note", [1]);
+
+        _site.Until("the repair", () => !Plan.HasDamage);
+        _site.Net.Run(30);
+        var primary = VolumeSite.FileOf(_site.InApp(App, _ => { }));
+        Assert.All(names, name => Assert.Equal([7, .. _content[1..9_000]], Read(primary, name)));
+    }
+
+    [LinuxFact]
+    public void The_content_of_a_killed_primary_is_deleted_after_its_objects_have_been_read()
+    {
+        var (killed, wasAside) = (VolumeSite.FileOf(_site.InApp(App, _ => { })), false);
+        _site.OnRequest = request => Task.FromResult(
+            wasAside |= request.Key == _key && new SetAsideContent(killed.Folder).Count == 1);
+        killed.Dispose();
+        Put("note", [1]);
+
+        _site.Until("the deletion", () => new SetAsideContent(killed.Folder).Count == 0);
+
+        Assert.True(wasAside);
+    }
+
+    [LinuxFact]
+    public void A_stop_drops_only_the_pieces_that_were_read_lately() => WithHead(file =>
+    {
+        var now = _site.World.Nodes[0].System!.Scheduler.Now;
+        _site.Await(() => file.Pieces.SelectAsync(ObjectChoice.All, 0));
+        Read(file, "photo");
+        var checkpoint = new VolumeCheckpoint(1, Plan.Database.Head) { Base = new(1, true, 1) };
+        Assert.True(_site.Net.Await(() => file.TrySaveAsync(checkpoint)));
+
+        Assert.Single(FilesAfterStop(now.AddDays(8)));
+        Assert.Empty(FilesAfterStop(now.AddDays(6)));
+
+        string[] FilesAfterStop(DateTimeOffset at)
+        {
+            new LocalCopy(file.Folder, isLogged: false).DropCache(at.ToUnixTimeSeconds());
+            return Directory.GetFiles($"{file.Folder}/content", "*", SearchOption.AllDirectories);
+        }
+    });
+
+    [LinuxFact]
+    public void An_idle_copy_finds_damage_to_its_cached_objects_within_a_week()
+    {
+        Destroy(_key);
+
+        _site.World.LetPass(TimeSpan.FromDays(6.5));
+
+        _site.Until("the repair", () => Plan is { HasDamage: false, Snapshot.Shared.IsRepair: true });
+        WithHead(file => Assert.Equal(_content, Read(file, "photo")));
+    }
+
+    [LinuxFact]
+    public void A_fetch_of_a_missing_object_adopts_the_newest_manifest() => WithHead(file =>
+    {
+        var (plan, upkeep) = (Plan, PieceUpkeep.For(file, Store)!);
+        _site.Await(() => upkeep.OnRestoredAsync(Store, plan));
+        Destroy(_key);
+        _site.Await(() => Store.ReportDamageAsync(plan));
+        _site.Until("the repair", () => !Plan.HasDamage);
+        upkeep.InUseAt = Plan.Database;
+
+        Assert.Equal(_content, Read(file, "photo"));
+    });
+
+    [LinuxFact]
+    public void A_prune_deletes_the_history_before_a_reader()
+    {
+        Put("note", [1]);
+        _site.Compact(App);
+        var held = Plan.Snapshot.Position.Sequence;
+        _site.Call(DatabaseToolCalls.SetRead(new(App, "export", held))).Open();
+        Put("note", [2]);
+        _site.Compact(App);
+
+        for (var step = 0; step < 30; step++, _site.Net.Run(1))
+            _site.Call(DatabaseToolCalls.Prune(Plan)).Open();
+
+        Assert.Equal(held, Plan.SharesFrom);
     }
 
     [LinuxFact]
@@ -130,20 +226,41 @@ public sealed class SharedHistoryTests : IDisposable
     });
 
     [LinuxFact]
-    public void Each_restore_of_a_last_copy_sets_its_content_aside() => WithHead(file =>
+    public void Each_restore_of_a_used_copy_sets_its_content_aside() => WithHead(file =>
     {
         var copy = new LocalCopy(file.Folder, isLogged: false) { Shares = true };
         byte[][] blocks = [.. _content.Chunk(VolumeState.BlockBytes).Take(2)];
-        file.KeepCopy(isLastCopy: true);
         foreach (var block in blocks)
         {
             new VolumeTree(copy.Files).ReplaceFile(["file"], new MemoryStream(block));
+            copy.TakeChanges();
             copy.Clear();
         }
 
-        Assert.All(blocks, block => Assert.True(copy.TryReadSetAside(
+        Assert.All(blocks, block => Assert.True(copy.SetAside.TryRead(
             new(new(2), 0, block.Length, VolumeHashes.OfBlocks(2, 0, block), new("", 0)), new byte[block.Length])));
     });
+
+    (string[] Names, string Key) ChangeTwoFilesOfOneObject()
+    {
+        string[] names = ["first", "second"];
+        Array.ForEach(names, name => Put(name, _content[..10_000]));
+        _site.Prune(App);
+        foreach (var name in names)
+        {
+            _site.InApp(App, tree => tree.Files.Write(tree.Find([name])!, 0, [7]));
+            _site.InApp(App, tree => tree.Files.Truncate(tree.Find([name])!, 9_000));
+        }
+        _site.Net.Run(3);
+        return (names, Assert.Single(_site.Objects(Plan.Snapshot.Objects.Prefix + SharedContent.DataFolder)).Key);
+    }
+
+    byte[] Read(StoreVolumeFile file, string name)
+    {
+        using var content = new MemoryStream();
+        _site.Await(() => file.UseAsync(tree => tree.CopyTo(tree.Find([name])!, content)));
+        return content.ToArray();
+    }
 
     void WithHead(Action<StoreVolumeFile> use)
         => _site.WithTool(App, Plan.Database.Head.Sequence, (file, _) => use(file));

@@ -23,7 +23,7 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
     {
         (Folder, _system) = (Directory.CreateDirectory(folder).FullName, system);
         _copy = new(folder, isLogged) { Fetch = Fetch, Now = () => system.Scheduler.MonotonicClock.Ticks };
-        (_server, Pieces) = (new(_copy, new()), new PieceClient(CallAsync, () => _copy.Usage));
+        (_server, Pieces) = (new(_copy, new()), new PieceClient(CallAsync, () => _copy.Usage, () => system.Scheduler.Now));
     }
 
     /// <summary>Runs before each call to the pieces.</summary>
@@ -38,6 +38,8 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
     public VolumeState State => _copy.Settle();
 
     public DatabaseImage Image => State.ToImage();
+
+    public bool HasGaps => _copy.Usage.HasGaps;
 
     public long WalBytes => 0;
 
@@ -76,7 +78,7 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
 
     public Task<bool> TrySaveAsync(VolumeCheckpoint checkpoint) => Task.FromResult(Copy.TrySave(checkpoint));
 
-    public void KeepCopy(bool isLastCopy) => LocalCopy.Keep(Folder, isLastCopy);
+    public void KeepCopy(bool isLastCopy) => LastCopies.Mark(Folder, isLastCopy);
 
     public Task RestoreAsync(Func<IPageWriter, Task> write)
     {
@@ -88,6 +90,8 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
 
     public Task WriteAsync(DatabaseImage image, ReadOnlyMemory<byte> chunk)
         => chunk.IsEmpty ? Task.CompletedTask : UseAsync(_ => Copy.Replay(_codec.Decode(chunk.Span)));
+
+    public Task CloseGapsAsync(DatabaseImage image) => UseAsync(_ => Copy.CloseGaps(image));
 
     public Task<IPageReader?> ReadChangesAsync(CheckpointMode checkpoint)
     {

@@ -35,6 +35,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         [
             Week, Branch, Kill, OpenDeletedFile, LostObject, Restore, SlowTool, DamageBeforeEviction, UnreadableList,
             Crash, LostUpload, StandbyRepairs, Import, Expire, DamageBeforeRestore, LateReport,
+            DamageBeforeKill, LostUnderChanges,
         ];
         var process = new AppProcess { Web = "serve", Archives = [new("app", "", 0)], Volumes = ["/files"] };
         site.Call(AppCalls.Deploy(new() { Name = _app, Process = process })).Open();
@@ -316,6 +317,34 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         var key = AddVictim();
         Destroy(key);
         Reload(_ => { });
+        AwaitRepair(key);
+    }
+
+    /// <summary>Only the killed primary's files, which have no names, still have the content.</summary>
+    void DamageBeforeKill()
+    {
+        var (key, primary) = (AddVictim(), Primary);
+        site.Evict(site.World.Nodes.Except([primary.Node]));
+        Spoil(key);
+        VolumeSite.FileOf(primary).Dispose();
+        Write("log", 0, 100);
+        AwaitRepair(key);
+    }
+
+    /// <summary>The log changes a piece whose object is lost. A replay loses only that, and a copy has it.</summary>
+    void LostUnderChanges()
+    {
+        var key = AddVictim();
+        Write(Victim, _random.Next(ObjectBytes), 100);
+        Change(2);
+        site.Net.Run(2);
+        Destroy(key);
+        site.WithTool(_app, Head, (file, _) =>
+        {
+            Assert.Throws<DatabaseException>(() => site.Await(() => file.UseAsync(to => Read(to, Open(to, Victim)))));
+            site.Await(() => file.UseAsync(tree => tree.DeleteIfPresent([Victim])));
+            site.Await(() => file.UseAsync(tree => Compare(Now.Remove(Victim), tree)));
+        });
         AwaitRepair(key);
     }
 

@@ -131,8 +131,8 @@ sealed class VolumeSite : IDisposable
         foreach (var (folder, file) in _open.Where(one => Path.GetDirectoryName(one.Key) == $"{_root}/{node.Name}"))
         {
             file.Dispose();
-            if (!LastCopies.IsMarked(folder) && !new LocalCopy(folder, isLogged: false).TryDropCache())
-                FileTree.Delete(folder);
+            if (!LastCopies.IsMarked(folder))
+                new LocalCopy(folder, isLogged: false).DropCache(Via.System!.Scheduler.Now.ToUnixTimeSeconds());
         }
     }
 

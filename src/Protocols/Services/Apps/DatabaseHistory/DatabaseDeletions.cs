@@ -151,7 +151,7 @@ static class DatabaseDeletions
         return deletion;
     }
 
-    static string ImportPrefix(long database) => DatabaseObjects.PrefixOf(database) + "import/";
+    static string ImportPrefix(long database) => $"{DatabaseObjects.PrefixOf(database)}{DatabaseObjects.Import}/";
 
     static string KeyOf(DatabaseDeletion deletion)
         => $"{Prefix}{TableTransaction.Sorted(deletion.Due)}/{TableTransaction.Sorted(deletion.Number)}";

@@ -133,13 +133,19 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         var database = DatabaseRows.Require(tx, app);
         if (database.Id != id)
             throw new Refusal(AppCalls.Conflict, $"the data of '{app}' was deleted meanwhile");
-        var firstKept = SnapshotLinks.BaseOf([.. SnapshotsOf(database)], plan.Snapshot.Source) ?? plan.Snapshot;
-        if (HistoryReads.AnyBefore(tx, id, firstKept))
+        var snapshots = SnapshotsOf(database).ToList();
+        var firstKept = SnapshotLinks.BaseOf(snapshots, plan.Snapshot.Source) ?? plan.Snapshot;
+        var isInUse = HistoryReads.AnyBefore(tx, id, firstKept);
+        // What precedes the earliest reader goes at once.
+        if ((isInUse ? snapshots.FindLast(one => !HistoryReads.AnyBefore(tx, id, one)) : plan.Snapshot) is { } kept)
+        {
+            if (DatabaseRetention.Prune(tx, database, kept))
+                return new([], Next: app);
+            if (DatabaseDeletions.ClaimEarly(tx, id) is [_, ..] deletions)
+                return new(deletions, Next: app);
+        }
+        if (isInUse)
             return new([], Next: app, IsInUse: true);
-        if (DatabaseRetention.Prune(tx, database, plan.Snapshot))
-            return new([], Next: app);
-        if (DatabaseDeletions.ClaimEarly(tx, id) is [_, ..] deletions)
-            return new(deletions, Next: app);
         DatabaseRetention.AfterPrune(tx, id);
         return new([], Next: null);
     }

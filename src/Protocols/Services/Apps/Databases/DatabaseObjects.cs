@@ -9,6 +9,9 @@ static class DatabaseObjects
     /// <summary>The kinds. A segment is filed under its last sequence.</summary>
     public const string Batch = "batch", Segment = "segment", Snapshot = "snapshot";
 
+    /// <summary>The snapshots of tools, whose keys have no sequence.</summary>
+    public const string Import = "import";
+
     public static string PrefixOf(long id) => $"{Prefix}{TableTransaction.Sorted(id)}/";
 
     public static bool IsOf(long id, string key) => key.StartsWith(PrefixOf(id), StringComparison.Ordinal);

@@ -21,6 +21,13 @@ interface IPageWriter : IDisposable
     /// <summary>Computed from what was written.</summary>
     DatabaseImage Image { get; }
 
+    /// <summary>Whether a volume lacks changes to content whose objects are lost, so that its image is unknown.
+    /// </summary>
+    bool HasGaps => false;
+
+    /// <summary>Ascribes to that content the whole difference from the log's image. Reading it then fails.</summary>
+    Task CloseGapsAsync(DatabaseImage image) => Task.CompletedTask;
+
     /// <summary>Gives the file the size of the image, and writes the pages.</summary>
     /// <param name="chunk">A <see cref="PageChunk"/>, or empty.</param>
     Task WriteAsync(DatabaseImage image, ReadOnlyMemory<byte> chunk);

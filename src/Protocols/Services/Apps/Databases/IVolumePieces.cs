@@ -27,6 +27,9 @@ interface IVolumePieces
     /// <returns>False if a file then still depends on a damaged object.</returns>
     Task<bool> ApplyAsync(PieceAction action, string key, ReadOnlyMemory<byte> chunk);
 
+    /// <summary>Deletes the content that restores have replaced. The history must have been read since.</summary>
+    Task DropSetAsideAsync();
+
     /// <summary>Begins a fuzzy snapshot. It leaves what is appended from now on to the log.</summary>
     Task<ISharedSnapshot> BeginSnapshotAsync();
 }
@@ -56,6 +59,12 @@ enum ObjectChoice
 
     /// <summary>The least recently used, until their present pieces have the given bytes.</summary>
     Cold,
+
+    /// <summary>Not yet read, and with files that a restore has set aside; up to the given bytes.</summary>
+    SetAside,
+
+    /// <summary>Cached, and last read almost too long ago to be dropped at a stop; up to the given bytes.</summary>
+    Unverified,
 }
 
 enum PieceAction
@@ -73,7 +82,15 @@ readonly record struct SelectedObject(string Key, long AbsentBytes);
 /// <param name="ManifestBytes">An estimate of its stored size.</param>
 /// <param name="Damaged">How many objects the copy has found damaged so far.</param>
 /// <param name="CanRepair">Whether it has content that the manifest it adopted last has lost.</param>
-readonly record struct PieceUsage(long DirtyBytes, long CachedBytes, long ManifestBytes, int Damaged, bool CanRepair);
+readonly record struct PieceUsage(long DirtyBytes, long CachedBytes, long ManifestBytes, int Damaged, bool CanRepair)
+{
+    /// <summary>How many restores have left content that awaits <see cref="IVolumePieces.DropSetAsideAsync"/>.
+    /// </summary>
+    public int SetAsideCopies { get; init; }
+
+    /// <inheritdoc cref="IPageWriter.HasGaps"/>
+    public bool HasGaps { get; init; }
+}
 
 /// <summary>The snapshot on which a copy's pieces depend: their objects exist as long as it is retained.</summary>
 /// <param name="IsAdopted">Whether the copy has compared its content with the manifest.</param>

@@ -24,6 +24,10 @@ sealed record AppPeerMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool DialBack { get; init; }
 
+    /// <summary>Asks for room on a full disk, for the snapshot of a prune.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LendReserve { get; init; }
+
     /// <summary>A member of 0.5.0 refuses it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool GetReport { get; init; }

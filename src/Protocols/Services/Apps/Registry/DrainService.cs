@@ -69,7 +69,8 @@ sealed class DrainService(TableTransaction tx, Input input)
 
     AppMove? Rebalance()
     {
-        if (IsDrained || !tx.Members.Reachable.Contains(Member))
+        // During an upgrade from 0.5.0, a move would copy a whole volume.
+        if (IsDrained || !tx.Members.Reachable.Contains(Member) || tx.Level < ChainLevel.Longevity)
             return null;
         var rebalancing = new Rebalancing(tx, Member);
         var current = _request.Earlier switch

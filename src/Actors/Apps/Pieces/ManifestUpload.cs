@@ -36,7 +36,7 @@ sealed record SnapshotContent(DatabaseImage Image, ChunkObjects Objects, SharedC
 
 /// <summary>Stores a snapshot that shares objects: the dirty content, the manifest and the list.</summary>
 /// <param name="Base">That of the copy when the snapshot began.</param>
-sealed record SharedUpload(PieceUpkeep Upkeep, ISharedSnapshot Snapshot, long? Base)
+sealed record ManifestUpload(PieceUpkeep Upkeep, ISharedSnapshot Snapshot, long? Base)
 {
     /// <summary>Whether all shared objects are read first, since one is damaged.</summary>
     public bool IsRepair { get; init; }
@@ -44,7 +44,7 @@ sealed record SharedUpload(PieceUpkeep Upkeep, ISharedSnapshot Snapshot, long? B
     /// <summary>How much content of mostly unused objects is stored again, so that they can be deleted.</summary>
     public long RepackBytes { get; init; }
 
-    public static async Task<SharedUpload> BeginAsync(PieceUpkeep upkeep)
+    public static async Task<ManifestUpload> BeginAsync(PieceUpkeep upkeep)
         => new(upkeep, await upkeep.Pieces.BeginSnapshotAsync(), upkeep.Base?.Snapshot);
 
     /// <param name="id">Of the volume.</param>

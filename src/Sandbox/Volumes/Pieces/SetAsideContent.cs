@@ -1,0 +1,75 @@
+using QuilActors.Crypto.Files;
+
+namespace QuilActors.Sandbox.Volumes;
+
+/// <summary>The content files that restores of a copy have replaced, in numbered folders. They stay until the history
+/// has been read, and stand in for damaged objects, since inode numbers are the same in all copies. Not thread-safe.
+/// </summary>
+/// <param name="folder">That of the copy.</param>
+sealed class SetAsideContent(string folder)
+{
+    readonly string _root = $"{folder}/replaced", _mark = $"{folder}/used", _dropped = $"{folder}/dropped";
+    bool _isMarked;
+
+    public int Count => Copies.Count;
+
+    /// <summary>Whether the folder has content that must not be deleted before its history has been read.</summary>
+    public bool IsProtected => File.Exists(_mark) || Count > 0;
+
+    public IEnumerable<Func<Piece, ContentSum>> Sums
+        => Copies.Select(copy => (Func<Piece, ContentSum>)(piece => Read(copy, piece, new byte[piece.Length])));
+
+    List<ContentFiles> Copies
+        => field ??= [.. (Directory.Exists(_root) ? Directory.GetDirectories(_root) : []).Select(ContentFiles.At)];
+
+    /// <summary>Notes that the current content is more than the result of an unfinished restore.</summary>
+    public void Protect()
+    {
+        if (!_isMarked && !File.Exists(_mark))
+        {
+            File.Create(_mark).Dispose();
+            NativeFiles.SyncName(_mark);
+        }
+        _isMarked = true;
+    }
+
+    /// <summary>Empties the current content.</summary>
+    /// <param name="isLastCopy">It is then kept even if it dates from before snapshots shared objects.</param>
+    public void Take(ContentFiles content, bool isLastCopy)
+    {
+        var next = $"{_root}/{Count}";
+        var isKept = File.Exists(_mark) || (isLastCopy && Count == 0);
+        if (isKept)
+            Directory.CreateDirectory(_root);
+        content.DeleteAll(isKept ? next : null);
+        if (Directory.Exists(next))
+            Copies.Add(ContentFiles.At(next));
+        File.Delete(_mark);
+        _isMarked = false;
+    }
+
+    public bool MayHave(Piece piece) => Copies.Exists(copy => copy.Has(piece.Inode.Id));
+
+    public bool TryRead(Piece piece, byte[] buffer) => Copies.Exists(copy => Read(copy, piece, buffer) == piece.Sum);
+
+    /// <returns>A folder that the caller deletes, which can take long.</returns>
+    public string Drop()
+    {
+        if (Count > 0)
+        {
+            FileTree.Delete(_dropped);
+            Directory.Move(_root, _dropped);
+            Copies.Clear();
+        }
+        return _dropped;
+    }
+
+    static ContentSum Read(ContentFiles copy, Piece piece, byte[] buffer)
+    {
+        if (!copy.Has(piece.Inode.Id))
+            return default;
+        using var file = copy.Open(piece.Inode.Id);
+        ContentFiles.Read(file, piece.From, buffer.AsSpan(0, piece.Length));
+        return VolumeHashes.OfBlocks(piece.Inode.Id, piece.From, buffer.AsSpan(0, piece.Length));
+    }
+}
