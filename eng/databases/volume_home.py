@@ -87,9 +87,9 @@ class VolumeHome(Home):
     def deploy(self, app: str) -> None:
         self.insist("app", "deploy", *VOLUME_APP, "--name", app, "--public")
 
-    def post(self, app: str, *call: object) -> dict[str, Any]:
+    def post(self, app: str, *call: object, via: str = "") -> dict[str, Any]:
         host = {"Host": f"{app}.localhost"}
-        return dict(json.loads(request(port_of(self.via, APPS), "/", json.dumps([call]), host, PATIENCE)))
+        return dict(json.loads(request(port_of(via or self.via, APPS), "/", json.dumps([call]), host, PATIENCE)))
 
     def call(self, app: str, *call: object) -> Any:
         return wait_for(f"{app} {call[:3]}", lambda: self.post(app, *call))["results"][0]
@@ -134,8 +134,37 @@ class VolumeHome(Home):
         return sum(field(pid, "status", "Rss(?:Anon|Shmem)") << 10 for pid in self.own_pids(node))
 
     def bytes_written(self) -> int:
-        pids = (pid for node in self.nodes for pid in self.own_pids(node))
-        return self.written_by_ended + sum(field(pid, "io", "write_bytes") for pid in pids)
+        """Of the nodes and their direct children. A sandbox inherits the count of an app that has ended."""
+        nodes = [self.processes[node].pid for node in self.nodes]
+        helpers = [pid for node in nodes for pid in descendants(node) if field(pid, "status", "PPid") == node]
+        return self.written_by_ended + sum(field(pid, "io", "write_bytes") for pid in nodes + helpers)
+
+    def bytes_sent(self) -> int:
+        """Over the open connections that have a node at both ends."""
+        nodes = "|".join(str(self.processes[node].pid) for node in self.nodes)
+        listing = subprocess.check_output(["ss", "-HOinpt", "state", "established"], text=True)
+        ends = re.findall(rf":(\d+) +\S+:(\d+) +users:.*pid=(?:{nodes}),.*bytes_received:(\d+)", listing)
+        pairs = {(local, remote) for local, remote, _ in ends}
+        return sum(int(count) for local, remote, count in ends if (remote, local) in pairs)
+
+    def processor_seconds(self) -> float:
+        stats = (read_proc(pid, "stat").rpartition(")")[2] for node in self.nodes for pid in self.own_pids(node))
+        return sum(int(ticks) for stat in stats for ticks in stat.split()[11:15]) / os.sysconf("SC_CLK_TCK")
+
+    @contextlib.contextmanager
+    def full_disks(self) -> Iterator[None]:
+        """Another program takes all that new data may use of each small disk, and an eighth of the reserve."""
+        fillers = [self.folder / node / "data/filler" for node in self.nodes]
+        # The copies give up their caches in return.
+        for pause in 5, 5, 0:
+            for filler in fillers:
+                disk = shutil.disk_usage(filler.parent)
+                with filler.open("ab") as file:
+                    file.write(bytes(max(0, disk.free - min(128 * MIB, disk.total // 4) * 7 // 8)))
+            time.sleep(pause)
+        yield
+        for filler in fillers:
+            filler.unlink()
 
     def fullest(self) -> int:
         return max(disk_use(self.folder / node / "data") for node in self.nodes)

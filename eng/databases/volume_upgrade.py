@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""volume_upgrade.py OLD: a volume and a branch of 0.5.0 go to this build, back, and forward for good. Their files must
-not be stored again. The variables are those of network.py."""
+"""volume_upgrade.py OLD: a volume of 0.5.0 with a branch and a link goes to this build, back, and forward for good.
+Its files must not be stored again. It needs `unshare --mount`, as root. The variables are those of network.py."""
 import signal
 import sys
 import tarfile
 
 from network import QUIL, require, say, wait_for
-from volume_home import PHOTO, VolumeHome, members
+from volume_home import MIB, PHOTO, VolumeHome, members
 
 APP, BRANCH, PHOTOS = "photos", "preview", 16
 NEW, OLD = list(QUIL), sys.argv[1:]
@@ -25,9 +25,19 @@ def stored(home: VolumeHome) -> int:
     return int(home.volumes()[APP]["historyBytes"])
 
 
+def undo_on_full_disk(home: VolumeHome, position: int) -> None:
+    """That leaves a link in the history."""
+    head = home.volumes()[APP]["position"]
+    home.quil("app", "volume", "restore", APP, "--at", f"position:{position}")
+    before = stored(home)
+    with home.full_disks():
+        home.quil("app", "volume", "restore", APP, "--at", f"position:{head}")
+        require(stored(home) - before < PHOTO, "the undo has stored a snapshot")
+
+
 def main() -> None:
     QUIL[:] = OLD
-    with members(1) as home:
+    with members(1, disk_bytes=1024 * MIB) as home:
         home.deploy(APP)
         home.fill(APP, PHOTOS)
         home.quil("app", "volume", "prune", APP)
@@ -36,6 +46,7 @@ def main() -> None:
         position = home.volumes()[APP]["position"]
         home.shell(APP, "rm old/note")
         home.branch(APP, BRANCH)
+        undo_on_full_disk(home, position)
         for program in NEW, OLD, NEW:
             switch(home, program)
 
@@ -63,6 +74,7 @@ def main() -> None:
         home.restart("n1", signal.SIGKILL)
         for app in BRANCH, APP:
             home.check_files(app)
+        wait_for("the end of the crashed copies", lambda: not list(home.data.glob("apps/volumes/*/replaced")))
     say("PASSED")
 
 
