@@ -70,12 +70,9 @@ public sealed class SharedHistoryTests : IDisposable
     }
 
     [LinuxFact]
-    public void Changed_pieces_of_a_lost_object_fail_alone_until_the_standby_stores_them()
+    public void Changed_pieces_of_a_lost_object_fail_alone_until_a_copy_stores_them()
     {
         var (names, key) = ChangeTwoFilesOfOneObject();
-        var killed = VolumeSite.FileOf(_site.InApp(App, _ => { }));
-        killed.Dispose();
-        Directory.Delete($"{killed.Folder}/content", recursive: true);
         Destroy(key);
 
         WithHead(file =>
@@ -86,23 +83,44 @@ public sealed class SharedHistoryTests : IDisposable
         Put("note", [1]);
 
         _site.Until("the repair", () => !Plan.HasDamage);
-        _site.Net.Run(30);
-        var primary = VolumeSite.FileOf(_site.InApp(App, _ => { }));
-        Assert.All(names, name => Assert.Equal([7, .. _content[1..9_000]], Read(primary, name)));
+        WithHead(file => Assert.All(names, name => Assert.Equal([7, .. _content[1..9_000]], Read(file, name))));
     }
 
     [LinuxFact]
-    public void The_content_of_a_killed_primary_is_deleted_after_its_objects_have_been_read()
+    public void The_content_of_a_killed_copy_is_deleted_after_its_objects_have_been_read()
     {
-        var (killed, wasAside) = (VolumeSite.FileOf(_site.InApp(App, _ => { })), false);
+        _site.Net.Run(3);
+        Put("photo", _content[1..]);
+        _site.Net.Run(3);
+        _site.Prune(App);
+        var (folder, wasAside) = (Assert.Single(_site.KillStandby(App)).Folder, false);
         _site.OnRequest = request => Task.FromResult(
-            wasAside |= request.Key == _key && new SetAsideContent(killed.Folder).Count == 1);
-        killed.Dispose();
+            wasAside |= request.Verb == PieceVerb.Apply && new SetAsideContent(folder).Count == 1);
         Put("note", [1]);
 
-        _site.Until("the deletion", () => new SetAsideContent(killed.Folder).Count == 0);
+        _site.Until("the reading", () => wasAside);
+        _site.Until("the deletion", () => new SetAsideContent(folder).Count == 0);
+    }
 
-        Assert.True(wasAside);
+    [LinuxFact]
+    public void An_app_starts_although_no_copy_has_the_changed_pieces_of_a_lost_object()
+    {
+        var (names, key) = ChangeTwoFilesOfOneObject();
+        var primary = VolumeSite.FileOf(_site.InApp(App, _ => { }));
+        Destroy(key);
+        foreach (var copy in _site.KillStandby(App).Append(primary))
+        {
+            copy.Dispose();
+            Directory.Delete($"{copy.Folder}/content", recursive: true);
+        }
+
+        Put("note", [1]);
+
+        _site.Until("the report", () => Plan.Snapshot.Shared!.LostFiles is { } lost && names.All(lost.Contains));
+        Assert.Equal(_content, Read(VolumeSite.FileOf(_site.InApp(App, _ => { })), "photo"));
+        Array.ForEach(names, name => Put(name, [2]));
+        _site.Prune(App);
+        Assert.False(Plan.HasDamage);
     }
 
     [LinuxFact]
@@ -125,11 +143,13 @@ public sealed class SharedHistoryTests : IDisposable
     });
 
     [LinuxFact]
-    public void An_idle_copy_finds_damage_to_its_cached_objects_within_a_week()
+    public void A_copy_finds_damage_to_its_cached_objects_within_a_week()
     {
         Destroy(_key);
 
         _site.World.LetPass(TimeSpan.FromDays(6.5));
+        Put("note", [1]);
+        _site.Compact(App);
 
         _site.Until("the repair", () => Plan is { HasDamage: false, Snapshot.Shared.IsRepair: true });
         WithHead(file => Assert.Equal(_content, Read(file, "photo")));

@@ -320,13 +320,13 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         AwaitRepair(key);
     }
 
-    /// <summary>Only the killed primary's files, which have no names, still have the content.</summary>
+    /// <summary>Only the killed standby's files, which have no names, still have the content.</summary>
     void DamageBeforeKill()
     {
-        var (key, primary) = (AddVictim(), Primary);
-        site.Evict(site.World.Nodes.Except([primary.Node]));
+        var key = AddVictim();
+        site.Evict([Primary.Node]);
         Spoil(key);
-        VolumeSite.FileOf(primary).Dispose();
+        site.KillStandby(_app);
         Write("log", 0, 100);
         AwaitRepair(key);
     }

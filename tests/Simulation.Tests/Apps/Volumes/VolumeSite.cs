@@ -125,6 +125,17 @@ sealed class VolumeSite : IDisposable
         Net.Apps.Volumes.SpareBytes.Clear();
     }
 
+    /// <summary>Ends the open copies beside the primary's, without a checkpoint.</summary>
+    public List<StoreVolumeFile> KillStandby(string app)
+    {
+        var primary = FileOf(InApp(app, _ => { }));
+        var others = _open.Values.Except([primary])
+            .Where(one => !one.IsClosed && Path.GetFileName(one.Folder) == Path.GetFileName(primary.Folder)).ToList();
+        others.ForEach(static one => one.Dispose());
+        others.ForEach(static one => new CheckpointFile(one.Folder).Delete());
+        return others;
+    }
+
     /// <summary>Does to the copies of a stopped node what encryption at rest does.</summary>
     public void DropCaches(SimNode node)
     {
