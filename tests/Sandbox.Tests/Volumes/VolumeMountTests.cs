@@ -167,7 +167,7 @@ public sealed class VolumeMountTests(TestVolumes volumes) : IClassFixture<TestVo
         await writer.Exited;
 
         Assert.Single(await RoundAsync(volume));
-        Assert.InRange(volume.State.Bytes, WriteWindow.BytesMin / 2, 2 * WriteWindow.BytesMin);
+        Assert.InRange(volume.State.Bytes, RoundWindow.BytesMin / 2, 2 * RoundWindow.BytesMin);
     }
 
     [VolumeFact]

@@ -80,13 +80,13 @@ public sealed class VolumePieceTests : IDisposable
     [Fact]
     public void The_write_window_follows_the_rate_until_output_waits()
     {
-        var window = new WriteWindow();
+        var window = new RoundWindow();
         window.OnRound(2 << 20, TimeSpan.Zero, hasOutput: false);
         window.OnRound(2 << 20, TimeSpan.FromMilliseconds(10), hasOutput: false);
-        Assert.Equal(WriteWindow.BytesMax, window.Bytes);
+        Assert.Equal(RoundWindow.BytesMax, window.Bytes);
 
         window.OnRound(2 << 20, TimeSpan.FromMilliseconds(20), hasOutput: true);
-        Assert.Equal(WriteWindow.BytesMin, window.Bytes);
+        Assert.Equal(RoundWindow.BytesMin, window.Bytes);
     }
 
     static List<Piece> PiecesOf(VolumeStore store) => [.. store.Pieces.Objects.Values.SelectMany(one => one.Pieces)];

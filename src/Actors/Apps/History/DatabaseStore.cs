@@ -165,6 +165,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
         {
             await Task.WhenAll(running.Select(static one => one.Content));
         }
+        Array.ForEach(buffers, ObjectBuffers.Return);
 
         async Task<ReadOnlyMemory<byte>> ReadAsync(string key, int buffer)
         {
@@ -186,7 +187,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
     }
 
     static byte[] Reuse(ref byte[]? buffer, int size)
-        => buffer?.Length >= size ? buffer : buffer = new byte[size + (size / 8)];
+        => buffer?.Length >= size ? buffer : buffer = ObjectBuffers.Take(size);
 
     async Task<ReadOnlyMemory<byte>> GetAsync(string key, Func<int, byte[]> allocate)
     {

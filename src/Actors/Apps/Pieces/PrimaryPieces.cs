@@ -19,6 +19,9 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
 
     static readonly TimeSpan Pause = TimeSpan.FromSeconds(1), Retry = TimeSpan.FromSeconds(5);
 
+    /// <summary>Longer than a round of a bulk write.</summary>
+    static readonly TimeSpan Quiet = TimeSpan.FromSeconds(3);
+
     SnapshotRow? _followed;
     long? _held;
     long _indexedCost;
@@ -37,7 +40,7 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
         return usage with { DirtyBytes = whole ? 0 : Math.Max(0, usage.DirtyBytes - BacklogOf(log, newest)) };
     }
 
-    public void OnObjectsAppended(TimeSpan now) => (_hasNewObjects, _quietFrom, _measureAt) = (true, now + Pause, now);
+    public void OnObjectsAppended(TimeSpan now) => (_hasNewObjects, _quietFrom, _measureAt) = (true, now + Quiet, now);
 
     /// <returns>Whether the caller must now call <see cref="RunAsync"/>, and then <see cref="End"/>.</returns>
     public bool TryBegin(DatabaseRow log, SnapshotRow newest, bool wantsSnapshot, TimeSpan now)

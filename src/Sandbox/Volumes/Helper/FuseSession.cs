@@ -11,7 +11,7 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fe
     readonly Dictionary<long, byte[]> _withheld = [];
     bool _hasAsked;
 
-    public WriteWindow Window { get; } = new();
+    public RoundWindow Window { get; } = new();
 
     public bool HasEnded { get; private set; }
 

@@ -7,7 +7,7 @@ namespace QuilActors.Sandbox.Volumes;
 sealed class RecordChunk
 {
     /// <summary>A chunk ends with the record that reaches <see cref="FullBytes"/>.</summary>
-    public const int FullBytes = 3 << 20, BytesMax = 5 << 20;
+    public const int FullBytes = 15 << 18, BytesMax = 5 << 20;
 
     const byte Version = 1;
     const int Quality = 1, WindowBits = 18;

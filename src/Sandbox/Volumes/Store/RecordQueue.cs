@@ -8,7 +8,7 @@ namespace QuilActors.Sandbox.Volumes;
 sealed class RecordQueue(Func<Stream> openSpill)
 {
     /// <summary>What it holds before it spills.</summary>
-    public const int MemoryBytes = 4 * RecordChunk.FullBytes;
+    public const int MemoryBytes = 3 * RecordChunk.FullBytes;
 
     readonly RecordWriter _last = new();
     readonly Queue<ArraySegment<byte>> _first = [];

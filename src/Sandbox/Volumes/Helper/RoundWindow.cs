@@ -2,11 +2,11 @@ namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>How many bytes of records may wait for the next round before their writers do. A large batch keeps several
 /// objects in flight, but delays all of the app's output, so the window follows the rate of the rounds.</summary>
-sealed class WriteWindow
+sealed class RoundWindow
 {
     public const int BytesMin = 1 << 20, BytesMax = RecordQueue.MemoryBytes;
 
-    static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(1);
 
     (long Bytes, TimeSpan At) _last;
 
