@@ -30,7 +30,7 @@ sealed partial class AppDatabaseEndpoints(AdminContext context) : ICommandPalett
         Prune(AppDatabaseRoutes.Prune, ImageKind.Database),
         AppDatabaseRoutes.Sql.HandleRaw(context, RunSqlAsync),
         AppVolumeRoutes.Disk.Handle(
-            context, (http, apps) => apps.Databases.MeasureAsync(apps.Disk, http.RequestAborted)),
+            context, (http, apps) => apps.MeasureDiskAsync(http.RequestAborted)),
         List(AppVolumeRoutes.List, ImageKind.Volume),
         Get(AppVolumeRoutes.Get, ImageKind.Volume),
         AppVolumeRoutes.Export.HandleRaw(context, ExportVolumeAsync),

@@ -147,6 +147,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     /// </summary>
     public void ServeAws(RequestDelegate handle) => _aws.SetResult(handle);
 
+    public Task<AppDiskView> MeasureDiskAsync(CancellationToken cancel)
+        => Databases.MeasureAsync(Disk, new(node.Os, Objects, cancel), cancel);
+
     public async ValueTask DisposeAsync()
     {
         object[] parts;

@@ -95,8 +95,8 @@ sealed record AppDiskView(IReadOnlyList<AppSpaceView> Items, long FreeBytes, lon
 
 /// <summary>The disk space of a process app, or of the data that a removed one has left.</summary>
 /// <param name="FilesBytes">Its volume or database, as the app sees it.</param>
-/// <param name="HistoryBytes">Those files and their earlier states, as every member stores them. A branch also counts
-/// what it shares.</param>
+/// <param name="HistoryBytes">Those files and their earlier states, as every member stores them. What a branch
+/// shares counts for its origin.</param>
 /// <param name="CacheBytes">This node's working copy.</param>
 /// <param name="ImageBytes">The stored code and images of its live version, and what this node has unpacked of them.
 /// </param>

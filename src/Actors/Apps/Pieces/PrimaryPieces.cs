@@ -76,7 +76,8 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
 
     /// <param name="log">A state that the content has reached.</param>
     /// <param name="nextRound">Set if a snapshot is wanted. It gives the log after a further round.</param>
-    public async Task<ManifestUpload?> RunAsync(DatabaseStore store, DatabaseRow log, Func<Task<DatabaseRow>>? nextRound)
+    public async Task<ManifestUpload?> RunAsync(
+        DatabaseStore store, DatabaseRow log, Func<Task<DatabaseRow>>? nextRound)
     {
         await HoldAsync(store, upkeep.Base?.Snapshot ?? 0);
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(lease.App, new(log.Head.Sequence)));

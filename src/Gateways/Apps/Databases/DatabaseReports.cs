@@ -1,3 +1,4 @@
+using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -49,15 +50,20 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         return new(await Task.WhenAll(items.Select(ViewOfAsync)), page.Next);
     }
 
-    public async Task<AppDiskView> MeasureAsync(IAppDisk? disk, CancellationToken cancel)
+    public async Task<AppDiskView> MeasureAsync(IAppDisk? disk, DatabaseStore store, CancellationToken cancel)
     {
         var items = new SortedDictionary<string, AppSpaceView>(StringComparer.Ordinal);
+        var all = new List<DatabaseSummary>();
         for (string? cursor = ""; cursor is not null;)
         {
             var answer = await services.AskAsync(DatabaseToolCalls.List(cursor), cancel);
             (var page, cursor) = DatabaseToolCalls.Read<DatabaseSummaryPage>(answer);
-            foreach (var (data, _, _, history) in page)
-                items[data.App] = new(data.App, data.Head.Image.Bytes, history.Bytes, 0, 0);
+            all.AddRange(page);
+        }
+        foreach (var one in all)
+        {
+            var own = one.History.Bytes - await OriginBytesAsync(store, one, all);
+            items[one.Database.App] = new(one.Database.App, one.Database.Head.Image.Bytes, Math.Max(0, own), 0, 0);
         }
         foreach (var app in apps.Directory.All().Where(static one => one.Manifest.Process is not null))
         {
@@ -153,5 +159,19 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
             IsStandbyReady = standby?.IsReady,
             Problem = problem ?? VolumeRules.SizeWarning(new(head.Image.Bytes, head.Image.Files, 0), limit),
         };
+    }
+
+    /// <summary>What the newest snapshot of a branch names in the histories of the others.</summary>
+    static async Task<long> OriginBytesAsync(DatabaseStore store, DatabaseSummary branch, List<DatabaseSummary> all)
+    {
+        if (branch.Newest is { } first && IsOfOther(first.Objects.Prefix))
+            return first.OwnBytes + first.EarlierBytes;
+        if (branch.Newest?.Shared is not { UsesOrigin: true } shared)
+            return 0;
+        var listed = await SharedObjects.ReadListAsync(store, shared.List, tolerates: static _ => true);
+        return listed.Where(one => IsOfOther(one.Key)).Sum(static one => one.Bytes);
+
+        bool IsOfOther(string key) => !DatabaseObjects.IsOf(branch.Database.Id, key)
+            && all.Exists(other => DatabaseObjects.IsOf(other.Database.Id, key));
     }
 }

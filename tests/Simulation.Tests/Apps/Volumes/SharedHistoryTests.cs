@@ -1,4 +1,5 @@
 using QuilActors.Actors.Apps;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox.Volumes;
 
@@ -182,6 +183,22 @@ public sealed class SharedHistoryTests : IDisposable
             _site.Call(DatabaseToolCalls.Prune(Plan)).Open();
 
         Assert.Equal(held, Plan.SharesFrom);
+    }
+
+    [LinuxFact]
+    public void Lent_reserves_take_only_the_snapshot_of_a_tool_and_only_for_a_while()
+    {
+        Put("note", [1]);
+        foreach (var node in _site.World.Nodes)
+            node.Blobs.IsAtReserve = true;
+
+        _site.Await(_site.Net.Ask<AppRuntime>(new GetAppRuntime(HasApp: true)).MemberDirectory.BorrowReservesAsync);
+
+        _site.Prune(App);
+        Assert.Throws<Refusal>(() => _site.Await(() => Store.PutAsync(_key + "other", _content)));
+        Put("note", [2]);
+        _site.Net.Run(30);
+        Assert.Equal(Refusal.DiskFull, Assert.Throws<Refusal>(() => _site.Compact(App)).Code);
     }
 
     [LinuxFact]

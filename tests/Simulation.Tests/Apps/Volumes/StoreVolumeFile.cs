@@ -23,7 +23,8 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
     {
         (Folder, _system) = (Directory.CreateDirectory(folder).FullName, system);
         _copy = new(folder, isLogged) { Fetch = Fetch, Now = () => system.Scheduler.MonotonicClock.Ticks };
-        (_server, Pieces) = (new(_copy, new()), new PieceClient(CallAsync, () => _copy.Usage, () => system.Scheduler.Now));
+        _server = new(_copy, new());
+        Pieces = new PieceClient(CallAsync, () => _copy.Usage, () => system.Scheduler.Now);
     }
 
     /// <summary>Runs before each call to the pieces.</summary>
