@@ -74,7 +74,7 @@ public sealed class VolumePieceTests : IDisposable
         writer.Source(0, source);
         writer.Piece(new(new(2), 8_192, 4_096, new(1, 300), source), 0, isPresent: false);
 
-        Assert.Equal("0800016B03040501" + "0902020101AC020000", Convert.ToHexString(writer.Written));
+        Assert.Equal("0800016B0304050100" + "0902020101AC020000", Convert.ToHexString(writer.Written));
     }
 
     [Fact]
