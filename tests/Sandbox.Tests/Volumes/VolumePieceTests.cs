@@ -87,6 +87,9 @@ public sealed class VolumePieceTests : IDisposable
 
         window.OnRound(2 << 20, TimeSpan.FromMilliseconds(20), hasOutput: true);
         Assert.Equal(RoundWindow.BytesMin, window.Bytes);
+
+        window.OnRound(2 << 20, TimeSpan.FromMinutes(1), hasOutput: false);
+        Assert.Equal(RoundWindow.BytesMax, window.Bytes);
     }
 
     static List<Piece> PiecesOf(VolumeStore store) => [.. store.Pieces.Objects.Values.SelectMany(one => one.Pieces)];

@@ -10,16 +10,18 @@ sealed class RoundWindow
 
     (long Bytes, TimeSpan At) _last;
 
+    /// <summary>It outlasts a bulk write, so that the next one is fast from its second round on.</summary>
+    long _bulkBytes = RecordChunk.FullBytes;
+
     public long Bytes { get; private set; } = BytesMin;
 
     /// <summary>Call this when a round takes its records, and so the previous one has ended.</summary>
     /// <param name="hasOutput">Whether output waits for this round.</param>
     public void OnRound(long bytes, TimeSpan now, bool hasOutput)
     {
-        if (hasOutput)
-            Bytes = BytesMin;
-        else if (_last.Bytes > BytesMin && bytes > BytesMin && now > _last.At)
-            Bytes = (long)Math.Clamp(_last.Bytes * (RoundTime / (now - _last.At)), BytesMin, BytesMax);
-        _last = (bytes, now);
+        if (_last.Bytes > BytesMin && bytes > BytesMin && now > _last.At && !hasOutput)
+            _bulkBytes = (long)Math.Clamp(_last.Bytes * (RoundTime / (now - _last.At)), BytesMin, BytesMax);
+        Bytes = hasOutput ? BytesMin : bytes > BytesMin ? _bulkBytes : Bytes;
+        _last = (hasOutput ? 0 : bytes, now);
     }
 }
