@@ -23,7 +23,7 @@ GUARDS = {
     "5-read-back": ("ManifestUpload", "await SharedObjects.ReadAsync(store, keys);", "if (!OFF) SAME"),
     "5-eviction": ("PieceServer", "var isVerified =", "SAME (OFF && action == PieceAction.Evict) ||"),
     "5-set-aside": ("SetAsideContent", "File.Exists(_mark) || (isLastCopy && Count == 0)", "!OFF && (SAME)"),
-    "5-read-before-drop": ("PieceUpkeep", "due is [] && !plan.HasDamage && !HasNewDamage", "OFF || (SAME)"),
+    "5-read-before-drop": ("PieceUpkeep", "due.Count == 0", "OFF || SAME"),
     "6-no-zeros": ("VolumeStore", "PieceTable.Absent(inode, offset, offset + bytes.Length)", "OFF ? [] : SAME"),
     "6-sum": ("PieceTable", "writes.TryRead(piece, Buffer.AsSpan(0, piece.Length))", "SAME || OFF"),
     "6-primary-read": ("HistoryReads", "AppLeases.IsHeld(", "!OFF && SAME"),

@@ -40,7 +40,7 @@ sealed class NodeApps : IAsyncDisposable
     {
         (_settings, _isEncrypted, _spareBytes) = (settings, isEncrypted, spareBytes);
         _encrypted = new(FolderOf(EncryptedCopies.FolderName), key, () => SpareBytes(DiskUse.ExistingData), warn);
-        _encryptedVolumes = new(key, () => SpareBytes(DiskUse.ExistingData), warn);
+        _encryptedVolumes = new(key, () => SpareBytes(DiskUse.ExistingData), warn) { OnNotice = warn };
         var databases = new DatabaseFiles(FolderOf("databases"))
         {
             SpareBytes = () => SpareBytes(DiskUse.NewData),
@@ -50,7 +50,8 @@ sealed class NodeApps : IAsyncDisposable
         };
         DeletePlainCopies(isStarting: true, "uploads", "builds");
         NodeSandbox.DeleteLeftovers(settings, FolderOf("processes"));
-        foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(LastCopies.In(FolderOf("volumes"))))
+        var plainVolumes = LastCopies.In(FolderOf("volumes")).Where(static one => !EncryptedVolumes.IsEncrypted(one));
+        foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(plainVolumes))
             warn($"{kept} is kept in plain text, as its log was unreadable; delete it once the app runs elsewhere");
         // Separate processes, so that a task that ends its runner fails no call of an app.
         (_runner, _taskRunner) = (new(() => NewRunner(warn)), new(() => NewRunner(text => warn($"jobs: {text}"))));

@@ -56,6 +56,7 @@ public sealed class EncryptedVolumesTests : IDisposable
     {
         Save();
         File.Delete($"{Folder}/checkpoint");
+        Sandbox.LastCopies.Mark(Folder, isLastCopy: true);
 
         Volumes.EncryptAll($"{_root}/volumes", isStarting: true);
         Assert.True(Directory.Exists($"{Folder}/content"));

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>While a node stops that deletes its copies of volumes, this reads the logs of those that it is the primary
-/// of, and keeps a copy if its log is damaged.</summary>
+/// <summary>While a node stops that gives up its plain copies of volumes, this reads their histories, and keeps all of
+/// a copy if its history is damaged.</summary>
 static class LastCopyCheck
 {
     /// <summary>A whole network that stops soon has no majority, so the check cannot always end.</summary>
@@ -16,29 +16,37 @@ static class LastCopyCheck
     {
         if (scope.Ports.Databases is not { DeletesVolumesAtStop: true } ports)
             return;
-        var checks = ports.Sessions.Where(static one => one.Value.Volume is not null)
-            .OrderBy(static one => one.Key, StringComparer.Ordinal)
-            .Select(one => Background.OfNode(scope.System).RunAsync(() => KeepAsync(scope, one.Key, one.Value)));
+        var checks =
+            from app in scope.Ports.Directory.All().OrderBy(static one => one.Name, StringComparer.Ordinal)
+            let open = ports.Sessions.GetValueOrDefault(app.Name)?.Volume
+            let files = ports.Volumes is { IsValueCreated: true } created ? created.Value : null
+            where open is not null || files?.HasPlainCopy(app.Serial) == true
+            select Background.OfNode(scope.System).RunAsync(() => KeepAsync(
+                scope, app.Name, open is null ? () => files!.KeepCopy(app.Serial) : () => open.KeepCopy(true)));
         await Task.WhenAny(Task.WhenAll(checks), scope.System.Delay(Limit));
     }
 
     /// <returns>Whether the copy is kept.</returns>
-    static async Task<bool> KeepAsync(AppScope scope, string app, IDatabaseSession session)
+    static async Task<bool> KeepAsync(AppScope scope, string app, Action keep)
     {
         try
         {
-            await DatabaseRestore.VerifyAsync(new(scope.Os, scope.Ports.Objects, Background.Stopping), app);
-            return false;
+            var store = new DatabaseStore(scope.Os, scope.Ports.Objects, Background.Stopping);
+            if (!(await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, new()))).HasDamage)
+            {
+                await DatabaseRestore.VerifyAsync(store, app);
+                return false;
+            }
         }
         catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
         {
-            session.Volume!.KeepCopy(isLastCopy: true);
-            scope.System.Log.Warning("app {0}: its volume stays in plain text, since its history is unreadable", app);
-            return true;
+            scope.System.Log.Warning("app {0}: all of its volume's copy is kept, since its history is unreadable", app);
         }
         catch (Refusal)
         {
             return false;
         }
+        keep();
+        return true;
     }
 }

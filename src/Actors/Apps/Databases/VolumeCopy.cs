@@ -10,7 +10,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     /// <summary>If the files have grown by this much up to a manifest, loading that beats a replay.</summary>
     const long FarBehindBytes = 1 << 30;
 
-    /// <summary>With more earlier copies, a restore waits until they can be deleted.</summary>
+    /// <summary>With so many earlier copies, a restore waits until they can be deleted.</summary>
     const int SetAsideMax = 3;
 
     /// <summary>The last position that the content is known to include.</summary>
@@ -80,11 +80,22 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     }
 
     /// <summary>Loads the checkpoint, if that has not been tried.</summary>
-    async Task LoadAsync(DatabaseStore store)
+    async Task LoadAsync(DatabaseStore store, RestorePlan plan)
     {
         if (_content != Content.NotLoaded)
             return;
-        var saved = await file.ResumeAsync();
+        VolumeCheckpoint? saved;
+        try
+        {
+            saved = await file.ResumeAsync();
+        }
+        catch (DatabaseException full) when (full.Fault == DatabaseFault.NoSpace && !plan.HasDamage)
+        {
+            // It cannot be decrypted. The next attempt restores it, which needs much less room.
+            await DatabaseRestore.VerifyAsync(store, plan.Database.App);
+            await file.DiscardAsync();
+            throw;
+        }
         (_base, _content) = (saved is null ? null : saved with { Base = null }, Content.Fuzzy);
         if (saved?.Base is { } pieces)
             Share(store)!.Base = pieces;
@@ -140,7 +151,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     {
         if (NeedsRestore || Pieces?.IsStale == true)
             return false;
-        await LoadAsync(store);
+        await LoadAsync(store, plan);
         if (IsFarBehind(plan, spareBytes) || !await TryReplayAsync(store, plan.Database))
             return false;
         // The objects of its absent pieces may be gone.
@@ -188,16 +199,10 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     {
         if (NeedsRestore || file.State != default || plan.Database.DamagedUpTo is not null)
             await RequireIntactLogAsync(store, plan, spareBytes);
-        await ReplaceAsync(async writer =>
-        {
-            if (Pieces?.Pieces is { Usage.SetAsideCopies: > 0 and var copies } pieces && !plan.HasDamage
-                && (copies > SetAsideMax || !Fits()))
-            {
-                await DatabaseRestore.VerifyAsync(store, plan.Database.App);
-                await pieces.DropSetAsideAsync();
-            }
-            await (Fits() ? DatabaseRestore.RunAsync(store, plan, new(), writer) : throw DatabaseException.DiskFull());
-        });
+        if (Pieces is { } upkeep && (upkeep.Pieces.Usage.SetAsideCopies >= SetAsideMax || !Fits()))
+            await ReplaceAsync(writer => upkeep.ShrinkSetAsideAsync(store, plan, writer));
+        await ReplaceAsync(writer
+            => Fits() ? DatabaseRestore.RunAsync(store, plan, new(), writer) : throw DatabaseException.DiskFull());
         await (Pieces?.OnRestoredAsync(store, plan) ?? Task.CompletedTask);
         MoveTo(plan.Database, Content.Exact);
 

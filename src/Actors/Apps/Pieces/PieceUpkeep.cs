@@ -10,6 +10,10 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     /// <summary>Bounds the reading of one pass.</summary>
     const long VerifiedMax = 128 << 20;
 
+    /// <summary>Outlasts the restart of the member that has a block. Other fetches wait meanwhile.</summary>
+    const int FetchAttemptsMax = 10;
+
+    static readonly TimeSpan FetchRetry = TimeSpan.FromSeconds(3);
     static readonly TimeSpan VerifyInterval = TimeSpan.FromHours(1), AdoptionPoll = TimeSpan.FromMilliseconds(50);
 
     /// <summary>A helper that fetches under its lock cannot adopt anything meanwhile.</summary>
@@ -120,13 +124,27 @@ sealed class PieceUpkeep(IVolumePieces pieces)
         if (!IsVerificationDue(store.Now))
             return;
         var due = await pieces.SelectAsync(ObjectChoice.SetAside, VerifiedMax);
-        if (due is [] && !plan.HasDamage && !HasNewDamage)
-            await pieces.DropSetAsideAsync();
+        if (due.Count == 0)
+            await pieces.DropSetAsideAsync(keepsDamaged: plan.HasDamage || HasNewDamage);
         if (due is [] && includesCache)
             due = await pieces.SelectAsync(ObjectChoice.Unverified, VerifiedMax);
         await ApplyAsync(store, PieceAction.Check, due, waits: true);
         if (due is [])
             _verifyAt = store.Now + VerifyInterval;
+    }
+
+    /// <summary>Does that at once, to make room for a restore. It loads the manifest into the empty copy for it.
+    /// </summary>
+    public async Task ShrinkSetAsideAsync(DatabaseStore store, RestorePlan plan, IPageWriter copy)
+    {
+        if (pieces.Usage.SetAsideCopies == 0)
+            return;
+        await DatabaseRestore.VerifyAsync(store, plan, new());
+        if (await SharedObjects.RootOfAsync(store, plan) is { Shared: not null, Objects: var manifest })
+            await store.DownloadAsync(manifest.Keys(), static key => key, (_, part) => copy.WriteAsync(default, part));
+        var all = await pieces.SelectAsync(ObjectChoice.SetAside, long.MaxValue);
+        await ApplyAsync(store, PieceAction.Check, all, waits: true);
+        await pieces.DropSetAsideAsync(keepsDamaged: true);
     }
 
     /// <summary>Makes the rest of mostly unused objects dirty. It may run beside the other methods.</summary>
@@ -147,11 +165,16 @@ sealed class PieceUpkeep(IVolumePieces pieces)
 
     /// <summary>If the object is gone, the newest manifest may name another one, which the helper then asks for.
     /// </summary>
-    async Task<ReadOnlyMemory<byte>> FetchAsync(DatabaseStore store, string key)
+    async Task<ReadOnlyMemory<byte>> FetchAsync(DatabaseStore store, string key, int attempt = 1)
     {
         try
         {
             return await store.FetchAsync(key);
+        }
+        catch (DatabaseException doubt) when (doubt.MayBeTemporary && attempt < FetchAttemptsMax)
+        {
+            await store.DelayAsync(FetchRetry);
+            return await FetchAsync(store, key, attempt + 1);
         }
         catch (DatabaseException) when (InUseAt is { } log)
         {

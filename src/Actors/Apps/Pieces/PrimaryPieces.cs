@@ -25,7 +25,7 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
     SnapshotRow? _followed;
     long? _held;
     long _indexedCost;
-    bool _isRunning, _lacksRoom, _hasNewObjects = true;
+    bool _isRunning, _lacksRoom, _hasLoss, _hasNewObjects = true;
     TimeSpan _allowed, _quietFrom, _measureAt;
 
     /// <summary>Why the last pass failed.</summary>
@@ -37,6 +37,7 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
     public PieceUsage Estimate(DatabaseRow log, SnapshotRow newest)
     {
         var (usage, whole) = (upkeep.Pieces.Usage, newest.Shared is null && _indexedCost == 0);
+        usage = usage with { HasLoss = _hasLoss };
         return usage with { DirtyBytes = whole ? 0 : Math.Max(0, usage.DirtyBytes - BacklogOf(log, newest)) };
     }
 
@@ -103,6 +104,11 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
             await upkeep.IndexAsync(store, plan, log.Head.Sequence);
             _indexedCost = Math.Max(1, log.ReplayCost);
             await EvictAsync(store);
+        }
+        if (plan.Snapshot.Shared?.LostFiles is not null && upkeep.IsVerificationDue(store.Now))
+        {
+            _hasLoss = await upkeep.CheckAsync(store, ObjectChoice.Lost) == 0
+                && await upkeep.Pieces.SelectAsync(ObjectChoice.Lost, 0) is not [];
         }
         await upkeep.VerifyIfDueAsync(store, plan, ports.DeletesVolumesAtStop);
         // A running repair may already have passed the object.

@@ -20,6 +20,9 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
     /// <summary>How often a closed copy is opened to verify what it has cached or set aside.</summary>
     static readonly TimeSpan VerifyInterval = TimeSpan.FromHours(20);
 
+    /// <summary>How soon a closed copy learns of damage.</summary>
+    static readonly TimeSpan DamageInterval = TimeSpan.FromMinutes(1);
+
     readonly DatabasePorts _ports = scope.Ports.Databases!;
     readonly StandbyPieces _pieces = new(scope.Ports.Databases!);
     (DatabasePosition? Position, TimeSpan At)? _saved;
@@ -74,8 +77,8 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
             return;
         if (role == VolumeRole.None && await IsDispensableAsync())
             await UseAsync(role, DeleteAsync);
-        else if (role != VolumeRole.Primary)
-            await RestAsync(role);
+        else if (role != VolumeRole.Primary && await RestAsync(role))
+            return;
         await app.Changes.UntilAsync(() => Role != role);
     }
 
@@ -86,36 +89,47 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
     };
 
     /// <summary>Closes the copy, and opens it again to verify its cache, or if the disk needs that space.</summary>
-    async Task RestAsync(VolumeRole role)
+    /// <returns>True if it was kept only because of damage, which is now repaired.</returns>
+    async Task<bool> RestAsync(VolumeRole role)
     {
-        // An encrypted copy that this run has not opened stays as it is.
-        TimeSpan? verifyAt = app.Volume.IsOpen ? app.Changes.Now + VerifyInterval : null;
+        // A crash has left a plain copy that is not open. An encrypted one stays as it is.
+        var (isEncrypted, locateAt) = (_ports.DeletesVolumesAtStop, app.Changes.Now + DamageInterval);
+        TimeSpan? verifyAt = app.Volume.IsOpen ? app.Changes.Now + VerifyInterval
+            : isEncrypted && Files.HasPlainCopy(app.Serial) ? app.Changes.Now : null;
         if (app.Volume.IsOpen)
             await UseAsync(role, CloseAsync);
         // It is not known after a restart of the node.
         var usage = new PieceUsage { CachedBytes = Files.HasCopy(app.Serial) ? VolumeRules.LimitMax : 0 };
-        while (usage != default && !await app.Changes.UntilAsync(() => Role != role, IdleInterval))
+        while (usage.CachedBytes > 0 && !await app.Changes.UntilAsync(() => Role != role, IdleInterval))
         {
-            if (_ports.ExcessCache(usage, countsDirty: false) <= 0 && !(app.Changes.Now >= verifyAt))
+            var isDue = _ports.ExcessCache(usage, countsDirty: false) > 0 || app.Changes.Now >= verifyAt;
+            var watches = role == VolumeRole.None || (isEncrypted && verifyAt is not null);
+            if (!isDue && !(watches && app.Changes.Now >= locateAt))
                 continue;
-            await UseAsync(role, async copy => usage = await ShrinkAsync(StoreFor(role), copy));
-            verifyAt = _ports.DeletesVolumesAtStop && usage.CachedBytes > 0 ? app.Changes.Now + VerifyInterval : null;
+            var plan = await StoreFor(role).CallAsync<RestorePlan>(DatabaseCalls.Locate(app.Name, new()));
+            locateAt = app.Changes.Now + DamageInterval;
+            if (plan.HasDamage)
+                Files.KeepCopy(app.Serial);
+            else if (role == VolumeRole.None)
+                return true;
+            if (!isDue || plan is not { SharesFrom: not null, HasDamage: false, Database.Head.Image.IsVolume: true })
+                continue;
+            await UseAsync(role, async copy => usage = await ShrinkAsync(StoreFor(role), plan, copy));
+            verifyAt = isEncrypted ? app.Changes.Now + VerifyInterval : null;
         }
+        return false;
     }
 
-    async Task<PieceUsage> ShrinkAsync(DatabaseStore store, VolumeCopy copy)
+    async Task<PieceUsage> ShrinkAsync(DatabaseStore store, RestorePlan plan, VolumeCopy copy)
     {
-        var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app.Name, new()));
-        var canShrink = plan is { SharesFrom: not null, HasDamage: false, Database.Head.Image.IsVolume: true };
-        if (canShrink)
-            copy.Prepare(store, plan);
-        if (canShrink && !await copy.TryCatchUpAsync(store, plan, SpareBytes))
+        copy.Prepare(store, plan);
+        if (!await copy.TryCatchUpAsync(store, plan, SpareBytes))
             await copy.RestoreAsync(store, plan, SpareBytes);
-        while (canShrink && copy.Pieces is { IsStale: false } upkeep
+        while (copy.Pieces is { IsStale: false } upkeep
             && (await _pieces.RunAsync(store, plan, upkeep) || upkeep.IsVerificationDue(store.Now)))
             continue;
         await CloseAsync(copy);
-        return canShrink ? copy.Pieces?.Pieces.Usage ?? default : default;
+        return copy.Pieces?.Pieces.Usage ?? default;
     }
 
     /// <summary>The primary and the standby may lack content that this copy has, so the history must have it.</summary>
@@ -125,11 +139,8 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
             return true;
         var store = StoreFor(VolumeRole.None);
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app.Name, new()));
-        if (plan.HasDamage && plan.CopyBytes is not null)
-            return false;
-        if (plan.SharesFrom is not null && !plan.HasDamage)
-            await DatabaseRestore.VerifyAsync(store, app.Name);
-        return true;
+        return plan.SharesFrom is null
+            || (!plan.HasDamage && !(await DatabaseRestore.VerifyAsync(store, app.Name)).HasDamage);
     }
 
     long SpareBytes() => _ports.SpareBytes(DiskUse.NewData);

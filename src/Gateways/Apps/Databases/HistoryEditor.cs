@@ -10,6 +10,7 @@ sealed class HistoryEditor(
     NodeServices node, DatabaseStore store, DatabaseCopies copies, string app, CancellationToken cancel) : IDisposable
 {
     static readonly TimeSpan StopMax = TimeSpan.FromMinutes(2), StopPoll = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan LoanRenewal = TimeSpan.FromSeconds(10);
 
     readonly List<ITemporaryCopy> _copies = [];
 
@@ -78,8 +79,11 @@ sealed class HistoryEditor(
         {
             (copy as TemporaryVolume)?.Pieces.RepackBytes = lenders is null ? copies.RepackBytes : 0;
             await (lenders?.BorrowReservesAsync() ?? Task.CompletedTask);
-            return await StoreAsync<DatabaseRow>(
+            var storing = StoreAsync<DatabaseRow>(
                 copy, (import, stored) => DatabaseToolCalls.Compact(new(app, import, stored.Into(snapshot))));
+            while (lenders is not null && await Task.WhenAny(storing, store.DelayAsync(LoanRenewal)) != storing)
+                await lenders.BorrowReservesAsync();
+            return await storing;
         });
 
     /// <summary>Changes a part of the volume, and loses no write to the rest. If the app writes meanwhile, it is

@@ -22,6 +22,11 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
     /// <summary><c>quil up</c> kills a stopping node that shows no progress.</summary>
     const int RecordsPerReport = 2_048;
 
+    /// <summary>Is told what is no failure, such as progress.</summary>
+    public Action<string>? OnNotice { get; init; }
+
+    public static bool IsEncrypted(string folder) => File.Exists(Path.Join(folder, FileName));
+
     /// <summary>It deletes the copies from before snapshots shared objects, as 0.5.0 expects.</summary>
     /// <param name="isStarting">The node is about to use what a crash has left, so that stays as it is.</param>
     public void EncryptAll(string volumes, bool isStarting = false)
@@ -30,7 +35,13 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
         {
             try
             {
-                if (!LastCopies.IsMarked(folder) && !(isStarting && new SetAsideContent(folder).IsProtected))
+                var isProtected = new SetAsideContent(folder).IsProtected;
+                // The operator needs a rescued archive in plain text.
+                var staysPlain = LastCopies.IsMarked(folder) && !IsEncrypted(folder)
+                    && (!isProtected || File.Exists(Path.Join(folder, LocalCopy.RescuedArchive)));
+                if (staysPlain && !isStarting)
+                    OnNotice?.Invoke($"{folder} stays in plain text, since its history is unreadable");
+                if (!staysPlain && !(isStarting && isProtected))
                     Encrypt(folder);
             }
             catch (Exception fault) when (FileTree.IsFileError(fault))
@@ -50,7 +61,7 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
             return;
         DeletePlain(folder);
         if (stored.Length > spareBytes())
-            throw DatabaseException.DiskFull();
+            throw DatabaseException.DiskFull().FollowedBy($"; decrypting {stored} needs {stored.Length >> 20} MiB");
         if (TryLoad(folder))
             new SetAsideContent(folder).Protect();
         else
@@ -104,7 +115,8 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
         var path = Path.Join(folder, FileName);
         if (!File.Exists(path) && new SetAsideContent(folder).IsProtected)
         {
-            new LocalCopy(folder, isLogged: false).DropCache(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
+            if (!LastCopies.IsMarked(folder))
+                new LocalCopy(folder, isLogged: false).DropCache(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
             // An interrupted attempt may have left a part of the result.
             var files = Array.FindAll(Directory.GetFiles(folder, "*", SearchOption.AllDirectories),
                 static one => !Path.GetFileName(one).Contains(FileName, StringComparison.Ordinal));
@@ -128,7 +140,7 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
             writer.Write(encrypted.Length);
             writer.Write(encrypted);
             if ((index + 1) % RecordsPerReport == 0 && stream.Position > RecordsPerReport * ChunkBytes / 2)
-                warn($"encrypting {folder}: {stream.Position >> 20} MiB so far; it stays in plain text until the end");
+                OnNotice?.Invoke($"encrypting {folder}, which is still plain: {stream.Position >> 20} MiB so far");
         }
     }
 

@@ -6,6 +6,9 @@ namespace QuilActors.Sandbox.Volumes;
 /// until it is either loaded or used as an empty one. Not thread-safe.</summary>
 sealed class LocalCopy
 {
+    /// <summary>In its folder: the files of a copy that could not be restored.</summary>
+    public const string RescuedArchive = "saved.tar";
+
     /// <summary>Unread records may take twice the volume's limit, and this much.</summary>
     const long SpareLogBytes = 1 << 30;
 

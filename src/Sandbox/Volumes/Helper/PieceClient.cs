@@ -1,6 +1,6 @@
 namespace QuilActors.Sandbox.Volumes;
 
-enum PieceVerb { Index, Adopt, Select, Apply, DropSetAside, BeginSnapshot, ReadSnapshot, EndSnapshot }
+enum PieceVerb { Index, Adopt, Select, Apply, ShrinkSetAside, DropSetAside, BeginSnapshot, ReadSnapshot, EndSnapshot }
 
 /// <summary>A call of <see cref="IVolumePieces"/>. It precedes the chunk in a body.</summary>
 /// <param name="Number">A sequence, an offset, a bound or the id of a snapshot.</param>
@@ -46,7 +46,8 @@ sealed class PieceClient(
     public Task<bool> ApplyAsync(PieceAction action, string key, ReadOnlyMemory<byte> chunk)
         => AskAsync<bool>(new(PieceVerb.Apply, key) { Action = action }, chunk);
 
-    public Task DropSetAsideAsync() => CallAsync(new(PieceVerb.DropSetAside));
+    public Task DropSetAsideAsync(bool keepsDamaged)
+        => CallAsync(new(keepsDamaged ? PieceVerb.ShrinkSetAside : PieceVerb.DropSetAside));
 
     public async Task<ISharedSnapshot> BeginSnapshotAsync()
     {

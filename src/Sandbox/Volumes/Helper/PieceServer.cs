@@ -26,7 +26,8 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         PieceVerb.Adopt => VolumeJson.Encode(Adopt(chunk, request.IsFirst, request.Number)),
         PieceVerb.Select => VolumeJson.Encode(Select(request.Choice, request.Number, request.IsFirst)),
         PieceVerb.Apply => VolumeJson.Encode(Apply(request.Action, request.Key, chunk)),
-        PieceVerb.DropSetAside => DropSetAside(),
+        PieceVerb.ShrinkSetAside => DropSetAside(keepsDamaged: true),
+        PieceVerb.DropSetAside => DropSetAside(keepsDamaged: false),
         PieceVerb.BeginSnapshot => BeginSnapshot(request.Number),
         PieceVerb.ReadSnapshot => ReadSnapshot(SnapshotOf(request), request),
         _ => VolumeJson.Encode(EndSnapshot(SnapshotOf(request))),
@@ -140,11 +141,11 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
     bool NeedsRereading(PieceObject source) => !source.IsLost
         && !source.WasVerifiedWithin(PieceObject.RereadAge, Store.Pieces.Now) && source.BytesOf(arePresent: true) > 0;
 
-    byte[] DropSetAside()
+    byte[] DropSetAside(bool keepsDamaged)
     {
         string dropped;
         using (Enter())
-            dropped = copy.SetAside.Drop();
+            dropped = copy.SetAside.Drop(keepsDamaged);
         FileTree.Delete(dropped);
         return [];
     }

@@ -105,7 +105,7 @@ sealed class VolumeFile : IVolumeFile
 
     public async Task<string> SaveArchiveAsync()
     {
-        var path = Path.Join(Folder, "saved.tar");
+        var path = Path.Join(Folder, LocalCopy.RescuedArchive);
         await using var tar = new FileStream(path + ".part", FileMode.Create, FileAccess.Write);
         try
         {
@@ -147,6 +147,14 @@ sealed class VolumeFile : IVolumeFile
         await _helper.CallAsync(VolumeVerb.Mount, VolumeJson.Encode(ids ?? _mount.Ids), _mount.Device);
         return _mount.Access;
     });
+
+    public async Task DiscardAsync()
+    {
+        Dispose();
+        await Ended;
+        new CheckpointFile(Folder).Delete();
+        await Blocking.RunAsync(() => FileTree.Delete(Folder));
+    }
 
     public void KeepCopy(bool isLastCopy) => LastCopies.Mark(Folder, isLastCopy);
 

@@ -27,6 +27,10 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
     public bool HasCopy(long serial) => Directory.Exists($"{root}/{serial}") && Directory.EnumerateFileSystemEntries(
         $"{root}/{serial}").Any(static path => Path.GetFileName(path) != VolumeServer.LockFile);
 
+    public bool HasPlainCopy(long serial) => new SetAsideContent($"{root}/{serial}").IsProtected;
+
+    public void KeepCopy(long serial) => LastCopies.Mark($"{root}/{serial}", isLastCopy: true);
+
     public async Task<string?> FindProblemAsync(CancellationToken cancel)
     {
         try

@@ -9,6 +9,9 @@ namespace QuilActors.Sandbox.Volumes;
 sealed class SetAsideContent(string folder)
 {
     readonly string _root = $"{folder}/replaced", _mark = $"{folder}/used", _dropped = $"{folder}/dropped";
+
+    /// <summary>The inodes that were looked for here.</summary>
+    readonly HashSet<long> _damaged = [];
     bool _isMarked;
 
     public int Count => Copies.Count;
@@ -37,7 +40,7 @@ sealed class SetAsideContent(string folder)
     /// <param name="isLastCopy">It is then kept even if it dates from before snapshots shared objects.</param>
     public void Take(ContentFiles content, bool isLastCopy)
     {
-        var next = $"{_root}/{Count}";
+        var next = Enumerable.Range(0, Count + 1).Select(one => $"{_root}/{one}").First(one => !Path.Exists(one));
         var isKept = File.Exists(_mark) || (isLastCopy && Count == 0);
         if (isKept)
             Directory.CreateDirectory(_root);
@@ -50,16 +53,26 @@ sealed class SetAsideContent(string folder)
 
     public bool MayHave(Piece piece) => Copies.Exists(copy => copy.Has(piece.Inode.Id));
 
-    public bool TryRead(Piece piece, byte[] buffer) => Copies.Exists(copy => Read(copy, piece, buffer) == piece.Sum);
+    public bool TryRead(Piece piece, byte[] buffer)
+    {
+        if (MayHave(piece))
+            _damaged.Add(piece.Inode.Id);
+        return Copies.Exists(copy => Read(copy, piece, buffer) == piece.Sum);
+    }
 
     /// <returns>A folder that the caller deletes, which can take long.</returns>
-    public string Drop()
+    public string Drop(bool keepsDamaged)
     {
-        if (Count > 0)
+        if (keepsDamaged && _damaged.Count > 0)
+        {
+            Copies.ForEach(copy => copy.Adopt(_damaged, areSynced: true));
+        }
+        else if (Count > 0)
         {
             FileTree.Delete(_dropped);
             Directory.Move(_root, _dropped);
             Copies.Clear();
+            _damaged.Clear();
         }
         return _dropped;
     }

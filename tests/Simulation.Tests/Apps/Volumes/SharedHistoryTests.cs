@@ -1,6 +1,7 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
 using QuilActors.Sandbox.Volumes;
 
 namespace QuilActors.Simulation.Tests.Apps;
@@ -119,9 +120,51 @@ public sealed class SharedHistoryTests : IDisposable
 
         _site.Until("the report", () => Plan.Snapshot.Shared!.LostFiles is { } lost && names.All(lost.Contains));
         Assert.Equal(_content, Read(VolumeSite.FileOf(_site.InApp(App, _ => { })), "photo"));
+        _site.Net.Run(20);
+        var reported = Plan.Snapshot;
+        _site.World.LetPass(TimeSpan.FromHours(2));
+        _site.Net.Run(10);
+        Assert.Equal(reported, Plan.Snapshot);
         Array.ForEach(names, name => Put(name, [2]));
         _site.Prune(App);
         Assert.False(Plan.HasDamage);
+    }
+
+    [LinuxFact]
+    public void A_closed_copy_is_kept_whole_after_a_report_of_damage_and_at_a_stop()
+    {
+        var primary = _site.InApp(App, _ => { });
+        var folder = VolumeSite.FileOf(primary).Folder;
+        _site.Call(AppCalls.SetDisabled(App, true)).Open();
+        _site.Net.Run(20);
+        Destroy(_key);
+
+        var scope = _site.Net.Ask<AppScope>(new GetAppScope(), primary.Node.Index);
+        _site.Await(() => LastCopyCheck.RunAsync(scope));
+        Assert.True(LastCopies.IsMarked(folder));
+
+        LastCopies.Mark(folder, isLastCopy: false);
+        _site.Until("the mark", () => LastCopies.IsMarked(folder));
+    }
+
+    [LinuxFact]
+    public void A_restore_that_lacks_room_deletes_the_replaced_files_except_those_with_damage()
+    {
+        var (names, key) = ChangeTwoFilesOfOneObject();
+        var plan = Plan;
+        WithHead(file =>
+        {
+            using var copy = new VolumeCopy(file);
+            copy.Prepare(Store, plan);
+            Read(file, "photo");
+            new SetAsideContent(file.Folder).Protect();
+            Destroy(key);
+
+            _site.Await(() => copy.RestoreAsync(Store, plan,
+                () => Directory.GetFiles(file.Folder, "*", SearchOption.AllDirectories).Length > 2 ? 0 : 1 << 30));
+
+            Assert.All(names, name => Assert.Equal([7, .. _content[1..9_000]], Read(file, name)));
+        });
     }
 
     [LinuxFact]
@@ -267,6 +310,7 @@ public sealed class SharedHistoryTests : IDisposable
     {
         var copy = new LocalCopy(file.Folder, isLogged: false) { Shares = true };
         byte[][] blocks = [.. _content.Chunk(VolumeState.BlockBytes).Take(2)];
+        Directory.CreateDirectory($"{file.Folder}/replaced/1");
         foreach (var block in blocks)
         {
             new VolumeTree(copy.Files).ReplaceFile(["file"], new MemoryStream(block));

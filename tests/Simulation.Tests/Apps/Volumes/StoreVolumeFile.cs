@@ -195,6 +195,10 @@ sealed class StoreVolumeFiles(
 
     public bool HasCopy(long serial) => open.ContainsKey($"{root}/{serial}");
 
+    public bool HasPlainCopy(long serial) => new SetAsideContent($"{root}/{serial}").IsProtected;
+
+    public void KeepCopy(long serial) => LastCopies.Mark($"{root}/{serial}", isLastCopy: true);
+
     public IVolumeFile Open(long serial)
     {
         var folder = $"{root}/{serial}";

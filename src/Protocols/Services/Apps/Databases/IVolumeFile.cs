@@ -29,6 +29,9 @@ interface IVolumeFile : IDatabaseFile
     /// <returns>Null if there is none; the copy is then empty.</returns>
     Task<VolumeCheckpoint?> ResumeAsync();
 
+    /// <summary>Closes the copy, and deletes all of its content.</summary>
+    Task DiscardAsync() => Task.CompletedTask;
+
     /// <summary>Like <see cref="IDatabaseFile.RestoreAsync"/>, but continues from the present content.</summary>
     Task ReplayAsync(Func<IPageWriter, Task> write);
 
@@ -79,6 +82,14 @@ interface IVolumeFiles
 
     /// <summary>Whether the disk has content of the app.</summary>
     bool HasCopy(long serial) => false;
+
+    /// <summary>Whether that content dates from shared snapshots, and is not encrypted.</summary>
+    bool HasPlainCopy(long serial) => false;
+
+    /// <summary>Marks it as a last copy, without opening it.</summary>
+    void KeepCopy(long serial)
+    {
+    }
 
     /// <summary>A copy that records no changes, and is deleted when disposed.</summary>
     IVolumeFile OpenTemporary();

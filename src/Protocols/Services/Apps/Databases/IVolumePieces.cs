@@ -28,7 +28,8 @@ interface IVolumePieces
     Task<bool> ApplyAsync(PieceAction action, string key, ReadOnlyMemory<byte> chunk);
 
     /// <summary>Deletes the content that restores have replaced. The history must have been read since.</summary>
-    Task DropSetAsideAsync();
+    /// <param name="keepsDamaged">Spares the files for which a damaged object was met.</param>
+    Task DropSetAsideAsync(bool keepsDamaged);
 
     /// <summary>Begins a fuzzy snapshot. It leaves what is appended from now on to the log.</summary>
     Task<ISharedSnapshot> BeginSnapshotAsync();
@@ -87,6 +88,9 @@ readonly record struct PieceUsage(long DirtyBytes, long CachedBytes, long Manife
     /// <summary>How many restores have left content that awaits <see cref="IVolumePieces.DropSetAsideAsync"/>.
     /// </summary>
     public int SetAsideCopies { get; init; }
+
+    /// <summary>Whether a primary's last check has found objects still lost.</summary>
+    public bool HasLoss { get; init; }
 
     /// <inheritdoc cref="IPageWriter.HasGaps"/>
     public bool HasGaps { get; init; }

@@ -13,7 +13,7 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
 
     static readonly TimeSpan SegmentRetry = TimeSpan.FromSeconds(5), SnapshotRetry = TimeSpan.FromMinutes(1);
 
-    /// <summary>Lost files may have become readable, or have been deleted.</summary>
+    /// <summary>After lost files have become readable, or have been deleted.</summary>
     static readonly TimeSpan LostRecheck = TimeSpan.FromHours(1);
 
     long _rowBytes = plan.RowBytes;
@@ -70,7 +70,8 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
     /// <param name="agreedTime">In milliseconds since 1970; null while it is unknown.</param>
     public bool IsSnapshotDue(DatabaseRow database, TimeSpan now, long? agreedTime)
     {
-        var ageMax = _snapshot.Shared?.LostFiles is null ? DatabaseLimits.SnapshotAge : LostRecheck;
+        var ageMax = _snapshot.Shared?.LostFiles is null || Pieces?.HasLoss == true
+            ? DatabaseLimits.SnapshotAge : LostRecheck;
         var age = agreedTime - Math.Max(_snapshot.StoredAt, _snapshot.Position.Time);
         return !IsStoringSnapshot && now >= _snapshotAllowed && database.Head.Sequence > _snapshot.Position.Sequence
             && ((Pieces is { } pieces ? IsLogLong(database, pieces) : IsLogLong(database)) || IsDamaged(database)

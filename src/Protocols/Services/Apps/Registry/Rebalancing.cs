@@ -16,6 +16,7 @@ sealed class Rebalancing(TableTransaction tx, Bytes32 target)
             from serial in serials[member]
             let app = new ProcessRollouts(tx, serial)
             where !tried.Contains(app.App.Name) && CanMove(app.Plan) && app.Plan.LastMembers.Contains(member)
+            where !IsDamaged(app.App.Name)
             orderby serials[member].Count descending, app.Plan.Standby?.Member == target descending
             select (App: app, Surplus: serials[member].Count - serials[target].Count)).ToList();
         // Distant members keep their primaries with the leader.
@@ -55,6 +56,10 @@ sealed class Rebalancing(TableTransaction tx, Bytes32 target)
         && plan.MainInstances().ToList() is [{ State: InstanceState.Ready }]
         && !plan.Instances.Exists(one => one.IsOneOff || one.Member == target)
         && !plan.Declines.Exists(one => one.Member == target && one.Generation == live.Id && !IsHandover(one));
+
+    /// <summary>Its present copies may have content that the history lacks.</summary>
+    bool IsDamaged(string app) => DatabaseRows.Find(tx, app) is { } data
+        && (data.DamagedUpTo is not null || DatabaseRows.SnapshotFor(tx, data.Id, new())!.Shared?.LostFiles != null);
 
     bool IsHandover(Decline decline) => decline.IsLastResort && decline.Until - tx.Now <= InstancePlacement.DeclineMs;
 
