@@ -80,7 +80,9 @@ static class DeployVerb
                 : DeployPlan.Load(path, flags, compose, context.Environment);
             // On a member, the build decides the name of a Wasm app or a site.
             flags = context.IsInBuild ? flags with { Name = null } : flags;
-            if (plan is null)
+            if (plan is null && flags.IsDryRun && context.IsInBuild)
+                context.Say(parsed, Describe(AppProject.Load(path).Accepting(flags with { IsDryRun = false })));
+            else if (plan is null)
                 await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, cancel);
             else if (flags.IsDryRun)
                 new PlanPrinter(context, parsed).PrintDryRun(plan, parsed.GetValue(showSecrets));
@@ -89,6 +91,9 @@ static class DeployVerb
             return ExitCode.Ok;
         }, all);
     }
+
+    static string Describe(AppProject project) => $"a {(project.Manifest.Http.IsPublic ? "public" : "private")} "
+        + $"{(project.Manifest.Main is null ? "site" : "Wasm app")}, as its app.conf describes it";
 
     static async Task<ComposeChoices> FindChoicesAsync(
         CliContext context, ParseResult parsed, string app, CancellationToken cancel)

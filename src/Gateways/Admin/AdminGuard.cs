@@ -112,8 +112,8 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     }
 
     /// <summary>The caller's session. Its CSRF token is empty if there is no session.</summary>
-    public SessionView Session(HttpContext http)
-        => SessionIn(http) is { } cookie
+    public async Task<SessionView> SessionAsync(HttpContext http)
+        => SessionIn(http) is { } cookie && !await HasEndedAsync(http, cookie)
             ? new SessionView(Csrf(cookie), allowWrite, hasCluster)
             : new SessionView("", AllowWrite: false);
 
@@ -176,6 +176,20 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         {
             throw new AdminException(403, AdminErrors.Denied,
                 $"a write with a session cookie needs a valid {CsrfHeader} header");
+        }
+    }
+
+    /// <summary>A token that cannot be checked has not ended.</summary>
+    async Task<bool> HasEndedAsync(HttpContext http, string cookie)
+    {
+        try
+        {
+            await CheckSessionAsync(http, cookie);
+            return false;
+        }
+        catch (AdminException refused)
+        {
+            return refused.Status == StatusCodes.Status401Unauthorized;
         }
     }
 

@@ -73,7 +73,7 @@ sealed class AdminPipeline(
             .. palettes.SelectMany(palette => palette.Handlers.Select(one => one with { Palette = palette.Name })),
             NodeRoutes.ListPalettes.Handle(_ => new ItemList<PaletteView>([.. palettes.Select(ViewOf)])),
             SessionRoutes.Open.Handle(OpenSessionAsync),
-            SessionRoutes.Get.Handle(http => Guard.Session(http)),
+            SessionRoutes.Get.Handle(http => Guard.SessionAsync(http)),
             SessionRoutes.Close.Handle(http => Guard.CloseSession(http)),
             SessionRoutes.CreateLink.Handle(http => IssueTokenAsync(http, dashboardUrl)),
         ];

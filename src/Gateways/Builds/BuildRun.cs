@@ -94,7 +94,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         }
         catch (Exception fault) when (fault is Refusal or IOException or FilesException)
         {
-            _isPostponed = job.Build.IsFetched && fault is Refusal { Code: Refusal.Unavailable } && _subject is null;
+            _isPostponed = job.Build.IsFetched && fault is Refusal { Code: Refusal.Unavailable };
             return fault.Message;
         }
     }

@@ -140,7 +140,7 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
         await Task.WhenAll(reading, said);
         cancel.ThrowIfCancellationRequested();
         var last = (await said).TrimEnd().Split('\n')[^1];
-        var mayPass = exit.Cause == ExitCause.Stopped || $"{exit.Code}" == TemporaryFailure;
+        var mayPass = exit.Cause is ExitCause.Stopped or ExitCause.MemoryLimit || $"{exit.Code}" == TemporaryFailure;
         return exit.IsSuccess ? last
             : throw new Refusal(mayPass ? Refusal.Unavailable : Refusal.Invalid, note ?? Cause());
 
@@ -151,6 +151,7 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
                 => "the repository needs a valid token; connect it again with one that may read it",
             ExitCause.Exited => GitNames.LineOf(last),
             ExitCause.Stopped => $"git did not finish within {timeMax.TotalSeconds} seconds",
+            ExitCause.MemoryLimit => "git ran out of memory; free some on the member, or use `quil app deploy`",
             _ => $"git was ended ({exit.Cause}); deploy a repository of this size with `quil app deploy`",
         };
     }

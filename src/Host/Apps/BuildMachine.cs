@@ -36,8 +36,9 @@ sealed class BuildMachine(
         description: "The size of the caches of builds on this node, if it has any.");
 
     /// <param name="cgroup">That of all apps; null for none.</param>
-    public static long SpareMemoryIn(string? cgroup)
-        => Math.Min(MachineMemory.Available() - NodeReserveBytes, Cgroup.FreeBytesOf(cgroup) - AppsReserveBytes);
+    public static long SpareMemoryIn(string? cgroup, string ofContainer = "/sys/fs/cgroup") => Math.Min(
+        Math.Min(MachineMemory.Available(), Cgroup.FreeBytesOf(ofContainer)) - NodeReserveBytes,
+        Cgroup.FreeBytesOf(cgroup) - AppsReserveBytes);
 
     public async Task<BuildProblem?> FindProblemAsync(CancellationToken cancel)
         => !settings.IsEnabled ? new("it has quil.builds.enabled = off", IsLasting: true)
@@ -55,6 +56,7 @@ sealed class BuildMachine(
         return await sandbox.Value.StartAsync(spec with
         {
             Command = [.. Lowest.Split(' '), .. spec.Command],
+            PrivateOrigins = spec.PrivateOrigins is { } named ? [.. named, $"{settings.Mirror}"] : null,
             IsBuild = true,
             IsStrict = true,
             IsBackground = true,

@@ -239,8 +239,8 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         }
     }
 
-    OutboundAccess? OutboundOf(ProcessSpec spec)
-        => spec.IsBuild && outbound is not null ? outbound with { Rules = BuildRules } : outbound;
+    OutboundAccess? OutboundOf(ProcessSpec spec) => spec.IsBuild && outbound is not null
+        ? outbound with { Rules = BuildRules.WithPrivate(spec.PrivateOrigins) } : outbound;
 
     SandboxedProcess Launch(PreparedSandbox sandbox)
     {

@@ -45,13 +45,14 @@ public sealed class BuildMachineTests : IDisposable
     }
 
     [ProcessFact]
-    public void The_limit_of_all_apps_bounds_the_spare_memory()
+    public void The_limit_of_all_apps_or_of_the_container_bounds_the_spare_memory()
     {
         File.WriteAllText($"{_folder}/memory.max", $"{300 << 20}\n");
         File.WriteAllText($"{_folder}/memory.current", $"{290 << 20}\n");
         File.WriteAllText($"{_folder}/memory.stat", $"shmem {90 << 20}\ninactive_file {60 << 20}\n");
 
         Assert.Equal(6 << 20, BuildMachine.SpareMemoryIn(_folder));
+        Assert.Equal(-186 << 20, BuildMachine.SpareMemoryIn(null, ofContainer: _folder));
     }
 
     BuildMachine MachineOn(IProcessSandbox sandbox) => new(

@@ -60,6 +60,19 @@ public sealed class PushTests(RunningNetwork network)
         Assert.All(["previews=on", "branch=main commit=", "BuildFailed"], text => Assert.Contains(text, audit));
     }
 
+    [ProcessFact("git")]
+    public async Task A_site_has_a_plan_too()
+    {
+        await using var app = new TestApp(network, "planned");
+        app.Write("app.conf", "name = planned\nsite.folder = www").Write("www/index.html", "page");
+        await GitAsync(app, "init");
+        await GitAsync(app, "config", "push.pushOption", "dry-run");
+
+        var said = await PushAsync(app, await TokenAsync("push-plan", "all"), "main", isAccepted: true);
+
+        Assert.Contains("a private site", said);
+    }
+
     [ProcessFact("chromium", "npm")]
     public async Task The_dashboard_does_the_daily_work_by_keyboard()
     {

@@ -160,6 +160,8 @@ public sealed class AdminTokenTests : IAsyncLifetime
         await RevokeAsync();
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(client, UpgradeRoutes.Get));
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(browser, UpgradeRoutes.Get));
+        Served.Running.Add(SessionRoutes.Get);
+        Assert.Empty((await browser.GetFromJsonAsync(SessionRoutes.Get.Path, SessionRoutes.Get.Response))!.Csrf);
         await Assert.ThrowsAnyAsync<IOException>(() => events.CopyToAsync(Stream.Null).WaitAsync(Hang.Limit));
     }
 

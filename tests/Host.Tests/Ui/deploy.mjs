@@ -68,10 +68,10 @@ await withBrowser(async newPage => {
     await see("Apps", "deploy this plan");
     await look("image");
     await press("Apps", "new from Git");
-    await fill("linked", null, url, null, "wrong", null);
+    await fill("linked", null, url, null, "wrong", null, null);
     await see("Apps", "needs a valid token");
     await look("git-failed");
-    await fill(null, null, null, null, secret, null);
+    await fill(null, null, null, null, secret, null, null);
     await press("Apps", "deploy this plan");
     await see("Apps", "of linked: deployed");
     await look("git");
@@ -96,6 +96,7 @@ await withBrowser(async newPage => {
     await see("Builds", "of pasted: deployed");
   }
 
+  await press("Apps", app);
   await press("Variables", "set variables");
   await fill(`# two at once\nGREETING="${markup}"\nexport OTHER=canary`);
   await see("Variables", /^OTHER$/);

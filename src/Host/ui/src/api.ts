@@ -225,6 +225,8 @@ export async function openSession(): Promise<boolean> {
 async function check(answer: Response): Promise<void> {
   if (answer.ok)
     return;
+  if (answer.status === 401 && !new URL(answer.url).pathname.endsWith("/session"))
+    dispatchEvent(new Event("unauthorized"));
   const body = await answer.json().catch(() => null);
   throw new ApiError(answer.status, body?.error?.message ?? answer.statusText, body?.error?.hint ?? "");
 }

@@ -9,7 +9,7 @@ interface Previews { dataFrom?: string; shared: string[]; outbound: string[]; pa
 interface Source {
   pushUrl?: string; flags: string[]; variables: string[]; logins: string[]; compose?: string; branch?: string;
   repository?: string; hookUrl?: string; hookSecret?: string; problem?: string; previews?: Previews;
-  branches: Record<string, string>; previewOf?: string;
+  branches: Record<string, string>; previewOf?: string; path?: string;
 }
 
 /** A row of a card whose rows differ in kind. */
@@ -17,6 +17,7 @@ export interface Setting { name: string; value?: string; acts?: Action[] }
 
 const access = ["public", "private"];
 const variablesLabel = "variables, as in .env";
+const pathLabel = "folder or Compose file";
 const gitFields = { "repository URL": "", "branch, if not main": "", "read-only token": { secret: true } };
 
 const words = (list: string) => list.split(/[\s,]+/).filter(Boolean);
@@ -78,9 +79,9 @@ export const newApp: Action[] = [{
     plan(await unused(name), [open, `image=${image}`, ...words(folders).map(one => `volume=${one}`)]),
 }, {
   name: "new from Git", submit: "show the plan", staysOpen: true,
-  fields: { name: "", access, ...gitFields, [variablesLabel]: { lines: "" } },
-  run: async (name, open, repository, branch, token, variables) => connect(await unused(name), {
-    repository, branch, token, flags: open === "public" ? ["--dry-run", "--public"] : ["--dry-run"],
+  fields: { name: "", access, ...gitFields, [pathLabel]: "", [variablesLabel]: { lines: "" } },
+  run: async (name, open, repository, branch, token, path, variables) => connect(await unused(name), {
+    repository, branch, token, path, flags: open === "public" ? ["--dry-run", "--public"] : ["--dry-run"],
     variables: parseVariables(variables),
   }),
 }];
@@ -154,11 +155,17 @@ function repositoryActs(app: string, source: Source): Action[] {
   ];
 }
 
-function buildSettings(app: string, { flags, variables, logins }: Source): Setting[] {
+function buildSettings(app: string, { branch, path, flags, variables, logins }: Source): Setting[] {
   const save = (body: object) => change(app, body).then(() => "Saved. The next build uses it.");
   const removal = (field: string, names: string[]): Action[] => names.length === 0 ? []
     : [{ name: "unset", fields: { name: names }, run: name => save({ [field]: { [name]: null } }) }];
   return [{
+    name: "branch", value: branch ?? "main or master",
+    acts: [{ name: "change", fields: { branch: branch ?? "" }, run: typed => save({ branch: typed }) }],
+  }, {
+    name: "path", value: path ?? "the root",
+    acts: [{ name: "change", fields: { [pathLabel]: path ?? "" }, run: typed => save({ path: typed }) }],
+  }, {
     name: "flags", value: flags.join(" ") || "none",
     acts: [{
       name: "change", fields: { "one in each line, as in --web=app:80": { lines: flags.join("\n") } },

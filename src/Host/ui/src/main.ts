@@ -82,6 +82,7 @@ class App {
     while (!await this.hasSession())
       await new Promise(resolve => setTimeout(resolve, 2000));
     this.showNote("");
+    addEventListener("unauthorized", () => void this.hasSession());
     if (onlyApps()) {
       history.replaceState(null, "", "/apps");
       this.menu.root.replaceChildren();

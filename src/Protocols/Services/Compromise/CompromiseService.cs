@@ -85,7 +85,7 @@ sealed class CompromiseService(TableTransaction tx, Input input)
 
     void Renew(AppRow app)
     {
-        AppCopies.ReplacePassword(tx, app.Name);
+        AppCopies.ReplaceSecrets(tx, app.Name);
         // A new revision retires the instances of functions, whose sessions have just ended. The row of a preview may
         // have changed since its page was read.
         AppFeed.Save(tx, AppRows.Require(tx, app.Name));

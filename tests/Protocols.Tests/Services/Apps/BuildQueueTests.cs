@@ -119,14 +119,15 @@ public sealed class BuildQueueTests : BuildTest
     }
 
     [Fact]
-    public void A_build_that_every_reachable_member_declines_fails_with_their_reasons()
+    public void A_build_that_every_member_declines_for_good_fails_with_their_reasons()
     {
         Push();
         World.Down.Add(ProcessWorld.Members[2]);
         Claim(0, new("off", IsLasting: true));
+        Claim(1, new("off", IsLasting: true));
         Assert.Equal([BuildState.Waiting], States());
-        Claim(1, new("no sandbox", IsLasting: true));
-        Assert.EndsWith("n0: off; n1: no sandbox", State().Builds[0].Error);
+        Claim(2, new("no sandbox", IsLasting: true));
+        Assert.EndsWith("n1: off; n2: no sandbox", State().Builds[0].Error);
     }
 
     [Fact]

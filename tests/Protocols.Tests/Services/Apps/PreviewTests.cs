@@ -66,7 +66,8 @@ public sealed class PreviewTests : BuildTest
     public void A_branch_made_by_hand_stays_closed_until_it_is_unsealed()
     {
         var copy = Open with { Name = "copy", Http = AppHttp.Private };
-        World.Ask(AppCalls.Deploy(Shop with { Name = "copy" }, options: new() { IsBranch = true })).Open();
+        World.Ask(AppCalls.Deploy(Shop with { Name = "copy", Outbound = ["*"] },
+            options: new() { IsBranch = true })).Open();
         World.Ask(AppCalls.Deploy(copy)).Open();
         Assert.True(Live("copy").Manifest is { Outbound: [], Bindings: [], Triggers: [] });
 
@@ -157,6 +158,21 @@ public sealed class PreviewTests : BuildTest
         Assert.Equal(Fix, Assert.Single(Events(NetworkEvent.PreviewRemoved)).Subject);
     }
 
+    [Theory]
+    [InlineData("main", true)]
+    [InlineData("fix", false)]
+    public void A_previews_build_reaches_only_the_private_addresses_that_were_named(string branch, bool reachesOthers)
+    {
+        var listed = Array.ConvertAll(
+            ["https://npm.test", "https://10.0.0.1", "https://10.0.0.2"], text => OutboundOrigin.Parse(text)!);
+        Configure(new() { Previews = new() { Outbound = ["https://10.0.0.1"] } });
+        Push(1, branch);
+
+        var named = new BuildCommand(Claim()!, null).Complete(new([], [])).PrivateOrigins;
+
+        Assert.Equal([true, true, reachesOthers], listed.Select(new OutboundRules(listed).WithPrivate(named).Covers));
+    }
+
     [Fact]
     public void A_rollback_does_not_bring_back_outbound_access()
     {
@@ -174,7 +190,7 @@ public sealed class PreviewTests : BuildTest
     {
         Push(1, "fix");
         Build(Open);
-        var stolen = Live(Fix).PasswordHash;
+        var (stolen, repository) = (Live(Fix).PasswordHash, State().Source!.Repository!);
         World.Entropy = 1;
         var keys = World.Account.Keys;
         keys.Publish(new KeyWorld(members: 1, keys.Current.Newest).Rotate(), keys.View);
@@ -182,6 +198,7 @@ public sealed class PreviewTests : BuildTest
         for (var kind = SecretKind.AdminTokens; kind <= SecretKind.Apps; kind++)
             World.Ask(CompromiseCalls.Replace(1)).Open();
 
+        Assert.NotEqual(repository.HookSecret, State().Source!.Repository!.HookSecret);
         Assert.NotEqual(stolen, Live(Fix).PasswordHash);
         Assert.Equal(AppPassword.HashOf(State().Source!.Previews!.Password!), Live(Fix).PasswordHash);
         var last = Page(Page(null).Next);

@@ -44,6 +44,23 @@ public sealed class RepositoryTests : BuildTest
     }
 
     [Fact]
+    public void The_flags_of_a_connection_hold_until_they_have_made_an_app()
+    {
+        World.Ask(AppCalls.Remove("shop", withData: true)).Open();
+        Configure(new() { Repository = Url, Flags = ["--dry-run", "--public"] });
+        List(("main", 1));
+        World.Ask(BuildCalls.Finish(Claim()!.Claim, "a typo")).Open();
+        List(("main", 2));
+        Assert.True(Build(Shop) is { State: BuildState.Planned, IsByAdmin: true, Flags: [_, "--public"] });
+
+        World.Ask(BuildCalls.Repeat(new("shop", "a") { Number = 2 })).Open();
+        Build(Shop);
+        List(("main", 3));
+
+        Assert.Empty(Build(Shop).Flags);
+    }
+
+    [Fact]
     public void The_rights_of_who_connected_expire()
     {
         Skip(RepositoryPoll.ConnectingMs);
@@ -144,7 +161,7 @@ public sealed class RepositoryTests : BuildTest
         Assert.Contains("--resume", State().Problem);
         Assert.Single(Events(NetworkEvent.Repository));
         Configure(new() { Resumes = true });
-        List(("main", 2));
+        List(("main", 1));
         Assert.False(Build(Shop).IsByAdmin);
     }
 }

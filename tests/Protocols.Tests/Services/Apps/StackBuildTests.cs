@@ -63,6 +63,43 @@ public sealed class StackBuildTests : BuildTest
     }
 
     [Fact]
+    public void Later_builds_get_the_web_service_and_the_file_in_its_folder_also_after_a_local_deploy()
+    {
+        var choices = new ComposeChoices { Web = "db:80", Files = ["prod.yaml"] };
+        string[] flags = ["--web=db:80", "--file=deploy/prod.yaml"];
+        World.Ask(BuildCalls.Submit(new("shop", "a") { Commit = Commit(1), IsByAdmin = true, Flags = flags })).Open();
+        Build(Stack(choices with { IsFromToken = true }, Db));
+        World.Settle();
+        World.Skip(3);
+        Assert.False(Choices.IsFromToken);
+
+        World.Apply(AppCalls.Deploy(Stack(choices, Db)));
+        Push(2);
+
+        Assert.Equal(flags, Claim()!.Source.Flags);
+    }
+
+    [Fact]
+    public void A_build_changes_the_variables_of_a_local_deploy_only_once_that_is_confirmed()
+    {
+        World.Apply(AppCalls.Deploy(With("canary")));
+        Push();
+        var job = Claim()!;
+        Assert.Matches("^(?!.*canary).*change KEY,", Deploy(job, With("generated")).Message);
+        World.Ask(BuildCalls.Finish(job.Claim, "refused")).Open();
+
+        World.Ask(BuildCalls.Repeat(new("shop", "dev") { Number = 1, Flags = ["--force"] })).Open();
+        Assert.Equal(2, Build(With("generated")).Version);
+        World.Settle();
+        World.Skip(3);
+        Push(2);
+        Assert.Equal(3, Build(With("committed")).Version);
+
+        static AppManifest With(string value)
+            => Stack(null, Db with { Environment = new Dictionary<string, string> { ["KEY"] = value } });
+    }
+
+    [Fact]
     public void A_preview_begins_with_the_grants_of_its_app()
     {
         World.Apply(AppCalls.Deploy(Stack(null, Db)));

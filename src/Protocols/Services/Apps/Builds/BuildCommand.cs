@@ -67,6 +67,7 @@ sealed class BuildCommand(BuildJob job, string? url)
             Files = spec.Files
                 .Concat(Files().ToDictionary(one => one.Path, one => Encoding.UTF8.GetBytes(one.Text))).ToDictionary(),
             Listeners = [ApiPort],
+            PrivateOrigins = Source.Preview is null ? null : Source.Previews?.Outbound ?? [],
         };
     }
 

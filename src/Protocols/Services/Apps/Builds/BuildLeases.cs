@@ -118,7 +118,7 @@ sealed class BuildLeases(TableTransaction tx)
         if (tx.Members.Reachable.Except(build.Declines.Select(static one => one.Member)).Any())
             return;
         var reasons = string.Join("; ", build.Declines.Select(static one => one.Reason));
-        if (build.Declines.All(static one => one.IsLasting))
+        if (build.Declines.Count(static one => one.IsLasting) >= tx.Members.Count)
             FailUnclaimed(build);
         else if (isNew)
             BuildRows.Save(tx, BuildRows.Append(tx, build, $"the build waits for a member; {reasons}\n"));
@@ -137,7 +137,13 @@ sealed class BuildLeases(TableTransaction tx)
         build = BuildRows.Save(tx, build with
         { State = BuildState.Running, Attempt = attempt, Deadline = tx.Now + LeaseMs, Declines = [], Gains = null });
         if (source.Preview is not { } mark)
-            return new(build, source, null) { Compose = tx.Get<string>(BuildRows.ComposeKey(build)) };
+        {
+            // Without them, the command might not take the source for a Compose project, and a plan would lack them.
+            var flags = BuildFlags.Over(BuildFlags.Of(BuildChoices.TrustedOf(tx, build.App)), source)
+                .FindAll(one => build.HasFiles || BuildFlags.NameOf(one) != BuildFlags.File);
+            return new(build, source with { Flags = flags }, null)
+            { Compose = tx.Get<string>(BuildRows.ComposeKey(build)) };
+        }
         var needsData = app is null && !build.IsDryRun && DatabaseRows.Find(tx, build.App) is null;
         var parent = AppSource.Require(tx, mark.Parent);
         return new(build, PreviewRules.SourceOf(source, parent, AppRows.Manifest(tx, AppRows.Require(tx, parent.App))),

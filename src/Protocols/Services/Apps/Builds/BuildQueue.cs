@@ -67,7 +67,7 @@ sealed class BuildQueue(TableTransaction tx)
             Branch = old.Branch,
             Commit = old.Commit,
             Subject = old.Subject,
-            Approved = approves ? old.Number : null,
+            Approved = approves ? old.Number : isPending && request.IsByAdmin ? old.Approved : null,
         }, compose);
     }
 

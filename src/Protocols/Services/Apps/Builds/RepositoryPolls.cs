@@ -69,6 +69,11 @@ static class RepositoryPolls
         var (heads, problem) = (listing.Heads!, listing.Error);
         var hasAll = source.Previews is not null && problem is null;
         var before = tx.Get<Dictionary<string, string>>(RepositoryPoll.HeadsKey(source.App)) ?? [];
+        // What the administrator has asked for holds until it has made an app, since the first commit may be broken.
+        if (before.ContainsKey(source.App) && AppRows.Find(tx, source.App) is not null)
+            poll = poll with { ConnectedBy = null, Flags = [] };
+        else if (before.ContainsKey(source.App) && BuildRows.Newest(tx, source.App) is { IsDryRun: false })
+            poll = poll with { Flags = [.. poll.Flags.Except([BuildFlags.DryRun])] };
         var tried = before.Where(one => one.Key == source.App).ToDictionary();
         var branches = heads.Keys.Where(one => hasAll || one == source.Branch).ToList();
         if (hasAll)
@@ -88,7 +93,7 @@ static class RepositoryPolls
         if (tried.Count != before.Count || tried.Except(before).Any())
             tx.Put(RepositoryPoll.HeadsKey(source.App), tried);
         BuildAlerts.RepositoryResolved(tx, source.App);
-        return new(poll.Due, poll.Applied) { Problem = problem, KnowsBranches = hasAll };
+        return poll with { Problem = problem, FailingSince = null, KnowsBranches = hasAll };
     }
 
     static void RemovePreviews(TableTransaction tx, string app, Dictionary<string, string> heads)

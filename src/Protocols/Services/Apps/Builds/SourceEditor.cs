@@ -46,8 +46,11 @@ static class SourceEditor
         var poll = RepositoryPoll.Find(tx, source.App);
         if (source.Repository is null || (poll is null && connectedBy is null && !change.Resumes))
             return;
+        if (poll is null)
+            RestoredBuilds.ForgetHeads(tx, source.App);
         poll ??= new(0, 0)
         {
+            KnowsBranches = connectedBy is null && source.Previews is not null,
             ConnectedBy = connectedBy,
             ConnectedUntil = tx.Now + RepositoryPoll.ConnectingMs,
             Flags = [.. (change.Flags ?? []).Except(source.Flags)],

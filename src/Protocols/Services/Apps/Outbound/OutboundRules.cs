@@ -28,6 +28,14 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
     /// <summary>The rules of the other entries, which may open the ports of members.</summary>
     public OutboundRules WithoutPublic => field ??= new([.. allowed.Where(entry => entry != OutboundOrigin.Public)]);
 
+    /// <summary>Without the entries for private addresses, unless they are named. Null keeps all.</summary>
+    public OutboundRules WithPrivate(IReadOnlyList<string>? named) => named is null ? this : new(
+    [
+        .. allowed.Where(entry => entry.Address is not { } address || IsPublic(address)
+            || named.Any(text => OutboundOrigin.Parse(text)?.Covers(entry) == true)),
+    ])
+    { IsAdminPort = IsAdminPort };
+
     public bool Covers(OutboundOrigin origin) => allowed.Any(entry => entry.Covers(origin));
 
     /// <summary>Whether an app may learn that a name has this address.</summary>

@@ -45,10 +45,13 @@ static class AppCopies
             throw new Refusal(Refusal.Denied, "that version has outbound access that previews no longer get; push it");
     }
 
-    /// <summary>Replaces the password of an app's previews, in those that exist too.</summary>
-    public static void ReplacePassword(TableTransaction tx, string parent)
+    /// <summary>Replaces an app's webhook secret, and the password of its previews, also of existing ones.</summary>
+    public static void ReplaceSecrets(TableTransaction tx, string parent)
     {
-        if (AppSource.Find(tx, parent) is not { Previews: { } settings } source)
+        var source = AppSource.Find(tx, parent);
+        if (source?.Repository is { } repository)
+            (source = source with { Repository = repository with { HookSecret = AppSource.NewSecret(tx) } }).Save(tx);
+        if (source?.Previews is not { } settings)
             return;
         var password = AppSource.NewSecret(tx);
         (source with { Previews = settings with { Password = password } }).Save(tx);

@@ -92,7 +92,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         else
             manifest = BuildChoices.Vouch(tx, build, manifest);
         if (input.Text("OnlyApp") is null)
-            BuildChoices.OnLocalDeploy(tx, manifest.Name);
+            BuildChoices.OnLocalDeploy(tx, manifest);
         manifest = WithGrants(old, manifest, input.Text("OnlyApp") is not null && build?.IsByAdmin != true);
         if (VolumeRules.IsUsedBy(manifest))
             VolumeRules.RequireLevel(tx);
@@ -116,7 +116,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     {
         var notes = AppCopies.NotesOn(tx, app);
         if (options.IsBranch && tx.Level >= ChainLevel.Longevity)
-            app = app with { IsClosed = true };
+            (app, manifest) = (app with { IsClosed = true }, manifest with { Outbound = [] });
         VersionRetention.RequireRoom(tx, app);
         var version = new AppVersionRow(app.LastVersion + 1, tx.NextNumber(), tx.Now, tx.User, manifest.HasReceipts)
         {

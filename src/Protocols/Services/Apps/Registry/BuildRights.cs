@@ -22,6 +22,7 @@ static class BuildRights
             throw new Refusal(Refusal.Denied, $"this version adds or changes {string.Join(", ", gains)}; an "
                 + $"administrator allows that with `quil app approve {build.App} {build.Number}`");
         }
+        BuildChoices.RequireSameVariables(tx, build, next);
         return build;
     }
 

@@ -38,6 +38,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>Whether the operator's outbound list for builds applies, and its data folder is only a cache.</summary>
     public bool IsBuild { get; init; }
 
+    /// <summary>For a build: the only private addresses of the operator's list that it reaches; null for all.</summary>
+    public IReadOnlyList<string>? PrivateOrigins { get; init; }
+
     /// <summary>Whether it is root in namespaces of its own, with all users, and so can build an image.</summary>
     public bool AllowsNesting { get; init; }
 

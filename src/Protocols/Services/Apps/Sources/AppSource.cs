@@ -71,7 +71,7 @@ sealed record AppSource(string App, string Seed)
         .. Logins.Keys.Select(static host => $"{host} (registry login)"),
         .. Previews?.Variables.Keys.Select(static name => $"{name} (variable of previews)") ?? [],
         .. Repository?.Token is null ? [] : (string[])["the repository's token"],
-        .. Repository is null ? [] : (string[])["the webhook's secret"],
+        .. Repository is null ? [] : (string[])["the webhook's secret at the Git host"],
         "SERVICE_* (generated variables, if its Compose file uses any)",
     ];
 

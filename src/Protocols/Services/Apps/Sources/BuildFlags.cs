@@ -7,14 +7,14 @@ namespace QuilActors.Protocols.Services.Apps;
 static class BuildFlags
 {
     public const string DryRun = "--dry-run", Public = "--public", Private = "--private", Image = "--image";
-    public const string Reset = "--reset-flags", NoBuild = "--no-build";
+    public const string Reset = "--reset-flags", NoBuild = "--no-build", Force = "--force", File = "--file";
     const int CountMax = 32, CharsMax = 300;
 
     /// <summary>These are not kept with the source. Repeating one could undo a later decision.</summary>
-    static readonly string[] ForOneBuild = [Public, Private, DryRun, "--pull", "--force", Reset];
+    static readonly string[] ForOneBuild = [Public, Private, DryRun, "--pull", Force, Reset];
 
     static readonly string[] Switches = [.. ForOneBuild, "--database", NoBuild];
-    static readonly string[] WithValue = [Image, "--volume", "--with", "--web", "--file", "--profile"];
+    static readonly string[] WithValue = [Image, "--volume", "--with", "--web", File, "--profile"];
 
     public static string NameOf(string flag) => flag.Split('=')[0];
 
@@ -24,9 +24,10 @@ static class BuildFlags
     public static bool IsRecorded(string flag) => IsLasting(flag) && NameOf(flag) is not (Image or NoBuild);
 
     /// <summary>The source's flags after an administrator's build. The image of a build without files is a
-    /// registry's, which would take the place of each later commit.</summary>
+    /// registry's, which would take the place of each later commit. A version does not record where its Compose
+    /// files lie.</summary>
     public static List<string> KeptAfter(AppSource source, BuildRow build) => Of(source, build).FindAll(
-        one => IsLasting(one) && (NameOf(one) == Image ? build.HasFiles : source.Flags.Contains(one)));
+        one => IsLasting(one) && (NameOf(one) is Image or File ? build.HasFiles : source.Flags.Contains(one)));
 
     public static void Check(IReadOnlyList<string> flags)
     {
@@ -42,6 +43,10 @@ static class BuildFlags
 
     public static List<string> Of(AppSource source, BuildRow build)
         => Merge(build.Flags.Contains(Reset) ? [] : source.Flags, build.Flags);
+
+    /// <summary>The source's flags, over those that a version has recorded.</summary>
+    public static List<string> Over(IEnumerable<string> recorded, AppSource source)
+        => Merge(recorded.Where(one => NameOf(one) != File || source.ComposeFile is null), source.Flags);
 
     /// <summary>Those that give a new app the data and the services of this one.</summary>
     public static IEnumerable<string> Of(AppProcess? process) => process switch
@@ -59,7 +64,7 @@ static class BuildFlags
     public static IEnumerable<string> Of(ComposeChoices choices) =>
     [
         .. Each("--web", choices.Web is { } web ? [web] : []),
-        .. Each("--file", choices.Files),
+        .. Each(File, choices.Files),
         .. Each("--profile", choices.Profiles),
     ];
 

@@ -59,7 +59,7 @@ sealed record BuildRow(string App, string Caller)
     /// <summary>When it has waited too long, or its builder counts as lost.</summary>
     public long Deadline { get; init; }
 
-    /// <summary>How often its commit could not be fetched.</summary>
+    /// <summary>How often its commit could not be fetched, or its command not be started.</summary>
     public int Postponed { get; init; }
 
     /// <summary>No member takes it earlier.</summary>

@@ -73,7 +73,8 @@ static class PreviewRules
             select KeyValuePair.Create(name, value);
         return preview with
         {
-            Flags = BuildFlags.Merge(BuildFlags.Of(live.Process), parent.Flags),
+            Flags = BuildFlags.Over(BuildFlags.Of(live.Process), parent),
+            Previews = new() { Outbound = settings.Outbound },
             Path = parent.Path,
             Repository = parent.Repository,
             Variables = settings.Variables.UnionBy(shared, static one => one.Key).ToDictionary(),
