@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # Builds the artifacts of a release from the last commit. It needs the .NET SDK, npm, Python 3 and dpkg-deb.
-#   eng/release.sh DIR    PLATFORMS="linux-x64 linux-arm64"
+#   eng/release.sh DIR    PLATFORMS="linux-x64 linux-arm64 osx-arm64 osx-x64 win-x64"
 set -euo pipefail
 fail() { echo "release: $1" >&2; exit 2; }
 say() { printf '%4ds  %s\n' "$SECONDS" "$1"; }
 
 [[ $# = 1 && $1 != -* ]] || fail "usage: $0 DIR"
-read -ra platforms <<<"${PLATFORMS:-linux-x64 linux-arm64}"
+known='linux-x64 linux-arm64 osx-arm64 osx-x64 win-x64'
+read -ra platforms <<<"${PLATFORMS:-$known}"
 declare -A debian_names=([linux-x64]=amd64 [linux-arm64]=arm64)
 for platform in "${platforms[@]}"; do
-  [ -n "${debian_names[$platform]:-}" ] || fail "PLATFORMS may name only ${!debian_names[*]}"
+  [[ " $known " = *" $platform "* ]] || fail "PLATFORMS may name only $known"
 done
 # Without npm the build would succeed, but lack the dashboard and the JavaScript runtime.
 for tool in dotnet npm python3 dpkg-deb git; do
@@ -43,17 +44,42 @@ pack_nuget() {
   done
 }
 
+reuse_assemblies() { # platform; the compiler's output is the same for all
+  local built
+  for built in src/*/obj/Release/net*; do
+    mkdir -p "$built/$1"
+    cp -r "$built"/{*.dll,*.xml,refint} "$built/$1"
+  done
+}
+
 publish() { # platform, folder
+  # Only nodes gain enough from precompiled code to pay for its size.
+  local precompiles=false
+  [[ $1 != linux-* ]] || precompiles=true
+  reuse_assemblies "$1"
   # Unless libraries get the platform too, Host builds the sandbox's program for this machine.
-  dotnet publish src/Cli "${options[@]}" -r "$1" -o "$2/lib" -p:SelfContained=true -p:PublishReadyToRun=true \
-    -p:IsRidAgnostic=false
+  dotnet publish src/Cli "${options[@]}" -r "$1" -o "$2/lib" -p:SelfContained=true -p:PublishReadyToRun=$precompiles \
+    -p:IsRidAgnostic=false -p:SkipCompilerExecution=true
+  rm -r src/*/{bin,obj}/Release/net*/"$1"
   rm "$2"/lib/*.xml
   python3 eng/release/bundle_sandbox.py "$2/lib"
-  ln -s lib/quil "$2/quil"
   cp -r --parents LICENSE README.md CHANGELOG.md bench/RESULTS.md docs hocon/sim samples "$2"
   python3 eng/release/prune_links.py "$2"
   python3 eng/release/dependencies.py "$2/lib/quil.deps.json" "$2"
   chmod -R u=rwX,go=rX "$2"
+}
+
+pack() { # platform, name of its folder
+  if [[ $1 = win-* ]]; then
+    # A zip file has no links, so users put the program's own folder on their PATH.
+    mv "$work/$2/lib" "$work/$2/bin"
+    find "$work/$2" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
+    TZ=UTC python3 -m zipfile --create "$out/$2.zip" "$work/$2"
+  else
+    ln -s lib/quil "$work/$2/quil"
+    tar -C "$work" --sort=name --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" -czf "$out/$2.tar.gz" "$2"
+  fi
+  [[ $1 != linux-* ]] || eng/release/debian.sh "$work/$2" "$version" "${debian_names[$1]}" "$out"
 }
 
 say "building the NuGet packages of $version"
@@ -62,8 +88,7 @@ for platform in "${platforms[@]}"; do
   name=quil-$version-$platform
   say "building $name"
   publish "$platform" "$work/$name"
-  tar -C "$work" --sort=name --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" -czf "$out/$name.tar.gz" "$name"
-  eng/release/debian.sh "$work/$name" "$version" "${debian_names[$platform]}" "$out"
+  pack "$platform" "$name"
 done
 cp CHANGELOG.md "$work/$name/DEPENDENCIES.md" "$out"
 cd "$out"

@@ -38,7 +38,7 @@ def nuget_packages(manifest: Path) -> Iterator[Package]:
         name, version = key.removeprefix("runtimepack.").split("/")
         folder = next(path for cache in caches if (path := Path(cache, name.lower(), version)).is_dir())
         [metadata] = ElementTree.parse(folder / f"{name.lower()}.nuspec").findall("{*}metadata")
-        name = re.sub(r"\.linux-\w+$", "", name)
+        name = re.sub(r"\.(linux|osx|win)-\w+$", "", name)
         licence = metadata.findtext("{*}license") or metadata.findtext("{*}licenseUrl") or ""
         owner = metadata.findtext("{*}copyright") or metadata.findtext("{*}authors") or ""
         yield name, version, licence, owner, folder

@@ -52,7 +52,8 @@ readonly record struct RemotePath(string Bucket, string Key)
     public string FileIn(string folder)
     {
         var name = Key[(Key.LastIndexOf('/') + 1)..];
-        return name is "" or "." or ".."
+        // On Windows, a backslash or a drive in the name would lead out of the folder.
+        return name is "" or "." or ".." || name.AsSpan().ContainsAny(Path.GetInvalidFileNameChars())
             ? throw new CliException(ExitCode.Usage, "BadPath", $"{this} does not end in a valid file name",
                 $"name one: quil fs cp '{this}' {Path.Combine(folder, "copy")}")
             : Path.Combine(folder, name);

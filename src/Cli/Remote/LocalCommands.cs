@@ -14,6 +14,8 @@ static class LocalCommands
         if (parsed.Action != parsed.CommandResult.Command.Action
             || (words is ["account", "phrase"] && parsed.GetValue<bool>("--new")))
             return;
+        if (!context.IsOnLinux)
+            ExplainLinux(context, name, words);
         var isSetup = words is ["up" or "init"] or ["holder", "init"] or ["server", "init" or "join"];
         var reason = isSetup ? "sets up nodes on this machine" : ReasonOf(words);
         if (parsed.GetValue(context.Options.Endpoint) is [_, ..] && !HandlesEndpoint(words)
@@ -37,6 +39,20 @@ static class LocalCommands
                 $"run it on a member's machine; for this machine, add --context {ContextFile.Local}");
         }
         context.Say(parsed, $"other commands go to {remote.Url} until you run `quil context use {ContextFile.Local}`");
+    }
+
+    static void ExplainLinux(CliContext context, string name, string[] words)
+    {
+        if (words is ["server", "init" or "join"])
+        {
+            throw new CliException(ExitCode.Conflict, "NeedsLinux", $"`{name}` needs Linux",
+                "run it on the server, and then use `quil login` on this computer");
+        }
+        if (words is ["up" or "run"] or ["app", "dev"])
+        {
+            context.Complain("warning: a node needs Linux for stacks and process apps, and is untested on this system; "
+                + $"run `{name}` in WSL or a virtual machine, or use a server with `quil login`");
+        }
     }
 
     /// <summary>These use an endpoint, or refuse it with an error code of their own.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using QuilActors.Hocon;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Services.Apps;
@@ -30,6 +31,9 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     /// <summary>A person at a terminal sees questions and can answer them.</summary>
     public bool IsInteractive { get; init; } = ReferenceEquals(error, Console.Error)
         && !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
+
+    /// <summary>Elsewhere, the program is a client of servers.</summary>
+    public bool IsOnLinux { get; init; } = OperatingSystem.IsLinux();
 
     /// <summary>The current width of the terminal; null if standard output is not a terminal.</summary>
     public int? TerminalWidth
@@ -81,7 +85,21 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     static string Folder(string path) => Path.GetFullPath(HomePath.Expand(path, Directory.GetCurrentDirectory()));
 
     public static CliContext ForConsole()
-        => new(Console.Out, Console.Error, System.Environment.GetEnvironmentVariable);
+    {
+        // The default code page of Windows would turn most of users' text into question marks.
+        if (OperatingSystem.IsWindows())
+        {
+            // Unlike UTF-8, this leaves the terminal's code page as it is.
+            Console.OutputEncoding = Encoding.Unicode;
+            if (Console.IsOutputRedirected)
+                Console.SetOut(Utf8(Console.OpenStandardOutput()));
+            if (Console.IsErrorRedirected)
+                Console.SetError(Utf8(Console.OpenStandardError()));
+        }
+        return new(Console.Out, Console.Error, System.Environment.GetEnvironmentVariable);
+
+        static StreamWriter Utf8(Stream stream) => new(stream) { AutoFlush = true };
+    }
 
     public Printer Printer(ParseResult parsed) => new(this, parsed.GetValue(Options.Output), Colors(parsed));
 

@@ -9,6 +9,7 @@ static class Programs
     public const string SystemPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     static readonly TimeSpan QueryTimeMax = TimeSpan.FromMinutes(1);
+    static readonly string[] Extensions = OperatingSystem.IsWindows() ? [".exe", ".cmd", ".bat"] : [""];
 
     public static string SearchPath => Environment.GetEnvironmentVariable("PATH") ?? SystemPath;
 
@@ -17,7 +18,7 @@ static class Programs
 
     /// <summary>Every program of that name, in the order of the search path.</summary>
     public static IEnumerable<string> Find(string name, string searchPath) => Folders(searchPath)
-        .Select(folder => Path.Combine(folder, OperatingSystem.IsWindows() ? name + ".exe" : name)).Where(File.Exists);
+        .SelectMany(_ => Extensions, (folder, extension) => Path.Combine(folder, name + extension)).Where(File.Exists);
 
     /// <summary>The lines of a program's output; null if it fails.</summary>
     public static Task<string[]?> QueryAsync(string program, string[] arguments, CancellationToken cancel)

@@ -68,7 +68,7 @@ static class TarPacker
         if (content is not null)
             header.DataStream = content;
         if (entry.LinkTarget is { } target)
-            header.LinkName = source.RelativeTarget(entry) ?? target;
+            header.LinkName = (source.RelativeTarget(entry) ?? target).Replace(Path.DirectorySeparatorChar, '/');
         tar.WriteEntry(header);
     }
 }

@@ -57,17 +57,18 @@ sealed class BindRules(ComposeFolder folder)
     {
         var path = ComposeFolder.Resolve(source, field.At.Folder);
         var isOwn = ComposeFolder.IsWithin(path, folder.Root);
-        if (VolumeFolders.Covers(TimeZoneFiles, path))
+        var onHost = OnLinuxHost(source, path);
+        if (VolumeFolders.Covers(TimeZoneFiles, onHost))
         {
             field.Note("the mount of the time zone is ignored: set the variable TZ instead");
             return null;
         }
-        if (path is "/dev/random" or "/dev/urandom" && mount.Path is "/dev/random" or "/dev/urandom")
+        if (onHost is "/dev/random" or "/dev/urandom" && mount.Path is "/dev/random" or "/dev/urandom")
         {
-            field.Note($"the mount of {path} is ignored: each service has its own");
+            field.Note($"the mount of {onHost} is ignored: each service has its own");
             return null;
         }
-        if (HostAccess(path, isOwn, mount) is { } reason)
+        if (HostAccess(onHost, isOwn || folder.Allows(path), mount) is { } reason)
         {
             field.Refuse($"{source} is {reason}");
             return null;
@@ -86,13 +87,17 @@ sealed class BindRules(ComposeFolder folder)
         return new(mount with { Kind = MountKind.Bind, Source = PlaceOf(source, path, isOwn) }, source, files);
     }
 
-    string? HostAccess(string path, bool isOwn, ServiceMount mount)
+    /// <summary>Windows resolves /etc to C:\etc, but the file means the folder of the machine with Docker.</summary>
+    public static string OnLinuxHost(string source, string path)
+        => source[0] == '/' && path is [not '/', ':', .. var rest] ? rest.Replace('\\', '/') : path;
+
+    static string? HostAccess(string path, bool isAllowed, ServiceMount mount)
     {
         if (Path.GetFileName(path) is "docker.sock" or "podman.sock" || Path.GetFileName(mount.Path) == "docker.sock")
             return "Docker's socket, but nodes run no Docker, and a service cannot control other containers";
         var isSystem = SystemFolders.Contains(path) || VolumeFolders.Covers(SystemTrees, path)
             || (mount.IsReadOnly && VolumeFolders.Covers(["/var/log"], path));
-        return !isSystem || isOwn || folder.Allows(path) ? null
+        return !isSystem || isAllowed ? null
             : "a system path, and a service cannot mount those of a node; use a named volume, or the project's files";
     }
 
@@ -102,8 +107,8 @@ sealed class BindRules(ComposeFolder folder)
         var home = ComposeFolder.Resolve("~", folder.Root);
         var place = isOwn ? $"project/{folder.Relative(path)}"
             : source[0] is not ('~' or '/') ? string.Join('/', folder.Relative(path).Split('/').Select(Named))
-            : source[0] == '~' ? $"home/{Path.GetRelativePath(home, path)}"
-            : $"host/{path}";
+            : source[0] == '~' ? $"home/{Path.GetRelativePath(home, path).Replace(Path.DirectorySeparatorChar, '/')}"
+            : $"host/{OnLinuxHost(source, path)}";
         return AppPaths.Normalize(place) ?? place;
 
         static string Named(string part) => part == ".." ? "parent" : part;
@@ -148,6 +153,8 @@ sealed class BindRules(ComposeFolder folder)
         if (files.Entries.FirstOrDefault(one => one.LinkTarget is not null && files.Source.RelativeTarget(one) is null)
             is { } link)
             field.Warn($"the link {link.Info.Name} leads out of the mounted folder, so its target is not uploaded");
+        if (files.FindScriptWithCrlf() is { } script)
+            field.Warn($"{script} has Windows line endings (CRLF), so Linux cannot start it; save it with LF");
         return files.Entries is [{ IsFolder: true, IsShared: false }] ? null : files;
 
         bool Omits(TreeEntry entry)

@@ -1,3 +1,4 @@
+using System.Text;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
@@ -6,6 +7,8 @@ namespace QuilActors.Cli.Apps;
 /// <param name="Entries">With their paths in the archive.</param>
 sealed record BoundFiles(SourceFolder Source, IReadOnlyList<TreeEntry> Entries)
 {
+    const int ShebangBytesMax = 256;
+
     public long Bytes => Entries.Sum(static entry => entry.Length);
 
     public int Count => Entries.Count(static entry => !entry.IsFolder);
@@ -26,7 +29,22 @@ sealed record BoundFiles(SourceFolder Source, IReadOnlyList<TreeEntry> Entries)
         .Select(static entry => entry.Info.Name)
         .FirstOrDefault(name => kinds.Contains(name) || kinds.Contains(Path.GetExtension(name)));
 
-    /// <summary>Keeps <c>chmod 777</c>, for a server that switches its user. Other modes vary with the umask.</summary>
-    static TreeEntry WithMode(TreeEntry entry)
-        => entry with { IsShared = entry.IsFolder && entry.Info.UnixFileMode.HasFlag(UnixFileMode.OtherWrite) };
+    /// <summary>The name of the first script whose #! line ends in CR; null if there is none.</summary>
+    public string? FindScriptWithCrlf() => Entries
+        .Where(static entry => entry.Length > 0 && entry.Info.Extension is "" or ".sh" or ".cgi")
+        .FirstOrDefault(static entry => FirstLineOf(entry.Info.FullName) is ['#', '!', .., '\r'])?.Info.Name;
+
+    static string FirstLineOf(string file)
+    {
+        using var reader = new BinaryReader(File.OpenRead(file));
+        return Encoding.Latin1.GetString(reader.ReadBytes(ShebangBytesMax)).Split('\n')[0];
+    }
+
+    /// <summary>Keeps <c>chmod 777</c>, for a server that switches its user. Other modes vary with the umask. On
+    /// Windows nobody can set that mode, so every folder has it.</summary>
+    static TreeEntry WithMode(TreeEntry entry) => entry with
+    {
+        IsShared = entry.IsFolder
+            && (OperatingSystem.IsWindows() || entry.Info.UnixFileMode.HasFlag(UnixFileMode.OtherWrite)),
+    };
 }
