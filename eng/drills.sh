@@ -6,6 +6,7 @@
 #   QUIL= (by default a precompiled copy of the checkout's build)  LOGS=artifacts/drills (also has the results)
 #   OLD= (the last release's executable; by default it is built from the history)
 #   SOURCES=artifacts/image-sources (see eng/stacks/images.py)  SUDO_USER=quil (an ordinary user with subordinate ids)
+#   RELEASE= (a folder of eng/release.sh, with the archive for Windows; by default that is built)
 # The variables of eng/drill.sh apply too. Each script names what it needs, and fails without it. Some need root.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -67,6 +68,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" stacks-move compose,volumes eng/stacks/docker.sh move "${stacks[@]}"
   "$1" stacks-upgrade compose,upgrades eng/stacks/upgrade.py "$old" "${stacks[@]}"
   "$1" stacks-limits compose,servers eng/stacks/limits.py
+  "$1" windows compose,builds eng/release/wine.py ${RELEASE:+"$RELEASE"}
   "$1" soak-tests soak env QUIL_PRECOMPILE=1 QUIL_SEEDS="$(size 3 100)" QUIL_CUTS="$(size 3 50)" ./quil test --soak
 }
 
@@ -121,7 +123,7 @@ for argument; do
     --full) full=1 ;;
     --resume) resumes=1 ;;
     --list) lists=1 ;;
-    -h | --help) sed -n '2,9s/^# //p' eng/drills.sh; exit ;;
+    -h | --help) sed -n '2,10s/^# //p' eng/drills.sh; exit ;;
     *)
       is_among "$argument" "${known[@]}" ||
         { echo "there is no drill '$argument'; the names and subjects are: ${known[*]}" >&2; exit 2; }

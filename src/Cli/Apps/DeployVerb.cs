@@ -42,10 +42,11 @@ static class DeployVerb
         var dryRun = new Option<bool>("--dry-run") { Description = "only show what would run; needs no node" };
         var showSecrets = new Option<bool>("--show-secrets") { Description = "with --dry-run: show variables' values" };
         var remote = new Option<bool>("--remote") { Description = "upload the source, and build on a member" };
+        var local = new Option<bool>(BuildPlace.LocalOption) { Description = "build here, also on macOS and Windows" };
         Symbol[] all =
         [
             folder, name, isPublic, isPrivate, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
-            showSecrets, reset, remote,
+            showSecrets, reset, remote, local,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
         {
@@ -69,6 +70,8 @@ static class DeployVerb
             var isCompose = DeployPlan.IsCompose(path, flags, compose);
             if (parsed.GetValue(reset) && !isCompose)
                 throw new CliException(ExitCode.Usage, "Usage", $"{KeptFlags.ResetOption} is for a Compose file");
+            if (parsed.GetValue(remote) && parsed.GetValue(local))
+                throw new CliException(ExitCode.Usage, "Usage", $"{BuildPlace.LocalOption} contradicts --remote");
             if (parsed.GetValue(remote))
             {
                 await new RemoteDeploy(context, parsed, path, flags, compose).RunAsync(parsed.GetValue(reset), cancel);
@@ -86,6 +89,8 @@ static class DeployVerb
                 await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, cancel);
             else if (flags.IsDryRun)
                 new PlanPrinter(context, parsed).PrintDryRun(plan, parsed.GetValue(showSecrets));
+            else if (!parsed.GetValue(local) && await PrefersMemberAsync(context, parsed, plan, compose, cancel))
+                await new RemoteDeploy(context, parsed, path, flags, compose).RunAsync(parsed.GetValue(reset), cancel);
             else
                 await DeployProcessAsync(context, parsed, plan, cancel);
             return ExitCode.Ok;
@@ -108,6 +113,22 @@ static class DeployVerb
             // A node of 0.5.0 lacks the route. A lack of rights is explained by the deploy itself.
             return new();
         }
+    }
+
+    static async Task<bool> PrefersMemberAsync(
+        CliContext context, ParseResult parsed, DeployPlan plan, ComposeFlags compose, CancellationToken cancel)
+    {
+        if (context.IsOnLinux || !context.IsRemote(parsed) || !BuildPlace.HasBuild(plan))
+            return false;
+        using var admin = context.Admin(parsed);
+        // Layers and builds on members begin at the same level.
+        var obstacle = BuildPlace.LocalInputOf(plan, compose) is { } input ? $"the project takes {input}"
+            : (await admin.CallAsync(AppProcessRoutes.Check, plan.Project.Draft, cancel)).TakesLayers ? null
+            : "members build only after an upgrade and `quil upgrade finish`";
+        context.Say(parsed, obstacle is null
+            ? $"building on a member, because this computer does not run Linux; {BuildPlace.LocalOption} builds here"
+            : $"building on this computer, because {obstacle}");
+        return obstacle is null;
     }
 
     static async Task DeployProcessAsync(

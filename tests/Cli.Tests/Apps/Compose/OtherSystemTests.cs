@@ -25,7 +25,34 @@ public sealed class OtherSystemTests : ComposeTest
         Assert.Equal(warns, warnings.Exists(one => one.Contains("start.sh has Windows", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void Sources_and_dockerfiles_are_built_on_a_member_but_pulled_images_are_not()
+    {
+        Write("shop/Dockerfile");
+        Assert.False(BuildPlace.HasBuild(Plan(App())));
+        Assert.True(BuildPlace.HasBuild(Plan(App("build: ."))));
+        Assert.False(BuildPlace.HasBuild(Plan(flags: new(SkipsBuild: true))));
+
+        Flags = new();
+        Write("shop/Procfile|web: ./server");
+        Assert.True(BuildPlace.HasBuild(Plan()));
+        Assert.True(BuildPlace.HasBuild(Plan(flags: new(Image: Shop))));
+        Assert.False(BuildPlace.HasBuild(Plan(flags: new(Image: "nginx:1"))));
+        Assert.False(BuildPlace.HasBuild(Plan(flags: new(SkipsBuild: true))));
+    }
+
+    [Fact]
+    public void A_member_would_lack_the_shell_and_outside_files_but_not_the_env_file()
+    {
+        Write("shop/.env|KEY=a");
+        Assert.Null(BuildPlace.LocalInputOf(Plan(App("command: serve $KEY")), Flags));
+        Assert.NotNull(BuildPlace.LocalInputOf(Plan(), Flags with { AllowedPaths = [Folder] }));
+        Exported["KEY"] = "b";
+        Assert.Equal("KEY from your shell", BuildPlace.LocalInputOf(Plan(), Flags));
+    }
+
     [Theory]
+    [InlineData("app deploy --local --remote", ExitCode.Usage, false)]
     [InlineData("server join TOKEN", ExitCode.Conflict, true)]
     [InlineData("up --endpoint http://127.0.0.1:1", ExitCode.Usage, true)]
     [InlineData("server join --help", ExitCode.Ok, false)]
