@@ -109,6 +109,19 @@ public sealed partial class ManualTests
             => [.. Rate.Matches(Markdown.Pages.Single(page => page.Path == path).Text).Select(match => match.Value)];
     }
 
+    [Fact]
+    public void Each_release_in_the_changelog_begins_with_its_security_fixes_and_required_steps()
+    {
+        string[] order = ["Security", "Upgrade", "New", "Fixed"];
+        var releases = Markdown.Pages.Single(page => page.Path == "CHANGELOG.md").Text.Split("\n## ")[1..];
+        Assert.NotEmpty(releases);
+        Assert.All(releases, release =>
+        {
+            var headings = release.Split("\n### ")[1..].Select(section => section.Split('\n')[0]).ToList();
+            Assert.Equal(order.Intersect(headings), headings);
+        });
+    }
+
     [ClientFact("type npm")]
     [Trait("speed", "slow")]
     public async Task The_site_builds_with_a_search_index_redirects_and_the_anchors_of_the_pages()
