@@ -17,10 +17,9 @@ sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("d
 
 from images import publish
 from layers import registry
-from network import APPS, NODES, PATIENCE, Network, port_of, request, require, running, say, wait_for
+from network import ADMIN, APPS, NODES, PATIENCE, Network, port_of, request, require, running, say, wait_for
 from platforms import REGISTRY_PORT
 
-ADMIN_TLS = 8
 USAGE, DENIED, CONFLICT = 2, 4, 5
 MIRROR = f"http://127.0.0.1:{REGISTRY_PORT}"
 GREETING = "Grüße, 世界"
@@ -92,9 +91,8 @@ def visit(expected: str) -> None:
 
 def log_in(windows: Windows, network: Network) -> None:
     token = json.loads(network.quil("admin-token", "create", "wine", "--scope", "all", "-o", "json"))["token"]
-    windows.save("../ca.pem", Path(network.home, "keys/tls-ca.pem").read_text())
-    windows.quil("login", f"https://127.0.0.1:{port_of('n1', ADMIN_TLS)}", "--ca-file", r"..\ca.pem",
-                 typed=f"{token}\r\n")
+    # Under Wine 8, a TLS handshake ends with SEC_E_UNSUPPORTED_FUNCTION.
+    windows.quil("login", f"http://127.0.0.1:{port_of('n1', ADMIN)}", typed=f"{token}\r\n")
     require(any(windows.drive.glob("users/*/.quil/contexts.json")), "the login is not in the user's profile")
     windows.quil("server", "join", "TOKEN", code=CONFLICT, prints="needs Linux")
 
@@ -177,8 +175,7 @@ def main() -> None:
         publish(["busybox"], work, work / "images", REGISTRY_PORT)
         windows = Windows(work, next(release.glob("quil-*-win-x64.zip")))
         try:
-            with registry(work / "images", REGISTRY_PORT), \
-                    running(*builds, app=(), nodes=NODES[:1], flags=["--tls"]) as network:
+            with registry(work / "images", REGISTRY_PORT), running(*builds, app=(), nodes=NODES[:1]) as network:
                 log_in(windows, network)
                 for part in (deploy_pulled, follow_log, copy_files, ask_credential_helper, deploy_built):
                     part(windows)
