@@ -25,7 +25,8 @@ from network import require, say, wait_for
 from providers import ADDRESS, DIRECTORY
 from receivers import Inbox
 
-PARTS = ("kinds", "speed", "limits", "rights", "webhooks", "browser", "previews", "large-preview", "lose-builder")
+PARTS = ("kinds", "turns", "speed", "limits", "rights", "webhooks", "browser", "previews", "large-preview",
+         "lose-builder")
 SETTINGS = (f'builds.outbound=["{GITEA}", "{REGISTRY}"]', f'builds.registry-mirror="{REGISTRY}"',
             "builds.memory=600MiB", "builds.disk=400MiB", f'apps.outbound=["{REGISTRY}"]')
 PACKAGE = '{"scripts": {"start": "node server.js", "build": "sh build.sh"}}'
@@ -61,6 +62,10 @@ echo $(psql -Atc "select tablename from pg_tables where schemaname = 'public' or
 FILES = """services:
   web: {image: busybox, init: true, ports: ["80:80"], command: httpd -f -h /www,
         volumes: ["files:/files", "./cgi-bin:/www/cgi-bin:ro"]}
+"""
+GREETER = """services:
+  web: {image: busybox, init: true, environment: ["KEY=${KEY:-default}"],
+        command: "sh -c 'echo $$KEY TEXT >/tmp/index.html; exec httpd -f -h /tmp'"}
 """
 FILE_MIB = 32
 FILE_SCRIPT = f"""#!/bin/sh
@@ -145,6 +150,19 @@ class PushDrill(Drill):
             self.expect(app, text)
         self.push("node", server_saying("one"))
         wait_for("the notification", lambda: "of the app image failed" in "".join(inbox.hooks))
+
+    def turns(self) -> None:
+        """Pushes take over a stack that was deployed locally, with its flags and its uncommitted variables."""
+        commit(self.laptop, "turns", {"prod.yaml": GREETER, "prod.env": "KEY=kept"})
+        self.laptop.run(f"cd turns; QUIL_REGISTRY_MIRROR={REGISTRY} quil app deploy prod.yaml --env-file prod.env "
+                        "--web web:80 --public; echo OTHER=1 >other.env; quil app source turns --env-file other.env")
+        find("would change KEY", self.push("turns", {"prod.yaml": GREETER}, code=1))
+        self.laptop.run("quil app source turns --env-file turns/prod.env")
+        for text in ("first", "second"):
+            self.push("turns", {"prod.yaml": GREETER.replace("TEXT", text)})
+            self.expect("turns", f"kept {text}")
+        self.laptop.run(f"QUIL_REGISTRY_MIRROR={REGISTRY} quil app deploy turns/prod.yaml")
+        self.expect("turns", "kept TEXT")
 
     def speed(self) -> None:
         pushed, local = [], []
@@ -297,11 +315,12 @@ class PushDrill(Drill):
         self.client.start(self.push_line("node"))
         build = wait_for("the build", lambda: [one for one in self.builds("node") if one["state"] == "running"])[0]
         builder = next(one for one in self.servers if one.name == build["node"])
-        builder.destroy()
-        self.servers.remove(builder)
-        self.providers.point_domain_at(self.first.address)
+        builder.kill()
+        self.providers.point_domain_at(next(one for one in self.servers if one is not builder).address)
         self.await_build("node", build["number"])
         self.expect("node", "survived")
+        builder.reconnect()
+        builder.run("quil server init --yes --quiet")
         require(len(self.api("apps/node")["versions"]) == before + 1, "the build did not add exactly one version")
 
 

@@ -110,8 +110,8 @@ await withBrowser(async newPage => {
     }
   }
   await press("Domains", "add a domain");
-  await fill("www.shop.test");
-  await see("Domains", "www.shop.test");
+  await fill(`www.${app}.test`);
+  await card("Domains").getByRole("row", { name: `www.${app}.test` }).waitFor();
   await press("Versions", "make live");
   await fill();
   await see("Versions", "1 (live)");
