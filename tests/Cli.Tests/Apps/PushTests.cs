@@ -80,9 +80,14 @@ public sealed class PushTests(RunningNetwork network)
         await network.MustAsync("app", "deploy", app.Folder, "--remote");
         await app.DeployAsync();
 
-        await Tool.RunAsync("node", ChromiumFactAttribute.ScriptOf("deploy"), ChromiumFactAttribute.Playwright,
+        string[] arguments =
+        [
+            ChromiumFactAttribute.ScriptOf("deploy"), ChromiumFactAttribute.Playwright,
             ChromiumFactAttribute.Browser!, (await network.MustAsync("dashboard")).Split("/#")[0],
-            Environment.GetEnvironmentVariable("QUIL_PICTURES") ?? "", await TokenAsync("browser", "all"), app.Name);
+            Environment.GetEnvironmentVariable("QUIL_PICTURES") ?? "", await TokenAsync("browser", "all"), app.Name,
+        ];
+        // Longer than the script waits for one step, so that it can say which one hangs.
+        await Tool.RunAsync(new ProcessStartInfo("node", arguments), 3 * Hang.Limit);
     }
 
     static (string, string) Basic(string pair)
