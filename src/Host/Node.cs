@@ -160,6 +160,7 @@ public sealed class Node : IAsyncDisposable
         _cleanups.Push(() => NodeTasks.StopAsync(_system, output.Info));
         var apps = new NodeApps(settings, new(identity.Seed.Span), isEncrypted: storageKey is not null,
             () => DiskUsage.SpareOf(settings.Node.Data), line => Warn(output, line));
+        apps.WarnAtEarlyExit(output.Warning);
         _cleanups.Push(apps.DisposeAsync);
         var keys = new NodeKeyRing(await OpenKeysAsync(settings, identity, store));
         var credentials = new NodeCredentials(keys, Path.GetDirectoryName(settings.Node.ClusterKeyFile)!,

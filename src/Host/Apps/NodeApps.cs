@@ -32,6 +32,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly EncryptedVolumes _encryptedVolumes;
     readonly MemberAddresses _members;
     readonly bool _isEncrypted;
+    EventHandler? _onExit;
     volatile LevelStatus? _level;
     volatile MemberStreams? _streams;
 
@@ -131,6 +132,15 @@ sealed class NodeApps : IAsyncDisposable
         return platform;
     }
 
+    /// <summary>A stop has a time limit, which can end the process before its volumes are encrypted.</summary>
+    /// <param name="warn">It must write at once.</param>
+    public void WarnAtEarlyExit(Action<string> warn)
+    {
+        if (_isEncrypted)
+            _onExit = (_, _) => EncryptedVolumes.WarnOfPlain(FolderOf("volumes"), warn);
+        AppDomain.CurrentDomain.ProcessExit += _onExit;
+    }
+
     public async ValueTask DisposeAsync()
     {
         _platform.TrySetCanceled();
@@ -146,6 +156,7 @@ sealed class NodeApps : IAsyncDisposable
             await sandbox.DisposeAsync();
         await _deletions.DisposeAsync();
         DeletePlainCopies(isStarting: false, "uploads", "builds", "processes/archives");
+        AppDomain.CurrentDomain.ProcessExit -= _onExit;
         _meter.Dispose();
     }
 
@@ -162,9 +173,9 @@ sealed class NodeApps : IAsyncDisposable
         if (!_isEncrypted)
             return;
         _encrypted.EncryptAll(FolderOf("databases"));
-        _encryptedVolumes.EncryptAll(FolderOf("volumes"), isStarting);
         foreach (var purpose in purposes)
             LastCopies.DeleteOthers(FolderOf(purpose));
+        _encryptedVolumes.EncryptAll(FolderOf("volumes"), isStarting);
     }
 
     /// <summary>New data also needs room in the data folder, where it is stored for good.</summary>

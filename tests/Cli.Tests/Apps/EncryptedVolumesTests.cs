@@ -68,6 +68,21 @@ public sealed class EncryptedVolumesTests : IDisposable
         Assert.Equal(Content, File.ReadAllBytes($"{Folder}/replaced/0/00/2")[..Content.Length]);
     }
 
+    [ProcessFact(FilesApp.Needs)]
+    public void An_interrupted_stop_names_the_plain_copy_and_the_next_start_deletes_its_partial_result()
+    {
+        Save();
+        File.WriteAllText($"{Folder}/encrypted.new", "part");
+        EncryptedVolumes.WarnOfPlain($"{_root}/volumes", _warnings.Add);
+
+        Volumes.EncryptAll($"{_root}/volumes", isStarting: true);
+        Assert.False(File.Exists($"{Folder}/encrypted.new"));
+
+        Volumes.EncryptAll($"{_root}/volumes");
+        EncryptedVolumes.WarnOfPlain($"{_root}/volumes", _warnings.Add);
+        Assert.StartsWith($"{Folder} stays in plain text", Assert.Single(_warnings));
+    }
+
     VolumeCheckpoint Save()
     {
         var copy = new LocalCopy(Directory.CreateDirectory(Folder).FullName, isLogged: false);

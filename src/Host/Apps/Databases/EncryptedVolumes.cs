@@ -27,6 +27,16 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
 
     public static bool IsEncrypted(string folder) => File.Exists(Path.Join(folder, FileName));
 
+    public static void WarnOfPlain(string volumes, Action<string> warn)
+    {
+        var folders = Directory.Exists(volumes) ? Directory.GetDirectories(volumes) : [];
+        foreach (var folder in folders.Where(static one => Directory.EnumerateDirectories(one).Any()))
+        {
+            warn($"{folder} stays in plain text, as the stop took too long to encrypt it; "
+                + "delete it if `quil fs check` finds no damage");
+        }
+    }
+
     /// <summary>It deletes the copies from before snapshots shared objects, as 0.5.0 expects.</summary>
     /// <param name="isStarting">The node is about to use what a crash has left, so that stays as it is.</param>
     public void EncryptAll(string volumes, bool isStarting = false)
@@ -35,6 +45,8 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
         {
             try
             {
+                // An interrupted attempt may have left a part of the result.
+                File.Delete(Path.Join(folder, $"{FileName}.new"));
                 var isProtected = new SetAsideContent(folder).IsProtected;
                 // The operator needs a rescued archive in plain text.
                 var staysPlain = LastCopies.IsMarked(folder) && !IsEncrypted(folder)
@@ -117,9 +129,7 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
         {
             if (!LastCopies.IsMarked(folder))
                 new LocalCopy(folder, isLogged: false).DropCache(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
-            // An interrupted attempt may have left a part of the result.
-            var files = Array.FindAll(Directory.GetFiles(folder, "*", SearchOption.AllDirectories),
-                static one => !Path.GetFileName(one).Contains(FileName, StringComparison.Ordinal));
+            var files = Directory.GetFiles(folder, "*", SearchOption.AllDirectories);
             if (files.Sum(static one => Inodes.Allocation(one).Bytes) > spareBytes())
                 throw new IOException("the disk is full");
             AtomicFile.Replace(path, stream => Store(stream, folder, files), isSecret: true);
