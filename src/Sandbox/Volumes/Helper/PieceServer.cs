@@ -79,6 +79,9 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         {
             _adopted.Clear();
             _canRepair = false;
+            // Other copies may evict this content from now on, and a standby's next checkpoint can be far off.
+            using (Enter())
+                copy.SetAside.Protect();
         }
         var records = chunk.IsEmpty ? [] : codec.Decode(chunk);
         var reader = new RecordReader(records[(int)from..]);

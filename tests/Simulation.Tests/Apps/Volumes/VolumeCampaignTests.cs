@@ -24,6 +24,11 @@ public sealed class VolumeCampaignTests
         Assert.True(failure is null, $"{site.Timeline}\n{failure}");
     }
 
+    [LinuxTheory]
+    [InlineData(17)]
+    public void A_standby_that_is_killed_before_its_first_checkpoint_with_pieces_keeps_its_content(int seed)
+        => Shared_objects_outlive_their_users_and_no_longer(seed);
+
     sealed class LinuxTheoryAttribute : TheoryAttribute
     {
         public LinuxTheoryAttribute() => Skip = OperatingSystem.IsLinux() ? null : "volumes need Linux";
