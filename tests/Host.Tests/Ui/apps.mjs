@@ -34,7 +34,7 @@ await withBrowser(async newPage => {
 
   await card("Usage").locator("canvas").nth(5).waitFor();
   for (const [text, found] of [["no such <line>", "No line matches"], ["<IMG", markup], ["", markup]]) {
-    await card("Log").getByRole("searchbox").fill(text);
+    await card("Log").getByRole("searchbox", { name: "search" }).fill(text);
     await page.keyboard.press("Enter");
     await see("Log", found);
   }
