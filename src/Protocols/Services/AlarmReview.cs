@@ -38,7 +38,8 @@ sealed class AlarmReview
     /// <summary>These continue work that has begun, or check a condition and set themselves again.</summary>
     static bool MayFireEarly(TableTransaction tx, string kind, string name) => kind switch
     {
-        MemberLeases.Alarm or QueueSignals.Alarm or JobService.Alarm or Redrive.Alarm or Alarms.Trash => true,
+        MemberLeases.Alarm or QueueSignals.Alarm or JobService.Alarm or Redrive.Alarm => true,
+        Alarms.Trash => !UploadLeases.IsInForce(tx, name),
         Broker.Alarm => name.StartsWith($"{BrokerRows.HubAlarm}/", StringComparison.Ordinal),
         TaskService.Alarm => TaskService.IsRunning(tx, name),
         _ => false,

@@ -26,5 +26,9 @@ static class UploadLeases
         return true;
     }
 
+    /// <summary>False for another key, and for a lease that was granted while the clocks were ahead.</summary>
+    public static bool IsInForce(TableTransaction tx, string key) => key.StartsWith(Prefix, StringComparison.Ordinal)
+        && tx.Get<long>(key) <= tx.Now + LeaseMs + Alarms.ClockStepMs;
+
     static string KeyOf(long lease) => Prefix + TableTransaction.Sorted(lease);
 }
