@@ -35,6 +35,7 @@ await withBrowser(async newPage => {
   await page.waitForSelector(".note:not(:empty)");
   result.closed = await page.textContent(".note");
   result.linksBefore = await page.locator("nav a").count();
+  const events = page.waitForRequest("**/api/v1/events?*");
   await page.goto(address);
   await page.waitForFunction(() => /^\d/.test(document.querySelector(".frame .huge")?.textContent ?? ""));
   result.firstUpdateMs = Date.now() - opened;
@@ -50,14 +51,15 @@ await withBrowser(async newPage => {
   result.formula = await page.textContent(".formula");
   result.left = await page.textContent(".vdf .stat b");
   result.peers = await page.locator(".peers tbody tr").count();
-  result.twentyUpdates = await page.evaluate(() => new Promise(resolve => {
+  result.twentyUpdates = await page.evaluate(url => new Promise((resolve, reject) => {
     let count = 0, first = 0;
-    const source = new EventSource(`/api/v1/events?csrf=${JSON.parse(localStorage["quil-session"]).csrf}`);
+    const source = new EventSource(url);
+    source.addEventListener("error", () => reject(new Error("the event stream failed")));
     source.addEventListener("overview", () => {
       first ||= performance.now();
       if (++count > 20) { source.close(); resolve(performance.now() - first); }
     });
-  }));
+  }), (await events).url());
   if (pictures) await page.screenshot({ path: `${pictures}/node-dark.png`, fullPage: true });
   await page.click("nav a[href='/consensus']");
   await page.waitForSelector(".rounds td:nth-child(4)");
