@@ -167,6 +167,9 @@ async function checkFormats(page) {
 
 /** Overrides some fields in the responses of one route. */
 async function patch(page, path, fields) {
-  const real = await page.evaluate(async url => (await fetch(url)).json(), `/api/v1/${path.replace("*", "")}`);
+  const real = await page.evaluate(async url => {
+    const headers = { "x-quil-csrf": JSON.parse(localStorage["quil-session"]).csrf };
+    return (await fetch(url, { headers })).json();
+  }, `/api/v1/${path.replace("*", "")}`);
   await page.route(`**/api/v1/${path}`, route => route.fulfill({ json: { ...real, ...fields } }));
 }
