@@ -24,6 +24,7 @@ public sealed class StaticStateTests
     {
         ["DiskSyncs._total"] = "a metric of the process, on which nothing depends",
         ["EventSerializer._written"] = "a count that one call on a thread reads before and after",
+        ["ObjectBuffers.Unused"] = "arrays that nobody uses, and that their next user overwrites",
         ["RecordCodec.Known"] = "how types are written, which follows from the code alone",
         ["Scratch._idle"] = "an empty buffer of a thread",
         ["Scratch._second"] = "another one",
