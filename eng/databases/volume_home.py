@@ -69,8 +69,7 @@ class VolumeHome(Home):
         process.send_signal(how)
         os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
         self.written_by_ended += field(process.pid, "io", "write_bytes")
-        if process.wait() and how == signal.SIGTERM:
-            say(f"{node} did not finish its stop: {(self.work / f'{node}.log').read_text().splitlines()[-1:]}")
+        require(process.wait() == 0 or how != signal.SIGTERM, f"{node} did not finish its stop")
 
     def restart(self, node: str, how: signal.Signals = signal.SIGTERM) -> None:
         self.end(node, how)

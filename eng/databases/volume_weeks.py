@@ -4,6 +4,7 @@ branch, a key rotation, and a restore from the backup. It needs eight times --si
 The variables are those of network.py."""
 import argparse
 import contextlib
+import functools
 import shutil
 import signal
 import threading
@@ -11,7 +12,7 @@ import time
 from collections.abc import Callable, Iterator
 
 from network import Unavailable, require, running, say, wait_for
-from volume_home import MIB, VolumeHome, members
+from volume_home import MIB, VolumeHome, members, seconds_of
 
 APP, BRANCH = "site", "preview"
 LARGE_BYTES, MEMORY_GOAL = 32 * MIB, 600 * MIB
@@ -55,7 +56,11 @@ class Drill:
     def rolling_restart(self) -> None:
         for node in self.home.nodes:
             self.home.wait_for_standbys()
-            self.home.restart(node)
+            say(f"{node} stopped in {seconds_of(functools.partial(self.home.end, node, signal.SIGTERM)):.0f} s")
+            left = {path.name for path in (self.home.folder / node).glob("data/apps/volumes/*/*")}
+            require(left <= {"encrypted"}, f"{node} has left plain files: {left}")
+            self.home.start(node)
+            self.home.wait_until_ready()
 
     def branch(self) -> None:
         """Only the branch keeps the first folder."""

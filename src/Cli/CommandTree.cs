@@ -60,6 +60,7 @@ static class CommandTree
             return ExitCode.Usage;
         }
         using var signals = new StopSignals(parsed.GetValue(StopSignals.ExitWithParent));
+        context.ExtendStop = signals.Extend;
         try
         {
             KeyLock.Current = context.Options.Passphrase.LockOf(context, parsed);

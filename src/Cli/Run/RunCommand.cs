@@ -46,6 +46,7 @@ static class RunCommand
         using var reload = new CancellationTokenSource();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, reload.Token);
         using var traces = TraceExport.Start(settings, context.Output);
+        settings = settings with { ExtendStop = context.ExtendStop };
         if (settings.Holder.IsStandalone)
             await HolderNode.RunAsync(settings, context.Output, stop.Token);
         else

@@ -44,7 +44,8 @@ sealed class NodeService(NodeLayout node)
     }
 
     public Task StopAsync(CancellationToken cancel) => SystemTool.RunAsync(
-        HasSystemd ? ["systemctl", "stop", Unit] : [.. Daemon, "--stop", "--retry", "90", "--remove-pidfile"], cancel);
+        HasSystemd ? ["systemctl", "stop", Unit] : [.. Daemon, "--stop", "--retry", "3700", "--remove-pidfile"],
+        cancel);
 
     async Task<bool> HasProcessAsync(CancellationToken cancel) => HasSystemd
         ? await SystemTool.RunAsync(["systemctl", "show", "--value", "--property=MainPID", Unit], cancel) != "0"

@@ -25,6 +25,9 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
 
     public GlobalOptions Options { get; } = new();
 
+    /// <summary>See <see cref="StopSignals.Extend"/>.</summary>
+    public Action? ExtendStop { get; set; }
+
     /// <summary>Standard input as UTF-8, or as its byte order mark says.</summary>
     public TextReader Input { get => field ??= new StreamReader(Console.OpenStandardInput()); init; }
 

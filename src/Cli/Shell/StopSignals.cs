@@ -29,6 +29,13 @@ sealed class StopSignals : IDisposable
 
     public CancellationToken Stop => _stop.Token;
 
+    /// <summary>Restarts the time limit, if it is running.</summary>
+    public void Extend()
+    {
+        if (_stop.IsCancellationRequested)
+            _limit.Change(GracePeriod, Timeout.InfiniteTimeSpan);
+    }
+
     public void Dispose()
     {
         foreach (var registration in _registrations)

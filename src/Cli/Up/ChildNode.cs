@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using QuilActors.Host.Apps;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Up;
@@ -24,7 +25,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     ChildLog? _log;
     string _lastLine = "";
     string _links = "";
-    long _lines;
+    long _lines, _stopLimitFrom;
     volatile CliException? _startFailure;
 
     public NodeLayout Layout { get; } = layout;
@@ -202,16 +203,19 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     }
 
     /// <summary>Asks the node to stop by closing its standard input. Kills it after <paramref name="silence"/> without
-    /// progress, or after <paramref name="most"/> in any case. Returns true if it stopped by itself.</summary>
+    /// progress, or after <paramref name="most"/> without a <see cref="StopExtension"/>. Returns true if it stopped by
+    /// itself.</summary>
     public async Task<bool> StopAsync(TimeSpan silence, TimeSpan most)
     {
         if (Running is not { } running)
             return true;
         running.StandardInput.Close();
+        RestartStopLimit();
         var clock = Stopwatch.StartNew();
         var watch = new StallDetector(silence, clock.Elapsed);
         var ended = running.WaitForExitAsync();
-        while (clock.Elapsed < most && !watch.IsStalled(new ProgressCounters(Lines, 0, ProcessorTime), clock.Elapsed))
+        while (Stopwatch.GetElapsedTime(Volatile.Read(ref _stopLimitFrom)) < most
+            && !watch.IsStalled(new ProgressCounters(Lines, 0, ProcessorTime), clock.Elapsed))
         {
             if (await Task.WhenAny(ended, Task.Delay(PollInterval)) == ended)
                 return true;
@@ -222,7 +226,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
 
     /// <summary>Stops it with timeouts that let its apps drain, and that are shorter than the deadline of
     /// <see cref="StopSignals"/>.</summary>
-    public Task<bool> StopAsync() => StopAsync(silence: TimeSpan.FromSeconds(10), most: TimeSpan.FromSeconds(20));
+    public Task<bool> StopAsync() => StopAsync(silence: TimeSpan.FromSeconds(10), most: TimeSpan.FromSeconds(25));
 
     /// <summary>Completes when the process ends.</summary>
     public Task WhenEnded(CancellationToken cancel)
@@ -246,10 +250,14 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         before?.Dispose();
     }
 
+    void RestartStopLimit() => Volatile.Write(ref _stopLimitFrom, Stopwatch.GetTimestamp());
+
     void Keep(string? line, bool isError)
     {
         if (line is null)
             return;
+        if (line.Contains(StopExtension.Notice, StringComparison.Ordinal))
+            RestartStopLimit();
         lock (_gate)
         {
             _log?.Write(line);

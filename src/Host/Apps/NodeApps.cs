@@ -27,6 +27,7 @@ sealed class NodeApps : IAsyncDisposable
     readonly Lazy<IProcessSandbox> _sandbox;
     readonly Lazy<IVolumeFiles> _volumes;
     readonly Func<long> _spareBytes;
+    readonly Action<string> _warn;
     readonly BackgroundWork _deletions = new();
     readonly EncryptedCopies _encrypted;
     readonly EncryptedVolumes _encryptedVolumes;
@@ -39,7 +40,7 @@ sealed class NodeApps : IAsyncDisposable
     public NodeApps(
         NodeSettings settings, StorageKey key, bool isEncrypted, Func<long> spareBytes, Action<string> warn)
     {
-        (_settings, _isEncrypted, _spareBytes) = (settings, isEncrypted, spareBytes);
+        (_settings, _isEncrypted, _spareBytes, _warn) = (settings, isEncrypted, spareBytes, warn);
         _encrypted = new(FolderOf(EncryptedCopies.FolderName), key, () => SpareBytes(DiskUse.ExistingData), warn);
         _encryptedVolumes = new(key, () => SpareBytes(DiskUse.ExistingData), warn) { OnNotice = warn };
         var databases = new DatabaseFiles(FolderOf("databases"))
@@ -155,7 +156,8 @@ sealed class NodeApps : IAsyncDisposable
         if (_sandbox is { IsValueCreated: true, Value: IAsyncDisposable sandbox })
             await sandbox.DisposeAsync();
         await _deletions.DisposeAsync();
-        DeletePlainCopies(isStarting: false, "uploads", "builds", "processes/archives");
+        await using (new StopExtension(TimeProvider.System, _settings.ExtendStop, _warn))
+            DeletePlainCopies(isStarting: false, "uploads", "builds", "processes/archives");
         AppDomain.CurrentDomain.ProcessExit -= _onExit;
         _meter.Dispose();
     }

@@ -63,6 +63,9 @@ public sealed record NodeSettings(
     /// <summary>Null if the node's host cannot restart it.</summary>
     internal SettingsReload? Reload { get; init; }
 
+    /// <summary>Restarts the time limit that the node's host sets for a stop; null if there is none.</summary>
+    internal Action? ExtendStop { get; init; }
+
     /// <summary>Budgets of SPARQL.</summary>
     public required HgSettings Hg { get; init; }
 

@@ -19,10 +19,7 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
     const string FileName = "encrypted";
     const int ChunkBytes = 256 << 10;
 
-    /// <summary><c>quil up</c> kills a stopping node that shows no progress.</summary>
-    const int RecordsPerReport = 2_048;
-
-    /// <summary>Is told what is no failure, such as progress.</summary>
+    /// <summary>Is told of copies that stay plain on purpose.</summary>
     public Action<string>? OnNotice { get; init; }
 
     public static bool IsEncrypted(string folder) => File.Exists(Path.Join(folder, FileName));
@@ -149,8 +146,6 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
             var encrypted = key.Encrypt(record, ContextOf(folder, index));
             writer.Write(encrypted.Length);
             writer.Write(encrypted);
-            if ((index + 1) % RecordsPerReport == 0 && stream.Position > RecordsPerReport * ChunkBytes / 2)
-                OnNotice?.Invoke($"encrypting {folder}, which is still plain: {stream.Position >> 20} MiB so far");
         }
     }
 
