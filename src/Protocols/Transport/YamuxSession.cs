@@ -161,6 +161,9 @@ sealed class YamuxSession(bool dialler, IYamuxEvents events)
     {
         if (stream.IsClosed || Fault is not null)
             return;
+        // A peer ends the session at a reset for an unknown stream, and also after too many skipped ids.
+        if (stream.IsSynUnsent)
+            Answer(new YamuxHeader(YamuxType.WindowUpdate, YamuxFlags.Syn, stream.Id, 0));
         Answer(new YamuxHeader(YamuxType.WindowUpdate, YamuxFlags.Reset, stream.Id, 0));
         Remove(stream, fault);
     }

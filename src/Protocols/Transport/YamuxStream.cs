@@ -48,6 +48,8 @@ sealed class YamuxStream
 
     internal bool IsClosed { get; set; }
 
+    internal bool IsSynUnsent => _flags == YamuxFlags.Syn;
+
     /// <summary>The peer accepted our SYN, or our ACK of its SYN is on the wire.</summary>
     internal bool Acked { get; set; }
 

@@ -268,6 +268,23 @@ public sealed class YamuxTests
     }
 
     [Fact]
+    public void Streams_that_are_reset_before_their_SYN_was_sent_leave_the_session_open()
+    {
+        var (a, b) = (new Side(true), new Side(false));
+        a.Open().Write("kept"u8.ToArray());
+        for (var i = 0; i < 2 * TransportLimits.YamuxSkippedIdsMax; i++)
+        {
+            a.Open().Reset("timed out");
+            Exchange(a, b);
+        }
+        a.Open();
+        Exchange(a, b);
+        Assert.Null(b.Mux.Fault);
+        Assert.Equal((2, 2), (a.Mux.StreamCount, b.Mux.StreamCount));
+        Assert.Equal("kept"u8.ToArray(), b.Streams.Single(one => one.Stream.Id == 1).Data);
+    }
+
+    [Fact]
     public void A_peer_may_open_streams_out_of_order_but_no_id_twice()
     {
         var side = new Side(dialler: false);
