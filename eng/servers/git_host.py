@@ -3,6 +3,7 @@ import json
 import os
 import shlex
 import shutil
+import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -30,11 +31,14 @@ ENABLED = false
 """
 
 
-def start_registry(providers: Providers, store: Path) -> None:
-    settings = {"version": "0.1", "http": {"addr": REGISTRY.removeprefix("http://")},
-                "storage": {"filesystem": {"rootdirectory": str(store / "registry")}}}
+def start_registry(providers: Providers, store: Path, needs_login: bool = False) -> subprocess.Popen[str]:
+    settings: dict[str, Any] = {"version": "0.1", "http": {"addr": REGISTRY.removeprefix("http://")},
+                                "storage": {"filesystem": {"rootdirectory": str(store / "registry")}}}
+    if needs_login:
+        providers.run(f"perl -e 'print q({USER}:), crypt(q({PASSWORD}), q($2b$04$) . q(e) x 22)' >users")
+        settings["auth"] = {"htpasswd": {"realm": "drill", "path": "users"}}
     (providers.folder / "registry.json").write_text(json.dumps(settings))
-    providers.start("docker-registry serve registry.json >registry.log 2>&1")
+    return providers.start("exec docker-registry serve registry.json >registry.log 2>&1")
 
 
 class Gitea:

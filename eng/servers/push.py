@@ -18,14 +18,14 @@ from typing import Any
 sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("databases", "stacks")]
 
 from drill import CHECKOUT, REGISTRY_PORT, Drill, find, isolate
-from git_host import GITEA, REGISTRY, USER, Gitea, start_registry
+from git_host import GITEA, PASSWORD, REGISTRY, USER, Gitea, start_registry
 from images import publish
 from machines import Computer, Server
 from network import require, say, wait_for
 from providers import ADDRESS, DIRECTORY
 from receivers import Inbox
 
-PARTS = ("kinds", "turns", "speed", "limits", "rights", "webhooks", "browser", "previews", "large-preview",
+PARTS = ("kinds", "logins", "turns", "speed", "limits", "rights", "webhooks", "browser", "previews", "large-preview",
          "lose-builder")
 SETTINGS = (f'builds.outbound=["{GITEA}", "{REGISTRY}"]', f'builds.registry-mirror="{REGISTRY}"',
             "builds.memory=600MiB", "builds.disk=400MiB", f'apps.outbound=["{REGISTRY}"]')
@@ -98,7 +98,7 @@ class PushDrill(Drill):
         self.set_up()
         while len(self.servers) < servers:
             self.servers.append(self.join(may_fail=True)[0])
-        start_registry(self.providers, work / "images")
+        self.registry = start_registry(self.providers, work / "images")
         self.client = Server(work, 50)
         self.client.run(f"ip route add prohibit {ADDRESS}; echo {self.first.address} example.org >>/etc/hosts")
         os.environ["GIT_SSL_CAINFO"] = str(self.providers.roots)
@@ -150,6 +150,23 @@ class PushDrill(Drill):
             self.expect(app, text)
         self.push("node", server_saying("one"))
         wait_for("the notification", lambda: "of the app image failed" in "".join(inbox.hooks))
+
+    def restart_registry(self, needs_login: bool) -> None:
+        self.registry.kill()
+        self.registry.wait()
+        self.registry = start_registry(self.providers, self.work / "images", needs_login)
+
+    def logins(self) -> None:
+        """One service is pulled, and Buildah pulls the base of the other."""
+        files = {"Dockerfile": DOCKERFILE, "page": "private", "compose.yaml": COMPOSE}
+        self.restart_registry(needs_login=True)
+        try:
+            find("quil app source APP --login", self.push("private", {"compose.yaml": GREETER}, code=1))
+            self.laptop.run(f"echo {USER}:{PASSWORD} | quil app source private --login {ADDRESS}:{REGISTRY_PORT}")
+            require(PASSWORD not in self.push("private", files, "-o public"), "the log shows the password")
+            self.expect("private", "private")
+        finally:
+            self.restart_registry(needs_login=False)
 
     def turns(self) -> None:
         """Pushes take over a stack that was deployed locally, with its flags and its uncommitted variables."""

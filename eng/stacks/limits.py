@@ -23,11 +23,20 @@ AS_NODE = "runuser -u quil -- env QUIL_HOME=/var/lib/quil QUIL_REGISTRY_MIRROR=h
 SITE = "curl -sSf -m 60 -H 'Host: limits.localhost' 127.0.0.1:8606"
 SERVICES, THREADS_MAX = 6, 500
 RELEASE_WITHOUT_CGROUP = "979c49eb"
+DOCKERFILE = """FROM scratch
+COPY busybox /
+RUN ["/busybox", "sh", "-c", "echo built >/index.html"]
+EXPOSE 80
+STOPSIGNAL SIGKILL
+CMD ["/busybox", "httpd", "-f"]
+"""
 
 
 def prepare(root: Path) -> None:
     publish(["busybox"], HERE, root / "srv/images", REGISTRY_PORT)
     shutil.copytree(HERE / "limits", root / "srv/limits")
+    Layer(root).write("/srv/built/Dockerfile", DOCKERFILE)
+    shutil.copy(root / "bin/busybox", root / "srv/built")
     Layer(root).write("/etc/docker/registry/config.yml", "version: 0.1\nhttp: {addr: '127.0.0.1:5000'}\n"
                       "storage: {filesystem: {rootdirectory: /srv/images/registry}}\n")
     Layer(root).write(
@@ -60,7 +69,6 @@ def boot_and_upgrade(guest: Guest) -> None:
 
 
 def deploy(guest: Guest) -> None:
-    until(guest, "the node", "curl -sf 127.0.0.1:8601/readyz")
     say(guest.run(f"{AS_NODE} app deploy /srv/limits --public --timeout {PATIENCE}"))
     limits = guest.run(f"{SITE}/limits")
     require(limits == f"{96 << 20}\n50000 100000", f"the service sees the limits {limits}")
@@ -119,6 +127,15 @@ def kill_node(guest: Guest) -> None:
     say("a killed node left no container, and serves again")
 
 
+def build_on_member(guest: Guest) -> None:
+    """Buildah runs inside the unit's restrictions and the apps' cgroup."""
+    until(guest, "the node", "curl -sf 127.0.0.1:8601/readyz")
+    say(guest.run(f"{AS_NODE} app deploy /srv/built --remote --public --timeout {PATIENCE}"))
+    page = guest.run(SITE.replace("limits", "built"))
+    require(page == "built", f"the app answers {page}")
+    guest.run(f"{AS_NODE} app rm built --timeout {PATIENCE}")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--cache", type=Path, default=CHECKOUT / "artifacts/guest", help="keeps the Debian system")
@@ -130,7 +147,7 @@ def main() -> None:
         prepare(root)
         with booted(root, PATIENCE) as guest:
             try:
-                for step in (boot_and_upgrade, deploy, exhaust, compete, kill_node):
+                for step in (boot_and_upgrade, build_on_member, deploy, exhaust, compete, kill_node):
                     step(guest)
             except (OSError, SystemExit):
                 say(guest.run(f"journalctl -u {UNIT} -n 60 --no-pager"))

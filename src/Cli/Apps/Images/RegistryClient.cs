@@ -155,7 +155,7 @@ sealed class RegistryClient : IDisposable
         const string Mirror = RegistryAddress.MirrorVariable;
         var host = fault is ResponseException { StatusCode: HttpStatusCode.Unauthorized }
             ? _session.Challenger ?? Host : Host;
-        var login = host == ImageName.DockerHubApi ? "`docker login`" : $"`docker login {host}`";
+        var login = $"`{_logins.CommandFor(host)}`";
         // The library's own message has the URL, which after a redirect can hold a signature.
         var said = fault is ResponseException { Errors: [{ Message: var first }, ..] } ? $" ({first})" : "";
         var (exit, cause, hint) = fault switch

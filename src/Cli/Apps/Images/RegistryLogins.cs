@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using OrasProject.Oras.Registry.Remote.Auth;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Apps;
@@ -24,6 +25,11 @@ sealed class RegistryLogins(Func<string, string?> environment, string repository
         Path.Join(environment("XDG_RUNTIME_DIR") ?? Home, "containers", "auth.json"),
         Path.Join(Home, ".config", "containers", "auth.json"),
     ];
+
+    /// <summary>How the user stores a login. A build on a member has only those of its app.</summary>
+    public string CommandFor(string host)
+        => Files is [BuildCommand.LoginsFile] ? $"quil app source APP --login {ImageName.RegistryOf(host)}"
+            : host == ImageName.DockerHubApi ? "docker login" : $"docker login {host}";
 
     public bool WasUsedFor(string host) => _resolved.GetValueOrDefault(host) != default;
 

@@ -16,7 +16,7 @@ sealed class BuildCommand(BuildJob job, string? url)
     /// <summary>Its files are added to the project, unless that has them.</summary>
     const string Additions = "/run/quil/project";
 
-    const string LoginsFile = "/run/quil/logins.json";
+    public const string LoginsFile = "/run/quil/logins.json";
 
     const string Prelude = $"""
         for name in .env compose.yaml; do
