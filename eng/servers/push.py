@@ -159,9 +159,10 @@ class PushDrill(Drill):
     def logins(self) -> None:
         """One service is pulled, and Buildah pulls the base of the other."""
         files = {"Dockerfile": DOCKERFILE, "page": "private", "compose.yaml": COMPOSE}
+        pulled = {"compose.yaml": COMPOSE.replace("build: .", "image: busybox")}
         self.restart_registry(needs_login=True)
         try:
-            find("quil app source APP --login", self.push("private", {"compose.yaml": GREETER}, code=1))
+            find("quil app source APP --login", self.push("private", pulled, code=1))
             self.laptop.run(f"echo {USER}:{PASSWORD} | quil app source private --login {ADDRESS}:{REGISTRY_PORT}")
             require(PASSWORD not in self.push("private", files, "-o public"), "the log shows the password")
             self.expect("private", "private")
