@@ -13,8 +13,6 @@ sealed class VolumeChannel(SafeFileHandle socket) : IDisposable
 
     readonly BufferedStream _stream = new(StreamOf(socket), BufferBytes);
 
-    byte[] Body => field ??= GC.AllocateUninitializedArray<byte>(RecordChunk.BytesMax);
-
     /// <summary>Takes over the handle.</summary>
     public static NetworkStream StreamOf(SafeFileHandle socket)
     {
@@ -56,8 +54,9 @@ sealed class VolumeChannel(SafeFileHandle socket) : IDisposable
         {
             _stream.ReadExactly(header);
             (request, var length) = Header<VolumeRequest>.Decode(header);
-            _stream.ReadExactly(Body, 0, length);
-            body = Body.AsMemory(0, length);
+            var received = SpareBuffers.ChunkOf(this).AsMemory(0, length);
+            _stream.ReadExactly(received.Span);
+            body = received;
             return true;
         }
         catch (IOException)

@@ -46,8 +46,12 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
         StartThread("requests", () => requests.Serve(server.Answer), orphaned);
         StartThread("snapshots", () => snapshots.Serve(new SnapshotServer(copy, gate).Answer), orphaned);
         StartThread("objects", fetcher.Receive, orphaned);
+        var memory = new HelperMemory();
         while (!orphaned.Wait(TrimInterval))
+        {
             fetcher.Trim();
+            memory.TrimIfGrown();
+        }
         Environment.Exit(0);
         return 0;
     }

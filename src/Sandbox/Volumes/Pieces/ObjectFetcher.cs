@@ -16,8 +16,6 @@ sealed class ObjectFetcher(Stream socket)
     /// <summary>The objects that the holder of the store's lock has fetched beforehand.</summary>
     public IReadOnlyDictionary<string, Request>? Prepared { get; set; }
 
-    byte[] Buffer => field ??= GC.AllocateUninitializedArray<byte>(RecordChunk.BytesMax);
-
     /// <inheritdoc cref="PieceTable.Fetch"/>
     public ObjectWrites Get(string key)
     {
@@ -82,7 +80,7 @@ sealed class ObjectFetcher(Stream socket)
 
     void Receive(int length)
     {
-        var chunk = Buffer.AsSpan(0, Math.Max(0, length));
+        var chunk = SpareBuffers.ChunkOf(this).AsSpan(0, Math.Max(0, length));
         socket.ReadExactly(chunk);
         var writes = ObjectWrites.Decode(_decoder, chunk, isKept: true);
         lock (_recent)

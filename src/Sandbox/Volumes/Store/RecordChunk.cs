@@ -12,21 +12,23 @@ sealed class RecordChunk
     const byte Version = 1;
     const int Quality = 1, WindowBits = 18;
 
-    byte[] Buffer => field ??= GC.AllocateUninitializedArray<byte>(BytesMax);
-
     /// <returns>Empty if there are no records.</returns>
     public ReadOnlyMemory<byte> Encode(ReadOnlySpan<byte> records)
     {
         if (records.IsEmpty)
             return default;
-        Buffer[0] = Version;
-        return BrotliEncoder.TryCompress(records, Buffer.AsSpan(1), out var length, Quality, WindowBits)
-            ? Buffer.AsMemory(0, 1 + length) : throw new InvalidOperationException("the records exceed a chunk");
+        var buffer = SpareBuffers.ChunkOf(this);
+        buffer[0] = Version;
+        return BrotliEncoder.TryCompress(records, buffer.AsSpan(1), out var length, Quality, WindowBits)
+            ? buffer.AsMemory(0, 1 + length) : throw new InvalidOperationException("the records exceed a chunk");
     }
 
     public ReadOnlySpan<byte> Decode(ReadOnlySpan<byte> chunk) => DecodeToMemory(chunk).Span;
 
     public ReadOnlyMemory<byte> DecodeToMemory(ReadOnlySpan<byte> chunk)
-        => chunk is [Version, .. var packed] && BrotliDecoder.TryDecompress(packed, Buffer, out var length)
-            ? Buffer.AsMemory(0, length) : throw RecordReader.Malformed();
+    {
+        var buffer = SpareBuffers.ChunkOf(this);
+        return chunk is [Version, .. var packed] && BrotliDecoder.TryDecompress(packed, buffer, out var length)
+            ? buffer.AsMemory(0, length) : throw RecordReader.Malformed();
+    }
 }

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>The records of one batch, which are first all written and then all read. Only a few chunks stay in
@@ -20,7 +18,7 @@ sealed class RecordQueue(Func<Stream> openSpill)
 
     public long Bytes => _firstBytes + SpilledBytes + _last.Written.Length;
 
-    byte[] Buffer => field ??= GC.AllocateUninitializedArray<byte>(RecordChunk.BytesMax);
+    Stack<byte[]> Unused => SpareBuffers.Of<Stack<byte[]>>(this);
 
     /// <summary>The writer for one more record.</summary>
     public RecordWriter Next()
@@ -30,7 +28,7 @@ sealed class RecordQueue(Func<Stream> openSpill)
         var records = _last.Written;
         if (_firstBytes < MemoryBytes)
         {
-            var kept = ArrayPool<byte>.Shared.Rent(records.Length);
+            var kept = TakeBuffer();
             records.CopyTo(kept);
             _first.Enqueue(new(kept, 0, records.Length));
             _firstBytes += records.Length;
@@ -50,17 +48,18 @@ sealed class RecordQueue(Func<Stream> openSpill)
     {
         if (_first.TryDequeue(out var kept))
         {
-            kept.CopyTo(Buffer);
-            ArrayPool<byte>.Shared.Return(kept.Array!);
+            Unused.Push(kept.Array!);
             _firstBytes -= kept.Count;
-            return Buffer.AsSpan(0, kept.Count);
+            return kept;
         }
         if (_spilled.TryDequeue(out var length))
         {
             _spill!.Seek(-SpilledBytes, SeekOrigin.End);
-            _spill.ReadExactly(Buffer, 0, length);
+            var buffer = TakeBuffer();
+            _spill.ReadExactly(buffer, 0, length);
+            Unused.Push(buffer);
             SpilledBytes -= length;
-            return Buffer.AsSpan(0, length);
+            return buffer.AsSpan(0, length);
         }
         var records = _last.Written;
         Clear();
@@ -75,4 +74,6 @@ sealed class RecordQueue(Func<Stream> openSpill)
         _spilled.Clear();
         _last.Reset();
     }
+
+    byte[] TakeBuffer() => Unused.TryPop(out var buffer) ? buffer : SpareBuffers.NewChunk();
 }

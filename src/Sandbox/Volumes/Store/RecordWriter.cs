@@ -34,13 +34,20 @@ sealed class RecordWriter
     /// <summary>A run of changed bytes ends at this many unchanged ones.</summary>
     const int Grain = 16;
 
-    readonly ArrayBufferWriter<byte> _buffer = new();
+    /// <summary>Null while it is empty.</summary>
+    ArrayBufferWriter<byte>? _buffer;
 
-    public ReadOnlySpan<byte> Written => _buffer.WrittenSpan;
+    public ReadOnlySpan<byte> Written => _buffer is null ? [] : _buffer.WrittenSpan;
 
     public bool IsFull => Written.Length >= RecordChunk.FullBytes;
 
-    public void Reset() => _buffer.ResetWrittenCount();
+    ArrayBufferWriter<byte> Buffer => _buffer ??= SpareBuffers.Of<ArrayBufferWriter<byte>>(this);
+
+    public void Reset()
+    {
+        _buffer?.ResetWrittenCount();
+        _buffer = null;
+    }
 
     /// <summary>Stores the runs that differ, each as the bytes to skip, its length and its content.</summary>
     public void Bytes(long inode, long offset, ReadOnlySpan<byte> old, ReadOnlySpan<byte> data)
@@ -54,7 +61,7 @@ sealed class RecordWriter
                 && !data.Slice(end, step).SequenceEqual(old.Slice(end, step)))
                 end += step;
             Numbers(start, end - start);
-            _buffer.Write(data[start..end]);
+            Buffer.Write(data[start..end]);
             old = old[end..];
             data = data[end..];
         }
@@ -114,13 +121,13 @@ sealed class RecordWriter
     void Name(string name)
     {
         Numbers(name.Length);
-        _buffer.Advance(ByteNames.Encoding.GetBytes(name, _buffer.GetSpan(name.Length)));
+        Buffer.Advance(ByteNames.Encoding.GetBytes(name, Buffer.GetSpan(name.Length)));
     }
 
     void Numbers(params ReadOnlySpan<long> numbers)
     {
         const int numberBytesMax = 10;
-        var output = _buffer.GetSpan(numbers.Length * numberBytesMax);
+        var output = Buffer.GetSpan(numbers.Length * numberBytesMax);
         var length = 0;
         foreach (var number in numbers)
         {
@@ -129,6 +136,6 @@ sealed class RecordWriter
                 output[length++] = (byte)((rest & 0x7F) | 0x80);
             output[length++] = (byte)rest;
         }
-        _buffer.Advance(length);
+        Buffer.Advance(length);
     }
 }
