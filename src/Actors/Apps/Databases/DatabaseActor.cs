@@ -376,6 +376,8 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         _volume?.Confirm(database, _phase);
         if (batch is not null)
             _upkeep.OnAppended(batch, Now);
+        else
+            _volume?.Pieces?.OnIdle(Now);
         if (batch is { Objects.Count: > 0 })
         {
             MeasureSpace();

@@ -22,6 +22,9 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
     /// <summary>Longer than a round of a bulk write.</summary>
     static readonly TimeSpan Quiet = TimeSpan.FromSeconds(3);
 
+    /// <summary>Longer than the gap between two files of one upload.</summary>
+    static readonly TimeSpan QuietWhenIdle = TimeSpan.FromMilliseconds(300);
+
     SnapshotRow? _followed;
     long? _held;
     long _indexedCost;
@@ -42,6 +45,14 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
     }
 
     public void OnObjectsAppended(TimeSpan now) => (_hasNewObjects, _quietFrom, _measureAt) = (true, now + Quiet, now);
+
+    /// <summary>A round without changes shows a pause sooner. Until the snapshot, a crash replays the bulk write.
+    /// </summary>
+    public void OnIdle(TimeSpan now)
+    {
+        if (now + QuietWhenIdle < _quietFrom)
+            _quietFrom = now + QuietWhenIdle;
+    }
 
     /// <returns>Whether the caller must now call <see cref="RunAsync"/>, and then <see cref="End"/>.</returns>
     public bool TryBegin(DatabaseRow log, SnapshotRow newest, bool wantsSnapshot, TimeSpan now)
