@@ -85,6 +85,7 @@ def crash(size: int) -> None:
     """The only member is killed with a tenth of the files, and then with all."""
     def first_answer() -> tuple[float, int]:
         home.settle()
+        home.check_files(APP)
         home.end("n1", signal.SIGKILL)
         before = home.bytes_written()
         return seconds_of(home.start_all) + seconds_of(lambda: home.primary(APP)), home.bytes_written() - before
@@ -187,6 +188,8 @@ def disturb(home: VolumeHome, loud: str, quiet: str, size: int) -> None:
     node = home.primary(quiet)
     calm = percentile_during("sleep 6")
     report("bulk-delay", percentile_during(f"dd if=/dev/urandom of=bulk bs=1M count={size // MIB // 2}") / calm)
+    # The snapshot after that write must not count as the next load.
+    time.sleep(10)
     spinners = "timeout 6 sh -c 'while :; do :; done' & " * 8 * (os.cpu_count() or 1)
     report("busy-delay", percentile_during(f"{spinners} wait") / calm)
 

@@ -25,6 +25,8 @@ sealed record DatabasePorts(IDatabaseFiles Files)
     /// <summary>The disk that stores the histories. Its total is 0 if it is not known.</summary>
     public Func<(long Free, long Total)> HistoryDisk { get; init; } = static () => default;
 
+    public RecentOutput RecentOutput { get; } = new();
+
     /// <summary>The open sessions, by app name.</summary>
     public ConcurrentDictionary<string, IDatabaseSession> Sessions { get; } = new(StringComparer.Ordinal);
 

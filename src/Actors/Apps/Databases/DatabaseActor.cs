@@ -192,9 +192,12 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
 
     async Task<RoundEnded> RoundAsync(bool mustConfirm, CheckpointMode checkpoint)
     {
+        if (mustConfirm)
+            _ports.RecentOutput.Record(_lease.Serial, Now);
+        var hasOutput = mustConfirm || _ports.RecentOutput.IsFromOtherThan(_lease.Serial, Now);
         var needsPosition = _upkeep.NeedsPosition(_database);
         var batch = _phase == DatabasePhase.Detached ? null
-            : await PrepareAsync(checkpoint, mustConfirm) ?? (needsPosition ? LogWriter.EmptyBatch(_database) : null);
+            : await PrepareAsync(checkpoint, hasOutput) ?? (needsPosition ? LogWriter.EmptyBatch(_database) : null);
         return new(mustConfirm || batch is not null ? await _writer.AppendAsync(_database, batch) : null, batch);
     }
 

@@ -16,7 +16,7 @@ sealed class RoundWindow
     public long Bytes { get; private set; } = BytesMin;
 
     /// <summary>Call this when a round takes its records, and so the previous one has ended.</summary>
-    /// <param name="hasOutput">Whether output waits for this round.</param>
+    /// <param name="hasOutput">Whether output waits for this round, or another app of the node is answering.</param>
     public void OnRound(long bytes, TimeSpan now, bool hasOutput)
     {
         if (_last.Bytes > BytesMin && bytes > BytesMin && now > _last.At && !hasOutput)
