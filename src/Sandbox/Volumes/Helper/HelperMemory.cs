@@ -8,18 +8,25 @@ sealed class HelperMemory
 {
     const long GrowthBytesMin = 16 << 20;
 
-    long _keptBytes = Environment.WorkingSet;
+    long _keptBytes = PrivateBytes();
 
     /// <summary>The pause grows with the number of files, so a large helper must have grown by more.</summary>
     public void TrimIfGrown()
     {
-        var bytes = Environment.WorkingSet;
+        var bytes = PrivateBytes();
         _keptBytes = Math.Min(_keptBytes, bytes);
         if (bytes - _keptBytes < Math.Max(GrowthBytesMin, _keptBytes / 5))
             return;
         SpareBuffers.ReleaseAll();
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         NativeHeap.Trim();
-        _keptBytes = Environment.WorkingSet;
+        _keptBytes = PrivateBytes();
+    }
+
+    /// <summary>The resident pages, without those of the program's files.</summary>
+    static long PrivateBytes()
+    {
+        var pages = Array.ConvertAll(File.ReadAllText("/proc/self/statm").Split(' '), long.Parse);
+        return (pages[1] - pages[2]) * Environment.SystemPageSize;
     }
 }

@@ -40,8 +40,12 @@ sealed class VolumeChannel(SafeFileHandle socket) : IDisposable
     /// <summary>Answers requests until the node is gone.</summary>
     public void Serve(Func<VolumeRequest, ReadOnlyMemory<byte>, (VolumeReply, ReadOnlyMemory<byte>)> answer)
     {
-        while (TryReceive(out var request, out var body) && TrySend(answer(request, body)))
+        while (TryServeOne())
             continue;
+
+        // In a frame of its own, so that no released buffer stays referenced during the wait for the next request.
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        bool TryServeOne() => TryReceive(out var request, out var body) && TrySend(answer(request, body));
     }
 
     /// <summary>Drops what is buffered, which nobody would read.</summary>
