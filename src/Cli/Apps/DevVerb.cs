@@ -88,7 +88,7 @@ static class DevVerb
         }
         finally
         {
-            await node.StopAsync();
+            await node.StopAsync(context.ExtendStop);
         }
     }
 }

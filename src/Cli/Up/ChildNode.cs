@@ -205,7 +205,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     /// <summary>Asks the node to stop by closing its standard input. Kills it after <paramref name="silence"/> without
     /// progress, or after <paramref name="most"/> without a <see cref="StopExtension"/>. Returns true if it stopped by
     /// itself.</summary>
-    public async Task<bool> StopAsync(TimeSpan silence, TimeSpan most)
+    public async Task<bool> StopAsync(TimeSpan silence, TimeSpan most, Action? whileWaiting = null)
     {
         if (Running is not { } running)
             return true;
@@ -215,8 +215,10 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         var watch = new StallDetector(silence, clock.Elapsed);
         var ended = running.WaitForExitAsync();
         while (Stopwatch.GetElapsedTime(Volatile.Read(ref _stopLimitFrom)) < most
+            && clock.Elapsed < most + StopExtension.DurationMax
             && !watch.IsStalled(new ProgressCounters(Lines, 0, ProcessorTime), clock.Elapsed))
         {
+            whileWaiting?.Invoke();
             if (await Task.WhenAny(ended, Task.Delay(PollInterval)) == ended)
                 return true;
         }
@@ -224,9 +226,10 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         return false;
     }
 
-    /// <summary>Stops it with timeouts that let its apps drain, and that are shorter than the deadline of
-    /// <see cref="StopSignals"/>.</summary>
-    public Task<bool> StopAsync() => StopAsync(silence: TimeSpan.FromSeconds(10), most: TimeSpan.FromSeconds(25));
+    /// <summary>Stops it with timeouts that let its apps drain.</summary>
+    /// <param name="whileWaiting">Keeps this process alive meanwhile; see <see cref="StopSignals.Extend"/>.</param>
+    public Task<bool> StopAsync(Action? whileWaiting = null)
+        => StopAsync(silence: TimeSpan.FromSeconds(10), most: TimeSpan.FromSeconds(25), whileWaiting);
 
     /// <summary>Completes when the process ends.</summary>
     public Task WhenEnded(CancellationToken cancel)

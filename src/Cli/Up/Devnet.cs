@@ -142,11 +142,11 @@ sealed class Devnet(
     }
 
     /// <summary>Stops all nodes and returns the names of those that had to be killed.</summary>
-    public async Task<IReadOnlyList<string>> StopAsync()
+    public async Task<IReadOnlyList<string>> StopAsync(Action? whileWaiting = null)
     {
         lock (_downOnPurpose)
             _downOnPurpose.UnionWith(All);
-        var clean = await Task.WhenAll(All.Select(n => n.StopAsync()));
+        var clean = await Task.WhenAll(All.Select(n => n.StopAsync(whileWaiting)));
         return [.. All.Where((_, i) => !clean[i]).Select(n => n.Layout.Name)];
     }
 

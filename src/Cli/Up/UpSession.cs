@@ -212,7 +212,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         // Writing to a terminal that is gone fails.
         if (!_jsonl && !_terminalClosed)
             context.Say(parsed, "stopping ...");
-        var killed = await devnet.StopAsync();
+        var killed = await devnet.StopAsync(context.ExtendStop);
         File.Delete(layout.ControlSocket);
         foreach (var name in _terminalClosed ? [] : killed)
             context.Complain($"quil: {name} did not stop by itself and was killed; it recovers from its journal");

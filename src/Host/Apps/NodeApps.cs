@@ -156,7 +156,7 @@ sealed class NodeApps : IAsyncDisposable
         if (_sandbox is { IsValueCreated: true, Value: IAsyncDisposable sandbox })
             await sandbox.DisposeAsync();
         await _deletions.DisposeAsync();
-        await using (new StopExtension(TimeProvider.System, _settings.ExtendStop, _warn))
+        await using (_isEncrypted ? new StopExtension(TimeProvider.System, _settings.ExtendStop, _warn) : null)
             DeletePlainCopies(isStarting: false, "uploads", "builds", "processes/archives");
         AppDomain.CurrentDomain.ProcessExit -= _onExit;
         _meter.Dispose();
