@@ -156,7 +156,8 @@ def deploy_crowd(home: VolumeHome, apps: list[str]) -> None:
         home.wait_for_standbys()
         time.sleep(20)
         before, started = counters(), time.monotonic()
-        time.sleep(20)
+        # The members' journals write in bursts, which a shorter window catches or misses.
+        time.sleep(120)
         return {name: (value - before[name]) / (time.monotonic() - started) for name, value in counters().items()}
 
     def add(some: list[str]) -> tuple[dict[str, float], int]:
@@ -189,7 +190,7 @@ def disturb(home: VolumeHome, loud: str, quiet: str, size: int) -> None:
     calm = percentile_during("sleep 6")
     report("bulk-delay", percentile_during(f"dd if=/dev/urandom of=bulk bs=1M count={size // MIB // 2}") / calm)
     # The snapshot after that write must not count as the next load.
-    time.sleep(10)
+    home.settle()
     spinners = "timeout 6 sh -c 'while :; do :; done' & " * 8 * (os.cpu_count() or 1)
     report("busy-delay", percentile_during(f"{spinners} wait") / calm)
 

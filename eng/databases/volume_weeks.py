@@ -56,8 +56,10 @@ class Drill:
     def rolling_restart(self) -> None:
         for node in self.home.nodes:
             self.home.wait_for_standbys()
+            copies = self.home.folder / node / "data/apps/volumes"
+            require(node != self.home.primary(APP) or any(copies.glob("*/*")), f"the working copy is not in {copies}")
             say(f"{node} stopped in {seconds_of(functools.partial(self.home.end, node, signal.SIGTERM)):.0f} s")
-            left = {path.name for path in (self.home.folder / node).glob("data/apps/volumes/*/*")}
+            left = {path.name for path in copies.glob("*/*")}
             require(left <= {"encrypted"}, f"{node} has left plain files: {left}")
             self.home.start(node)
             self.home.wait_until_ready()
