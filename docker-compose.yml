@@ -10,7 +10,8 @@ x-node: &node
   cap_drop: [ALL]
   restart: unless-stopped
   logging: { driver: json-file, options: { max-size: 20m, max-file: "5" } }
-  stop_grace_period: 40s
+  # The node limits its stop itself, and takes this long only to encrypt large volumes.
+  stop_grace_period: 3700s
   depends_on:
     init:
       condition: service_completed_successfully

@@ -159,4 +159,15 @@ public sealed partial class ScriptTests : IDisposable
         from path in Directory.GetFiles(Repository.Root, "docker-compose*.yml")
         where File.ReadAllText(path).Contains("devices:", StringComparison.Ordinal)
         select Path.GetFileName(path));
+
+    /// <summary>A kill during a stop leaves volumes in plain text.</summary>
+    [Theory]
+    [InlineData("docker-compose.yml")]
+    [InlineData("docker-compose.cluster.yml")]
+    public void Docker_waits_as_long_for_a_stop_as_systemd(string file)
+    {
+        var seconds = File.ReadLines(Path.Combine(Repository.Root, "eng/release/quil@.service"))
+            .Single(line => line.StartsWith("TimeoutStopSec=", StringComparison.Ordinal)).Split('=')[1];
+        Assert.Contains($"stop_grace_period: {seconds}s", File.ReadAllText(Path.Combine(Repository.Root, file)));
+    }
 }

@@ -28,8 +28,11 @@ static class RunCommand
             var settings = Load();
             UnlockKeys(settings);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            var parent = parsed.GetValue(StopSignals.ExitWithParent)
-                ? WatchStandardInput(stop, settings.Links) : Task.CompletedTask;
+            if (parsed.GetValue(StopSignals.ExitWithParent))
+            {
+                _ = WatchStandardInput(stop, settings.Links);
+                context.ExtendStop += () => context.Error.WriteLine(StopSignals.ExtensionRequest);
+            }
             while (await RunUntilReloadAsync(context, settings, Load, stop.Token))
                 settings = Load() with { Links = settings.Links };
             return ExitCode.Ok;

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using QuilActors.Host.Apps;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Server;
@@ -44,7 +45,8 @@ sealed class NodeService(NodeLayout node)
     }
 
     public Task StopAsync(CancellationToken cancel) => SystemTool.RunAsync(
-        HasSystemd ? ["systemctl", "stop", Unit] : [.. Daemon, "--stop", "--retry", "3700", "--remove-pidfile"],
+        HasSystemd ? ["systemctl", "stop", Unit]
+            : [.. Daemon, "--stop", "--retry", $"{StopExtension.ServiceTimeoutSeconds}", "--remove-pidfile"],
         cancel);
 
     async Task<bool> HasProcessAsync(CancellationToken cancel) => HasSystemd

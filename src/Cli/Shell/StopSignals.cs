@@ -10,6 +10,9 @@ sealed class StopSignals : IDisposable
     public static readonly Option<bool> ExitWithParent = new("--exit-with-parent")
     { Description = "stop when standard input is closed", Hidden = true };
 
+    /// <summary>The line on standard error by which such a node asks its parent for more time to stop.</summary>
+    public const string ExtensionRequest = "extend-stop";
+
     static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
 
     readonly CancellationTokenSource _stop = new();

@@ -25,7 +25,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     ChildLog? _log;
     string _lastLine = "";
     string _links = "";
-    long _lines, _stopLimitFrom;
+    long _lines, _stopLimitFrom, _stopExtensions;
     volatile CliException? _startFailure;
 
     public NodeLayout Layout { get; } = layout;
@@ -58,6 +58,9 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     {
         get { lock (_gate) return _lines; }
     }
+
+    /// <summary>How often the process has asked for more time to stop. An encrypted node always asks once.</summary>
+    public long StopExtensions => Volatile.Read(ref _stopExtensions);
 
     /// <summary>The message of the newest log line; empty if there is none.</summary>
     public string LastLogMessage
@@ -134,7 +137,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
             _log?.Dispose();
             _log = new ChildLog(Layout.LogFile);
             _errors.Clear();
-            _lastLine = "";
+            (_lastLine, _stopExtensions) = ("", 0);
         }
         var start = new ProcessStartInfo
         {
@@ -216,7 +219,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         var ended = running.WaitForExitAsync();
         while (Stopwatch.GetElapsedTime(Volatile.Read(ref _stopLimitFrom)) < most
             && clock.Elapsed < most + StopExtension.DurationMax
-            && !watch.IsStalled(new ProgressCounters(Lines, 0, ProcessorTime), clock.Elapsed))
+            && !watch.IsStalled(new ProgressCounters(Lines + StopExtensions, 0, ProcessorTime), clock.Elapsed))
         {
             whileWaiting?.Invoke();
             if (await Task.WhenAny(ended, Task.Delay(PollInterval)) == ended)
@@ -259,8 +262,12 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     {
         if (line is null)
             return;
-        if (line.Contains(StopExtension.Notice, StringComparison.Ordinal))
+        if (isError && line == StopSignals.ExtensionRequest)
+        {
             RestartStopLimit();
+            Interlocked.Increment(ref _stopExtensions);
+            return;
+        }
         lock (_gate)
         {
             _log?.Write(line);

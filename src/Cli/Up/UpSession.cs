@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using QuilActors.Host.Apps;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Up;
@@ -210,9 +211,16 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
     async Task StopAsync(Devnet devnet)
     {
         // Writing to a terminal that is gone fails.
-        if (!_jsonl && !_terminalClosed)
+        var (isShown, isExplained) = (!_jsonl && !_terminalClosed, false);
+        if (isShown)
             context.Say(parsed, "stopping ...");
-        var killed = await devnet.StopAsync(context.ExtendStop);
+        var killed = await devnet.StopAsync(whileWaiting: () =>
+        {
+            context.ExtendStop?.Invoke();
+            if (isShown && devnet.Nodes.Any(node => node.IsRunning && node.StopExtensions > 1)
+                && !Interlocked.Exchange(ref isExplained, true))
+                context.Say(parsed, StopExtension.Notice);
+        });
         File.Delete(layout.ControlSocket);
         foreach (var name in _terminalClosed ? [] : killed)
             context.Complain($"quil: {name} did not stop by itself and was killed; it recovers from its journal");

@@ -4,10 +4,13 @@ namespace QuilActors.Host.Apps;
 /// leave large ones in plain text.</summary>
 sealed class StopExtension : IAsyncDisposable
 {
-    /// <summary><c>quil up</c> restarts its own time limit when a node logs this.</summary>
-    public const string Notice = "the stop waits for the working copies of apps to be encrypted";
+    public const string Notice
+        = "the stop waits for the working copies of apps to be encrypted; killing the node leaves them in plain text";
 
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2), DurationMax = TimeSpan.FromHours(1);
+
+    /// <summary>How long a service manager should wait before it kills a stopping node.</summary>
+    public static readonly int ServiceTimeoutSeconds = (int)DurationMax.TotalSeconds + 100;
 
     readonly ITimer _timer;
 
@@ -21,7 +24,7 @@ sealed class StopExtension : IAsyncDisposable
             if (time.GetElapsedTime(started) >= DurationMax)
                 return;
             extend?.Invoke();
-            warn($"{Notice}; killing the node leaves them in plain text");
+            warn(Notice);
         }, null, Interval, Interval);
     }
 

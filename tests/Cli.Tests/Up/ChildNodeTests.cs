@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Tests.Shared;
@@ -32,6 +33,8 @@ public sealed class ChildNodeTests : IDisposable
             await Signal("TERM", node);
             await node.WhenEnded(limit.Token);
             Assert.Equal(0, node.ExitCode);
+            Assert.NotEqual(0, node.StopExtensions);
+            Assert.DoesNotContain(StopSignals.ExtensionRequest, node.LastErrors);
         }
         finally
         {
