@@ -137,6 +137,19 @@ public sealed class ProcessPlanTests
     }
 
     [Fact]
+    public void A_deploy_that_raises_the_size_for_earlier_images_deletes_none()
+    {
+        for (var number = 1; number <= 5; number++, _world.Now += 3_600_000)
+        {
+            var process = Web with { Archives = [new("app", $"{number}", 600 << 20)] };
+            var limits = AppLimits.Default with { VersionsBytes = number == 5 ? 3L << 30 : null };
+            _world.Apply(AppCalls.Deploy(new() { Name = Name, Process = process, Limits = limits }));
+        }
+
+        Assert.Equal(5, AppCalls.ReadDescription(_world.Ask(AppCalls.Describe(Name))).Versions.Count);
+    }
+
+    [Fact]
     public void Reports_and_failed_deploys_do_not_prevent_a_rollback()
     {
         _world.Apply(Deploy(Web));

@@ -79,7 +79,10 @@ static class VersionRetention
             || AppRows.Manifest(tx, app) is not { Process: not null } manifest)
             return versions.Take(RecentCount);
         var counted = manifest.Files().Select(static file => file.Sha256).ToHashSet();
-        var (kept, left) = (new List<AppVersionRow>(), manifest.Limits.VersionsBytes ?? DefaultBytesMax);
+        // A higher limit applies from the start of its deploy, which would otherwise delete what it asks to keep.
+        var requested = AppRows.Manifest(tx, app.Serial, versions[0].Number).Limits.VersionsBytes;
+        var left = Math.Max(manifest.Limits.VersionsBytes ?? DefaultBytesMax, requested ?? 0);
+        var kept = new List<AppVersionRow>();
         foreach (var version in versions.Take(RecentCount).OrderBy(one => one.Number != live.Previous))
         {
             left -= AppRows.Manifest(tx, app.Serial, version.Number).Files()
