@@ -168,8 +168,10 @@ def deploy_crowd(home: VolumeHome, apps: list[str]) -> None:
 
     (first, first_memory), (silent, memory) = add(apps[:1]), add(apps[1:])
     report("app-memory", (memory - first_memory) / MIB / (len(apps) - 1), 35)
-    for app in apps:
-        home.shell(app, "while sleep 1; do date; done >dates 2>&1 &")
+    # Writes at the same moment would share a commit, so each app has its own part of the second.
+    for index, app in enumerate(apps):
+        loop = f"import time\nwhile True: time.sleep(({index / len(apps)} - time.time()) % 1); print(time.ctime())"
+        home.shell(app, f"python3 -uc '{loop}' >dates 2>&1 &")
     for name, writing in rates().items():
         report(f"silent-{name}", (silent[name] - first[name]) / (len(apps) - 1))
         report(f"line-{name}", (writing - silent[name]) / len(apps))
