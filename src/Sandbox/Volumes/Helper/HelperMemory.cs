@@ -13,6 +13,8 @@ sealed class HelperMemory
     /// <summary>The pause grows with the number of files, so a large helper must have grown by more.</summary>
     public void TrimIfGrown()
     {
+        // This needs no pause, and returns what the JIT compiler has freed.
+        NativeHeap.Trim();
         var bytes = PrivateBytes();
         _keptBytes = Math.Min(_keptBytes, bytes);
         if (bytes - _keptBytes < Math.Max(GrowthBytesMin, _keptBytes / 5))

@@ -19,8 +19,8 @@ sealed class HelperProcess : IDisposable
     public HelperProcess(string folder, bool isLogged, Action wantRound)
     {
         var start = ChildProcess.Describe(ChildProcess.VolumeVerb, folder, $"{isLogged}");
-        // Each app has two helpers, and even an idle one fills its youngest generation.
-        start.Environment["DOTNET_GCgen0MaxBudget"] = $"0x{1 << 20:X}";
+        // Otherwise an idle helper keeps up to 5 MiB of the JIT compiler's working memory, and each app has two.
+        start.Environment["DOTNET_JitHostMaxSlabCache"] = "0";
         var errors = Descriptors.MemoryFile([]);
         (_signals, var signals) = Descriptors.SocketPair();
         var (ourRequests, requests) = Descriptors.SocketPair(isStream: true);
