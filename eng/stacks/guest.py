@@ -10,8 +10,10 @@ from pathlib import Path
 from layers import Layer, run
 
 CHECKOUT = Path(__file__).resolve().parents[2]
+# debootstrap does not resolve virtual packages, so this also names the network stack that buildah depends on.
 PACKAGES = ("linux-image-cloud-amd64 systemd-sysv dbus udev kmod procps ca-certificates tzdata curl libgmp10 "
-            "bubblewrap iproute2 runc tini uidmap docker-registry buildah git busybox-static")
+            "bubblewrap iproute2 runc tini uidmap docker-registry buildah containernetworking-plugins git "
+            "busybox-static")
 # An emulated processor is slow at compiling, and at running code that has just been written.
 VARIABLES = "DOTNET_TC_CallCountThreshold=FFFF DOTNET_EnableWriteXorExecute=0"
 END = "exit status:"
