@@ -5,8 +5,12 @@
 #   docker.sh ARGUMENTS...   runs the projects of drill.py, with its arguments and images
 # It needs root, dockerd and the Compose plug-in. Its network namespace keeps the engine from Docker Hub.
 set -euo pipefail
-[ -n "${IN_NAMESPACE:-}" ] || IN_NAMESPACE=1 exec unshare --net --mount "$0" "$@"
 here=$(dirname "$0")
+if [ -z "${IN_NAMESPACE:-}" ]; then
+  # Some of those images need packages, which cannot be downloaded inside the namespace.
+  [[ ${1:-compare} = @(compare|move) ]] || "$here/drill.py" --docker --only-images "$@"
+  IN_NAMESPACE=1 exec unshare --net --mount "$0" "$@"
+fi
 # shellcheck source=../container-engine.sh
 source "$here/../container-engine.sh"
 

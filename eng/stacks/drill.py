@@ -87,10 +87,13 @@ def main() -> None:
     parser.add_argument("--kills", type=int, default=1, help="for each project; with 0, there is only one node")
     parser.add_argument("--user", help="runs the nodes; needs subordinate ids, and must be able to read the checkout")
     parser.add_argument("--docker", action="store_true", help="run the Compose files with Docker; see docker.sh")
+    parser.add_argument("--only-images", action="store_true", help="make the projects' images, and run nothing")
     options = parser.parse_args()
     store = options.store.resolve()
     names = [one for one in options.projects if not options.docker or (HERE / one / "compose.yaml").exists()]
     publish([key for one in names for key in PROJECTS[one].images.split()], options.sources, store, REGISTRY_PORT)
+    if options.only_images:
+        return
     # Resolving a name imports a codec, which the other user may be unable to read.
     sinks = [f"tcp://{host}:{SINK_PORT}" for host in (SINK_NAME, socket.gethostbyname(SINK_NAME))]
     if options.user:
