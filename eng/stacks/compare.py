@@ -121,7 +121,7 @@ def can(command: list[str]) -> str:
 def first_start(platform: Platform) -> Results:
     shutil.copytree(PROJECT, platform.folder)
     bound = [f"{folder}/{name}" for folder in ("fixed", "writable") for name in ("file", "private", "old")]
-    platform.write({".env": "RELEASE=1", **dict.fromkeys([*bound, "single.conf", "password.txt"], "first")})
+    platform.write({".env": "EDITION=1", **dict.fromkeys([*bound, "single.conf", "password.txt"], "first")})
     run(*platform.deploy_command())
     platform.await_start("stubborn", 1)
     platform.await_start("root", 1)
@@ -194,7 +194,7 @@ def deploys(platform: Platform) -> Results:
     run(*platform.deploy_command())
     yield from platform.probe("plain", {**marks, "completed service after a deploy": "grep -c setup /data/order"})
     marks = mark(platform, "a change")
-    platform.write({".env": "RELEASE=2", **dict.fromkeys(["fixed/file", "writable/file", "password.txt"], "second")})
+    platform.write({".env": "EDITION=2", **dict.fromkeys(["fixed/file", "writable/file", "password.txt"], "second")})
     yield "edit of a bound file", platform.ask("plain", "touch /data/hold; can grep second /writable/file")
     for folder in ("fixed", "writable"):
         (platform.folder / folder / "old").rename(platform.folder / folder / "renamed")
@@ -212,7 +212,7 @@ def deploys(platform: Platform) -> Results:
     yield "running command during a deploy", str(holder.returncode)
     platform.await_start("root", 5)
     yield from platform.probe("plain", {
-        **marks, "settings after a change": "echo $RELEASE; cat /run/secrets/password",
+        **marks, "settings after a change": "echo $EDITION; cat /run/secrets/password",
         "binds after a change": "cat /fixed/file /writable/file; ls /fixed /writable",
         "unchanged service": "wc -l </data/app.starts"})
 

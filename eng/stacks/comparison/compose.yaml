@@ -8,7 +8,7 @@ services:
     <<: *service
     restart: always
     environment:
-      RELEASE: ${RELEASE}
+      EDITION: ${EDITION}
       TEXT: "two  words, $$HOME and ü"
       OVERRIDDEN: by the file
     volumes:
