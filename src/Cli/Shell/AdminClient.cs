@@ -16,6 +16,10 @@ sealed class AdminClient : IDisposable
 {
     const int CopyBufferBytes = 1 << 20;
 
+    /// <summary>An idle connection must be dropped well before its server closes it, as can happen during a build.
+    /// A request with a body that crosses that close is not repeated.</summary>
+    public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(15);
+
     /// <summary>The minimum timeout of a liveness check: a busy machine can take this long to respond.</summary>
     static readonly TimeSpan SignOfLifeMin = TimeSpan.FromSeconds(10);
 
@@ -23,10 +27,10 @@ sealed class AdminClient : IDisposable
     readonly string _where;
     readonly TimeSpan _timeout;
 
-    AdminClient(HttpClient http, string where, TimeSpan timeout)
+    AdminClient(SocketsHttpHandler handler, Uri address, string where, TimeSpan timeout)
     {
-        _http = http;
-        _http.Timeout = Timeout.InfiniteTimeSpan;
+        handler.PooledConnectionIdleTimeout = IdleMax;
+        _http = new HttpClient(handler) { BaseAddress = address, Timeout = Timeout.InfiniteTimeSpan };
         _where = where;
         _timeout = timeout;
     }
@@ -38,7 +42,7 @@ sealed class AdminClient : IDisposable
     public Action<string>? OnTokenWarning { get; set; }
 
     public static AdminClient ForSocket(string path, TimeSpan timeout)
-        => new(new HttpClient(UnixSocketHandler.To(path)) { BaseAddress = new Uri("http://localhost") }, path, timeout);
+        => new(UnixSocketHandler.To(path), new Uri("http://localhost"), path, timeout);
 
     public static AdminClient ForEndpoint(string endpoint, string? token, TimeSpan timeout)
     {
@@ -66,10 +70,10 @@ sealed class AdminClient : IDisposable
             SslOptions = { CertificateChainPolicy = trust },
             ConnectCallback = ConnectionRace.ConnectAsync,
         };
-        var http = new HttpClient(handler) { BaseAddress = address };
+        var client = new AdminClient(handler, address, url, timeout);
         if (token is not null)
-            http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        return new AdminClient(http, url, timeout);
+            client._http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        return client;
     }
 
     /// <summary>Calls a route without a request body.</summary>

@@ -5,8 +5,10 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using QuilActors.Cli.Shell;
+using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Routes;
 
@@ -72,6 +74,16 @@ public sealed class AdminClientTests : IAsyncLifetime
         Route("PUT put") with { IsLongRunning = true }, new ByteArrayContent(new byte[1 << 20]), default);
 
     static AdminRoute<SessionView> Route(string line) => new(line, "", AdminJson.Default);
+
+    /// <summary>The API that a build reaches has these limits. The pool notices an idle connection up to a quarter of
+    /// its timeout late.</summary>
+    [Fact]
+    public void An_idle_connection_is_dropped_well_before_a_gateway_closes_it()
+    {
+        var server = new KestrelServerOptions();
+        S3Gateway.Configure(server);
+        Assert.InRange(AdminClient.IdleMax, TimeSpan.Zero, server.Limits.KeepAliveTimeout / 2);
+    }
 
     [Fact]
     public async Task An_upload_goes_on_while_the_node_lives() => Assert.Equal("x", (await UploadAsync()).Csrf);
