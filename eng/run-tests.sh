@@ -28,6 +28,10 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
+for project in $projects; do
+  [ -d "tests/$project.Tests" ] ||
+    { echo "there is no test project '$project'; use $(basename -a -s .Tests tests/*.Tests | xargs)" >&2; exit 2; }
+done
 [ "$tier" != --soak ] || export QUIL_SOAK=1 QUIL_NIGHTLY=1 QUIL_SEEDS=${QUIL_SEEDS:-100} QUIL_CUTS=${QUIL_CUTS:-50}
 long=${QUIL_SOAK:-}${QUIL_NIGHTLY:-}${QUIL_CUTS:-}${QUIL_SEEDS:-}
 [ -n "$tier$filter$long" ] || tier=--fast

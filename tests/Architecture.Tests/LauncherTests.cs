@@ -102,8 +102,15 @@ public sealed class LauncherTests : IDisposable
 
     [Fact]
     public void Only_the_named_projects_run()
-        => Assert.EndsWith("\n4 passed, 0 failed, 2 skipped\n", Run("test --projects 'Host Crypto'").Said,
+    {
+        Directory.CreateDirectory(At("tests/Host.Tests"));
+        Assert.EndsWith("\n4 passed, 0 failed, 2 skipped\n", Run("test --projects 'Host Crypto'").Said,
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_project_that_does_not_exist_is_refused()
+        => Assert.Equal((2, "there is no test project 'Crpyto'; use Crypto\n"), Run("test --projects Crpyto"));
 
     [Fact]
     public void A_check_that_could_not_run_counts_as_skipped() => Assert.EndsWith(
