@@ -83,6 +83,9 @@ enter() { # root; chroot would forbid the user namespaces of sandboxes
   mount --bind "$1" "$1"
   cd "$1"
   mount --rbind /dev dev
+  mount -t tmpfs -o mode=755 none run
+  mknod -m 666 run/fuse c 10 229 # as udev makes it on a real server
+  mount --bind run/fuse dev/fuse
   mount -t proc proc proc
   pivot_root . mnt
   hash -r
