@@ -14,7 +14,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "databases"))
 from guest import CHECKOUT, Guest, booted, in_root, install
 from images import HERE, publish
 from layers import Layer, run
-from network import PATIENCE, QUIL, require, say, wait_for
+from network import PATIENCE, QUIL, Unavailable, require, say, wait_for
 from platforms import REGISTRY_PORT
 
 UNIT, UNIT_FILE = "quil@n1", "/lib/systemd/system/quil@.service"
@@ -45,7 +45,12 @@ def prepare(root: Path) -> None:
 
 
 def until(guest: Guest, what: str, command: str) -> None:
-    wait_for(what, lambda: guest.attempt(f"{command} || ! sleep 3")[0])
+    def attempt() -> bool:
+        succeeded, output = guest.attempt(f"{command} || ! sleep 3")
+        if not succeeded:
+            raise Unavailable(output)
+        return True
+    wait_for(what, attempt)
 
 
 def counter(guest: Guest, file: str, name: str) -> int:

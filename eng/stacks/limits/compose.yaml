@@ -39,7 +39,14 @@ services:
 
   processor:
     image: busybox
-    command: sh -c 'echo started | nc -l -p 7000; for i in $$(seq 16); do while :; do :; done & done; wait'
+    # It does not restart, so it keeps answering for a client whose first request timed out.
+    command:
+      - sh
+      - -c
+      - |
+        echo started | nc -l -p 7000
+        for i in $$(seq 16); do while :; do :; done & done
+        while :; do echo started | nc -l -p 7000; done
 
 volumes:
   site:
