@@ -16,7 +16,8 @@ sealed class ChainNetwork : IDisposable
 {
     public const int Nodes = 4;
 
-    const int FirstPort = 38_000, PortsEach = 10;
+    // Below the ephemeral ports, one of which an outgoing connection could take while its node restarts.
+    const int FirstPort = 28_000, PortsEach = 10;
 
     /// <summary>Against a hang.</summary>
     static readonly TimeSpan Most = TimeSpan.FromMinutes(5);
