@@ -90,4 +90,4 @@ end_phase tests
 shopt -s nullglob
 awk -v status="$status" -v strict="${QUIL_LISTED_SKIPS_ONLY:-}" -v allowed=tests/allowed-skips.txt \
   -v skipped_check="$skipped_check" -v phases="$QUIL_PHASES $(tr '\n' ' ' <"$QUIL_PROJECT_TIMES")" \
-  -v skip_file="${results#"$PWD"/}/skipped.txt" -f eng/test-report.awk "$results"/*.trx "$results/output.txt"
+  -v skip_file="${results#"$PWD"/}/skipped.txt" -f eng/test-report.awk "$results"/*.trx </dev/null

@@ -1,4 +1,5 @@
-# Reads the TRX files and the console output of a test run. Prints the slowest tests, the reasons for skips and the totals.
+# Reads the TRX files of a test run. Prints the slowest tests, the reasons for skips and the totals.
+# The console output is not read, because it changes with the user's language and the verbosity.
 # Variables: status (exit code of the run), allowed (path of the list of accepted skips), strict (enforce that list),
 # skip_file (where to list each skipped test), phases (NAME=WALL[=PROCESSOR[=SYSTEM]] in seconds, separated by spaces),
 # skipped_check (NAME: REASON).
@@ -13,11 +14,6 @@ function attribute(key) {
   return unescape(substr($0, RSTART + length(key) + 3, RLENGTH - length(key) - 4))
 }
 
-function count(label) {
-  match($0, label ": *[0-9]+")
-  return substr($0, RSTART + length(label) + 1, RLENGTH - length(label) - 1) + 0
-}
-
 function is_listed(skip,   entry) {
   for (entry in listed) if (index(skip, entry)) return 1
   return 0
@@ -30,7 +26,7 @@ BEGIN {
   }
 }
 
-FILENAME ~ /\.trx$/ && /<UnitTestResult / {
+/<UnitTestResult / {
   name = attribute("testName")
   sub(/\(.*/, "", name)   # the rows of a theory count as one test
   sub(/^QuilActors\./, "", name)
@@ -41,15 +37,17 @@ FILENAME ~ /\.trx$/ && /<UnitTestResult / {
   if (skipping && !(name in reason)) { reason[name] = ""; skips[++skip_count] = name }
 }
 
-FILENAME ~ /\.trx$/ && skipping && /<(Message|StdOut)>/ {
+skipping && /<(Message|StdOut)>/ {
   text = $0
   sub(/.*<(Message|StdOut)>/, "", text); sub(/<\/(Message|StdOut)>.*/, "", text)
   reason[name] = unescape(text)
   skipping = 0
 }
 
-FILENAME !~ /\.trx$/ && /Failed: *[0-9]+, Passed: *[0-9]+, Skipped: *[0-9]+/ {
-  failed += count("Failed"); passed += count("Passed"); skipped += count("Skipped")
+/<Counters / {
+  passed += attribute("passed")
+  failed += attribute("executed") - attribute("passed")
+  skipped += attribute("total") - attribute("executed")
 }
 
 END {

@@ -16,12 +16,13 @@ public sealed class LauncherTests : IDisposable
             mkdir -p "$(dirname {Libraries})" && touch {Libraries} ;;
           test)
             echo "soak=$QUIL_SOAK fast=$QUIL_FAST $*" >>runs
-            if [ -e results.trx ] && [ "$2" = tests/Cli.Tests ]; then
-              while [ "$1" != --results-directory ]; do shift; done
-              cp results.trx "$2"
-            fi
-            if [ -e crashes ] && [ "$2" = tests/Host.Tests ]; then exit 1; fi
-            echo 'Passed!  - Failed:     0, Passed:     2, Skipped:     1' ;;
+            project=$(basename "$2" .Tests)
+            if [ -e crashes ] && [ $project = Host ]; then exit 1; fi
+            while [ "$1" != --results-directory ]; do shift; done
+            if [ -e results.trx ] && [ $project = Cli ]; then cp results.trx "$2"; fi
+            if [ -e fails ]; then passed=1; else passed=2; fi
+            echo "<Counters total='3' executed='2' passed='$passed' />" | tr \' \" >"$2/$project.trx"
+            [ ! -e fails ] ;;
         esac
         """;
 
@@ -82,6 +83,14 @@ public sealed class LauncherTests : IDisposable
         Write("crashes", DateTime.UnixEpoch);
         (exit, said) = Run("test");
         Assert.Equal((1, "10 passed, 1 failed, 5 skipped"), (exit, said.TrimEnd().Split('\n')[^1]));
+    }
+
+    [Fact]
+    public void Each_failed_test_is_counted()
+    {
+        Write("fails", DateTime.UnixEpoch);
+        var (exit, said) = Run("test");
+        Assert.Equal((1, "6 passed, 6 failed, 6 skipped"), (exit, said.TrimEnd().Split('\n')[^1]));
     }
 
     [Theory]
