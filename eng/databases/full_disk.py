@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """A database's history fills the disk of three nodes. After `quil app db prune`, the app must write again.
-The undo of a restore must work on a full disk too.
+The undo of a restore and a member's catch-up must work on a full disk too.
 
 It needs root, for a tmpfs in a mount namespace of its own:  unshare --mount eng/databases/full_disk.py
 """
@@ -33,9 +33,9 @@ def history_bytes(network: Network) -> int:
 
 
 @contextlib.contextmanager
-def within_reserve(disk: str) -> Iterator[None]:
+def within_reserve(disk: str, taken_bytes: int = 16 * MIB) -> Iterator[None]:
     with tempfile.TemporaryFile(dir=disk) as other:
-        os.posix_fallocate(other.fileno(), 0, max(1, shutil.disk_usage(disk).free - RESERVE + 16 * MIB))
+        os.posix_fallocate(other.fileno(), 0, max(1, shutil.disk_usage(disk).free - RESERVE + taken_bytes))
         yield
 
 
@@ -44,6 +44,16 @@ def undo_within_reserve(network: Network, disk: str) -> None:
     with within_reserve(disk):
         network.quil("app", "db", "restore", "drill", "--at", f"position:{restored['undoPosition']}")
         require(sql("n2", "select count(*) from t")[1] == [[[2]]], "the undo has not brought the rows back")
+
+
+def catch_up_within_reserve(network: Network, disk: str) -> None:
+    """n1 serves the commands. When the disk fills, it can be the member that has refused the last blocks."""
+    network.kill("n1")
+    wait_for("a write", lambda: sql("n2", REWRITE))
+    with within_reserve(disk, taken_bytes=MIB):
+        network.quil("lab", "restart", "n1")
+        collect = [*QUIL, "fs", "gc", "--home", network.home]
+        wait_for("n1 to catch up", lambda: subprocess.run(collect, capture_output=True, check=False).returncode == 0)
 
 
 def export_within_reserve(network: Network, disk: str) -> None:
@@ -60,6 +70,7 @@ def export_within_reserve(network: Network, disk: str) -> None:
 def drill(network: Network, disk: str) -> None:
     sql("n1", "create table t (id integer primary key, v)", "insert into t values (2, 'kept')", REWRITE)
     undo_within_reserve(network, disk)
+    catch_up_within_reserve(network, disk)
     with open(f"{disk}/other", "wb") as other:
         os.posix_fallocate(other.fileno(), 0, shutil.disk_usage(disk).free - RESERVE - 160 * MIB)
     require(not all(has_space(network) for _ in range(100)), "the disk did not fill")

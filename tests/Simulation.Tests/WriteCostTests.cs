@@ -105,6 +105,23 @@ public sealed class WriteCostTests : IDisposable
         Assert.Equal(0, CountOf(nameof(PutBlob)));
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1 << 20, true)]
+    public void A_lagging_member_with_a_full_disk_can_delete_if_the_block_that_it_lacks_fits_into_the_reserve(
+        long catchUpBytes, bool deletes)
+    {
+        Start(ChainLevel.Safety - 1);
+        _world.Nodes[2].Blobs.IsAtReserve = true;
+        Assert.IsType<SmallObjectPut>(Ask(0, Put("last")));
+        _world.Nodes[0].Blobs.IsAtReserve = _world.Nodes[1].Blobs.IsAtReserve = true;
+        foreach (var node in _world.Nodes)
+            node.Blobs.CatchUpBytes = catchUpBytes;
+
+        Assert.Equal(deletes, Ask(2, new DeleteObject(Bucket, "last")) is ObjectDeleted);
+        Assert.IsType<FilesFailed>(Ask(0, Put("more")));
+    }
+
     static PutSmallObject Put(string key) => new(new BeginUpload(Bucket, key, "", FilesLimits.NoNotes),
         new byte[4096], MD5.HashData(new byte[4096]), FilesLimits.NoNotes);
 

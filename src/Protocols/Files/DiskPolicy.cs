@@ -10,6 +10,9 @@ enum DiskUse
     /// <summary>Uploads, imports, backups, queues, graphs, and the growth of an app's database or files.</summary>
     NewData,
 
+    /// <summary>Blocks that a lagging replica needs before it can apply later writes, including deletions.</summary>
+    CatchUp,
+
     /// <summary>A working copy of what is already stored: to start an app, or to export or restore its data.</summary>
     ExistingData,
 
@@ -41,6 +44,7 @@ static class DiskPolicy
         {
             DiskUse.Pieces => Math.Min(8 * ReserveBytes, diskBytes / 2),
             DiskUse.NewData => reserve,
+            DiskUse.CatchUp => reserve * 7 / 8,
             DiskUse.ExistingData => reserve / 2,
             _ => reserve * 3 / 8,
         };

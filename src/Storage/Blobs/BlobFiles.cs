@@ -40,8 +40,9 @@ sealed class BlobFiles
     /// <param name="hash">Its name.</param>
     /// <param name="data">Its bytes.</param>
     /// <param name="isReadSoon">Whether to keep the bytes in the page cache.</param>
-    public Task PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
-        => _writers.RunAsync(() => Write(hash, data, isReadSoon));
+    /// <param name="borrowedBytes">How much of the disk's reserve counts as free.</param>
+    public Task PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon, long borrowedBytes = 0)
+        => _writers.RunAsync(() => Write(hash, data, isReadSoon, borrowedBytes));
 
     public bool Contains(Bytes32 hash) => File.Exists(PathOf(hash));
 
@@ -143,12 +144,12 @@ sealed class BlobFiles
     }
 
     /// <summary>Stores a blob on the calling thread.</summary>
-    public void Write(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
+    public void Write(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon, long borrowedBytes = 0)
     {
         var place = PathOf(hash);
         if (TryKeep(hash, place))
             return;
-        if (_lackOfRoom(data.Length) is { } lack)
+        if (_lackOfRoom(data.Length - borrowedBytes) is { } lack)
             throw lack;
         var temporary = Path.Combine(_temporary, $"{hash}.{Interlocked.Increment(ref _temporaries)}");
         try

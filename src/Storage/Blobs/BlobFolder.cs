@@ -26,7 +26,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     static readonly TimeSpan CountEvery = TimeSpan.FromSeconds(5);
 
     readonly string _root;
-    readonly long _reserveBytes, _metadataReserveBytes;
+    readonly long _reserveBytes, _catchUpReserveBytes, _metadataReserveBytes;
     readonly BlobFiles _files;
     readonly BlobPacks _packs;
     readonly BlobSegments _segments;
@@ -54,6 +54,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         _files = new BlobFiles(_root, LackOfRoom, file => disk.Forget(file, 0, 0));
         var diskBytes = new DriveInfo(_root).TotalSize;
         _reserveBytes = reserveBytes ?? DiskPolicy.ReserveOf(DiskUse.NewData, diskBytes);
+        _catchUpReserveBytes = reserveBytes ?? DiskPolicy.ReserveOf(DiskUse.CatchUp, diskBytes);
         _metadataReserveBytes = reserveBytes / 2 ?? DiskPolicy.ReserveOf(DiskUse.Metadata, diskBytes);
         var indexes = disk.OpenIndexes(Path.Combine(_root, "index"));
         _packs = new BlobPacks(Path.Combine(_root, "packs"), LackOfRoom, TimeProvider.System, disk, indexes);
@@ -89,9 +90,27 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     }
 
     public ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
-        => BlobPack.HasHash(hash, data.Span)
-            ? PutAsync(hash, data, isReadSoon: false)
-            : throw new BlobStoreException(BlobFault.Integrity, $"the data of blob {hash} does not match its hash");
+        => BlobPack.HasHash(hash, data.Span) ? PutAsync(hash, data, isReadSoon: false) : throw Mismatch(hash);
+
+    // Packs and segments check the space for many blobs at once, so this one gets a file of its own.
+    async ValueTask<bool> IBlobStore.TryPutInReserveAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
+    {
+        if (!BlobPack.HasHash(hash, data.Span))
+            throw Mismatch(hash);
+        try
+        {
+            await _files.PutAsync(hash, data, isReadSoon: false, borrowedBytes: KeptBytes - _catchUpReserveBytes);
+            return true;
+        }
+        catch (Exception e) when (e is BlobStoreException { Fault: BlobFault.DiskFull } || DiskFull.Is(e))
+        {
+            return false;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Fault(hash, e);
+        }
+    }
 
     public ValueTask PutOwnAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => PutAsync(hash, data, isReadSoon: true);
 
@@ -268,6 +287,9 @@ public sealed class BlobFolder : IBlobStore, IDisposable
             return false;
         }
     }
+
+    static BlobStoreException Mismatch(Bytes32 hash)
+        => new(BlobFault.Integrity, $"the data of blob {hash} does not match its hash");
 
     BlobStoreException? LackOfRoom(long bytes)
         => new DriveInfo(_root).AvailableFreeSpace >= bytes + KeptBytes ? null : new BlobStoreException(

@@ -69,6 +69,11 @@ public interface IBlobStore
     /// <summary>Stores another node's blob that the caller has verified, so the store need not hash it.</summary>
     internal ValueTask PutVerifiedAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => PutAsync(hash, data);
 
+    /// <summary>Stores a blob that was refused for lack of space, if it fits into the part of the reserve that a
+    /// lagging replica may use.</summary>
+    /// <exception cref="BlobStoreException">Io; Integrity when the bytes do not have this hash.</exception>
+    internal ValueTask<bool> TryPutInReserveAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => new(false);
+
     /// <summary>Whether <see cref="StageAsync"/> saves a sync.</summary>
     internal bool CanStage => false;
 

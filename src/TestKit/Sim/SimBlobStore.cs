@@ -37,6 +37,15 @@ public sealed class SimBlobStore : IBlobStore
     async ValueTask IBlobStore.StageAsync(IReadOnlyList<SmallBlob> blobs, bool usesReserve)
         => await Task.WhenAll(blobs.Select(one => WriteAsync(one.Hash, one.Data, _journal is not null, usesReserve)));
 
+    async ValueTask<bool> IBlobStore.TryPutInReserveAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
+    {
+        if (data.Length > CatchUpBytes || CatchUpBytes == 0)
+            return false;
+        CatchUpBytes -= data.Length;
+        await WriteAsync(hash, data, usesReserve: true);
+        return true;
+    }
+
     async Task WriteAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isStaged = false, bool usesReserve = false)
     {
         _given[hash] = _disk.Now;
@@ -136,6 +145,9 @@ public sealed class SimBlobStore : IBlobStore
 
     /// <summary>Only the space that is kept for the journal is left.</summary>
     internal bool IsAtReserve { get; set; }
+
+    /// <summary>What is left of the part of the reserve that a lagging replica may use.</summary>
+    internal long CatchUpBytes { get; set; }
 
     bool IBlobStore.LendsReserve { get; set; }
 

@@ -295,6 +295,39 @@ public sealed class BlobFolderTests : IDisposable
         }
     }
 
+    [TmpfsFact]
+    public async Task A_lagging_replica_may_take_an_eighth_of_the_reserve()
+    {
+        const int BlobBytes = 300 << 10;
+        var mount = Directory.CreateDirectory(Path.Combine(_root, "small")).FullName;
+        Assert.True(TmpfsFactAttribute.Run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", mount));
+        try
+        {
+            using var folder = new BlobFolder(mount);
+            IBlobStore store = folder;
+            await File.WriteAllBytesAsync(
+                Path.Combine(mount, "other"), new byte[new DriveInfo(mount).AvailableFreeSpace - (8 << 20)]);
+            var blobs = Enumerable.Range(0, 4).Select(seed => Blob(seed, BlobBytes)).ToList();
+            await Assert.ThrowsAsync<BlobStoreException>(
+                async () => await store.PutAsync(blobs[0].Hash, blobs[0].Data));
+
+            foreach (var (hash, data) in blobs[..3])
+            {
+                Assert.True(await store.TryPutInReserveAsync(hash, data));
+                Assert.Equal(data, await store.GetAsync(hash));
+            }
+            Assert.False(await store.TryPutInReserveAsync(blobs[3].Hash, blobs[3].Data));
+            await store.DeleteAsync(blobs[0].Hash);
+            await Assert.ThrowsAsync<BlobStoreException>(
+                async () => await store.TryPutInReserveAsync(blobs[0].Hash, blobs[3].Data));
+            Assert.True(await store.TryPutInReserveAsync(blobs[3].Hash, blobs[3].Data));
+        }
+        finally
+        {
+            TmpfsFactAttribute.Run("umount", mount);
+        }
+    }
+
     static (Bytes32 Hash, byte[] Data) Blob(int seed, int length)
     {
         var data = new byte[length];

@@ -105,7 +105,7 @@ sealed class BlobFetcher(HgClient client, LocalBlobs local, IScheduler clock, Ev
             return;
         try
         {
-            await local.KeepAsync(search.Hash, copy.Data);
+            await local.KeepAsync(search.Hash, copy.Data, isCatchUp: search.Damage == BlobDamage.None);
             search.Outcome = SearchOutcome.Stored;
         }
         catch (BlobStoreException e) when (e.Fault == BlobFault.Integrity)

@@ -22,10 +22,20 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
 
     BlobDamage NotFound => settings.Blobs.HasUnreadFiles ? BlobDamage.Unreadable : BlobDamage.Missing;
 
-    public async Task KeepAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
+    /// <param name="isCatchUp">A batch waits for the blob, and so do the deletions after it. It may use the reserve.
+    /// </param>
+    public async Task KeepAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isCatchUp = false)
     {
         using var write = settings.Writes.Begin(hash);
-        await settings.Blobs.PutAsync(hash, data);
+        try
+        {
+            await settings.Blobs.PutAsync(hash, data);
+        }
+        catch (BlobStoreException e) when (isCatchUp && e.Fault == BlobFault.DiskFull)
+        {
+            if (!await settings.Blobs.TryPutInReserveAsync(hash, data))
+                throw;
+        }
         settings.Fresh.Add(hash, data);
     }
 
