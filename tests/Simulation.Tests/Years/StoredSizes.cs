@@ -17,6 +17,8 @@ sealed class StoredSizes
 {
     public const string InBytes = ", bytes";
 
+    const string TableJournal = "events os/table" + InBytes;
+
     /// <summary>The chain, the scores and the contacts remember each former server and chat identity.</summary>
     const int BytesPerLostDisk = 2 << 10;
 
@@ -76,10 +78,16 @@ sealed class StoredSizes
             return false;
         var slack = kind == things ? SlackCount : SlackBytes + (LostDisks * BytesPerLostDisk);
         if (sizes.Length >= 2 * WindowWeeks)
-            return sizes[^WindowWeeks..].Min() > sizes[..WindowWeeks].Max() + slack;
+            return sizes[^WindowWeeks..].Min() > sizes[..WindowWeeks].Max() + slack + ExplainedGrowthOf(kind);
         return !SlowCycles.Contains(things) && sizes[^1] > sizes[0] + slack
             && sizes.Zip(sizes[1..]).All(static pair => pair.First < pair.Second);
     }
+
+    /// <summary>The table's journal holds the rows of the limited histories, and is compacted at twice the size of all
+    /// rows.</summary>
+    long ExplainedGrowthOf(string kind) => kind != TableJournal ? 0
+        : 2 * Limits.Keys.Where(static one => one.StartsWith("rows ", StringComparison.Ordinal))
+            .Select(one => SizesOf(one + InBytes)).Sum(static bytes => Math.Max(0, bytes[^1] - bytes[0]));
 
     long[] SizesOf(string kind) => [.. _weeks.Select(week => week.GetValueOrDefault(kind))];
 

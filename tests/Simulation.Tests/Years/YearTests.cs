@@ -83,6 +83,24 @@ public sealed class YearTests(ITestOutputHelper output)
         Assert.Equal(growing, sizes.Growing().Select(static line => line.Split(':')[0]));
     }
 
+    [Theory]
+    [InlineData(3_000, false)]
+    [InlineData(30_000, true)]
+    public void The_journal_of_the_table_may_grow_only_with_its_limited_histories(int weeklyBytes, bool grows)
+    {
+        var sizes = new StoredSizes();
+        foreach (var week in Enumerable.Range(0, 33))
+        {
+            sizes.Add(new()
+            {
+                ["rows graph/log/*, bytes"] = 3_000 * week,
+                ["events os/table, bytes"] = weeklyBytes * week,
+            });
+        }
+
+        Assert.Equal(grows, sizes.Growing().Length > 0);
+    }
+
     static MemberRole ServersOf(int seed) => new((ulong)seed, new(), Year.Adjust, BackupsKept);
 
     /// <summary>Its table changes so little that any slack would last for most of the year.</summary>
