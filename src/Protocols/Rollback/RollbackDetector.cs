@@ -166,7 +166,8 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     }
 
     /// <summary>Whether it is too early to sign again, because a duplicate could still be unnoticed.</summary>
-    public bool MayHaveDuplicate(TimeSpan now) => now - _firstReplyAt < DuplicateWait;
+    public bool MayHaveDuplicate(TimeSpan now)
+        => _firstReplyAt is { } first ? now - first < DuplicateWait : _members is null || !IsOnlyMember;
 
     public void OnCaughtUp(StateParts parts, ulong episode)
     {

@@ -151,9 +151,21 @@ public sealed class RollbackDetectorTests
     }
 
     [Fact]
+    public void A_duplicate_is_possible_until_a_peer_has_had_time_to_notice_it()
+    {
+        var node = Start();
+        Assert.True(node.MayHaveDuplicate(10 * RollbackDetector.DuplicateWait));
+
+        Exchange(node, 1);
+        Assert.True(node.MayHaveDuplicate(RollbackDetector.DuplicateWait / 2));
+        Assert.False(node.MayHaveDuplicate(RollbackDetector.DuplicateWait));
+    }
+
+    [Fact]
     public void A_network_of_one_waits_for_nobody()
     {
         var node = Start(members: Founder);
+        Assert.False(node.MayHaveDuplicate(default));
         Assert.Equal(StateVerdict.Intact, node.Judge(default));
         Assert.Equal(StateCheck.Confirmed, Start(null, node.Marker, members: Founder).Judge(default).Check);
     }
