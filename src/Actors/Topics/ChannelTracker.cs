@@ -86,7 +86,8 @@ sealed class ChannelTracker
     }
 
     /// <summary>The families to open now for a peer that speaks <paramref name="protocols"/>, each with the ids to
-    /// propose.</summary>
+    /// propose. A family that the peer has just begun to list gets its retries back: a node connects before its router
+    /// starts, and on a busy machine it can refuse all of them meanwhile.</summary>
     public IReadOnlyList<IReadOnlyList<string>> TakeWanted(PeerId peer, IReadOnlyList<string> protocols)
     {
         var wanted = new List<IReadOnlyList<string>>();
@@ -94,11 +95,13 @@ sealed class ChannelTracker
             return wanted;
         foreach (var family in link.Families)
         {
-            var waits = family.RetryAt is not null && !family.IsFirst;
-            if (family.State != ChannelState.Closed || waits)
-                continue;
             string[] ids = [.. IdsOf(family.Family).Where(protocols.Contains)];
-            if (ids.Length == 0)
+            (var wasListed, family.IsListed) = (family.IsListed, ids.Length > 0);
+            if (!family.IsListed)
+                continue;
+            if (!wasListed)
+                family.Retries.Clear();
+            if (family.State != ChannelState.Closed || (wasListed && family.RetryAt is not null))
                 continue;
             _hasChanged = true;
             family.RetryAt = null;
@@ -200,6 +203,9 @@ sealed class ChannelTracker
 
         /// <summary>The scheduled attempt is the first one, not a retry.</summary>
         public bool IsFirst { get; set; }
+
+        /// <summary>The peer's newest identify message names a protocol of this family.</summary>
+        public bool IsListed { get; set; }
 
         public List<Instant> Retries { get; } = [];
     }

@@ -59,6 +59,31 @@ public sealed class ChannelTrackerTests
     }
 
     [Fact]
+    public void A_peer_gets_new_retries_when_it_begins_to_list_gossip_and_not_when_it_repeats_the_list()
+    {
+        var now = Start;
+        _keeper.Add(_peer, now);
+        Assert.Empty(_keeper.TakeWanted(_peer, []));
+        Assert.Single(_keeper.TakeDue(now += ChannelTracker.AskAnywayAfter));
+        UseUpRetries();
+        Assert.Equal(Protocols, Assert.Single(_keeper.TakeWanted(_peer, Protocols)));
+        UseUpRetries();
+        Assert.Empty(_keeper.TakeWanted(_peer, Protocols));
+
+        void UseUpRetries()
+        {
+            var first = now;
+            for (var i = 0; i < ChannelTracker.RetriesMax; i++)
+            {
+                _keeper.Lost(_peer, KeyFamily.Topic, now);
+                Assert.Single(_keeper.TakeDue(now = _keeper.Deadline!.Value));
+            }
+            _keeper.Lost(_peer, KeyFamily.Topic, now);
+            Assert.Equal(first + ChannelTracker.RetryWindow, _keeper.Deadline);
+        }
+    }
+
+    [Fact]
     public void Frames_of_an_unknown_peer_are_kept_up_to_a_bound_and_given_in_order()
     {
         for (var i = 0; i < ChannelTracker.EarlyFramesMax; i++)
