@@ -2,6 +2,7 @@
 import os
 import shlex
 import subprocess
+import sys
 from pathlib import Path
 
 from network import PATIENCE, require, say, wait_for
@@ -43,7 +44,11 @@ class Computer:
 
     def attempt(self, line: str, typed: str = "") -> tuple[int, str]:
         process = self.start(line)
-        output, _ = process.communicate(typed, timeout=PATIENCE)
+        try:
+            output, _ = process.communicate(typed, timeout=PATIENCE)
+        except subprocess.TimeoutExpired as late:
+            printed = (late.output or b"").decode(errors="replace")
+            sys.exit(f"{printed}FAILED: the command has not ended after {PATIENCE} s")
         return process.returncode, output
 
     def run(self, line: str, typed: str = "", code: int = 0) -> str:
