@@ -21,7 +21,7 @@ sealed class ChainNetwork : IDisposable
 
     /// <summary>Against a hang.</summary>
     static readonly TimeSpan Most = TimeSpan.FromMinutes(5);
-    static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100), AskMax = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100), AskMax = TimeSpan.FromSeconds(60);
 
     readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("quil-bench-");
     readonly DevnetLayout _layout;
