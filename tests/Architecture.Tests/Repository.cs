@@ -5,7 +5,8 @@ namespace QuilActors.Architecture.Tests;
 /// <summary>The checkout as text: what a reader of the project sees, without build output.</summary>
 static partial class Repository
 {
-    static readonly string[] Skipped = ["bin", "obj", "node_modules", "dist", ".git", "artifacts", ".vs", ".idea"];
+    static readonly string[] Skipped =
+        ["bin", "obj", "node_modules", "dist", ".temp", ".git", "artifacts", ".vs", ".idea"];
 
     public static string Root { get; } = FindRoot();
 
