@@ -3,7 +3,6 @@ using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
-using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 
 namespace QuilActors.Simulation.Tests;
@@ -27,7 +26,7 @@ public sealed class LateRouterTests
         world.AddNodes(2, context =>
         {
             var (index, system) = (context.Node.Index, context.System);
-            var identity = Identity((byte)(index + 1));
+            var identity = FakeIdentity.Of((byte)(index + 1));
             nets[index] = system.ActorOf(
                 PeerManager.Props(new NetSettings(), context.Transport(identity.PeerId), identity), "net");
             world.After((1 + (index * seconds)) * Second, () =>
@@ -46,10 +45,6 @@ public sealed class LateRouterTests
             Assert.Single(Assert.Single(list.Items).Mesh);
         }
     }
-
-    /// <summary>No message is published, so the key need not sign.</summary>
-    static NodeIdentity Identity(byte number)
-        => new($"n{number}", new byte[32], new Bytes32([number, .. new byte[31]]));
 
     sealed class Subscriber : ReceiveActor
     {

@@ -3,7 +3,6 @@ using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 
 namespace QuilActors.Simulation.Tests;
@@ -19,7 +18,7 @@ public sealed class OneKeyTests : IDisposable
 
     public OneKeyTests()
     {
-        NodeIdentity[] identities = [Identity(1), Identity(2), Identity(2)];
+        NodeIdentity[] identities = [FakeIdentity.Of(1), FakeIdentity.Of(2), FakeIdentity.Of(2)];
         _world.AddNodes(3, context =>
         {
             var index = context.Node.Index;
@@ -65,10 +64,6 @@ public sealed class OneKeyTests : IDisposable
         _managers[from].Tell(new ConnectTo(SimNetwork.AddressOf(_world.Nodes[to])));
         _world.Run(Second);
     }
-
-    /// <summary>Nothing is signed here: any bytes do as key.</summary>
-    static NodeIdentity Identity(byte number)
-        => new($"n{number}", new byte[32], new Bytes32([number, .. new byte[31]]));
 
     /// <summary>Keeps what its node tells, and asks for the peers each second.</summary>
     sealed class Listener : ReceiveActor, IWithTimers

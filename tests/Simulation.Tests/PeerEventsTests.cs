@@ -2,7 +2,6 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 
 namespace QuilActors.Simulation.Tests;
@@ -21,7 +20,7 @@ public sealed class PeerEventsTests
             using var world = World.Create(seed, new WorldOptions { Chaos = Chaos.Random });
             var seen = new Seen();
             var managers = new IActorRef[2];
-            NodeIdentity[] identities = [Identity(1), Identity(2)];
+            NodeIdentity[] identities = [FakeIdentity.Of(1), FakeIdentity.Of(2)];
             world.AddNodes(2, context =>
             {
                 var index = context.Node.Index;
@@ -39,10 +38,6 @@ public sealed class PeerEventsTests
         }
         Assert.True(lists > 200, $"only {lists} lists had the peer");
     }
-
-    /// <summary>Nothing is signed here: any bytes do as key.</summary>
-    static NodeIdentity Identity(byte number)
-        => new($"n{number}", new byte[32], new Bytes32([number, .. new byte[31]]));
 
     sealed class Seen
     {

@@ -2,7 +2,6 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 
 namespace QuilActors.Simulation.Tests;
@@ -22,7 +21,7 @@ public sealed class PeerSourceTests
             using var world = World.Create(seed, new WorldOptions { Chaos = Chaos.Random });
             var seen = new List<PeerInfo>();
             var managers = new IActorRef[2];
-            NodeIdentity[] identities = [Identity(1), Identity(2)];
+            NodeIdentity[] identities = [FakeIdentity.Of(1), FakeIdentity.Of(2)];
             world.AddNodes(2, context =>
             {
                 var index = context.Node.Index;
@@ -45,10 +44,6 @@ public sealed class PeerSourceTests
         }
         Assert.True(outbound > 100, $"only {outbound} of the lists had a peer that was dialled");
     }
-
-    /// <summary>Nothing is signed here: any bytes do as key.</summary>
-    static NodeIdentity Identity(byte number)
-        => new($"n{number}", new byte[32], new Bytes32([number, .. new byte[31]]));
 
     /// <summary>Asks for the list each tenth of a second.</summary>
     sealed class Watcher : ReceiveActor, IWithTimers
