@@ -65,12 +65,16 @@ sealed class ChainNetwork : IDisposable
     public static AdminClient Connect(ChildNode node) => AdminClient.ForSocket(node.Layout.AdminSocket, AskMax);
 
     /// <summary>Null while it does not answer.</summary>
-    public static NodeStatus? StatusOf(ChildNode node)
+    public static NodeStatus? StatusOf(ChildNode node) => AnswerOf(node, NodeRoutes.GetStatus);
+
+    /// <summary>Null if the node is not up yet, or too busy to answer in time.</summary>
+    public static T? AnswerOf<T>(ChildNode node, AdminRoute<T> route)
+        where T : class
     {
         using var admin = Connect(node);
         try
         {
-            return Blocking.Get(admin.CallAsync(NodeRoutes.GetStatus, CancellationToken.None));
+            return Blocking.Get(admin.CallAsync(route, CancellationToken.None));
         }
         catch (CliException)
         {

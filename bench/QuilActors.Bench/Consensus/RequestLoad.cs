@@ -104,10 +104,6 @@ sealed class RequestLoad : IDisposable
     void Send(IReadOnlyList<Request> requests)
         => Blocking.Wait(_sender.PublishAsync(_topic, [.. requests.Select(Canonical.ToArray)]));
 
-    static int CoinsOf(ChildNode node, Bytes32 owner)
-    {
-        using var admin = ChainNetwork.Connect(node);
-        return Blocking.Get(admin.CallAsync(
-            TokenRoutes.GetBalance.With(TokenRoutes.Address, owner.ToString()), CancellationToken.None)).Coins;
-    }
+    static int? CoinsOf(ChildNode node, Bytes32 owner)
+        => ChainNetwork.AnswerOf(node, TokenRoutes.GetBalance.With(TokenRoutes.Address, owner.ToString()))?.Coins;
 }
