@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Shows that the volume campaign fails without each guard of docs/internals/pieces.md. It builds a copy of the last
+"""Shows that the volume campaign fails without each guard of docs/internals/extents.md. It builds a copy of the last
 commit once, in which the variable QUIL_WITHOUT switches off one guard."""
 import argparse
 import os
@@ -12,23 +12,23 @@ from network import HERE, require, say
 # The file, a text in it, and its replacement. There, SAME is that text, and OFF is true without the guard.
 GUARDS = {
     "1-gate": ("OutputGate", "WaitAsync(isEnabled)", "WaitAsync(isEnabled && !OFF)"),
-    "1-change-ends-piece": ("VolumeStore", "inode.Pieces is not null &&", "!OFF && SAME"),
+    "1-change-ends-extent": ("VolumeStore", "inode.Extents is not null &&", "!OFF && SAME"),
     "2-snapshots": ("KeptObjects", "one.Shared?.Base < oldest", "!OFF && SAME"),
     "2-deletions": ("KeptObjects", "one is { IsClaimed: false, From: > 0 }", "!OFF && SAME"),
     "2-unreadable-list": ("HistoryEraser", "ReadListAsync(store, list)", "ReadListAsync(store, list, _ => OFF)"),
     "3-base-retained": ("DatabaseRows", "shared?.Base is { } sequence", "!OFF && SAME"),
-    "3-unlisted-dissolve": ("PieceServer", "one.Sequence <= bound", "!OFF && SAME"),
+    "3-unlisted-dissolve": ("ExtentServer", "one.Sequence <= bound", "!OFF && SAME"),
     "4-hold": ("DatabaseRetention", "one.Shared?.UsesOrigin == true", "!OFF && SAME"),
     "4-inherited-hold": ("BranchHolds", "snapshot.Shared?.UsesOrigin == true", "!OFF && SAME"),
     "5-read-back": ("ManifestUpload", "await SharedObjects.ReadAsync(store, keys);", "if (!OFF) SAME"),
-    "5-eviction": ("PieceServer", "var isVerified =", "SAME (OFF && action == PieceAction.Evict) ||"),
+    "5-eviction": ("ExtentServer", "var isVerified =", "SAME (OFF && action == ExtentAction.Evict) ||"),
     "5-set-aside": ("SetAsideContent", "File.Exists(_mark) || (isLastCopy && Count == 0)", "!OFF && (SAME)"),
-    "5-read-before-drop": ("PieceUpkeep", "due.Count == 0", "OFF || SAME"),
-    "6-no-zeros": ("VolumeStore", "PieceTable.Absent(inode, offset, offset + bytes.Length)", "OFF ? [] : SAME"),
-    "6-sum": ("PieceTable", "writes.TryRead(piece, Buffer.AsSpan(0, piece.Length))", "SAME || OFF"),
+    "5-read-before-drop": ("ExtentUpkeep", "due.Count == 0", "OFF || SAME"),
+    "6-no-zeros": ("VolumeStore", "ExtentTable.Absent(inode, offset, offset + bytes.Length)", "OFF ? [] : SAME"),
+    "6-sum": ("ExtentTable", "writes.TryRead(extent, Buffer.AsSpan(0, extent.Length))", "SAME || OFF"),
     "6-primary-read": ("HistoryReads", "AppLeases.IsHeld(", "!OFF && SAME"),
-    "7-names": ("SharedSnapshot", "if (piece.Source.IsLost", "SAME && !OFF"),
-    "7-standby": ("StandbyPieces", "plan.Snapshot != _checked", "!OFF && SAME"),
+    "7-names": ("SharedSnapshot", "if (extent.Source.IsLost", "SAME && !OFF"),
+    "7-standby": ("StandbyExtents", "plan.Snapshot != _checked", "!OFF && SAME"),
     "7-one-file": ("ReplayGaps", "unreadable.IsFinal", "!OFF && SAME"),
 }
 

@@ -39,8 +39,8 @@ sealed record DatabasePorts(IDatabaseFiles Files)
         .OfType<string>();
 
     /// <summary>See <see cref="DiskPolicy.ExcessCache"/>.</summary>
-    /// <param name="countsDirty">Whether the dirty content may turn out to be pieces.</param>
-    public long ExcessCache(PieceUsage usage, bool countsDirty)
+    /// <param name="countsDirty">Whether the dirty content may turn out to be extents.</param>
+    public long ExcessCache(ExtentUsage usage, bool countsDirty)
         => usage.CachedBytes + (countsDirty ? usage.DirtyBytes : 0) is > 0 and var bytes
             ? DiskPolicy.ExcessCache(bytes, SpareBytes(DiskUse.NewData), HistoryDisk().Total) : 0;
 

@@ -18,7 +18,7 @@ sealed class AppDisk(string root) : IAppDisk
     public Task<(long Cache, long Unpacked)> MeasureAsync(DeployedApp app)
         => _walks.RunAsync(() => Blocking.RunAsync(() => (CacheOf(app.Serial), UnpackedOf(app.Manifest.Process!))));
 
-    /// <summary>Absent pieces are holes.</summary>
+    /// <summary>Absent extents are holes.</summary>
     static long AllocatedIn(string folder) => !OperatingSystem.IsLinux() || !Directory.Exists(folder) ? 0
         : Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Sum(one => Inodes.Allocation(one).Bytes);
 

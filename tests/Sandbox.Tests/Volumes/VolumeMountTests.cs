@@ -47,16 +47,16 @@ public sealed class VolumeMountTests(TestVolumes volumes) : IClassFixture<TestVo
         const string Change = "cd /data; echo x >> bulk; truncate -s 5000001 bulk; fallocate -p -o 9 -l 1500000 bulk";
         using VolumeFile volume = volumes.Open(), restored = volumes.Open();
         await volumes.RunAsync(volume, "echo text > /data/lost");
-        await volume.Pieces.IndexAsync("lost", 1, Assert.Single(await RoundAsync(volume)));
+        await volume.Extents.IndexAsync("lost", 1, Assert.Single(await RoundAsync(volume)));
         await volumes.RunAsync(volume, Bulk);
-        var snapshot = await volume.Pieces.BeginSnapshotAsync();
+        var snapshot = await volume.Extents.BeginSnapshotAsync();
         var data = await ReadAllAsync(snapshot.Read(SnapshotPart.Data, ""));
-        restored.Pieces.Source = key => key == "lost" ? throw DatabaseException.Missing(key)
+        restored.Extents.Source = key => key == "lost" ? throw DatabaseException.Missing(key)
             : Task.FromResult<ReadOnlyMemory<byte>>(data[Convert.ToInt32(key, 16)]);
 
         await RestoreAsync(restored, await ReadAllAsync(snapshot.Read(SnapshotPart.Manifest, "")));
 
-        Assert.Equal(0, restored.Pieces.Usage.CachedBytes + restored.Pieces.Usage.DirtyBytes);
+        Assert.Equal(0, restored.Extents.Usage.CachedBytes + restored.Extents.Usage.DirtyBytes);
         Assert.Contains("Input/output error", (await volumes.RunAsync(restored, "! cat /data/lost 2>&1"))[0]);
         foreach (var script in (string[])[$"{Change}; sha1sum bulk", "echo new > /data/lost; cat /data/lost"])
             Assert.Equal(await volumes.RunAsync(volume, script), await volumes.RunAsync(restored, script));

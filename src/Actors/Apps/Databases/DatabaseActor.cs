@@ -65,7 +65,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
     {
         get
         {
-            _upkeep.Pieces = _volume?.Pieces?.Estimate(_database, _upkeep.Snapshot);
+            _upkeep.Extents = _volume?.Extents?.Estimate(_database, _upkeep.Snapshot);
             return _upkeep.IsSnapshotDue(_database, Now, Clock.Agreed(_scope.System)?.UnixMilliseconds);
         }
     }
@@ -273,25 +273,25 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         _isPollDue = _phase == DatabasePhase.Replicating;
         if (_isPollDue && _upkeep.TryBeginSegment(Now))
             Background.Pipe(() => StoreSegmentsAsync(_database), Self);
-        if (_isPollDue && _database.Head.Image.IsVolume && _volume?.Pieces is { } pieces)
-            BeginPassIfDue(pieces);
+        if (_isPollDue && _database.Head.Image.IsVolume && _volume?.Extents is { } extents)
+            BeginPassIfDue(extents);
     }
 
-    void BeginPassIfDue(PrimaryPieces pieces)
+    void BeginPassIfDue(PrimaryExtents extents)
     {
         var (start, wantsSnapshot) = (_database, IsSnapshotDue && _volume!.Snapshot is null);
-        if (!pieces.TryBegin(start, _upkeep.Snapshot, wantsSnapshot, Now))
+        if (!extents.TryBegin(start, _upkeep.Snapshot, wantsSnapshot, Now))
             return;
         var store = new DatabaseStore(_scope.Os, _scope.Ports.Objects, _stopping);
-        Background.Pipe(() => _volume!.TrackPass(pieces.RunAsync(store, start, wantsSnapshot ? NextRoundAsync : null)),
+        Background.Pipe(() => _volume!.TrackPass(extents.RunAsync(store, start, wantsSnapshot ? NextRoundAsync : null)),
             Self, success: shared => new PassEnded(start, shared, null),
             failure: fault => new PassEnded(start, null, fault));
     }
 
     void OnPassEnded(PassEnded ended)
     {
-        _volume!.Pieces!.End(ended.Fault, Now);
-        if (_volume.Pieces.IsStale)
+        _volume!.Extents!.End(ended.Fault, Now);
+        if (_volume.Extents.IsStale)
             throw DatabaseException.Unavailable("its copy names objects that are gone, and is loaded again");
         MeasureSpace();
         if (ended.Shared is not { } shared || _phase != DatabasePhase.Replicating || !IsSnapshotDue
@@ -360,7 +360,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
             return;
         if (_volume?.Snapshot is { } upload)
             CommitWhenStored(upload);
-        else if (_volume is { Pieces: null })
+        else if (_volume is { Extents: null })
             CommitWhenStored(_volume.BeginSnapshot(_scope.System, _database, null, BackgroundWriter, Admission()));
         else if (_volume is null && _file.ReadSnapshot() is { } pages)
             BeginSnapshot(writer => writer.StoreSnapshotAsync(_database, pages, Admission()));
@@ -380,11 +380,11 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
         if (batch is not null)
             _upkeep.OnAppended(batch, Now);
         else
-            _volume?.Pieces?.OnIdle(Now);
+            _volume?.Extents?.OnIdle(Now);
         if (batch is { Objects.Count: > 0 })
         {
             MeasureSpace();
-            _volume?.Pieces?.OnObjectsAppended(Now);
+            _volume?.Extents?.OnObjectsAppended(Now);
         }
         var isDamaged = _upkeep.IsDamaged(database);
         var hasLoss = isDamaged || _upkeep.Snapshot.Shared?.LostFiles is not null;
@@ -399,7 +399,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
             IsDamaged = hasLoss,
             Problem = !_ports.IsGated ? "the output gate is off, so acknowledged writes can be lost"
                 : isDamaged ? DatabaseException.DamageWarning
-                : SizeWarning ?? _upkeep.Problem ?? _volume?.Pieces?.Problem,
+                : SizeWarning ?? _upkeep.Problem ?? _volume?.Extents?.Problem,
         };
     }
 

@@ -38,7 +38,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     public IVolumeFile File => file;
 
     /// <summary>Null until snapshots may share objects.</summary>
-    public PieceUpkeep? Pieces { get; private set; }
+    public ExtentUpkeep? Extents { get; private set; }
 
     public bool IsClosed { get; private set; }
 
@@ -61,14 +61,14 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     /// <summary>Whether the content is that of the log's head, with later changes that are all still unread.</summary>
     public bool Continues(DatabaseRow log)
         => _content == Content.Written && _unconfirmed is null && _base == new VolumeCheckpoint(log.Id, log.Head)
-            && Pieces?.IsStale != true;
+            && Extents?.IsStale != true;
 
-    /// <summary>It cancels a snapshot of all content, which could not read evicted pieces.</summary>
-    public PieceUpkeep? Share(DatabaseStore store)
+    /// <summary>It cancels a snapshot of all content, which could not read evicted extents.</summary>
+    public ExtentUpkeep? Share(DatabaseStore store)
     {
-        if (Pieces is null && (Pieces = PieceUpkeep.For(file, store)) is not null)
+        if (Extents is null && (Extents = ExtentUpkeep.For(file, store)) is not null)
             Snapshot = null;
-        return Pieces;
+        return Extents;
     }
 
     /// <summary>Call this with each new plan, before anything may load or replace the content.</summary>
@@ -97,8 +97,8 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
             throw;
         }
         (_base, _content) = (saved is null ? null : saved with { Base = null }, Content.Fuzzy);
-        if (saved?.Base is { } pieces)
-            Share(store)!.Base = pieces;
+        if (saved?.Base is { } extents)
+            Share(store)!.Base = extents;
     }
 
     /// <summary>Call this before the app may write, and after each round.</summary>
@@ -149,15 +149,15 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     /// <returns>False if it needs a restore.</returns>
     public async Task<bool> TryCatchUpAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
-        if (NeedsRestore || Pieces?.IsStale == true)
+        if (NeedsRestore || Extents?.IsStale == true)
             return false;
         await LoadAsync(store, plan);
         if (IsFarBehind(plan, spareBytes) || !await TryReplayAsync(store, plan.Database))
             return false;
-        // The objects of its absent pieces may be gone.
-        if (Pieces?.Base?.Snapshot < plan.SharesFrom)
-            await Pieces!.RebaseAsync(store, plan, spareBytes());
-        return Pieces?.IsStale != true;
+        // The objects of its absent extents may be gone.
+        if (Extents?.Base?.Snapshot < plan.SharesFrom)
+            await Extents!.RebaseAsync(store, plan, spareBytes());
+        return Extents?.IsStale != true;
     }
 
     bool IsFarBehind(RestorePlan plan, Func<long> spareBytes)
@@ -194,16 +194,16 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     }
 
     /// <summary>Replaces the old content only after it has read the whole log, since this copy may be the last one.
-    /// With pieces, that content is set aside until their objects have been read too.</summary>
+    /// With extents, that content is set aside until their objects have been read too.</summary>
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
         if (NeedsRestore || file.State != default || plan.Database.DamagedUpTo is not null)
             await RequireIntactLogAsync(store, plan, spareBytes);
-        if (Pieces is { } upkeep && (upkeep.Pieces.Usage.SetAsideCopies >= SetAsideMax || !Fits()))
+        if (Extents is { } upkeep && (upkeep.Extents.Usage.SetAsideCopies >= SetAsideMax || !Fits()))
             await ReplaceAsync(writer => upkeep.ShrinkSetAsideAsync(store, plan, writer));
         await ReplaceAsync(writer
             => Fits() ? DatabaseRestore.RunAsync(store, plan, new(), writer) : throw DatabaseException.DiskFull());
-        await (Pieces?.OnRestoredAsync(store, plan) ?? Task.CompletedTask);
+        await (Extents?.OnRestoredAsync(store, plan) ?? Task.CompletedTask);
         MoveTo(plan.Database, Content.Exact);
 
         bool Fits() => (plan.CopyBytes ?? plan.Database.Head.Image.Bytes) <= Math.Max(0, spareBytes());
@@ -215,7 +215,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     public async Task SaveAsync()
     {
         if (_base is { Position.Image.IsVolume: true } && _unconfirmed is null && _content != Content.Fuzzy)
-            await file.TrySaveAsync(_base with { Base = Pieces?.Base });
+            await file.TrySaveAsync(_base with { Base = Extents?.Base });
     }
 
     public void Dispose()
@@ -243,13 +243,13 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     Task ReplaceAsync(Func<IPageWriter, Task> write)
     {
         (_base, _unconfirmed, _content, Snapshot) = (null, null, Content.Fuzzy, null);
-        Pieces?.OnEmptied();
+        Extents?.OnEmptied();
         return file.RestoreAsync(write);
     }
 
     void MoveTo(DatabaseRow log, Content content)
     {
         (_base, _unconfirmed, _content, NeedsRestore) = (new(log.Id, log.Head), null, content, false);
-        Pieces?.InUseAt = content == Content.Exact ? null : log;
+        Extents?.InUseAt = content == Content.Exact ? null : log;
     }
 }

@@ -20,7 +20,7 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
     public IVolumeFile File => Copy.File;
 
     /// <summary>Null until snapshots may share objects.</summary>
-    public PrimaryPieces? Pieces { get; private set; }
+    public PrimaryExtents? Extents { get; private set; }
 
     /// <summary>The upload that this or an earlier session has begun.</summary>
     public SnapshotUpload? Snapshot => Copy.Snapshot;
@@ -39,10 +39,10 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
         try
         {
             var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Open(lease));
-            if (plan.SharesFrom is not null && Share(store, lease) is { } pieces)
+            if (plan.SharesFrom is not null && Share(store, lease) is { } extents)
             {
                 // Until the copy's base is known, nothing may expire.
-                await pieces.HoldAsync(store, from: 0);
+                await extents.HoldAsync(store, from: 0);
                 plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Open(lease));
             }
             Copy.Prepare(store, plan);
@@ -70,8 +70,8 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
         }
     }
 
-    public PrimaryPieces? Share(DatabaseStore store, DatabaseLease lease)
-        => Pieces ??= Copy.Share(store) is { } upkeep ? new(upkeep, ports, lease) : null;
+    public PrimaryExtents? Share(DatabaseStore store, DatabaseLease lease)
+        => Extents ??= Copy.Share(store) is { } upkeep ? new(upkeep, ports, lease) : null;
 
     public Task<IPageReader?> ReadChangesAsync(bool hasOutput) => Copy.ReadChangesAsync(hasOutput);
 
@@ -98,7 +98,7 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
     /// <summary>The copy is passed on only after this step or round has ended.</summary>
     public void Track(Task step) => _step = step;
 
-    /// <summary>Likewise for a pass of <see cref="Pieces"/>.</summary>
+    /// <summary>Likewise for a pass of <see cref="Extents"/>.</summary>
     public Task<T> TrackPass<T>(Task<T> pass)
     {
         _pass = pass;

@@ -24,7 +24,7 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
     static readonly TimeSpan DamageInterval = TimeSpan.FromMinutes(1);
 
     readonly DatabasePorts _ports = scope.Ports.Databases!;
-    readonly StandbyPieces _pieces = new(scope.Ports.Databases!);
+    readonly StandbyExtents _extents = new(scope.Ports.Databases!);
     (DatabasePosition? Position, TimeSpan At)? _saved;
     (int Version, TimeSpan Until) _prepared;
 
@@ -99,7 +99,7 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         if (app.Volume.IsOpen)
             await UseAsync(role, CloseAsync);
         // It is not known after a restart of the node.
-        var usage = new PieceUsage { CachedBytes = Files.HasCopy(app.Serial) ? VolumeRules.LimitMax : 0 };
+        var usage = new ExtentUsage { CachedBytes = Files.HasCopy(app.Serial) ? VolumeRules.LimitMax : 0 };
         while (usage.CachedBytes > 0 && !await app.Changes.UntilAsync(() => Role != role, IdleInterval))
         {
             var isDue = _ports.ExcessCache(usage, countsDirty: false) > 0 || app.Changes.Now >= verifyAt;
@@ -120,16 +120,16 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         return false;
     }
 
-    async Task<PieceUsage> ShrinkAsync(DatabaseStore store, RestorePlan plan, VolumeCopy copy)
+    async Task<ExtentUsage> ShrinkAsync(DatabaseStore store, RestorePlan plan, VolumeCopy copy)
     {
         copy.Prepare(store, plan);
         if (!await copy.TryCatchUpAsync(store, plan, SpareBytes))
             await copy.RestoreAsync(store, plan, SpareBytes);
-        while (copy.Pieces is { IsStale: false } upkeep
-            && (await _pieces.RunAsync(store, plan, upkeep) || upkeep.IsVerificationDue(store.Now)))
+        while (copy.Extents is { IsStale: false } upkeep
+            && (await _extents.RunAsync(store, plan, upkeep) || upkeep.IsVerificationDue(store.Now)))
             continue;
         await CloseAsync(copy);
-        return copy.Pieces?.Pieces.Usage ?? default;
+        return copy.Extents?.Extents.Usage ?? default;
     }
 
     /// <summary>The primary and the standby may lack content that this copy has, so the history must have it.</summary>
@@ -194,8 +194,8 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         if (!head.Image.IsVolume)
             return;
         copy.Prepare(store, plan);
-        if (copy is { IsExact: true, Pieces: { } cache } && SpareBytes() <= 0)
-            await _pieces.EvictAsync(StoreFor(VolumeRole.Standby), cache);
+        if (copy is { IsExact: true, Extents: { } cache } && SpareBytes() <= 0)
+            await _extents.EvictAsync(StoreFor(VolumeRole.Standby), cache);
         if (head.Image.Bytes > copy.File.State.Bytes && SpareBytes() <= 0)
             throw DatabaseException.DiskFull();
         var isReady = await copy.TryCatchUpAsync(store, plan, SpareBytes);
@@ -207,7 +207,7 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
             await copy.RestoreAsync(store, plan, SpareBytes);
         }
         // An eviction deletes the checkpoint, so the next one is due even if the log stands still.
-        if (copy.Pieces is { } upkeep && await _pieces.RunAsync(StoreFor(VolumeRole.Standby), plan, upkeep))
+        if (copy.Extents is { } upkeep && await _extents.RunAsync(StoreFor(VolumeRole.Standby), plan, upkeep))
             _saved = (null, _saved?.At ?? default);
         if (_saved is var (position, at) && (position == head || app.Changes.Now - at < SaveInterval))
             return;

@@ -77,7 +77,7 @@ sealed class HistoryEditor(
     public Task CompactAsync(SnapshotRow snapshot, IMemberDirectory? lenders = null)
         => UseAsync(new(snapshot.Position.Sequence), async copy =>
         {
-            (copy as TemporaryVolume)?.Pieces.RepackBytes = lenders is null ? copies.RepackBytes : 0;
+            (copy as TemporaryVolume)?.Extents.RepackBytes = lenders is null ? copies.RepackBytes : 0;
             await (lenders?.BorrowReservesAsync() ?? Task.CompletedTask);
             var storing = StoreAsync<DatabaseRow>(
                 copy, (import, stored) => DatabaseToolCalls.Compact(new(app, import, stored.Into(snapshot))));

@@ -31,13 +31,13 @@ sealed record TemporaryDatabase(FileStream Content) : ITemporaryCopy
 
 sealed record TemporaryVolume(IVolumeFile Files) : ITemporaryCopy
 {
-    public TemporaryPieces Pieces { get; } = new(Files);
+    public TemporaryExtents Extents { get; } = new(Files);
 
     public Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
-        => Pieces.RestoreAsync(store, plan, sequence);
+        => Extents.RestoreAsync(store, plan, sequence);
 
     public Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
-        => Pieces.UploadAsync(store, app, import);
+        => Extents.UploadAsync(store, app, import);
 
     /// <summary>Replaces the database in the volume. An empty file stands for none.</summary>
     public async Task PutDatabaseAsync(FileStream database)

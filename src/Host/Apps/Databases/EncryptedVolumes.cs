@@ -10,7 +10,7 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Apps;
 
-/// <summary>Leaves no plain copy of a volume on a stopped node. Pieces whose objects were read lately are dropped. All
+/// <summary>Leaves no plain copy of a volume on a stopped node. Extents whose objects were read lately are dropped. All
 /// other content is encrypted, into one file in the copy's folder. While that file exists, it counts and the others do
 /// not.</summary>
 /// <param name="spareBytes">The disk space that a second copy may take for a moment.</param>

@@ -48,20 +48,20 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
 
     VolumeStore Store => files.Store;
 
-    /// <summary>The absent pieces that a request would fetch.</summary>
-    public static Piece[] NeededBy(FuseRequest request, Inode inode)
+    /// <summary>The absent extents that a request would fetch.</summary>
+    public static Extent[] NeededBy(FuseRequest request, Inode inode)
     {
         switch (request.Operation)
         {
             case FuseOperation.Read or FuseOperation.Write:
                 var (offset, length) = request.Range();
-                return PieceTable.Absent(inode, offset, offset + length);
+                return ExtentTable.Absent(inode, offset, offset + length);
             case FuseOperation.SetAttributes:
                 var (set, _, _, size) = ((Fields)request.U32(), request.U32(), request.I64(), request.I64());
-                return set.HasFlag(Fields.Size) ? PieceTable.AbsentAtEdges(inode, size, BlockEditor.SizeMax) : [];
+                return set.HasFlag(Fields.Size) ? ExtentTable.AbsentAtEdges(inode, size, BlockEditor.SizeMax) : [];
             case FuseOperation.Allocate:
                 var (_, from, count) = (request.I64(), request.I64(), request.I64());
-                return PieceTable.AbsentAtEdges(inode, from, Math.Min(from + count, inode.Attributes.Size));
+                return ExtentTable.AbsentAtEdges(inode, from, Math.Min(from + count, inode.Attributes.Size));
             default:
                 return [];
         }

@@ -6,7 +6,7 @@ namespace QuilActors.Sandbox.Volumes;
 /// that position, or a replay has changed them since, which makes the whole a fuzzy snapshot.</summary>
 sealed class CheckpointFile
 {
-    const byte Version = 1, PiecesVersion = 2;
+    const byte Version = 1, ExtentsVersion = 2;
 
     readonly string _exact, _behind, _unfinished;
     readonly RecordChunk _chunk = new();
@@ -43,7 +43,7 @@ sealed class CheckpointFile
         using (var file = File.Create(_unfinished))
         using (var writer = new BinaryWriter(file))
         {
-            writer.Write(checkpoint.Base is null ? Version : PiecesVersion);
+            writer.Write(checkpoint.Base is null ? Version : ExtentsVersion);
             WritePart(writer, VolumeJson.Encode(checkpoint));
             var records = new RecordWriter();
             foreach (var _ in VolumeSnapshot.Steps(store, records, isCheckpoint: true).Where(_ => records.IsFull))
@@ -66,7 +66,7 @@ sealed class CheckpointFile
         using var reader = new BinaryReader(File.OpenRead(_path));
         try
         {
-            if (reader.ReadByte() is not (Version or PiecesVersion)
+            if (reader.ReadByte() is not (Version or ExtentsVersion)
                 || VolumeJson.Decode<VolumeCheckpoint>(ReadPart(reader)) is not { Position: not null } checkpoint
                 || !isWanted(checkpoint))
                 return null;

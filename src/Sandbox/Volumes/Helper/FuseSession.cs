@@ -95,7 +95,7 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fe
             return request.Operation == FuseOperation.Read ? Read(request, handler.Reply)
                 : handler.Protocol.Handle(request);
         }
-        catch (UnreadablePieceException)
+        catch (UnreadableExtentException)
         {
             return FileError.Io;
         }
@@ -109,8 +109,8 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fe
         var (offset, wanted) = request.Range();
         var length = (int)Math.Clamp(inode.Attributes.Size - offset, 0, wanted);
         var bytes = reply.Append(length);
-        copy.Store.Pieces.NoteUse(inode, offset);
-        var isOnDisk = inode.LocalBlocks > 0 && PieceTable.Absent(inode, offset, offset + length) is [];
+        copy.Store.Extents.NoteUse(inode, offset);
+        var isOnDisk = inode.LocalBlocks > 0 && ExtentTable.Absent(inode, offset, offset + length) is [];
         if (!isOnDisk)
             copy.Store.Read(inode, offset, bytes);
         if (!isOnDisk || copy.Content.TryReadCached(inode.Id, offset, bytes))

@@ -15,11 +15,11 @@ sealed class LocalCopy
     /// <summary>Writers leave this much and two manifests, so that a prune can store a snapshot.</summary>
     const long PruneBytes = 8 << 20;
 
-    /// <summary>Pieces up to this size are always worth caching, since one object has many.</summary>
-    const int SmallPieceBytes = 256 << 10;
+    /// <summary>Extents up to this size are always worth caching, since one object has many.</summary>
+    const int SmallExtentBytes = 256 << 10;
 
     /// <summary>Estimates of the compressed records in a manifest.</summary>
-    const int FileRecordBytes = 32, PieceRecordBytes = 24;
+    const int FileRecordBytes = 32, ExtentRecordBytes = 24;
 
     readonly string _folder;
     readonly bool _isLogged;
@@ -51,7 +51,7 @@ sealed class LocalCopy
     /// <summary>Whether snapshots share objects. It takes effect with <see cref="SetLimits"/>.</summary>
     public bool Shares { get; set; }
 
-    /// <inheritdoc cref="PieceTable.Fetch"/>
+    /// <inheritdoc cref="ExtentTable.Fetch"/>
     public Func<string, ObjectWrites>? Fetch { get; init; }
 
     /// <summary>Nanoseconds since 1970.</summary>
@@ -61,15 +61,15 @@ sealed class LocalCopy
 
     public bool CanRepair { get; set; }
 
-    public PieceUsage Usage
+    public ExtentUsage Usage
     {
         get
         {
-            if (_files?.Store is not { Pieces: var pieces } store)
+            if (_files?.Store is not { Extents: var extents } store)
                 return default;
-            var cached = pieces.PresentBlocks * VolumeState.BlockBytes;
-            var manifest = (store.Used.Files * FileRecordBytes) + (pieces.Count * PieceRecordBytes);
-            return new(store.LocalBytes - cached, cached, manifest, pieces.Damaged, CanRepair)
+            var cached = extents.PresentBlocks * VolumeState.BlockBytes;
+            var manifest = (store.Used.Files * FileRecordBytes) + (extents.Count * ExtentRecordBytes);
+            return new(store.LocalBytes - cached, cached, manifest, extents.Damaged, CanRepair)
             {
                 SetAsideCopies = SetAside.Count,
                 HasGaps = store.Gaps.AreOpen,
@@ -108,16 +108,16 @@ sealed class LocalCopy
         return Use(new(Content));
     }
 
-    /// <summary>If a closed copy has an exact checkpoint, this drops the pieces that were verified lately. The new
+    /// <summary>If a closed copy has an exact checkpoint, this drops the extents that were verified lately. The new
     /// checkpoint comes first, and loading it frees the space, so an interruption loses nothing.</summary>
     /// <param name="now">In seconds since 1970.</param>
     public void DropCache(long now)
     {
         if (!_checkpoint.IsExact || Load(static one => one.Base is not null) is not { } checkpoint)
             return;
-        var cached = Store.Pieces.Objects.Values.Where(one => one.WasVerifiedWithin(PieceObject.TrustedAge, now))
-            .SelectMany(static one => one.Pieces).Where(static one => one.IsPresent).ToList();
-        cached.ForEach(one => Store.Pieces.SetPresent(one, false));
+        var cached = Store.Extents.Objects.Values.Where(one => one.WasVerifiedWithin(ExtentObject.TrustedAge, now))
+            .SelectMany(static one => one.Extents).Where(static one => one.IsPresent).ToList();
+        cached.ForEach(one => Store.Extents.SetPresent(one, false));
         if (cached is not [] && TrySave(checkpoint))
             TakeOverFiles(Store);
     }
@@ -199,11 +199,11 @@ sealed class LocalCopy
             return false;
         stored.ForEach(inode => inode.NeedsRehash = !_checkpoint.IsExact);
         var files = ContentFiles.At($"{_folder}/content");
-        foreach (var piece in stored.Where(inode => inode.AbsentBlocks > 0 && files.Has(inode.Id))
-            .SelectMany(static inode => PieceTable.Absent(inode, 0, long.MaxValue)))
+        foreach (var extent in stored.Where(inode => inode.AbsentBlocks > 0 && files.Has(inode.Id))
+            .SelectMany(static inode => ExtentTable.Absent(inode, 0, long.MaxValue)))
         {
-            if (files.NextData(piece.Inode.Id, piece.From) < piece.To)
-                files.PunchHole(piece.Inode.Id, piece.From, piece.Length);
+            if (files.NextData(extent.Inode.Id, extent.From) < extent.To)
+                files.PunchHole(extent.Inode.Id, extent.From, extent.Length);
         }
         files.CloseAll();
         return true;
@@ -214,16 +214,16 @@ sealed class LocalCopy
         _files?.Store.Log?.Clear();
         Taken.Clear();
         store.Log = _isLogged ? new(OpenSpill) : null;
-        (store.Pieces.Fetch, store.Pieces.ShouldCache) = (Fetch ?? store.Pieces.Fetch, ShouldCache);
-        store.Pieces.TrySalvage = SetAside.TryRead;
+        (store.Extents.Fetch, store.Extents.ShouldCache) = (Fetch ?? store.Extents.Fetch, ShouldCache);
+        store.Extents.TrySalvage = SetAside.TryRead;
         (_files, CanRepair) = (new(store, Now), false);
         SetLimits(_bytesMax, _spareBytes);
         return _files;
     }
 
     /// <summary>A tool reads a large file only once. A file that awaits its rehash has no reliable sum.</summary>
-    bool ShouldCache(Piece piece) => (_isLogged || piece.Length <= SmallPieceBytes)
-        && !(_isReplaying && piece.Inode.NeedsRehash)
+    bool ShouldCache(Extent extent) => (_isLogged || extent.Length <= SmallExtentBytes)
+        && !(_isReplaying && extent.Inode.NeedsRehash)
         && Files.FreeOnDisk * VolumeState.BlockBytes > DiskPolicy.CacheFloorBytes / 2;
 
     void BeforeChange()

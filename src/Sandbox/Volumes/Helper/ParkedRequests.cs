@@ -2,14 +2,14 @@ using System.Diagnostics;
 
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>Holds the kernel's requests that need absent pieces or disk space, and waits for those outside the lock, so
-/// that other files and the rounds go on. Call it under the lock.</summary>
+/// <summary>Holds the kernel's requests that need absent extents or disk space, and waits for those outside the lock,
+/// so that other files and the rounds go on. Call it under the lock.</summary>
 /// <param name="answer">Handles a request, under the lock.</param>
 sealed class ParkedRequests(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Action<byte[]> answer)
 {
     const int WorkersMax = 4, ReadAheadBytes = 8 << 20;
 
-    /// <summary>How long writes wait for the node to evict pieces, before the disk counts as full.</summary>
+    /// <summary>How long writes wait for the node to evict extents, before the disk counts as full.</summary>
     static readonly TimeSpan SpaceWaitMax = TimeSpan.FromSeconds(10), SpacePoll = TimeSpan.FromMilliseconds(20);
 
     readonly Queue<byte[]> _waiting = [];
@@ -31,13 +31,13 @@ sealed class ParkedRequests(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Ac
         return true;
     }
 
-    Piece[] NeededBy(FuseRequest request)
+    Extent[] NeededBy(FuseRequest request)
         => copy.Store.Find(request.Inode) is { AbsentBlocks: > 0 } inode ? FuseProtocol.NeededBy(request, inode) : [];
 
     bool AwaitsSpace(FuseRequest request)
     {
-        // A write may fetch a piece at each end.
-        const int writeBlocksMax = 3 * Piece.BytesMax / VolumeState.BlockBytes;
+        // A write may fetch an extent at each end.
+        const int writeBlocksMax = 3 * Extent.BytesMax / VolumeState.BlockBytes;
         if (request.Operation is not (FuseOperation.Write or FuseOperation.Allocate))
             return false;
         _fullSince = copy.Files.FreeOnDisk >= writeBlocksMax ? null : _fullSince ?? Stopwatch.GetTimestamp();
@@ -70,19 +70,20 @@ sealed class ParkedRequests(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Ac
     bool TryFetchMore(FuseRequest request, Dictionary<string, ObjectFetcher.Request> fetched)
     {
         var needed = Array.FindAll(NeededBy(request), one => !fetched.ContainsKey(one.Source.Key));
-        foreach (var piece in needed)
-            fetched[piece.Source.Key] = fetcher.Begin(piece.Source.Key);
+        foreach (var extent in needed)
+            fetched[extent.Source.Key] = fetcher.Begin(extent.Source.Key);
         if (request.Operation == FuseOperation.Read && needed is [.., var last])
             ReadAhead(last);
         return needed is not [];
     }
 
     /// <summary>Only a file that is read in order.</summary>
-    void ReadAhead(Piece piece)
+    void ReadAhead(Extent extent)
     {
-        var isInOrder = _lastRead.Inode == piece.Inode.Id && piece.From - _lastRead.Offset is > 0 and < ReadAheadBytes;
-        _lastRead = (piece.Inode.Id, piece.From);
-        foreach (var next in isInOrder ? PieceTable.Absent(piece.Inode, piece.To, piece.To + ReadAheadBytes) : [])
+        var isInOrder = _lastRead.Inode == extent.Inode.Id
+            && extent.From - _lastRead.Offset is > 0 and < ReadAheadBytes;
+        _lastRead = (extent.Inode.Id, extent.From);
+        foreach (var next in isInOrder ? ExtentTable.Absent(extent.Inode, extent.To, extent.To + ReadAheadBytes) : [])
             fetcher.ReadAhead(next.Source.Key);
     }
 }

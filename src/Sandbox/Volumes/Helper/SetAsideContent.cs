@@ -19,8 +19,8 @@ sealed class SetAsideContent(string folder)
     /// <summary>Whether the folder has content that must not be deleted before its history has been read.</summary>
     public bool IsProtected => File.Exists(_mark) || Count > 0;
 
-    public IEnumerable<Func<Piece, ContentSum>> Sums
-        => Copies.Select(copy => (Func<Piece, ContentSum>)(piece => Read(copy, piece, new byte[piece.Length])));
+    public IEnumerable<Func<Extent, ContentSum>> Sums
+        => Copies.Select(copy => (Func<Extent, ContentSum>)(extent => Read(copy, extent, new byte[extent.Length])));
 
     List<ContentFiles> Copies
         => field ??= [.. (Directory.Exists(_root) ? Directory.GetDirectories(_root) : []).Select(ContentFiles.At)];
@@ -51,13 +51,13 @@ sealed class SetAsideContent(string folder)
         _isMarked = false;
     }
 
-    public bool MayHave(Piece piece) => Copies.Exists(copy => copy.Has(piece.Inode.Id));
+    public bool MayHave(Extent extent) => Copies.Exists(copy => copy.Has(extent.Inode.Id));
 
-    public bool TryRead(Piece piece, byte[] buffer)
+    public bool TryRead(Extent extent, byte[] buffer)
     {
-        if (MayHave(piece))
-            _damaged.Add(piece.Inode.Id);
-        return Copies.Exists(copy => Read(copy, piece, buffer) == piece.Sum);
+        if (MayHave(extent))
+            _damaged.Add(extent.Inode.Id);
+        return Copies.Exists(copy => Read(copy, extent, buffer) == extent.Sum);
     }
 
     /// <returns>A folder that the caller deletes, which can take long.</returns>
@@ -77,12 +77,12 @@ sealed class SetAsideContent(string folder)
         return _dropped;
     }
 
-    static ContentSum Read(ContentFiles copy, Piece piece, byte[] buffer)
+    static ContentSum Read(ContentFiles copy, Extent extent, byte[] buffer)
     {
-        if (!copy.Has(piece.Inode.Id))
+        if (!copy.Has(extent.Inode.Id))
             return default;
-        using var file = copy.Open(piece.Inode.Id);
-        ContentFiles.Read(file, piece.From, buffer.AsSpan(0, piece.Length));
-        return VolumeHashes.OfBlocks(piece.Inode.Id, piece.From, buffer.AsSpan(0, piece.Length));
+        using var file = copy.Open(extent.Inode.Id);
+        ContentFiles.Read(file, extent.From, buffer.AsSpan(0, extent.Length));
+        return VolumeHashes.OfBlocks(extent.Inode.Id, extent.From, buffer.AsSpan(0, extent.Length));
     }
 }

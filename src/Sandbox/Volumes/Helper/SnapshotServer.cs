@@ -6,15 +6,15 @@ sealed class SnapshotServer(LocalCopy copy, Lock gate)
 {
     readonly RecordWriter _records = new();
     readonly RecordChunk _chunk = new();
-    readonly byte[] _prefetched = new byte[ContentScan.PieceBytes];
+    readonly byte[] _prefetched = new byte[ContentScan.StepBytes];
     IEnumerator<UpcomingRead?>? _steps;
     VolumeStore? _store;
-    PieceServer? _pieces;
+    ExtentServer? _extents;
 
     public (VolumeReply, ReadOnlyMemory<byte>) Answer(VolumeRequest request, ReadOnlyMemory<byte> body)
     {
-        if (request.Verb == VolumeVerb.Pieces)
-            return Answer(VolumeJson.Decode<PieceRequest>(body.Span[..request.HeadBytes]), body[request.HeadBytes..]);
+        if (request.Verb == VolumeVerb.Extents)
+            return Answer(VolumeJson.Decode<ExtentRequest>(body.Span[..request.HeadBytes]), body[request.HeadBytes..]);
         if (request.Verb == VolumeVerb.FirstOfSnapshot)
         {
             lock (gate)
@@ -38,16 +38,16 @@ sealed class SnapshotServer(LocalCopy copy, Lock gate)
         return (new() { IsRefused = true }, VolumeJson.Encode(refusal));
     }
 
-    (VolumeReply, ReadOnlyMemory<byte>) Answer(PieceRequest request, ReadOnlyMemory<byte> chunk)
+    (VolumeReply, ReadOnlyMemory<byte>) Answer(ExtentRequest request, ReadOnlyMemory<byte> chunk)
     {
         lock (gate)
         {
-            _pieces = _pieces?.Store == copy.Store ? _pieces : new(copy, gate, _chunk);
-            copy.Store.Pieces.Now = request.Time;
+            _extents = _extents?.Store == copy.Store ? _extents : new(copy, gate, _chunk);
+            copy.Store.Extents.Now = request.Time;
         }
         try
         {
-            var result = _pieces.Answer(request, chunk.Span);
+            var result = _extents.Answer(request, chunk.Span);
             lock (gate)
                 return (new() { State = copy.Settle(), Usage = copy.Usage }, result);
         }

@@ -31,7 +31,7 @@ enum VolumeVerb
     // These have their own channel, so that rounds do not wait for them.
     FirstOfSnapshot,
     NextOfSnapshot,
-    Pieces,
+    Extents,
 }
 
 /// <param name="SpareBytes">See <see cref="LocalCopy.SetLimits"/>.</param>
@@ -40,7 +40,7 @@ readonly record struct VolumeRequest(VolumeVerb Verb, long BytesMax, long? Spare
     /// <inheritdoc cref="LocalCopy.Shares"/>
     public bool Shares { get; init; }
 
-    /// <summary>The size of the <see cref="PieceRequest"/> with which the body begins.</summary>
+    /// <summary>The size of the <see cref="ExtentRequest"/> with which the body begins.</summary>
     public int HeadBytes { get; init; }
 }
 
@@ -54,7 +54,7 @@ readonly record struct VolumeReply(VolumeState State, long UnreadBytes, bool IsM
 
     public bool HasMore { get; init; }
 
-    public PieceUsage Usage { get; init; }
+    public ExtentUsage Usage { get; init; }
 }
 
 sealed record VolumeRefusal(string Code, string Message)
@@ -63,8 +63,8 @@ sealed record VolumeRefusal(string Code, string Message)
     public static VolumeRefusal? Of(Exception fault) => fault switch
     {
         Refusal refusal => new(refusal.Code, refusal.Message),
-        UnreadablePieceException { IsDamage: true } => new(UnreadablePieceException.Code, fault.Message),
-        UnreadablePieceException => new(Refusal.Unavailable, fault.Message),
+        UnreadableExtentException { IsDamage: true } => new(UnreadableExtentException.Code, fault.Message),
+        UnreadableExtentException => new(Refusal.Unavailable, fault.Message),
         _ => null,
     };
 }
@@ -76,7 +76,7 @@ sealed record SeedRequest(VolumeSeed[] Seeds, int HiddenMax, bool KeepsMount = f
 [JsonSerializable(typeof(VolumeRefusal))]
 [JsonSerializable(typeof(SeedRequest))]
 [JsonSerializable(typeof(IdMap))]
-[JsonSerializable(typeof(PieceRequest))]
+[JsonSerializable(typeof(ExtentRequest))]
 [JsonSerializable(typeof(SelectedObject[]))]
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(long))]

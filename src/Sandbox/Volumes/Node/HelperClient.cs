@@ -43,14 +43,14 @@ sealed class HelperClient : IDisposable
     readonly Task<HelperProcess> _process;
     readonly Func<long> _spareBytes;
     volatile Tuple<VolumeReply> _last = new(default);
-    volatile Tuple<PieceUsage> _usage = new(default);
+    volatile Tuple<ExtentUsage> _usage = new(default);
     volatile DatabaseException? _timeout, _damage;
     long _measured;
 
     /// <param name="folderFree">Completes when the folder's previous user has ended.</param>
     public HelperClient(string folder, bool isLogged, Task folderFree, Func<long> spareBytes)
     {
-        (_spareBytes, Pieces) = (spareBytes, new(CallPiecesAsync, () => _usage.Item1, TimeProvider.System.GetUtcNow));
+        (_spareBytes, Extents) = (spareBytes, new(CallExtentsAsync, () => _usage.Item1, TimeProvider.System.GetUtcNow));
         _process = Task.Run(async () =>
         {
             await folderFree;
@@ -70,7 +70,7 @@ sealed class HelperClient : IDisposable
 
     public Action? OnRoundWanted { get; set; }
 
-    public PieceClient Pieces { get; }
+    public ExtentClient Extents { get; }
 
     public VolumeReply Last => _last.Item1;
 
@@ -92,7 +92,7 @@ sealed class HelperClient : IDisposable
                 if (passed is not null)
                     process.Pass(passed);
                 var request = new VolumeRequest(verb, BytesMax, MeasureSpareIfDue(), KeepsExtended());
-                return process.Requests.CallAsync(request with { Shares = Pieces.Source is not null }, body);
+                return process.Requests.CallAsync(request with { Shares = Extents.Source is not null }, body);
             });
             (_last, _usage) = (new(answer.Reply), new(answer.Reply.Usage));
             return Accept(answer);
@@ -143,22 +143,22 @@ sealed class HelperClient : IDisposable
         if (!answer.Reply.IsRefused)
             return answer;
         var (code, message) = VolumeJson.Decode<VolumeRefusal>(answer.Body);
-        throw code != UnreadablePieceException.Code ? new Refusal(code, message)
+        throw code != UnreadableExtentException.Code ? new Refusal(code, message)
             : _damage?.Copy() ?? DatabaseException.Damaged(message);
     }
 
-    Task<(VolumeReply, byte[])> CallPiecesAsync(byte[] request, ReadOnlyMemory<byte> chunk)
+    Task<(VolumeReply, byte[])> CallExtentsAsync(byte[] request, ReadOnlyMemory<byte> chunk)
         => _snapshots.RunAsync(async () =>
         {
-            var (reply, body) = Accept(await ExchangeAsync(VolumeVerb.Pieces,
-                process => process.Snapshots.CallAsync(new(VolumeVerb.Pieces, 0, null), chunk, request)));
+            var (reply, body) = Accept(await ExchangeAsync(VolumeVerb.Extents,
+                process => process.Snapshots.CallAsync(new(VolumeVerb.Extents, 0, null), chunk, request)));
             _usage = new(reply.Usage);
             return (reply, body);
         });
 
     async Task<ReadOnlyMemory<byte>> FetchAsync(string key, Task helperEnded)
     {
-        var read = Pieces.Source?.Invoke(key) ?? throw Closed();
+        var read = Extents.Source?.Invoke(key) ?? throw Closed();
         if (await Task.WhenAny(read, helperEnded) != read)
             throw Closed();
         _damage = read.Exception?.InnerException as DatabaseException;

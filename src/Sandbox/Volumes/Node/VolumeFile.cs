@@ -42,7 +42,7 @@ sealed class VolumeFile : IVolumeFile
 
     public VolumeState State => _helper.Last.State;
 
-    public IVolumePieces Pieces => _helper.Pieces;
+    public IVolumeExtents Extents => _helper.Extents;
 
     public long WalBytes => _helper.Last.UnreadBytes;
 

@@ -19,7 +19,7 @@ interface IVolumeContent
 
     void Delete(long inode);
 
-    /// <summary>Precedes a change that no replay would repeat: a piece is fetched or evicted.</summary>
+    /// <summary>Precedes a change that no replay would repeat: an extent is fetched or evicted.</summary>
     void BeforeCacheChange()
     {
     }
@@ -72,7 +72,7 @@ sealed class BlockEditor(IVolumeContent content)
         return runs;
     }
 
-    /// <summary>An absent piece in the range has zeros, which must not be changed.</summary>
+    /// <summary>An absent extent in the range has zeros, which must not be changed.</summary>
     public void Load(Inode inode, long offset, int length)
     {
         var skipped = (int)(offset % Block);

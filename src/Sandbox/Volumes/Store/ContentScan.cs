@@ -4,7 +4,7 @@ namespace QuilActors.Sandbox.Volumes;
 /// <param name="size">At the start, nothing is stored beyond it.</param>
 sealed class ContentScan(IVolumeContent content, Inode inode, long size)
 {
-    public const int PieceBytes = 256 << 10;
+    public const int StepBytes = 256 << 10;
 
     readonly long _end = BlockEditor.BlocksOf(size) * VolumeState.BlockBytes;
 
@@ -13,7 +13,7 @@ sealed class ContentScan(IVolumeContent content, Inode inode, long size)
     /// <summary>The end of what has been read.</summary>
     public long Position { get; private set; }
 
-    public int NextBytes => (int)Math.Min(PieceBytes, _end - Position);
+    public int NextBytes => (int)Math.Min(StepBytes, _end - Position);
 
     /// <summary>Of the present content, except the part that is still to be read.</summary>
     public ContentSum Sum { get; private set; }
@@ -26,17 +26,17 @@ sealed class ContentScan(IVolumeContent content, Inode inode, long size)
         return Take(buffer.AsSpan(0, NextBytes));
     }
 
-    /// <summary>Like <see cref="Read"/>, for blocks that can be one piece.</summary>
-    /// <param name="limit">Where the next piece begins.</param>
+    /// <summary>Like <see cref="Read"/>, for blocks that can be one extent.</summary>
+    /// <param name="limit">Where the next extent begins.</param>
     public ReadOnlySpan<byte> ReadDirty(byte[] buffer, long limit)
     {
         var (end, data) = (Math.Min(limit, _end), inode.LocalBlocks == 0 ? null : content.NextData(inode.Id, Position));
         Position = Math.Min(end, data ?? end) & -VolumeState.BlockBytes;
-        var length = (int)(Math.Min(end, Piece.LimitAfter(Position)) - Position);
+        var length = (int)(Math.Min(end, Extent.LimitAfter(Position)) - Position);
         return length == 0 ? [] : Take(buffer.AsSpan(0, length));
     }
 
-    public void Skip(Piece piece) => (Position, Sum) = (piece.To, Sum + piece.Sum);
+    public void Skip(Extent extent) => (Position, Sum) = (extent.To, Sum + extent.Sum);
 
     /// <summary>Whether only a part of the range is still to be read.</summary>
     public bool Divides(long from, long to) => (from < Position && Position < to) || (from < _end && _end < to);

@@ -173,7 +173,7 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
         var (old, end, blocksMax) = (file.Attributes, offset + data.Length, file.ChargedBlocks + FreeInVolume);
         var reserved = old.Reserved + AppendedBlocks(old, offset, end);
         var spare = Math.Min(blocksMax - file.Content.Blocks, FreeOnDisk);
-        var fetched = PieceTable.Absent(file, offset, end).Sum(static one => one.Sum.Blocks);
+        var fetched = ExtentTable.Absent(file, offset, end).Sum(static one => one.Sum.Blocks);
         if (reserved > blocksMax || fetched > FreeOnDisk || !store.TryWrite(file, offset, data, spare))
             return FileError.NoSpace;
         var size = Math.Max(old.Size, end);

@@ -73,8 +73,8 @@ sealed class Inode(long id)
 
     public ContentSum Content { get; set; }
 
-    /// <summary>In the order of their offsets; null until it has had one. See <see cref="PieceTable"/>.</summary>
-    public List<Piece>? Pieces { get; set; }
+    /// <summary>In the order of their offsets; null until it has had one. See <see cref="ExtentTable"/>.</summary>
+    public List<Extent>? Extents { get; set; }
 
     public long AbsentBlocks { get; set; }
 

@@ -43,7 +43,7 @@ sealed class ObjectWrites
         }
     }
 
-    /// <summary>The written blocks, in ranges that could each be a piece.</summary>
+    /// <summary>The written blocks, in ranges that could each be an extent.</summary>
     public IEnumerable<(long Inode, long From, int Length)> Ranges()
     {
         foreach (var (inode, writes) in _writes)
@@ -55,8 +55,8 @@ sealed class ObjectWrites
                 var to = from;
                 for (; next < sorted.Count && sorted[next].Offset < to + Block; next++)
                     to = Math.Max(to, BlockEditor.BlocksOf(sorted[next].Offset + sorted[next].Length) * Block);
-                for (; from < to; from = Piece.LimitAfter(from))
-                    yield return (inode, from, (int)(Math.Min(to, Piece.LimitAfter(from)) - from));
+                for (; from < to; from = Extent.LimitAfter(from))
+                    yield return (inode, from, (int)(Math.Min(to, Extent.LimitAfter(from)) - from));
             }
         }
     }
@@ -72,11 +72,11 @@ sealed class ObjectWrites
         }
     }
 
-    /// <returns>False if the result does not have the piece's sum.</returns>
-    public bool TryRead(Piece piece, Span<byte> blocks)
+    /// <returns>False if the result does not have the extent's sum.</returns>
+    public bool TryRead(Extent extent, Span<byte> blocks)
     {
-        Read(piece.Inode.Id, piece.From, blocks);
-        return piece.Matches(blocks);
+        Read(extent.Inode.Id, extent.From, blocks);
+        return extent.Matches(blocks);
     }
 
     /// <param name="Runs">Where they begin in the records.</param>

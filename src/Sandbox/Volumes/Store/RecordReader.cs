@@ -44,7 +44,7 @@ ref struct RecordReader(ReadOnlySpan<byte> records)
 
     public ContentSum Sum() => new(UpTo(BlockEditor.SizeMax), unchecked((ulong)Number()));
 
-    public PieceObject Source() => new(Name(ObjectList.KeyBytesMax), Number())
+    public ExtentObject Source() => new(Name(ObjectList.KeyBytesMax), Number())
     {
         Bytes = (Number(), Number()),
         IsLost = UpTo(1) == 1,
@@ -52,7 +52,7 @@ ref struct RecordReader(ReadOnlySpan<byte> records)
     };
 
     /// <param name="sources">The number of objects so far.</param>
-    public PieceRecord Piece(int sources) => new(Blocks(BlockEditor.SizeMax), (int)Blocks(BlockEditor.RangeBytesMax),
+    public ExtentRecord Extent(int sources) => new(Blocks(BlockEditor.SizeMax), (int)Blocks(BlockEditor.RangeBytesMax),
         Sum(), (int)UpTo(sources - 1), UpTo(1) == 1);
 
     /// <summary>Copies the changed runs of a write over the old content, as far as they lie within it.</summary>

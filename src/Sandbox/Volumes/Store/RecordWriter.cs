@@ -22,11 +22,11 @@ enum RecordKind : byte
     Source = 8,
 
     /// <summary>Only in a manifest or a checkpoint, after its <see cref="Source"/>.</summary>
-    Piece = 9,
+    Extent = 9,
 }
 
 /// <param name="Source">The number of its object.</param>
-readonly record struct PieceRecord(long From, int Length, ContentSum Sum, int Source, bool IsPresent);
+readonly record struct ExtentRecord(long From, int Length, ContentSum Sum, int Source, bool IsPresent);
 
 /// <summary>Encodes records: a kind, an inode number and fields, with numbers in LEB128.</summary>
 sealed class RecordWriter
@@ -101,16 +101,16 @@ sealed class RecordWriter
 
     public void Sum(long inode, ContentSum sum) => Begin(RecordKind.Sum, inode, sum.Blocks, unchecked((long)sum.Hash));
 
-    public void Source(int number, PieceObject source)
+    public void Source(int number, ExtentObject source)
     {
         Begin(RecordKind.Source, number);
         Name(source.Key);
         Numbers(source.Sequence, source.Bytes.Stored, source.Bytes.Records, source.IsLost ? 1 : 0, source.VerifiedAt);
     }
 
-    public void Piece(Piece piece, int source, bool isPresent) => Begin(RecordKind.Piece, piece.Inode.Id,
-        piece.From / VolumeState.BlockBytes, piece.Length / VolumeState.BlockBytes, piece.Sum.Blocks,
-        unchecked((long)piece.Sum.Hash), source, isPresent ? 1 : 0);
+    public void Extent(Extent extent, int source, bool isPresent) => Begin(RecordKind.Extent, extent.Inode.Id,
+        extent.From / VolumeState.BlockBytes, extent.Length / VolumeState.BlockBytes, extent.Sum.Blocks,
+        unchecked((long)extent.Sum.Hash), source, isPresent ? 1 : 0);
 
     void Begin(RecordKind kind, params ReadOnlySpan<long> fields)
     {

@@ -1,41 +1,41 @@
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>The pieces that a replay should have changed, but whose objects are lost. Each then names an object that
+/// <summary>The extents that a replay should have changed, but whose objects are lost. Each then names an object that
 /// never exists, so only its own range fails. Their sums are unknown until the replay ends. Not thread-safe.</summary>
 sealed class ReplayGaps(VolumeStore store)
 {
     const string Suffix = ".changed";
     const int Block = VolumeState.BlockBytes;
 
-    readonly List<Piece> _open = [];
+    readonly List<Extent> _open = [];
 
     /// <summary>While this holds, the store's checksum is not that of the log.</summary>
     public bool AreOpen => _open.Exists(IsInUse);
 
-    public static bool IsGap(PieceObject source) => source.Key.EndsWith(Suffix, StringComparison.Ordinal);
+    public static bool IsGap(ExtentObject source) => source.Key.EndsWith(Suffix, StringComparison.Ordinal);
 
-    /// <summary>Makes each piece either present or a gap.</summary>
-    public void Prepare(Piece[] absent)
+    /// <summary>Makes each extent either present or a gap.</summary>
+    public void Prepare(Extent[] absent)
     {
-        foreach (var piece in absent)
+        foreach (var extent in absent)
         {
             try
             {
-                store.Pieces.MakePresent(_open.Contains(piece) ? [] : [piece]);
+                store.Extents.MakePresent(_open.Contains(extent) ? [] : [extent]);
             }
-            catch (UnreadablePieceException unreadable) when (unreadable.IsFinal)
+            catch (UnreadableExtentException unreadable) when (unreadable.IsFinal)
             {
-                var key = piece.Source.Key + (IsGap(piece.Source) ? "" : Suffix);
-                var nowhere = store.Pieces.Intern(new(key, piece.Source.Sequence) { IsLost = true });
-                _open.Add(store.ReplaceAbsent(piece, piece.Sum, nowhere));
+                var key = extent.Source.Key + (IsGap(extent.Source) ? "" : Suffix);
+                var nowhere = store.Extents.Intern(new(key, extent.Source.Sequence) { IsLost = true });
+                _open.Add(store.ReplaceAbsent(extent, extent.Sum, nowhere));
             }
         }
     }
 
     /// <summary>Gives the gaps sums that add up to the log's checksum. Those are the true ones if there is only one
     /// gap, or if an earlier copy has them all. Otherwise no content matches them.</summary>
-    /// <param name="earlier">For each earlier copy, the sum that it has in the range of a piece.</param>
-    public void Close(DatabaseImage image, IEnumerable<Func<Piece, ContentSum>> earlier)
+    /// <param name="earlier">For each earlier copy, the sum that it has in the range of an extent.</param>
+    public void Close(DatabaseImage image, IEnumerable<Func<Extent, ContentSum>> earlier)
     {
         _open.RemoveAll(static one => !IsInUse(one));
         if (!earlier.Any(sumOf => TryAssign(image, sumOf)))
@@ -48,14 +48,14 @@ sealed class ReplayGaps(VolumeStore store)
         ContentSum Lacking(VolumeState own) => new((image.Bytes - own.Bytes) / Block, image.Checksum ^ own.Checksum);
     }
 
-    static bool IsInUse(Piece piece) => piece.Source.Pieces.Contains(piece);
+    static bool IsInUse(Extent extent) => extent.Source.Extents.Contains(extent);
 
-    bool TryAssign(DatabaseImage image, Func<Piece, ContentSum> sumOf)
+    bool TryAssign(DatabaseImage image, Func<Extent, ContentSum> sumOf)
     {
         for (var index = 0; index < _open.Count; index++)
         {
             var (gap, sum) = (_open[index], sumOf(_open[index]));
-            // A piece without blocks would read as zeros.
+            // An extent without blocks would read as zeros.
             sum = sum with { Blocks = Math.Clamp(sum.Blocks, 1, gap.Length / Block) };
             _open[index] = store.ReplaceAbsent(gap, sum, gap.Source);
         }

@@ -7,16 +7,16 @@ readonly record struct UpcomingRead(long Inode, long Offset, int Length);
 /// the copy then misses or anticipates, the log of that time assigns again.</summary>
 static class VolumeSnapshot
 {
-    public static readonly byte[] Zeros = new byte[Piece.BytesMax];
+    public static readonly byte[] Zeros = new byte[Extent.BytesMax];
 
     /// <summary>Each step writes at most one record, or the attributes of one inode.</summary>
-    /// <param name="isCheckpoint">Whether to write the pieces and the sum of each file instead of its content.</param>
+    /// <param name="isCheckpoint">Whether to write the extents and the sum of each file instead of its content.</param>
     /// <exception cref="IOException">The local content does not match its checksum.</exception>
     public static IEnumerable<UpcomingRead?> Steps(VolumeStore store, RecordWriter output, bool isCheckpoint = false)
     {
-        var buffer = new byte[ContentScan.PieceBytes];
-        var numbers = new Dictionary<PieceObject, int>();
-        foreach (var source in isCheckpoint ? store.Pieces.Objects.Values : [])
+        var buffer = new byte[ContentScan.StepBytes];
+        var numbers = new Dictionary<ExtentObject, int>();
+        foreach (var source in isCheckpoint ? store.Extents.Objects.Values : [])
         {
             output.Source(numbers[source] = numbers.Count, source);
             yield return null;
@@ -29,9 +29,9 @@ static class VolumeSnapshot
                 yield return step;
             if (inode.Content.Blocks == 0)
                 continue;
-            foreach (var piece in isCheckpoint ? inode.Pieces ?? [] : [])
+            foreach (var extent in isCheckpoint ? inode.Extents ?? [] : [])
             {
-                output.Piece(piece, numbers[piece.Source], piece.IsPresent);
+                output.Extent(extent, numbers[extent.Source], extent.IsPresent);
                 yield return null;
             }
             if (isCheckpoint)

@@ -21,19 +21,19 @@ sealed class VolumeStore
     readonly BlockEditor _editor;
 
     /// <summary>The objects of the manifest or checkpoint that it was loaded from.</summary>
-    readonly List<PieceObject> _sources = [];
+    readonly List<ExtentObject> _sources = [];
     long _blocks, _files, _orphanBlocks, _orphans;
     ulong _checksum;
 
     public VolumeStore(IVolumeContent content)
     {
-        (Content, Pieces, _editor, Root) = (content, new(content), new(content), GetOrAdd(Inode.RootId));
+        (Content, Extents, _editor, Root) = (content, new(content), new(content), GetOrAdd(Inode.RootId));
         Root.Attributes = EmptyRoot;
     }
 
     public IVolumeContent Content { get; }
 
-    public PieceTable Pieces { get; }
+    public ExtentTable Extents { get; }
 
     public ReplayGaps Gaps => field ??= new(this);
 
@@ -56,11 +56,11 @@ sealed class VolumeStore
     /// <summary>What the content and the log take on the local disk.</summary>
     public long DiskBytes => LocalBytes + (Log?.SpilledBytes ?? 0);
 
-    public long LocalBytes => (StoredBlocks - Pieces.AbsentBlocks) * VolumeState.BlockBytes;
+    public long LocalBytes => (StoredBlocks - Extents.AbsentBlocks) * VolumeState.BlockBytes;
 
     long StoredBlocks { get; set; }
 
-    byte[] RehashBuffer => field ??= new byte[ContentScan.PieceBytes];
+    byte[] RehashBuffer => field ??= new byte[ContentScan.StepBytes];
 
     public static int ExtraFilesOf(string target) => target.Length / TargetBytesPerFile;
 
@@ -109,22 +109,24 @@ sealed class VolumeStore
         inode?.Parent = directory.Id;
     }
 
-    /// <summary>Whether a snapshot has read only a part of the range, which therefore cannot become a piece.</summary>
+    /// <summary>Whether a snapshot has read only a part of the range, which therefore cannot become an extent.
+    /// </summary>
     public bool IsScanWithin(Inode inode, long from, long to) => ScanOf(inode)?.Divides(from, to) == true;
 
-    /// <summary>This and all changes of content fetch the absent pieces that they need.</summary>
-    /// <exception cref="UnreadablePieceException">One cannot be fetched.</exception>
+    /// <summary>This and all changes of content fetch the absent extents that they need.</summary>
+    /// <exception cref="UnreadableExtentException">One cannot be fetched.</exception>
     public void Read(Inode inode, long offset, Span<byte> bytes)
     {
         ReadLocal(inode, offset, bytes);
-        foreach (var piece in PieceTable.Absent(inode, offset, offset + bytes.Length))
+        foreach (var extent in ExtentTable.Absent(inode, offset, offset + bytes.Length))
         {
-            var (from, to) = (Math.Max(offset, piece.From), Math.Min(offset + bytes.Length, piece.To));
-            Pieces.Load(piece).Slice((int)(from - piece.From), (int)(to - from)).CopyTo(bytes[(int)(from - offset)..]);
+            var (from, to) = (Math.Max(offset, extent.From), Math.Min(offset + bytes.Length, extent.To));
+            Extents.Load(extent).Slice((int)(from - extent.From), (int)(to - from))
+                .CopyTo(bytes[(int)(from - offset)..]);
         }
     }
 
-    /// <summary>Has zeros in the place of absent pieces.</summary>
+    /// <summary>Has zeros in the place of absent extents.</summary>
     public void ReadLocal(Inode inode, long offset, Span<byte> bytes)
     {
         if (inode.LocalBlocks == 0)
@@ -136,7 +138,7 @@ sealed class VolumeStore
     /// <returns>False, without any change, if that needs more new blocks than are spare.</returns>
     public bool TryWrite(Inode inode, long offset, ReadOnlySpan<byte> data, long spareBlocks)
     {
-        Pieces.MakePresent(PieceTable.Absent(inode, offset, offset + data.Length));
+        Extents.MakePresent(ExtentTable.Absent(inode, offset, offset + data.Length));
         _editor.Load(inode, offset, data.Length);
         if (_editor.Old.SequenceEqual(data))
             return true;
@@ -150,18 +152,18 @@ sealed class VolumeStore
 
     public void Zero(Inode inode, long from, long to)
     {
-        Pieces.MakePresent(PieceTable.AbsentAtEdges(inode, from, to));
+        Extents.MakePresent(ExtentTable.AbsentAtEdges(inode, from, to));
         LogOf(inode)?.Zero(inode.Id, from, to);
         Clear(inode, from, to);
     }
 
-    /// <returns>The new piece of that range.</returns>
-    public Piece ReplaceAbsent(Piece piece, ContentSum sum, PieceObject source)
+    /// <returns>The new extent of that range.</returns>
+    public Extent ReplaceAbsent(Extent extent, ContentSum sum, ExtentObject source)
     {
-        var next = new Piece(piece.Inode, piece.From, piece.Length, sum, source);
-        Pieces.Remove(piece);
-        Pieces.Add(next);
-        SetContent(piece.Inode, piece.Inode.Content - piece.Sum + sum);
+        var next = new Extent(extent.Inode, extent.From, extent.Length, sum, source);
+        Extents.Remove(extent);
+        Extents.Add(next);
+        SetContent(extent.Inode, extent.Inode.Content - extent.Sum + sum);
         return next;
     }
 
@@ -224,7 +226,7 @@ sealed class VolumeStore
                 break;
             case RecordKind.Zero:
                 var (start, end) = (reader.UpTo(BlockEditor.SizeMax), reader.UpTo(BlockEditor.SizeMax));
-                Gaps.Prepare(PieceTable.AbsentAtEdges(inode, start, end));
+                Gaps.Prepare(ExtentTable.AbsentAtEdges(inode, start, end));
                 Clear(inode, start, end);
                 break;
             case RecordKind.Entry:
@@ -244,9 +246,9 @@ sealed class VolumeStore
             case RecordKind.Sum when isCheckpoint:
                 SetContent(inode, reader.Sum());
                 break;
-            case RecordKind.Piece:
-                var (from, length, sum, source, isPresent) = reader.Piece(_sources.Count);
-                Pieces.Add(new(inode, from, length, sum, _sources[source]) { IsPresent = isPresent && isCheckpoint });
+            case RecordKind.Extent:
+                var (from, length, sum, source, isPresent) = reader.Extent(_sources.Count);
+                Extents.Add(new(inode, from, length, sum, _sources[source]) { IsPresent = isPresent && isCheckpoint });
                 SetContent(inode, inode.Content + sum);
                 break;
             default:
@@ -263,17 +265,17 @@ sealed class VolumeStore
         return Find(id) ?? (_inodes[id] = new(id));
     }
 
-    /// <summary>An interrupted replay may have changed present pieces, and replaced absent ones.</summary>
+    /// <summary>An interrupted replay may have changed present extents, and replaced absent ones.</summary>
     void Rehash(Inode inode)
     {
         var absent = default(ContentSum);
-        foreach (var piece in Enumerable.Reverse(PieceTable.Overlapping(inode, 0, long.MaxValue)))
+        foreach (var extent in Enumerable.Reverse(ExtentTable.Overlapping(inode, 0, long.MaxValue)))
         {
-            if (piece.IsPresent)
-                Pieces.Remove(piece);
+            if (extent.IsPresent)
+                Extents.Remove(extent);
             else if (Content.Has(inode.Id))
-                Content.PunchHole(inode.Id, piece.From, piece.Length);
-            absent += piece.IsPresent ? default : piece.Sum;
+                Content.PunchHole(inode.Id, extent.From, extent.Length);
+            absent += extent.IsPresent ? default : extent.Sum;
         }
         var scan = new ContentScan(Content, inode, BlockEditor.SizeMax);
         for (var hasMore = Content.Has(inode.Id); hasMore;)
@@ -291,10 +293,10 @@ sealed class VolumeStore
     void ReplayWrite(Inode inode, ref RecordReader reader)
     {
         var (offset, length) = (reader.UpTo(BlockEditor.SizeMax), (int)reader.UpTo(BlockEditor.RangeBytesMax));
-        Gaps.Prepare(PieceTable.Absent(inode, offset, offset + length));
+        Gaps.Prepare(ExtentTable.Absent(inode, offset, offset + length));
         _editor.Load(inode, offset, length);
         reader.Runs(length, _editor.New, 0);
-        foreach (var gap in PieceTable.Absent(inode, offset, offset + length))
+        foreach (var gap in ExtentTable.Absent(inode, offset, offset + length))
             _editor.New[(int)Math.Max(0, gap.From - offset)..(int)Math.Min(length, gap.To - offset)].Clear();
         Commit(inode);
     }
@@ -303,15 +305,15 @@ sealed class VolumeStore
     {
         if (from == 0 && to == BlockEditor.SizeMax)
             Empty(inode);
-        foreach (var piece in PieceTable.Absent(inode, from, to).Except(PieceTable.AbsentAtEdges(inode, from, to)))
+        foreach (var extent in ExtentTable.Absent(inode, from, to).Except(ExtentTable.AbsentAtEdges(inode, from, to)))
         {
-            ScanOf(inode)?.OnChanged(piece.From, default(ContentSum) - piece.Sum);
-            SetContent(inode, inode.Content - piece.Sum);
+            ScanOf(inode)?.OnChanged(extent.From, default(ContentSum) - extent.Sum);
+            SetContent(inode, inode.Content - extent.Sum);
         }
-        Pieces.Remove(inode, from, to);
+        Extents.Remove(inode, from, to);
         while (inode.LocalBlocks > 0 && Content.NextData(inode.Id, from) is { } data && data < to)
         {
-            from = Math.Min(to, data + ContentScan.PieceBytes);
+            from = Math.Min(to, data + ContentScan.StepBytes);
             _editor.Load(inode, data, (int)(from - data));
             _editor.New.Clear();
             Commit(inode);
@@ -320,8 +322,8 @@ sealed class VolumeStore
 
     void Commit(Inode inode)
     {
-        if (inode.Pieces is not null && !_editor.Old.SequenceEqual(_editor.New))
-            Pieces.Remove(inode, _editor.Offset, _editor.Offset + _editor.New.Length, withAbsent: false);
+        if (inode.Extents is not null && !_editor.Old.SequenceEqual(_editor.New))
+            Extents.Remove(inode, _editor.Offset, _editor.Offset + _editor.New.Length, withAbsent: false);
         SetContent(inode, _editor.Commit(ScanOf(inode)));
     }
 
@@ -329,7 +331,7 @@ sealed class VolumeStore
     {
         if (inode.LocalBlocks > 0)
             Content.Delete(inode.Id);
-        Pieces.Remove(inode, 0, long.MaxValue);
+        Extents.Remove(inode, 0, long.MaxValue);
         ScanOf(inode)?.OnEmptied();
         SetContent(inode, default);
     }

@@ -7,7 +7,7 @@ sealed class VolumeTar(VolumeTree tree, string folder)
 {
     readonly string[] _folder = VolumeTree.Split(folder);
 
-    /// <summary>Whether an export has an empty NAME.lost for a file with a damaged piece, instead of failing.
+    /// <summary>Whether an export has an empty NAME.lost for a file with a damaged extent, instead of failing.
     /// </summary>
     public bool IsRescue { get; init; }
 
@@ -60,11 +60,11 @@ sealed class VolumeTar(VolumeTree tree, string folder)
     {
         try
         {
-            foreach (var piece in PieceTable.Absent(inode, 0, long.MaxValue))
-                tree.Store.Pieces.Load(piece);
+            foreach (var extent in ExtentTable.Absent(inode, 0, long.MaxValue))
+                tree.Store.Extents.Load(extent);
             return false;
         }
-        catch (UnreadablePieceException unreadable) when (unreadable.IsDamage)
+        catch (UnreadableExtentException unreadable) when (unreadable.IsDamage)
         {
             return true;
         }

@@ -82,8 +82,8 @@ sealed class VolumeTree(FileOperations files)
 
         int ReadNext()
         {
-            var piece = _buffer.AsSpan(0, (int)Math.Min(_buffer.Length, bytesMax - size));
-            return content.ReadAtLeast(piece, piece.Length, throwOnEndOfStream: false);
+            var part = _buffer.AsSpan(0, (int)Math.Min(_buffer.Length, bytesMax - size));
+            return content.ReadAtLeast(part, part.Length, throwOnEndOfStream: false);
         }
     }
 
@@ -101,21 +101,21 @@ sealed class VolumeTree(FileOperations files)
         });
     }
 
-    /// <summary>Each piece is valid until the next.</summary>
+    /// <summary>Each part is valid until the next.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Read(Inode file)
     {
         for (var offset = 0L; offset < file.Attributes.Size; offset += _buffer.Length)
         {
-            var piece = _buffer.AsMemory(0, (int)Math.Min(_buffer.Length, file.Attributes.Size - offset));
-            Store.Read(file, offset, piece.Span);
-            yield return piece;
+            var part = _buffer.AsMemory(0, (int)Math.Min(_buffer.Length, file.Attributes.Size - offset));
+            Store.Read(file, offset, part.Span);
+            yield return part;
         }
     }
 
     public void CopyTo(Inode file, Stream output)
     {
-        foreach (var piece in Read(file))
-            output.Write(piece.Span);
+        foreach (var part in Read(file))
+            output.Write(part.Span);
     }
 
     /// <summary>Writes beside the file and renames, so that a failure keeps the old one.</summary>

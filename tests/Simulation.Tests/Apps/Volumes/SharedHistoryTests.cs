@@ -41,11 +41,11 @@ public sealed class SharedHistoryTests : IDisposable
         var early = Plan;
         Put("note", [1]);
         var row = Plan.Database.SnapshotOf(ChunkObjects.None);
-        _site.WithTool(App, row.Position.Sequence, (_, pieces) =>
+        _site.WithTool(App, row.Position.Sequence, (_, extents) =>
         {
             var after = _site.Net.Await(() => SnapshotContent.StoreAsync<DatabaseRow>(Store, App, async import =>
             {
-                var stored = await pieces.UploadAsync(Store, App, import);
+                var stored = await extents.UploadAsync(Store, App, import);
                 await Store.ReportDamageAsync(early);
                 return stored;
             }, (import, stored) => DatabaseToolCalls.Compact(new(App, import, stored.Into(row)))));
@@ -56,7 +56,7 @@ public sealed class SharedHistoryTests : IDisposable
     }
 
     [LinuxFact]
-    public void A_restore_takes_changed_pieces_of_a_lost_object_from_the_content_that_it_replaced()
+    public void A_restore_takes_changed_extents_of_a_lost_object_from_the_content_that_it_replaced()
     {
         var (names, key) = ChangeTwoFilesOfOneObject();
         var plan = Plan;
@@ -74,7 +74,7 @@ public sealed class SharedHistoryTests : IDisposable
     }
 
     [LinuxFact]
-    public void Changed_pieces_of_a_lost_object_fail_alone_until_a_copy_stores_them()
+    public void Changed_extents_of_a_lost_object_fail_alone_until_a_copy_stores_them()
     {
         var (names, key) = ChangeTwoFilesOfOneObject();
         Destroy(key);
@@ -99,7 +99,7 @@ public sealed class SharedHistoryTests : IDisposable
         _site.Prune(App);
         var (folder, wasAside) = (Assert.Single(_site.KillStandby(App)).Folder, false);
         _site.OnRequest = request => Task.FromResult(
-            wasAside |= request.Verb == PieceVerb.Apply && new SetAsideContent(folder).Count == 1);
+            wasAside |= request.Verb == ExtentVerb.Apply && new SetAsideContent(folder).Count == 1);
         Put("note", [1]);
 
         _site.Until("the reading", () => wasAside);
@@ -107,7 +107,7 @@ public sealed class SharedHistoryTests : IDisposable
     }
 
     [LinuxFact]
-    public void An_app_starts_although_no_copy_has_the_changed_pieces_of_a_lost_object()
+    public void An_app_starts_although_no_copy_has_the_changed_extents_of_a_lost_object()
     {
         var (names, key) = ChangeTwoFilesOfOneObject();
         var primary = VolumeSite.FileOf(_site.InApp(App, _ => { }));
@@ -192,10 +192,10 @@ public sealed class SharedHistoryTests : IDisposable
     }
 
     [LinuxFact]
-    public void A_stop_drops_only_the_pieces_that_were_read_lately() => WithHead(file =>
+    public void A_stop_drops_only_the_extents_that_were_read_lately() => WithHead(file =>
     {
         var now = _site.World.Nodes[0].System!.Scheduler.Now;
-        _site.Await(() => file.Pieces.SelectAsync(ObjectChoice.All, 0));
+        _site.Await(() => file.Extents.SelectAsync(ObjectChoice.All, 0));
         Read(file, "photo");
         var checkpoint = new VolumeCheckpoint(1, Plan.Database.Head) { Base = new(1, true, 1) };
         Assert.True(_site.Net.Await(() => file.TrySaveAsync(checkpoint)));
@@ -226,7 +226,7 @@ public sealed class SharedHistoryTests : IDisposable
     [LinuxFact]
     public void A_fetch_of_a_missing_object_adopts_the_newest_manifest() => WithHead(file =>
     {
-        var (plan, upkeep) = (Plan, PieceUpkeep.For(file, Store)!);
+        var (plan, upkeep) = (Plan, ExtentUpkeep.For(file, Store)!);
         _site.Await(() => upkeep.OnRestoredAsync(Store, plan));
         Destroy(_key);
         _site.Await(() => Store.ReportDamageAsync(plan));

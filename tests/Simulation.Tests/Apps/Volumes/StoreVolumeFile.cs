@@ -7,8 +7,8 @@ using QuilActors.Sandbox.Volumes;
 
 namespace QuilActors.Simulation.Tests.Apps;
 
-/// <summary>The helper's own store, checkpoints and pieces, in a real folder, but without a process or a mount. Where a
-/// helper waits for an object, this fetches it in virtual time and repeats the operation.</summary>
+/// <summary>The helper's own store, checkpoints and extents, in a real folder, but without a process or a mount. Where
+/// a helper waits for an object, this fetches it in virtual time and repeats the operation.</summary>
 sealed class StoreVolumeFile : IVolumeFile, IPageWriter
 {
     static readonly TimeSpan CallTime = TimeSpan.FromMilliseconds(5);
@@ -24,17 +24,17 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
         (Folder, _system) = (Directory.CreateDirectory(folder).FullName, system);
         _copy = new(folder, isLogged) { Fetch = Fetch, Now = () => system.Scheduler.MonotonicClock.Ticks };
         _server = new(_copy, new());
-        Pieces = new PieceClient(CallAsync, () => _copy.Usage, () => system.Scheduler.Now);
+        Extents = new ExtentClient(CallAsync, () => _copy.Usage, () => system.Scheduler.Now);
     }
 
-    /// <summary>Runs before each call to the pieces.</summary>
-    public Func<PieceRequest, Task>? OnRequest { get; init; }
+    /// <summary>Runs before each call to the extents.</summary>
+    public Func<ExtentRequest, Task>? OnRequest { get; init; }
 
     public bool IsClosed { get; private set; }
 
     public string Folder { get; }
 
-    public IVolumePieces Pieces { get; }
+    public IVolumeExtents Extents { get; }
 
     public VolumeState State => _copy.Settle();
 
@@ -52,7 +52,7 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
     {
         get
         {
-            _copy.Shares = Pieces.Source is not null;
+            _copy.Shares = Extents.Source is not null;
             return IsClosed ? throw DatabaseException.Unavailable("its helper has ended") : _copy;
         }
     }
@@ -64,7 +64,7 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
         {
             try
             {
-                _fetched[key] = ObjectWrites.Decode(_codec, (await Pieces.Source!(key)).Span, isKept: true);
+                _fetched[key] = ObjectWrites.Decode(_codec, (await Extents.Source!(key)).Span, isKept: true);
             }
             catch (DatabaseException)
             {
@@ -150,7 +150,7 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
             _fetched.Clear();
             return null;
         }
-        catch (UnreadablePieceException absent)
+        catch (UnreadableExtentException absent)
         {
             if (!absent.IsDamage)
                 return absent.Key;
@@ -160,14 +160,15 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
     }
 
     ObjectWrites Fetch(string key)
-        => _fetched.GetValueOrDefault(key) ?? throw new UnreadablePieceException(key, _fetched.ContainsKey(key));
+        => _fetched.GetValueOrDefault(key) ?? throw new UnreadableExtentException(key, _fetched.ContainsKey(key));
 
     async Task<(VolumeReply, byte[])> CallAsync(byte[] request, ReadOnlyMemory<byte> chunk)
     {
         byte[] body = [.. request, .. chunk.Span];
         await _system.Delay(CallTime);
-        await (OnRequest?.Invoke(VolumeJson.Decode<PieceRequest>(request)) ?? Task.CompletedTask);
-        var header = new VolumeRequest(VolumeVerb.Pieces, 0, null) { HeadBytes = request.Length, Shares = Copy.Shares };
+        await (OnRequest?.Invoke(VolumeJson.Decode<ExtentRequest>(request)) ?? Task.CompletedTask);
+        var header = new VolumeRequest(VolumeVerb.Extents, 0, null) { HeadBytes = request.Length };
+        header = header with { Shares = Copy.Shares };
         var (reply, result) = _server.Answer(header, body);
         return reply.IsRefused && VolumeJson.Decode<VolumeRefusal>(result.Span) is var refusal
             ? throw new Refusal(refusal.Code, refusal.Message) : (reply, result.ToArray());
@@ -188,7 +189,7 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
 /// <summary>The copies of one life of a node.</summary>
 /// <param name="open">Those of all nodes, by folder.</param>
 sealed class StoreVolumeFiles(
-    string root, ActorSystem system, Dictionary<string, StoreVolumeFile> open, Func<PieceRequest, Task> onRequest)
+    string root, ActorSystem system, Dictionary<string, StoreVolumeFile> open, Func<ExtentRequest, Task> onRequest)
     : IVolumeFiles
 {
     public Task<string?> FindProblemAsync(CancellationToken cancel) => Task.FromResult<string?>(null);

@@ -108,7 +108,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         {
             var (name, choice) = ($"f{_random.Next(4)}", _random.Next(8));
             var size = Now.GetValueOrDefault(name, []).Length;
-            var offset = Pick([0, size, size, _random.Next(size), Piece.BytesMax - _random.Next(ObjectBytes)]);
+            var offset = Pick([0, size, size, _random.Next(size), Extent.BytesMax - _random.Next(ObjectBytes)]);
             if (choice == 0)
                 Delete(name);
             else if (choice == 1)
@@ -216,7 +216,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
     void Restore()
     {
         var (at, head, undone) = (Pick(Retained(_app)), Head, Now);
-        site.WithTool(_app, at, (_, pieces) => site.Replace(_app, pieces));
+        site.WithTool(_app, at, (_, extents) => site.Replace(_app, extents));
         _history[_app][Head] = _history[_app][at];
         if (_random.Next(2) == 0)
         {
@@ -236,10 +236,10 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         site.Prune(_app);
     }
 
-    void Reload(Action<VolumeTree> change) => site.WithTool(_app, Head, (file, pieces) =>
+    void Reload(Action<VolumeTree> change) => site.WithTool(_app, Head, (file, extents) =>
     {
         site.Await(() => file.UseAsync(change));
-        site.Replace(_app, pieces);
+        site.Replace(_app, extents);
     });
 
     void OpenDeletedFile()
@@ -257,12 +257,12 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
     void SlowTool()
     {
         AddVictim();
-        site.WithTool(_app, Head, hasLease: false, use: (_, pieces) =>
+        site.WithTool(_app, Head, hasLease: false, use: (_, extents) =>
         {
             var then = Now;
             Delete(Victim);
             site.Prune(_app);
-            if (Record.Exception(() => site.Replace(_app, pieces)) is not Refusal { Code: AppCalls.Conflict })
+            if (Record.Exception(() => site.Replace(_app, extents)) is not Refusal { Code: AppCalls.Conflict })
                 _history[_app][Head] = then;
         });
     }
@@ -331,7 +331,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         AwaitRepair(key);
     }
 
-    /// <summary>The log changes a piece whose object is lost. A replay loses only that, and a copy has it.</summary>
+    /// <summary>The log changes an extent whose object is lost. A replay loses only that, and a copy has it.</summary>
     void LostUnderChanges()
     {
         var key = AddVictim();
@@ -386,7 +386,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
 
     void Destroy(string key) => site.Await(() => site.Store.DeleteAsync([key]));
 
-    /// <summary>Leaves valid records with another byte, which only the piece's sum reveals.</summary>
+    /// <summary>Leaves valid records with another byte, which only the extent's sum reveals.</summary>
     void Spoil(string key)
     {
         var records = new RecordChunk().Decode(site.Net.Await(() => site.Store.FetchAsync(key)).Span).ToArray();

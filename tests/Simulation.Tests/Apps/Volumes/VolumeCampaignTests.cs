@@ -26,7 +26,7 @@ public sealed class VolumeCampaignTests
 
     [LinuxTheory]
     [InlineData(17)]
-    public void A_standby_that_is_killed_before_its_first_checkpoint_with_pieces_keeps_its_content(int seed)
+    public void A_standby_that_is_killed_before_its_first_checkpoint_with_extents_keeps_its_content(int seed)
         => Shared_objects_outlive_their_users_and_no_longer(seed);
 
     sealed class LinuxTheoryAttribute : TheoryAttribute

@@ -39,8 +39,8 @@ sealed class VolumeSite : IDisposable
 
     public World World => Net.World;
 
-    /// <summary>Runs before each call to the pieces of a node's copy.</summary>
-    public Func<PieceRequest, Task>? OnRequest { get; set; }
+    /// <summary>Runs before each call to the extents of a node's copy.</summary>
+    public Func<ExtentRequest, Task>? OnRequest { get; set; }
 
     public string Timeline => string.Join('\n', _timeline.TakeLast(40));
 
@@ -84,29 +84,31 @@ sealed class VolumeSite : IDisposable
     public IReadOnlyList<AppObjectInfo> Objects(string prefix) => Net.Await(() => Store.ListAsync(prefix, ""));
 
     /// <summary>Restores a position without any working copy.</summary>
-    public void WithTool(string app, long sequence, Action<StoreVolumeFile, TemporaryPieces> use, bool hasLease = true)
+    public void WithTool(string app, long sequence, Action<StoreVolumeFile, TemporaryExtents> use, bool hasLease = true)
     {
         var read = new HistoryRead(app, $"tool{++_tools}", From: 0);
         using var file = new StoreVolumeFile($"{_root}/{read.Reader}", isLogged: false, Via.System!);
         if (hasLease)
             Await(() => Store.RunAsync(DatabaseToolCalls.SetRead(read)));
-        var (pieces, plan) = (new TemporaryPieces(file) { RepackBytes = 1 << 20 }, Locate(app, sequence));
-        Await(() => pieces.RestoreAsync(Store, plan, sequence));
-        use(file, pieces);
+        var (extents, plan) = (new TemporaryExtents(file) { RepackBytes = 1 << 20 }, Locate(app, sequence));
+        Await(() => extents.RestoreAsync(Store, plan, sequence));
+        use(file, extents);
         if (hasLease)
             Await(() => Store.RunAsync(DatabaseToolCalls.SetRead(read with { From = null })));
         FileTree.Delete(file.Folder);
     }
 
-    public void Replace(string app, TemporaryPieces pieces) => Await(() => SnapshotContent.StoreAsync<DatabaseReplaced>(
-        Store, app, import => pieces.UploadAsync(Store, app, import), (import, stored)
-            => DatabaseToolCalls.Replace(new(app, import, stored.Image, stored.Objects) { Shared = stored.Shared })));
+    public void Replace(string app, TemporaryExtents extents)
+        => Await(() => SnapshotContent.StoreAsync<DatabaseReplaced>(
+            Store, app, import => extents.UploadAsync(Store, app, import), (import, stored)
+                => DatabaseToolCalls.Replace(
+                    new(app, import, stored.Image, stored.Objects) { Shared = stored.Shared })));
 
     public void Compact(string app, SnapshotRow? link = null)
     {
         var row = link ?? Locate(app).Database.SnapshotOf(ChunkObjects.None);
-        WithTool(app, row.Position.Sequence, (_, pieces) => Await(() => SnapshotContent.StoreAsync<DatabaseRow>(
-            Store, app, import => pieces.UploadAsync(Store, app, import),
+        WithTool(app, row.Position.Sequence, (_, extents) => Await(() => SnapshotContent.StoreAsync<DatabaseRow>(
+            Store, app, import => extents.UploadAsync(Store, app, import),
             (import, stored) => DatabaseToolCalls.Compact(new(app, import, stored.Into(row))))));
     }
 

@@ -12,7 +12,7 @@ interface IVolumeFile : IDatabaseFile
     VolumeState State { get; }
 
     /// <summary>Null for a copy that always has all of its content.</summary>
-    IVolumePieces? Pieces => null;
+    IVolumeExtents? Extents => null;
 
     /// <summary>Beyond this, writes fail with <c>ENOSPC</c>. It takes effect with the next call.</summary>
     long BytesMax { get; set; }
@@ -112,8 +112,8 @@ readonly record struct VolumeState(long Bytes, long Files, ulong Checksum)
 /// <param name="LogId">The <see cref="DatabaseRow.Id"/> that the position belongs to.</param>
 sealed record VolumeCheckpoint(long LogId, DatabasePosition Position)
 {
-    /// <summary>Null if the copy has no pieces.</summary>
-    public PieceBase? Base { get; init; }
+    /// <summary>Null if the copy has no extents.</summary>
+    public ExtentBase? Base { get; init; }
 }
 
 /// <param name="Prefix">Put before a command, it runs that where the volume is mounted.</param>

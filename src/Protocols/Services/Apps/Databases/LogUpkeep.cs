@@ -29,7 +29,7 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
     public long SpareBytes { get; set; } = long.MaxValue;
 
     /// <summary>Set if the next snapshot will share objects, and store only the dirty content.</summary>
-    public PieceUsage? Pieces { get; set; }
+    public ExtentUsage? Extents { get; set; }
 
     public SnapshotRow Snapshot => _snapshot;
 
@@ -70,18 +70,18 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
     /// <param name="agreedTime">In milliseconds since 1970; null while it is unknown.</param>
     public bool IsSnapshotDue(DatabaseRow database, TimeSpan now, long? agreedTime)
     {
-        var ageMax = _snapshot.Shared?.LostFiles is null || Pieces?.HasLoss == true
+        var ageMax = _snapshot.Shared?.LostFiles is null || Extents?.HasLoss == true
             ? DatabaseLimits.SnapshotAge : LostRecheck;
         var age = agreedTime - Math.Max(_snapshot.StoredAt, _snapshot.Position.Time);
         return !IsStoringSnapshot && now >= _snapshotAllowed && database.Head.Sequence > _snapshot.Position.Sequence
-            && ((Pieces is { } pieces ? IsLogLong(database, pieces) : IsLogLong(database)) || IsDamaged(database)
+            && ((Extents is { } extents ? IsLogLong(database, extents) : IsLogLong(database)) || IsDamaged(database)
                 || age > ageMax.TotalMilliseconds || _snapshotProblem is not null);
     }
 
     /// <summary>Whether a snapshot needs a new position although nothing has changed: the log is damaged, the last
     /// snapshot is large and has no manifest, or another copy may have the files that it has lost.</summary>
     public bool NeedsPosition(DatabaseRow database) => database.DamagedUpTo >= database.Head.Sequence
-        || (Pieces is not null && database.Head.Sequence == _snapshot.Position.Sequence
+        || (Extents is not null && database.Head.Sequence == _snapshot.Position.Sequence
             && (UnsharedBytes > DatabaseLimits.ReplayCostMin || _snapshot.Shared?.LostFiles is not null));
 
     /// <summary>How much a snapshot stores again, to free objects that are mostly unused.</summary>
@@ -91,7 +91,7 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
     /// <summary>The size of the next snapshot. Compressed, it is hardly larger than the last one with its log.
     /// </summary>
     public long EstimateSnapshot(DatabaseRow database) => Math.Min(
-        (Pieces?.DirtyBytes + Pieces?.ManifestBytes)
+        (Extents?.DirtyBytes + Extents?.ManifestBytes)
             ?? (database.Head.Image.Bytes + (database.Head.Image.Files * NameBytes)),
         StoredBytes(database) ?? long.MaxValue);
 
@@ -132,12 +132,12 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
 
     /// <summary>Deleted content counts like log, since only a snapshot lets it expire. Dirty content cannot be evicted,
     /// so it is stored while that still fits.</summary>
-    bool IsLogLong(DatabaseRow database, PieceUsage pieces)
+    bool IsLogLong(DatabaseRow database, ExtentUsage extents)
     {
         var deleted = Math.Max(0, _snapshot.Position.Image.Bytes - database.Head.Image.Bytes);
         var cost = database.ReplayCost - _snapshot.ReplayCost + Math.Max(UnsharedBytes, deleted);
-        var manifests = Math.Clamp(SpareBytes / 2, 2 * pieces.ManifestBytes, ManifestFactor * pieces.ManifestBytes);
-        return cost > CostMin + manifests + (pieces.DirtyBytes / 4 * (SpareBytes < 3 * pieces.DirtyBytes ? 1 : 5));
+        var manifests = Math.Clamp(SpareBytes / 2, 2 * extents.ManifestBytes, ManifestFactor * extents.ManifestBytes);
+        return cost > CostMin + manifests + (extents.DirtyBytes / 4 * (SpareBytes < 3 * extents.DirtyBytes ? 1 : 5));
     }
 
     /// <summary>Of the last snapshot and its log. Null for a link or a new branch, which do not count what they share.

@@ -1,31 +1,31 @@
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>The pieces of a copy of a volume: ranges of files whose content also lies in an object of the history, and
+/// <summary>The extents of a copy of a volume: ranges of files whose content also lies in an object of the history, and
 /// may therefore be absent from the disk. All other content is dirty. The app may run during every call.</summary>
-interface IVolumePieces
+interface IVolumeExtents
 {
     /// <summary>As of the last call to the copy.</summary>
-    PieceUsage Usage { get; }
+    ExtentUsage Usage { get; }
 
-    /// <summary>Reads an object for an absent piece. It is null until snapshots may share objects.</summary>
+    /// <summary>Reads an object for an absent extent. It is null until snapshots may share objects.</summary>
     Func<string, Task<ReadOnlyMemory<byte>>>? Source { get; set; }
 
-    /// <summary>Makes pieces of the dirty content that this object has too.</summary>
+    /// <summary>Makes extents of the dirty content that this object has too.</summary>
     /// <param name="sequence">That of its batch or snapshot.</param>
     Task IndexAsync(string key, long sequence, ReadOnlyMemory<byte> chunk);
 
-    /// <summary>Takes over those pieces of a manifest that match the content.</summary>
+    /// <summary>Takes over those extents of a manifest that match the content.</summary>
     /// <param name="from">Zero, or the previous result for this chunk.</param>
     /// <returns>Where to continue; null at the end of the chunk.</returns>
     Task<int?> AdoptAsync(ReadOnlyMemory<byte> chunk, bool isFirst, int from);
 
     Task<List<SelectedObject>> SelectAsync(ObjectChoice choice, long bound);
 
-    /// <summary>Checks an object's pieces against it, and then acts on them. If it is damaged, those that are present
+    /// <summary>Checks an object's extents against it, and then acts on them. If it is damaged, those that are present
     /// become dirty instead.</summary>
     /// <param name="chunk">Empty if it cannot be read.</param>
     /// <returns>False if a file then still depends on a damaged object.</returns>
-    Task<bool> ApplyAsync(PieceAction action, string key, ReadOnlyMemory<byte> chunk);
+    Task<bool> ApplyAsync(ExtentAction action, string key, ReadOnlyMemory<byte> chunk);
 
     /// <summary>Deletes the content that restores have replaced. The history must have been read since.</summary>
     /// <param name="keepsDamaged">Spares the files for which a damaged object was met.</param>
@@ -58,7 +58,7 @@ enum ObjectChoice
     /// <summary>Less than half in use, up to the given bytes of content.</summary>
     Sparse,
 
-    /// <summary>The least recently used, until their present pieces have the given bytes.</summary>
+    /// <summary>The least recently used, until their present extents have the given bytes.</summary>
     Cold,
 
     /// <summary>Not yet read, and with files that a restore has set aside; up to the given bytes.</summary>
@@ -68,7 +68,7 @@ enum ObjectChoice
     Unverified,
 }
 
-enum PieceAction
+enum ExtentAction
 {
     Check,
     Evict,
@@ -79,13 +79,13 @@ enum PieceAction
 
 readonly record struct SelectedObject(string Key, long AbsentBytes);
 
-/// <param name="CachedBytes">Of the pieces that are present.</param>
+/// <param name="CachedBytes">Of the extents that are present.</param>
 /// <param name="ManifestBytes">An estimate of its stored size.</param>
 /// <param name="Damaged">How many objects the copy has found damaged so far.</param>
 /// <param name="CanRepair">Whether it has content that the manifest it adopted last has lost.</param>
-readonly record struct PieceUsage(long DirtyBytes, long CachedBytes, long ManifestBytes, int Damaged, bool CanRepair)
+readonly record struct ExtentUsage(long DirtyBytes, long CachedBytes, long ManifestBytes, int Damaged, bool CanRepair)
 {
-    /// <summary>How many restores have left content that awaits <see cref="IVolumePieces.DropSetAsideAsync"/>.
+    /// <summary>How many restores have left content that awaits <see cref="IVolumeExtents.DropSetAsideAsync"/>.
     /// </summary>
     public int SetAsideCopies { get; init; }
 
@@ -96,8 +96,8 @@ readonly record struct PieceUsage(long DirtyBytes, long CachedBytes, long Manife
     public bool HasGaps { get; init; }
 }
 
-/// <summary>The snapshot on which a copy's pieces depend: their objects exist as long as it is retained.</summary>
+/// <summary>The snapshot on which a copy's extents depend: their objects exist as long as it is retained.</summary>
 /// <param name="IsAdopted">Whether the copy has compared its content with the manifest.</param>
-/// <param name="IndexedTo">The last batch in which the copy has looked for pieces.</param>
+/// <param name="IndexedTo">The last batch in which the copy has looked for extents.</param>
 /// <param name="IndexedObjects">Likewise for the objects of a snapshot without a manifest.</param>
-sealed record PieceBase(long Snapshot, bool IsAdopted, long IndexedTo, int IndexedObjects = 0);
+sealed record ExtentBase(long Snapshot, bool IsAdopted, long IndexedTo, int IndexedObjects = 0);

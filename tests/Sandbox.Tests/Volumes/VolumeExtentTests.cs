@@ -3,7 +3,7 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Sandbox.Tests;
 
-public sealed class VolumePieceTests : IDisposable
+public sealed class VolumeExtentTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("quil-volume-").FullName;
     readonly Dictionary<string, ObjectWrites> _objects = [];
@@ -12,7 +12,7 @@ public sealed class VolumePieceTests : IDisposable
     readonly RecordChunk _codec = new();
     readonly Random _random = new(1);
 
-    public VolumePieceTests() => _primary.Store.Pieces.Fetch = key => _objects[key];
+    public VolumeExtentTests() => _primary.Store.Extents.Fetch = key => _objects[key];
 
     public void Dispose() => FileTree.Delete(_folder);
 
@@ -25,12 +25,12 @@ public sealed class VolumePieceTests : IDisposable
             Change(15);
             var (start, restored) = (_log.Count, new MemoryVolume());
             var manifest = Snapshot(() => Change(_random.Next(8) / 6));
-            restored.Store.Pieces.Fetch = key => _objects[key];
-            restored.Store.Pieces.ShouldCache = _ => _random.Next(2) == 0;
+            restored.Store.Extents.Fetch = key => _objects[key];
+            restored.Store.Extents.ShouldCache = _ => _random.Next(2) == 0;
 
             restored.Store.Replay([.. manifest, .. _log[start..].SelectMany(records => records)]);
 
-            absent += Math.Min(restored.Store.Pieces.AbsentBlocks, _primary.Store.Pieces.AbsentBlocks);
+            absent += Math.Min(restored.Store.Extents.AbsentBlocks, _primary.Store.Extents.AbsentBlocks);
             Assert.Equal(_model.Store.Settle(), restored.Store.Settle());
             Assert.Equal(MemoryVolume.Describe(_model.Tree), MemoryVolume.Describe(restored.Tree));
         }
@@ -39,7 +39,7 @@ public sealed class VolumePieceTests : IDisposable
     }
 
     [LinuxFact]
-    public void A_killed_standby_with_pieces_resumes_with_the_right_content_or_not_at_all()
+    public void A_killed_standby_with_extents_resumes_with_the_right_content_or_not_at_all()
     {
         var resumed = 0;
         for (var kill = 0; kill < Tier.Count(fast: 10, all: 20, soak: 100); kill++)
@@ -47,8 +47,8 @@ public sealed class VolumePieceTests : IDisposable
             Change(10);
             var (standby, start) = (Open(), _log.Count);
             standby.Replay(Snapshot(() => { }));
-            standby.Store.Pieces.ShouldCache = _ => false;
-            standby.Store.Pieces.MakePresent([.. PiecesOf(standby.Store).Where(_ => _random.Next(4) > 0)]);
+            standby.Store.Extents.ShouldCache = _ => false;
+            standby.Store.Extents.MakePresent([.. ExtentsOf(standby.Store).Where(_ => _random.Next(4) > 0)]);
             Assert.True(standby.TrySave(new(7, new(1, 2, standby.Settle().ToImage())) { Base = new(1, true, 1) }));
             Change(10);
             standby.Replay(_log[start]);
@@ -57,7 +57,7 @@ public sealed class VolumePieceTests : IDisposable
                 continue;
             resumed++;
             standby.Replay(_log[start]);
-            PiecesOf(standby.Store).FindAll(one => one.IsPresent).ForEach(standby.Store.Pieces.Evict);
+            ExtentsOf(standby.Store).FindAll(one => one.IsPresent).ForEach(standby.Store.Extents.Evict);
             Assert.Equal(_model.Store.Settle(), standby.Settle());
             Assert.Equal(MemoryVolume.Describe(_model.Tree), MemoryVolume.Describe(new(standby.Files)));
         }
@@ -69,10 +69,10 @@ public sealed class VolumePieceTests : IDisposable
     [Fact]
     public void The_records_of_a_manifest_keep_their_bytes()
     {
-        var (writer, source) = (new RecordWriter(), new PieceObject("k", 3) { Bytes = (4, 5), IsLost = true });
+        var (writer, source) = (new RecordWriter(), new ExtentObject("k", 3) { Bytes = (4, 5), IsLost = true });
 
         writer.Source(0, source);
-        writer.Piece(new(new(2), 8_192, 4_096, new(1, 300), source), 0, isPresent: false);
+        writer.Extent(new(new(2), 8_192, 4_096, new(1, 300), source), 0, isPresent: false);
 
         Assert.Equal("0800016B0304050100" + "0902020101AC020000", Convert.ToHexString(writer.Written));
     }
@@ -92,9 +92,10 @@ public sealed class VolumePieceTests : IDisposable
         Assert.Equal(RoundWindow.BytesMax, window.Bytes);
     }
 
-    static List<Piece> PiecesOf(VolumeStore store) => [.. store.Pieces.Objects.Values.SelectMany(one => one.Pieces)];
+    static List<Extent> ExtentsOf(VolumeStore store)
+        => [.. store.Extents.Objects.Values.SelectMany(one => one.Extents)];
 
-    /// <summary>Makes a batch, indexes it, and evicts some pieces.</summary>
+    /// <summary>Makes a batch, indexes it, and evicts some extents.</summary>
     void Change(int steps)
     {
         if (steps == 0)
@@ -103,11 +104,11 @@ public sealed class VolumePieceTests : IDisposable
             _primary.ChangeRandomly(_random);
         _log.Add(_primary.TakeBatch().Records);
         _model.Store.Replay(_log[^1]);
-        var (source, matcher) = (new PieceObject($"batch{_log.Count}", _log.Count), new PieceMatcher(_primary.Store));
+        var (source, matcher) = (new ExtentObject($"batch{_log.Count}", _log.Count), new ExtentMatcher(_primary.Store));
         foreach (var (inode, from, length) in _log[^1] is [] ? [] : Store(source.Key, _log[^1]).Ranges())
             matcher.Index(source, _objects[source.Key], inode, from, length);
-        PiecesOf(_primary.Store).FindAll(one => one.IsPresent && _random.Next(3) == 0)
-            .ForEach(_primary.Store.Pieces.Evict);
+        ExtentsOf(_primary.Store).FindAll(one => one.IsPresent && _random.Next(3) == 0)
+            .ForEach(_primary.Store.Extents.Evict);
     }
 
     ObjectWrites Store(string key, ReadOnlySpan<byte> records)

@@ -1,7 +1,7 @@
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>A fuzzy snapshot like <see cref="VolumeSnapshot"/>, which copies only the dirty content. Its manifest has
-/// the objects, and then the names, attributes and pieces.</summary>
+/// the objects, and then the names, attributes and extents.</summary>
 /// <param name="manifest">Keeps the latter until all objects are known.</param>
 sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
 {
@@ -9,19 +9,19 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
 
     /// <summary>The log assigns whatever is added later, so a bulk write is not stored twice.</summary>
     readonly (Inode Inode, long Size)[] _inodes = [.. store.Inodes.Select(static one => (one, one.Attributes.Size))];
-    readonly OrderedDictionary<string, PieceObject> _objects = [];
+    readonly OrderedDictionary<string, ExtentObject> _objects = [];
     readonly HashSet<Inode> _lost = [];
-    PieceObject? _open;
+    ExtentObject? _open;
     int _closed;
 
     /// <summary>The records of the next new object.</summary>
     public RecordWriter Data { get; } = new();
 
-    /// <summary>Each step adds at most one piece.</summary>
+    /// <summary>Each step adds at most one extent.</summary>
     /// <exception cref="IOException">The local content does not match its checksum.</exception>
     public IEnumerable<UpcomingRead?> Steps(string dataPrefix)
     {
-        var (keys, buffer) = (new ChunkObjects(dataPrefix, 0, 0), new byte[Piece.BytesMax]);
+        var (keys, buffer) = (new ChunkObjects(dataPrefix, 0, 0), new byte[Extent.BytesMax]);
         VolumeSnapshot.WriteLastId(store, manifest.Next());
         foreach (var (inode, size) in _inodes.Where(static one => !one.Inode.IsOrphan))
         {
@@ -30,10 +30,10 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
             var scan = store.Scan = new(store.Content, inode, inode.Attributes.Size);
             while (HasContent(inode) && scan.NextBytes > 0)
             {
-                var isDirty = PieceTable.Next(inode, scan.Position)?.From != scan.Position;
+                var isDirty = ExtentTable.Next(inode, scan.Position)?.From != scan.Position;
                 yield return isDirty ? new(inode.Id, scan.Position, scan.NextBytes) : null;
-                if (HasContent(inode) && ReadNext(scan, size, keys, buffer) is { } piece)
-                    Add(piece);
+                if (HasContent(inode) && ReadNext(scan, size, keys, buffer) is { } extent)
+                    Add(extent);
             }
             store.Scan = null;
             if (HasContent(inode))
@@ -81,9 +81,9 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
         return names is [] ? null : string.Join(", ", names) + (_lost.Count > 0 ? $" and {_lost.Count} more" : "");
     }
 
-    Piece? ReadNext(ContentScan scan, long size, ChunkObjects keys, byte[] buffer)
+    Extent? ReadNext(ContentScan scan, long size, ChunkObjects keys, byte[] buffer)
     {
-        var next = PieceTable.Next(scan.Inode, scan.Position);
+        var next = ExtentTable.Next(scan.Inode, scan.Position);
         if (next?.From == scan.Position)
         {
             scan.Skip(next);
@@ -96,15 +96,15 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
             return null;
         Data.Bytes(scan.Inode.Id, from, VolumeSnapshot.Zeros, blocks);
         // It is read back before the manifest counts.
-        _open ??= new(keys.KeyOf(_closed), sequence: 0) { VerifiedAt = store.Pieces.Now };
+        _open ??= new(keys.KeyOf(_closed), sequence: 0) { VerifiedAt = store.Extents.Now };
         return new(scan.Inode, from, blocks.Length, sum, _open);
     }
 
-    void Add(Piece piece)
+    void Add(Extent extent)
     {
-        _objects.TryAdd(piece.Source.Key, piece.Source, out var number);
-        manifest.Next().Piece(piece, number, isPresent: false);
-        if (piece.Source.IsLost)
-            _lost.Add(piece.Inode);
+        _objects.TryAdd(extent.Source.Key, extent.Source, out var number);
+        manifest.Next().Extent(extent, number, isPresent: false);
+        if (extent.Source.IsLost)
+            _lost.Add(extent.Inode);
     }
 }

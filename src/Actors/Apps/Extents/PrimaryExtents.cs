@@ -4,10 +4,10 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>The work on a primary's pieces beside its rounds, in one pass at a time: it follows new snapshots, indexes
-/// the log, evicts, and begins the next snapshot. Its <see cref="HistoryRead"/> keeps the objects of absent pieces.
+/// <summary>The work on a primary's extents beside its rounds, in one pass at a time: it follows new snapshots, indexes
+/// the log, evicts, and begins the next snapshot. Its <see cref="HistoryRead"/> keeps the objects of absent extents.
 /// </summary>
-sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLease lease)
+sealed class PrimaryExtents(ExtentUpkeep upkeep, DatabasePorts ports, DatabaseLease lease)
 {
     const string Reader = "primary";
 
@@ -36,10 +36,10 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
 
     public bool IsStale => upkeep.IsStale;
 
-    /// <summary>The usage if the log that is not yet indexed turns out to be all pieces.</summary>
-    public PieceUsage Estimate(DatabaseRow log, SnapshotRow newest)
+    /// <summary>The usage if the log that is not yet indexed turns out to be all extents.</summary>
+    public ExtentUsage Estimate(DatabaseRow log, SnapshotRow newest)
     {
-        var (usage, whole) = (upkeep.Pieces.Usage, newest.Shared is null && _indexedCost == 0);
+        var (usage, whole) = (upkeep.Extents.Usage, newest.Shared is null && _indexedCost == 0);
         usage = usage with { HasLoss = _hasLoss };
         return usage with { DirtyBytes = whole ? 0 : Math.Max(0, usage.DirtyBytes - BacklogOf(log, newest)) };
     }
@@ -59,7 +59,7 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
     {
         if (_isRunning || now < _allowed)
             return false;
-        var isShort = now >= _measureAt && ports.ExcessCache(upkeep.Pieces.Usage, _hasNewObjects) > 0;
+        var isShort = now >= _measureAt && ports.ExcessCache(upkeep.Extents.Usage, _hasNewObjects) > 0;
         _measureAt = now >= _measureAt ? now + Pause : _measureAt;
         _isRunning = isShort || newest != _followed || upkeep.HasNewDamage
             || (upkeep.IsVerificationDue(now) && now >= _quietFrom) || (wantsSnapshot
@@ -110,7 +110,7 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
         var upload = nextRound is null ? null : await ManifestUpload.BeginAsync(upkeep);
         // All that the snapshot covers is then in the log, and can be shared.
         log = nextRound is null ? log : await nextRound();
-        if (upload is not null || ports.ExcessCache(upkeep.Pieces.Usage, countsDirty: true) > 0)
+        if (upload is not null || ports.ExcessCache(upkeep.Extents.Usage, countsDirty: true) > 0)
         {
             await upkeep.IndexAsync(store, plan, log.Head.Sequence);
             _indexedCost = Math.Max(1, log.ReplayCost);
@@ -119,7 +119,7 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
         if (plan.Snapshot.Shared?.LostFiles is not null && upkeep.IsVerificationDue(store.Now))
         {
             _hasLoss = await upkeep.CheckAsync(store, ObjectChoice.Lost) == 0
-                && await upkeep.Pieces.SelectAsync(ObjectChoice.Lost, 0) is not [];
+                && await upkeep.Extents.SelectAsync(ObjectChoice.Lost, 0) is not [];
         }
         await upkeep.VerifyIfDueAsync(store, plan, ports.DeletesVolumesAtStop);
         // A running repair may already have passed the object.
@@ -131,5 +131,5 @@ sealed class PrimaryPieces(PieceUpkeep upkeep, DatabasePorts ports, DatabaseLeas
     long BacklogOf(DatabaseRow log, SnapshotRow newest) => log.ReplayCost - Math.Max(_indexedCost, newest.ReplayCost);
 
     Task EvictAsync(DatabaseStore store)
-        => upkeep.EvictAsync(store, Math.Min(EvictedMax, ports.ExcessCache(upkeep.Pieces.Usage, countsDirty: false)));
+        => upkeep.EvictAsync(store, Math.Min(EvictedMax, ports.ExcessCache(upkeep.Extents.Usage, countsDirty: false)));
 }

@@ -1,8 +1,8 @@
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>An object of the history that holds pieces.</summary>
+/// <summary>An object of the history that holds extents.</summary>
 /// <param name="sequence">That of its batch. For an object of a snapshot, it is not above that one's.</param>
-sealed class PieceObject(string key, long sequence)
+sealed class ExtentObject(string key, long sequence)
 {
     /// <summary>A stopping node trusts a reading for the second time, so a running one repeats it after the first.
     /// </summary>
@@ -27,19 +27,19 @@ sealed class PieceObject(string key, long sequence)
     /// <summary>Orders the objects by their last use.</summary>
     public long Used { get; set; }
 
-    public HashSet<Piece> Pieces { get; } = [];
+    public HashSet<Extent> Extents { get; } = [];
 
     /// <summary>A clock may have been ahead.</summary>
     public bool WasVerifiedWithin(TimeSpan age, long now) => !IsLost && Math.Abs(now - VerifiedAt) < age.TotalSeconds;
 
     public long BytesOf(bool arePresent)
-        => Pieces.Where(one => one.IsPresent == arePresent).Sum(static one => one.Sum.Blocks) * VolumeState.BlockBytes;
+        => Extents.Where(one => one.IsPresent == arePresent).Sum(static one => one.Sum.Blocks) * VolumeState.BlockBytes;
 }
 
 /// <summary>Whole blocks of a file, which result from applying an object's writes to zeros.</summary>
-sealed class Piece(Inode inode, long from, int length, ContentSum sum, PieceObject source)
+sealed class Extent(Inode inode, long from, int length, ContentSum sum, ExtentObject source)
 {
-    /// <summary>No piece crosses a multiple of this, which bounds what one write makes dirty.</summary>
+    /// <summary>No extent crosses a multiple of this, which bounds what one write makes dirty.</summary>
     public const int BytesMax = BlockEditor.RangeBytesMax;
 
     public Inode Inode => inode;
@@ -52,7 +52,7 @@ sealed class Piece(Inode inode, long from, int length, ContentSum sum, PieceObje
 
     public ContentSum Sum => sum;
 
-    public PieceObject Source => source;
+    public ExtentObject Source => source;
 
     /// <summary>Otherwise the local file has a hole there.</summary>
     public bool IsPresent { get; set; }
@@ -62,13 +62,13 @@ sealed class Piece(Inode inode, long from, int length, ContentSum sum, PieceObje
     public bool Matches(ReadOnlySpan<byte> blocks) => VolumeHashes.OfBlocks(inode.Id, from, blocks) == sum;
 }
 
-/// <summary>An absent piece could not be read. The operation has changed nothing.</summary>
+/// <summary>An absent extent could not be read. The operation has changed nothing.</summary>
 /// <param name="isDamage">Otherwise the network did not answer.</param>
-sealed class UnreadablePieceException(string key, bool isDamage)
+sealed class UnreadableExtentException(string key, bool isDamage)
     : Exception($"the object {AppNames.Bucket}/{key} {(isDamage ? "is missing or damaged" : "cannot be read now")}")
 {
     /// <summary>The code of the helper's refusal, if it is damage.</summary>
-    public const string Code = "UnreadablePiece";
+    public const string Code = "UnreadableExtent";
 
     public string Key => key;
 

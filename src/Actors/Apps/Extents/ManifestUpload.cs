@@ -36,7 +36,7 @@ sealed record SnapshotContent(DatabaseImage Image, ChunkObjects Objects, SharedC
 
 /// <summary>Stores a snapshot that shares objects: the dirty content, the manifest and the list.</summary>
 /// <param name="Base">That of the copy when the snapshot began.</param>
-sealed record ManifestUpload(PieceUpkeep Upkeep, ISharedSnapshot Snapshot, long? Base)
+sealed record ManifestUpload(ExtentUpkeep Upkeep, ISharedSnapshot Snapshot, long? Base)
 {
     /// <summary>Whether all shared objects are read first, since one is damaged.</summary>
     public bool IsRepair { get; init; }
@@ -44,8 +44,8 @@ sealed record ManifestUpload(PieceUpkeep Upkeep, ISharedSnapshot Snapshot, long?
     /// <summary>How much content of mostly unused objects is stored again, so that they can be deleted.</summary>
     public long RepackBytes { get; init; }
 
-    public static async Task<ManifestUpload> BeginAsync(PieceUpkeep upkeep)
-        => new(upkeep, await upkeep.Pieces.BeginSnapshotAsync(), upkeep.Base?.Snapshot);
+    public static async Task<ManifestUpload> BeginAsync(ExtentUpkeep upkeep)
+        => new(upkeep, await upkeep.Extents.BeginSnapshotAsync(), upkeep.Base?.Snapshot);
 
     /// <param name="id">Of the volume.</param>
     public async Task<SnapshotContent> RunAsync(DatabaseStore store, long id, string prefix)

@@ -5,9 +5,9 @@ namespace QuilActors.Actors.Apps;
 
 /// <summary>Restores a tool's copy of a volume without its content, and stores only what has changed in it. The tool
 /// must hold a <see cref="HistoryRead"/> from the one to the other.</summary>
-sealed class TemporaryPieces(IVolumeFile file)
+sealed class TemporaryExtents(IVolumeFile file)
 {
-    PieceUpkeep? _upkeep;
+    ExtentUpkeep? _upkeep;
     (RestorePlan Plan, long Sequence)? _origin;
     bool _hasMetDamage;
 
@@ -16,7 +16,7 @@ sealed class TemporaryPieces(IVolumeFile file)
 
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
     {
-        _upkeep = plan.SharesFrom is null ? null : PieceUpkeep.For(file, store);
+        _upkeep = plan.SharesFrom is null ? null : ExtentUpkeep.For(file, store);
         await file.RestoreAsync(writer => DatabaseRestore.RunAsync(store, plan, new(sequence), writer));
         _origin = (plan, sequence ?? plan.Database.Head.Sequence);
         _hasMetDamage = _upkeep?.HasNewDamage == true;
@@ -25,7 +25,7 @@ sealed class TemporaryPieces(IVolumeFile file)
     public async Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
     {
         var newest = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, new()));
-        _upkeep ??= newest.SharesFrom is null ? null : PieceUpkeep.For(file, store);
+        _upkeep ??= newest.SharesFrom is null ? null : ExtentUpkeep.For(file, store);
         if (_upkeep is null)
             return await SnapshotContent.UploadAsync(store, import.Import!, file.ReadSnapshot());
         if (_origin is var (plan, sequence))

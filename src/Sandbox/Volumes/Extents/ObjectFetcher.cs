@@ -16,11 +16,11 @@ sealed class ObjectFetcher(Stream socket)
     /// <summary>The objects that the holder of the store's lock has fetched beforehand.</summary>
     public IReadOnlyDictionary<string, Request>? Prepared { get; set; }
 
-    /// <inheritdoc cref="PieceTable.Fetch"/>
+    /// <inheritdoc cref="ExtentTable.Fetch"/>
     public ObjectWrites Get(string key)
     {
         var request = Prepared?.GetValueOrDefault(key) ?? Begin(key);
-        return request.Wait() ?? throw new UnreadablePieceException(key, request.Answer != ObjectFeed.Unavailable)
+        return request.Wait() ?? throw new UnreadableExtentException(key, request.Answer != ObjectFeed.Unavailable)
         {
             IsFinal = request.Answer is not (ObjectFeed.Unavailable or ObjectFeed.OutOfReach),
         };

@@ -1,14 +1,14 @@
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>The helper's side of <see cref="IVolumePieces"/>, for one store. It takes the lock for one piece at a time,
-/// and never waits for the node. Call it from one thread.</summary>
-sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
+/// <summary>The helper's side of <see cref="IVolumeExtents"/>, for one store. It takes the lock for one extent at a
+/// time, and never waits for the node. Call it from one thread.</summary>
+sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
 {
     /// <summary>These bound one call.</summary>
     const int AdoptedBytesMax = 256 << 20, SelectedMax = 8_192;
 
-    readonly PieceMatcher _matcher = new(copy.Store);
-    readonly List<PieceObject> _adopted = [];
+    readonly ExtentMatcher _matcher = new(copy.Store);
+    readonly List<ExtentObject> _adopted = [];
     readonly Dictionary<ObjectChoice, Queue<SelectedObject>> _selected = [];
     readonly RecordQueue _manifest = new(copy.OpenSpill);
     (long Id, SharedSnapshot Content)? _snapshot;
@@ -17,25 +17,26 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
 
     public VolumeStore Store { get; } = copy.Store;
 
-    byte[] Buffer => field ??= new byte[Piece.BytesMax];
+    byte[] Buffer => field ??= new byte[Extent.BytesMax];
 
     /// <exception cref="Refusal">The store or the snapshot has been replaced.</exception>
-    public ReadOnlyMemory<byte> Answer(PieceRequest request, ReadOnlySpan<byte> chunk) => request.Verb switch
+    public ReadOnlyMemory<byte> Answer(ExtentRequest request, ReadOnlySpan<byte> chunk) => request.Verb switch
     {
-        PieceVerb.Index => Index(request.Key, request.Number, chunk),
-        PieceVerb.Adopt => VolumeJson.Encode(Adopt(chunk, request.IsFirst, request.Number)),
-        PieceVerb.Select => VolumeJson.Encode(Select(request.Choice, request.Number, request.IsFirst)),
-        PieceVerb.Apply => VolumeJson.Encode(Apply(request.Action, request.Key, chunk)),
-        PieceVerb.ShrinkSetAside => DropSetAside(keepsDamaged: true),
-        PieceVerb.DropSetAside => DropSetAside(keepsDamaged: false),
-        PieceVerb.BeginSnapshot => BeginSnapshot(request.Number),
-        PieceVerb.ReadSnapshot => ReadSnapshot(SnapshotOf(request), request),
+        ExtentVerb.Index => Index(request.Key, request.Number, chunk),
+        ExtentVerb.Adopt => VolumeJson.Encode(Adopt(chunk, request.IsFirst, request.Number)),
+        ExtentVerb.Select => VolumeJson.Encode(Select(request.Choice, request.Number, request.IsFirst)),
+        ExtentVerb.Apply => VolumeJson.Encode(Apply(request.Action, request.Key, chunk)),
+        ExtentVerb.ShrinkSetAside => DropSetAside(keepsDamaged: true),
+        ExtentVerb.DropSetAside => DropSetAside(keepsDamaged: false),
+        ExtentVerb.BeginSnapshot => BeginSnapshot(request.Number),
+        ExtentVerb.ReadSnapshot => ReadSnapshot(SnapshotOf(request), request),
         _ => VolumeJson.Encode(EndSnapshot(SnapshotOf(request))),
     };
 
     static Refusal Replaced() => new(Refusal.Unavailable, "the volume was restored meanwhile");
 
-    static IEnumerable<PieceObject> UpTo(long bytes, IEnumerable<PieceObject> objects, Func<PieceObject, long> sizeOf)
+    static IEnumerable<ExtentObject> UpTo(
+        long bytes, IEnumerable<ExtentObject> objects, Func<ExtentObject, long> sizeOf)
     {
         foreach (var one in objects.TakeWhile(_ => bytes > 0))
         {
@@ -44,9 +45,9 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         }
     }
 
-    static SelectedObject Describe(PieceObject source) => new(source.Key, source.BytesOf(arePresent: false));
+    static SelectedObject Describe(ExtentObject source) => new(source.Key, source.BytesOf(arePresent: false));
 
-    static long LiveBytes(PieceObject source) => source.Pieces.Sum(
+    static long LiveBytes(ExtentObject source) => source.Extents.Sum(
         static one => Math.Min(one.Sum.Blocks * VolumeState.BlockBytes, one.Inode.Attributes.Size - one.From));
 
     Lock.Scope Enter()
@@ -62,8 +63,8 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
     {
         if (ObjectWrites.Decode(codec, chunk, isKept: false) is not { } writes)
             return [];
-        var source = new PieceObject(key, sequence) { Bytes = (chunk.Length, writes.RecordBytes) };
-        (source.VerifiedAt, source.IsChecked) = (Store.Pieces.Now, true);
+        var source = new ExtentObject(key, sequence) { Bytes = (chunk.Length, writes.RecordBytes) };
+        (source.VerifiedAt, source.IsChecked) = (Store.Extents.Now, true);
         foreach (var (inode, from, length) in writes.Ranges())
         {
             using (Enter())
@@ -94,16 +95,16 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
     int AdoptNext(ref RecordReader reader)
     {
         var (kind, id) = (reader.Kind(), reader.Number());
-        if (kind is not (RecordKind.Source or RecordKind.Piece))
+        if (kind is not (RecordKind.Source or RecordKind.Extent))
         {
             reader.Skip(kind);
             return 0;
         }
         using var scope = Enter();
-        if (kind == RecordKind.Piece && reader.Piece(_adopted.Count) is var piece)
-            return _matcher.Adopt(id, piece, _adopted[piece.Source], ref _canRepair);
+        if (kind == RecordKind.Extent && reader.Extent(_adopted.Count) is var extent)
+            return _matcher.Adopt(id, extent, _adopted[extent.Source], ref _canRepair);
         var listed = reader.Source();
-        _adopted.Add(Store.Pieces.Intern(listed));
+        _adopted.Add(Store.Extents.Intern(listed));
         _adopted[^1].IsLost = listed.IsLost;
         _adopted[^1].VerifiedAt = Math.Max(_adopted[^1].VerifiedAt, listed.VerifiedAt);
         return 0;
@@ -118,9 +119,9 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         return [.. Enumerable.Range(0, Math.Min(SelectedMax, rest.Count)).Select(_ => rest.Dequeue())];
     }
 
-    IEnumerable<PieceObject> Choose(ObjectChoice choice, long bound)
+    IEnumerable<ExtentObject> Choose(ObjectChoice choice, long bound)
     {
-        var all = Store.Pieces.Objects.Values;
+        var all = Store.Extents.Objects.Values;
         return choice switch
         {
             ObjectChoice.Lost => all.Where(static one => one.IsLost),
@@ -130,7 +131,7 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
                 all.Where(static one => !one.IsLost && 2 * LiveBytes(one) < one.Bytes.Records).OrderBy(LiveBytes),
                 static one => one.BytesOf(arePresent: true) + one.BytesOf(arePresent: false)),
             ObjectChoice.Cold => UpTo(bound,
-                all.Where(static one => one.Pieces.Any(static piece => piece.IsPresent)).OrderBy(one => one.Used),
+                all.Where(static one => one.Extents.Any(static extent => extent.IsPresent)).OrderBy(one => one.Used),
                 static one => one.BytesOf(arePresent: true)),
             ObjectChoice.SetAside => UpTo(bound, all.Where(AwaitsCheck), static one => one.Bytes.Records),
             ObjectChoice.Unverified => UpTo(bound, all.Where(NeedsRereading), static one => one.Bytes.Records),
@@ -138,11 +139,11 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         };
     }
 
-    bool AwaitsCheck(PieceObject source)
-        => !(source.IsChecked = source.IsChecked || !source.Pieces.Any(copy.SetAside.MayHave));
+    bool AwaitsCheck(ExtentObject source)
+        => !(source.IsChecked = source.IsChecked || !source.Extents.Any(copy.SetAside.MayHave));
 
-    bool NeedsRereading(PieceObject source) => !source.IsLost
-        && !source.WasVerifiedWithin(PieceObject.RereadAge, Store.Pieces.Now) && source.BytesOf(arePresent: true) > 0;
+    bool NeedsRereading(ExtentObject source) => !source.IsLost
+        && !source.WasVerifiedWithin(ExtentObject.RereadAge, Store.Extents.Now) && source.BytesOf(arePresent: true) > 0;
 
     byte[] DropSetAside(bool keepsDamaged)
     {
@@ -153,38 +154,38 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         return [];
     }
 
-    bool Apply(PieceAction action, string key, ReadOnlySpan<byte> chunk)
+    bool Apply(ExtentAction action, string key, ReadOnlySpan<byte> chunk)
     {
         var (writes, isIntact) = (chunk.IsEmpty ? null : ObjectWrites.Decode(codec, chunk, isKept: false), true);
-        Piece[] pieces;
+        Extent[] extents;
         using (Enter())
-            pieces = [.. Store.Pieces.Objects.GetValueOrDefault(key)?.Pieces ?? []];
-        foreach (var piece in pieces)
+            extents = [.. Store.Extents.Objects.GetValueOrDefault(key)?.Extents ?? []];
+        foreach (var extent in extents)
         {
-            var isVerified = writes?.TryRead(piece, Buffer.AsSpan(0, piece.Length)) == true;
+            var isVerified = writes?.TryRead(extent, Buffer.AsSpan(0, extent.Length)) == true;
             using (Enter())
-                isIntact &= !piece.Source.Pieces.Contains(piece) || Apply(action, piece, isVerified);
+                isIntact &= !extent.Source.Extents.Contains(extent) || Apply(action, extent, isVerified);
         }
         using var scope = Enter();
-        if (Store.Pieces.Objects.GetValueOrDefault(key) is { } source)
-            (source.IsLost, source.IsChecked, source.VerifiedAt) = (!isIntact, true, isIntact ? Store.Pieces.Now : 0);
+        if (Store.Extents.Objects.GetValueOrDefault(key) is { } source)
+            (source.IsLost, source.IsChecked, source.VerifiedAt) = (!isIntact, true, isIntact ? Store.Extents.Now : 0);
         return isIntact;
     }
 
-    bool Apply(PieceAction action, Piece piece, bool isVerified)
+    bool Apply(ExtentAction action, Extent extent, bool isVerified)
     {
-        if (isVerified && action != PieceAction.Dissolve)
+        if (isVerified && action != ExtentAction.Dissolve)
         {
-            if (action == PieceAction.Evict && piece is { IsPresent: true, Inode.DiskReads: 0 })
-                Store.Pieces.Evict(piece);
+            if (action == ExtentAction.Evict && extent is { IsPresent: true, Inode.DiskReads: 0 })
+                Store.Extents.Evict(extent);
             return true;
         }
-        if (!isVerified && action != PieceAction.Dissolve)
-            Store.Pieces.NoteDamage(piece.Source);
-        if (!piece.IsPresent && !isVerified && !copy.SetAside.TryRead(piece, Buffer))
-            return piece.Inode.IsOrphan;
-        Store.Pieces.Fill(piece, Buffer);
-        Store.Pieces.Remove(piece);
+        if (!isVerified && action != ExtentAction.Dissolve)
+            Store.Extents.NoteDamage(extent.Source);
+        if (!extent.IsPresent && !isVerified && !copy.SetAside.TryRead(extent, Buffer))
+            return extent.Inode.IsOrphan;
+        Store.Extents.Fill(extent, Buffer);
+        Store.Extents.Remove(extent);
         return true;
     }
 
@@ -196,10 +197,10 @@ sealed class PieceServer(LocalCopy copy, Lock gate, RecordChunk codec)
         return [];
     }
 
-    SharedSnapshot SnapshotOf(PieceRequest request)
+    SharedSnapshot SnapshotOf(ExtentRequest request)
         => _snapshot is var (id, content) && id == request.Number ? content : throw Replaced();
 
-    ReadOnlyMemory<byte> ReadSnapshot(SharedSnapshot snapshot, PieceRequest request)
+    ReadOnlyMemory<byte> ReadSnapshot(SharedSnapshot snapshot, ExtentRequest request)
     {
         if (request.IsFirst)
         {

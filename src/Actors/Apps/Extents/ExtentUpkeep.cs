@@ -3,9 +3,9 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>Keeps the pieces of one copy in step with the history. Each piece names an object that its
+/// <summary>Keeps the extents of one copy in step with the history. Each extent names an object that its
 /// <see cref="Base"/> lists, or one of the history after that. Call one method at a time.</summary>
-sealed class PieceUpkeep(IVolumePieces pieces)
+sealed class ExtentUpkeep(IVolumeExtents extents)
 {
     /// <summary>Bounds the reading of one pass.</summary>
     const long VerifiedMax = 128 << 20;
@@ -23,10 +23,10 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     bool _hasSkipped, _isAdopting;
     TimeSpan _verifyAt;
 
-    public IVolumePieces Pieces => pieces;
+    public IVolumeExtents Extents => extents;
 
-    /// <summary>Null while the copy has no pieces.</summary>
-    public PieceBase? Base { get; set; }
+    /// <summary>Null while the copy has no extents.</summary>
+    public ExtentBase? Base { get; set; }
 
     /// <summary>Whether it needs an object that the history no longer has. Only a restore helps then.</summary>
     public bool IsStale { get; private set; }
@@ -34,16 +34,16 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     /// <summary>The log's state while an app may read the copy; otherwise null.</summary>
     public DatabaseRow? InUseAt { get; set; }
 
-    public bool HasNewDamage => _hasSkipped || pieces.Usage.Damaged > _reported;
+    public bool HasNewDamage => _hasSkipped || extents.Usage.Damaged > _reported;
 
     /// <summary>Lets a copy fetch objects.</summary>
-    /// <returns>Null if it has no pieces.</returns>
-    public static PieceUpkeep? For(IVolumeFile file, DatabaseStore store)
+    /// <returns>Null if it has no extents.</returns>
+    public static ExtentUpkeep? For(IVolumeFile file, DatabaseStore store)
     {
-        if (file.Pieces is not { } pieces)
+        if (file.Extents is not { } extents)
             return null;
-        var upkeep = new PieceUpkeep(pieces);
-        pieces.Source = key => store.OnNodeAsync(own => upkeep.FetchAsync(own, key));
+        var upkeep = new ExtentUpkeep(extents);
+        extents.Source = key => store.OnNodeAsync(own => upkeep.FetchAsync(own, key));
         return upkeep;
     }
 
@@ -74,12 +74,13 @@ sealed class PieceUpkeep(IVolumePieces pieces)
         var fits = unlisted.Sum(static one => one.AbsentBytes) <= Math.Max(spareBytes, DiskPolicy.SmallAppBytes);
         if (!fits && !hasExpired)
             throw DatabaseException.DiskFull();
-        IsStale = !fits || await ApplyAsync(store, PieceAction.Dissolve, unlisted, waits: !hasExpired) < unlisted.Count;
+        IsStale = !fits
+            || await ApplyAsync(store, ExtentAction.Dissolve, unlisted, waits: !hasExpired) < unlisted.Count;
         if (!IsStale)
             Base = new(sequence, IsAdopted: true, Math.Max(sequence, Base.IndexedTo));
     }
 
-    /// <summary>Reads back the objects that are new to it, and makes pieces of the content that they have.</summary>
+    /// <summary>Reads back the objects that are new to it, and makes extents of the content that they have.</summary>
     /// <param name="last">A sequence that the content has reached.</param>
     public async Task IndexAsync(DatabaseStore store, RestorePlan plan, long last)
     {
@@ -87,7 +88,7 @@ sealed class PieceUpkeep(IVolumePieces pieces)
         var whole = root.Shared is null && root.Position.Sequence == Base!.Snapshot ? root.Objects : ChunkObjects.None;
         await store.DownloadAsync(whole.Keys().Skip(Base!.IndexedObjects), static key => key, async (key, chunk) =>
         {
-            await pieces.IndexAsync(key, Base.Snapshot, chunk);
+            await extents.IndexAsync(key, Base.Snapshot, chunk);
             Base = Base with { IndexedObjects = Base.IndexedObjects + 1 };
         }, Skip);
         while (Base.IndexedTo < last)
@@ -103,7 +104,7 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     public async Task EvictAsync(DatabaseStore store, long bytes)
     {
         if (bytes > 0)
-            await ApplyAsync(store, PieceAction.Evict, await pieces.SelectAsync(ObjectChoice.Cold, bytes), waits: true);
+            await ApplyAsync(store, ExtentAction.Evict, await extents.SelectAsync(ObjectChoice.Cold, bytes), true);
     }
 
     /// <summary>Reads objects, and makes dirty what the copy still has of the damaged ones. It may run beside the other
@@ -111,24 +112,24 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     /// <returns>How many of them no file has lost anything with.</returns>
     public async Task<int> CheckAsync(DatabaseStore store, ObjectChoice choice)
     {
-        var intact = await ApplyAsync(store, PieceAction.Check, await pieces.SelectAsync(choice, 0), waits: false);
+        var intact = await ApplyAsync(store, ExtentAction.Check, await extents.SelectAsync(choice, 0), waits: false);
         if (choice == ObjectChoice.All)
-            (_reported, _hasSkipped) = (pieces.Usage.Damaged, false);
+            (_reported, _hasSkipped) = (extents.Usage.Damaged, false);
         return intact;
     }
 
     /// <summary>Reads some of the objects for which content was set aside, and deletes that after the last.</summary>
-    /// <param name="includesCache">Whether it also reads those whose pieces the node drops when it stops.</param>
+    /// <param name="includesCache">Whether it also reads those whose extents the node drops when it stops.</param>
     public async Task VerifyIfDueAsync(DatabaseStore store, RestorePlan plan, bool includesCache)
     {
         if (!IsVerificationDue(store.Now))
             return;
-        var due = await pieces.SelectAsync(ObjectChoice.SetAside, VerifiedMax);
+        var due = await extents.SelectAsync(ObjectChoice.SetAside, VerifiedMax);
         if (due.Count == 0)
-            await pieces.DropSetAsideAsync(keepsDamaged: plan.HasDamage || HasNewDamage);
+            await extents.DropSetAsideAsync(keepsDamaged: plan.HasDamage || HasNewDamage);
         if (due is [] && includesCache)
-            due = await pieces.SelectAsync(ObjectChoice.Unverified, VerifiedMax);
-        await ApplyAsync(store, PieceAction.Check, due, waits: true);
+            due = await extents.SelectAsync(ObjectChoice.Unverified, VerifiedMax);
+        await ApplyAsync(store, ExtentAction.Check, due, waits: true);
         if (due is [])
             _verifyAt = store.Now + VerifyInterval;
     }
@@ -137,26 +138,26 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     /// </summary>
     public async Task ShrinkSetAsideAsync(DatabaseStore store, RestorePlan plan, IPageWriter copy)
     {
-        if (pieces.Usage.SetAsideCopies == 0)
+        if (extents.Usage.SetAsideCopies == 0)
             return;
         await DatabaseRestore.VerifyAsync(store, plan, new());
         if (await SharedObjects.RootOfAsync(store, plan) is { Shared: not null, Objects: var manifest })
             await store.DownloadAsync(manifest.Keys(), static key => key, (_, part) => copy.WriteAsync(default, part));
-        var all = await pieces.SelectAsync(ObjectChoice.SetAside, long.MaxValue);
-        await ApplyAsync(store, PieceAction.Check, all, waits: true);
-        await pieces.DropSetAsideAsync(keepsDamaged: true);
+        var all = await extents.SelectAsync(ObjectChoice.SetAside, long.MaxValue);
+        await ApplyAsync(store, ExtentAction.Check, all, waits: true);
+        await extents.DropSetAsideAsync(keepsDamaged: true);
     }
 
     /// <summary>Makes the rest of mostly unused objects dirty. It may run beside the other methods.</summary>
     public async Task DissolveSparseAsync(DatabaseStore store, long bytes)
-        => await ApplyAsync(store, PieceAction.Dissolve, await pieces.SelectAsync(ObjectChoice.Sparse, bytes), false);
+        => await ApplyAsync(store, ExtentAction.Dissolve, await extents.SelectAsync(ObjectChoice.Sparse, bytes), false);
 
     /// <summary>The primary then checks all objects, and stores a snapshot.</summary>
     public async Task ReportDamageAsync(DatabaseStore store, RestorePlan plan)
     {
         if (!HasNewDamage)
             return;
-        var found = pieces.Usage.Damaged;
+        var found = extents.Usage.Damaged;
         await store.CallAsync<DatabaseRow>(DatabaseCalls.ReportDamage(plan));
         (_reported, _hasSkipped) = (found, false);
     }
@@ -197,7 +198,7 @@ sealed class PieceUpkeep(IVolumePieces pieces)
         try
         {
             return (await TryAdoptAsync(store, snapshot),
-                await pieces.SelectAsync(ObjectChoice.Unlisted, snapshot.Position.Sequence));
+                await extents.SelectAsync(ObjectChoice.Unlisted, snapshot.Position.Sequence));
         }
         finally
         {
@@ -209,13 +210,13 @@ sealed class PieceUpkeep(IVolumePieces pieces)
     async Task<bool> TryAdoptAsync(DatabaseStore store, SnapshotRow snapshot)
     {
         var isIntact = true;
-        await pieces.AdoptAsync(default, isFirst: true, from: 0);
+        await extents.AdoptAsync(default, isFirst: true, from: 0);
         var manifest = snapshot.Shared is null ? ChunkObjects.None : snapshot.Objects;
         await store.DownloadAsync(manifest.Keys(), static key => key, async (_, chunk) =>
         {
             isIntact &= !chunk.IsEmpty;
             for (int? from = 0; isIntact && from is not null; store.ThrowIfCancelled())
-                from = await pieces.AdoptAsync(chunk, isFirst: false, from.Value);
+                from = await extents.AdoptAsync(chunk, isFirst: false, from.Value);
         }, Skip);
         return isIntact;
     }
@@ -229,24 +230,24 @@ sealed class PieceUpkeep(IVolumePieces pieces)
             from key in batch.Objects.Keys()
             select (Key: key, Sequence: sequence);
         await store.DownloadAsync(
-            objects, static one => one.Key, (one, chunk) => pieces.IndexAsync(one.Key, one.Sequence, chunk), Skip);
+            objects, static one => one.Key, (one, chunk) => extents.IndexAsync(one.Key, one.Sequence, chunk), Skip);
         Base = Base! with { IndexedTo = last };
     }
 
     /// <param name="waits">Whether it fails at an object that may only be out of reach.</param>
-    async Task<int> ApplyAsync(DatabaseStore store, PieceAction action, List<SelectedObject> objects, bool waits)
+    async Task<int> ApplyAsync(DatabaseStore store, ExtentAction action, List<SelectedObject> objects, bool waits)
     {
         var (intact, needed) = (0, new List<string>());
         foreach (var (key, absentBytes) in objects)
         {
             store.ThrowIfCancelled();
-            if (action == PieceAction.Dissolve && absentBytes == 0 && await pieces.ApplyAsync(action, key, default))
+            if (action == ExtentAction.Dissolve && absentBytes == 0 && await extents.ApplyAsync(action, key, default))
                 intact++;
             else
                 needed.Add(key);
         }
         await store.DownloadAsync(needed, static key => key,
-            async (key, chunk) => intact += await pieces.ApplyAsync(action, key, chunk) ? 1 : 0,
+            async (key, chunk) => intact += await extents.ApplyAsync(action, key, chunk) ? 1 : 0,
             tolerates: damage => !waits || !damage.MayBeTemporary);
         return intact;
     }

@@ -1,0 +1,88 @@
+namespace QuilActors.Sandbox.Volumes;
+
+enum ExtentVerb { Index, Adopt, Select, Apply, ShrinkSetAside, DropSetAside, BeginSnapshot, ReadSnapshot, EndSnapshot }
+
+/// <summary>A call of <see cref="IVolumeExtents"/>. It precedes the chunk in a body.</summary>
+/// <param name="Number">A sequence, an offset, a bound or the id of a snapshot.</param>
+sealed record ExtentRequest(ExtentVerb Verb, string Key = "", long Number = 0, bool IsFirst = false)
+{
+    public ObjectChoice Choice { get; init; }
+
+    public ExtentAction Action { get; init; }
+
+    public SnapshotPart Part { get; init; }
+
+    /// <inheritdoc cref="ExtentTable.Now"/>
+    public long Time { get; init; }
+}
+
+/// <summary>The node's side of <see cref="ExtentServer"/>.</summary>
+/// <param name="call">Sends an encoded request and a chunk.</param>
+sealed class ExtentClient(
+    Func<byte[], ReadOnlyMemory<byte>, Task<(VolumeReply Reply, byte[] Body)>> call, Func<ExtentUsage> usage,
+    Func<DateTimeOffset> now) : IVolumeExtents
+{
+    long _snapshots;
+
+    public ExtentUsage Usage => usage();
+
+    public Func<string, Task<ReadOnlyMemory<byte>>>? Source { get; set; }
+
+    public Task IndexAsync(string key, long sequence, ReadOnlyMemory<byte> chunk)
+        => CallAsync(new(ExtentVerb.Index, key, sequence), chunk);
+
+    public async Task<int?> AdoptAsync(ReadOnlyMemory<byte> chunk, bool isFirst, int from)
+        => await AskAsync<long>(new(ExtentVerb.Adopt, "", from, isFirst), chunk) is > 0 and var next ? (int)next : null;
+
+    public async Task<List<SelectedObject>> SelectAsync(ObjectChoice choice, long bound)
+    {
+        var (all, request) = (new List<SelectedObject>(), new ExtentRequest(ExtentVerb.Select, "", bound));
+        while (await AskAsync<SelectedObject[]>(request with { Choice = choice, IsFirst = all is [] })
+            is [_, ..] page)
+            all.AddRange(page);
+        return all;
+    }
+
+    public Task<bool> ApplyAsync(ExtentAction action, string key, ReadOnlyMemory<byte> chunk)
+        => AskAsync<bool>(new(ExtentVerb.Apply, key) { Action = action }, chunk);
+
+    public Task DropSetAsideAsync(bool keepsDamaged)
+        => CallAsync(new(keepsDamaged ? ExtentVerb.ShrinkSetAside : ExtentVerb.DropSetAside));
+
+    public async Task<ISharedSnapshot> BeginSnapshotAsync()
+    {
+        var id = Interlocked.Increment(ref _snapshots);
+        await CallAsync(new(ExtentVerb.BeginSnapshot, Number: id));
+        return new Snapshot(this, id);
+    }
+
+    Task<(VolumeReply Reply, byte[] Body)> CallAsync(ExtentRequest request, ReadOnlyMemory<byte> chunk = default)
+        => call(VolumeJson.Encode(request with { Time = now().ToUnixTimeSeconds() }), chunk);
+
+    async Task<T> AskAsync<T>(ExtentRequest request, ReadOnlyMemory<byte> chunk = default)
+        => VolumeJson.Decode<T>((await CallAsync(request, chunk)).Body);
+
+    sealed class Snapshot(ExtentClient client, long id) : ISharedSnapshot
+    {
+        public IPageReader Read(SnapshotPart part, string prefix)
+            => new PartReader(client, new(ExtentVerb.ReadSnapshot, prefix, id, IsFirst: true) { Part = part });
+
+        public Task<string?> EndAsync() => client.AskAsync<string?>(new(ExtentVerb.EndSnapshot, Number: id));
+    }
+
+    sealed class PartReader(ExtentClient client, ExtentRequest request) : IPageReader
+    {
+        public DatabaseImage Image { get; private set; }
+
+        public int Pages => 0;
+
+        public bool HasMore { get; private set; } = true;
+
+        public async Task<byte[]> ReadAsync()
+        {
+            var (reply, chunk) = await client.CallAsync(request);
+            (request, Image, HasMore) = (request with { IsFirst = false }, reply.State.ToImage(), chunk.Length > 0);
+            return chunk;
+        }
+    }
+}
