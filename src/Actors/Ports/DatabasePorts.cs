@@ -27,6 +27,8 @@ sealed record DatabasePorts(IDatabaseFiles Files)
 
     public RecentOutput RecentOutput { get; } = new();
 
+    public DiskFaults DiskFaults { get; init; } = new();
+
     /// <summary>The open sessions, by app name.</summary>
     public ConcurrentDictionary<string, IDatabaseSession> Sessions { get; } = new(StringComparer.Ordinal);
 
