@@ -30,7 +30,10 @@ static class ChainLevel
     /// <summary>Shared settings, and the other records and rules that version 0.5.0 does not know.</summary>
     public const int Longevity = 7;
 
-    public const int Highest = Longevity;
+    /// <summary>The records of small writes to volumes, and all else that version 0.6.0 does not know.</summary>
+    public const int Integrity = 8;
+
+    public const int Highest = Integrity;
 
     /// <summary>A level is encoded in one byte.</summary>
     public const int Max = byte.MaxValue;

@@ -381,9 +381,9 @@ public sealed class SqliteStoreTests : IDisposable
     public async Task A_newer_schema_is_refused_and_left_alone()
     {
         await Open().DisposeAsync();
-        Query("PRAGMA user_version=9");
+        Query("PRAGMA user_version=10");
         var refused = Assert.Throws<JournalFaultException>(() => Open());
-        Assert.Contains("version 9, but this program supports 8", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("version 10, but this program supports 9", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
