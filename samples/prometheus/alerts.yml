@@ -195,6 +195,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has the only intact copy of the data of {{ $labels.app }}; see quil app show"
+      - alert: QuilDiskFaults
+        expr: increase(quil_disk_faults_total[1h]) > 0
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} returned wrong bytes; check or replace it"
       - alert: QuilVolumeNearlyFull
         expr: quil_app_volume_bytes / quil_app_volume_limit_bytes > 0.8 or quil_app_volume_files > 800000
         for: 10m

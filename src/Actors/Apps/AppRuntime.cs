@@ -20,7 +20,7 @@ sealed class AppRuntime
         Activity = new AppActivity(system, ports);
         LocalApps = new LocalApps(system, ports, members);
         var snapshots = new SnapshotRoom(system, node.Ports.RandomBytes);
-        var report = new OwnReport(node.Ports, LocalApps, snapshots);
+        var report = new OwnReport(system, node.Ports, LocalApps, snapshots);
         var channel = new AppPeerChannel(system, node, os, members, Activity, report.Build);
         Shutdown = new ProcessShutdown(system, LocalApps, members);
         var processRouter = new ProcessRouter(system, new(os), LocalApps, members);

@@ -30,6 +30,7 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node)
     const string Name = "apps";
 
     readonly ActorSystem _system = context.System;
+    readonly DiskFaultWatch _disk = new(context.System, node.Ports);
     volatile AppRuntime? _runtime;
     volatile bool _hasCaughtUp;
 
@@ -54,7 +55,7 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node)
                 sender.Tell(new NotRunning());
                 return true;
             case GetAppsHealth:
-                sender.Tell(new AppsHealth(Problem(), _runtime?.Findings.Issues() ?? []));
+                sender.Tell(new AppsHealth(Problem(), [.. _disk.Look(), .. _runtime?.Findings.Issues() ?? []]));
                 return true;
             case ConfirmNoApps:
                 Background.Pipe(() => HasNoAppsAsync(context.Child("services")), sender, failure: _ => false);

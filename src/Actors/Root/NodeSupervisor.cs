@@ -175,6 +175,7 @@ public static class NodeSupervisor
             Shelves = ports.Shelves,
             Indexes = ports.Indexes,
             Scrub = ports.Scrub,
+            DiskFaults = ports.Apps?.Databases?.DiskFaults,
             SpareBytes = ports.SpareBytes,
             Disk = ports.Admin.Disk,
             StorageStatus = () => ports.Feed.Storage,

@@ -176,6 +176,9 @@ public sealed class SimBlobStore : IBlobStore
         _staged.Clear();
     }
 
+    internal void FlipBit(Bytes32 hash, SimRandom random)
+        => _disk.Rot(_named[hash], random.Below(_disk.Peek(_named[hash]).Length));
+
     /// <summary>Flips a bit of a blob, truncates it or deletes it.</summary>
     internal void Damage(Bytes32 hash, SimRandom random)
     {

@@ -55,6 +55,7 @@ public sealed partial class AlertRuleTests : IDisposable
         new("DatabaseFailed", "quil_app_database_failures_total{cause='damaged'} 0 0+1",
             "quil_app_database_failures_total{cause='fenced'} 0+1"),
         new("HistoryDamaged", "quil_app_database_damaged{app='shop'} 0 1"),
+        new("DiskFaults", "quil_disk_faults_total 5 5+1"),
         new("VolumeNearlyFull", "quil_app_volume_bytes{app='shop'} 79 81",
             "quil_app_volume_limit_bytes{app='shop'} 100"),
         new("VolumeNearlyFull", "quil_app_volume_files{app='shop'} 790000 810000"),

@@ -142,6 +142,7 @@ static class MetricCatalog
             new("quil_app_database_round_seconds_total", "app"),
             new("quil_app_database_failures_total", "cause",
                 "`cause` is `fenced`, `unavailable`, `unreplicable`, `toolarge`, `nospace` or `damaged`."),
+            new("quil_disk_faults_total"),
             new("quil_app_volume_bytes", "app"),
             new("quil_app_volume_limit_bytes", "app"),
             new("quil_app_volume_files", "app"),

@@ -1,5 +1,6 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Os;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -37,6 +38,37 @@ public sealed class AppHealthTests : ProcessTest
         Net.Run(11);
 
         Assert.Matches("^apps: on .*, web.1 of the app shop has written much", IssuesAt(Via));
+    }
+
+    [Fact]
+    public void Every_member_names_the_server_whose_disk_returned_wrong_bytes()
+    {
+        RollOut(Deploy(Web));
+        var faults = ScopeAt(1).Ports.Databases!.DiskFaults;
+        faults.Note("the volume of wiki", count: 2);
+        faults.Note("the database of shop");
+        Net.Run(11);
+
+        // Simulated members know each other only by their addresses.
+        var server = Net.House.Identities[1];
+        Assert.All(World.Nodes, node => Assert.Matches(
+            $"^repairs: the disk of ({server.Name}|{server.Address.ToShortString()}) has returned wrong bytes 3 times, "
+            + @"last in the database of shop; check or replace that disk; `quil server drain \1` [^;]*$",
+            IssuesAt(node.Index)));
+    }
+
+    [Fact]
+    public void The_warning_of_wrong_bytes_ends_a_day_after_the_last_finding()
+    {
+        var faults = new DiskFaults();
+        Assert.Null(faults.Recent(TimeSpan.Zero));
+        foreach (var day in (int[])[1, 5])
+        {
+            faults.Note("a stored block");
+            Assert.NotNull(faults.Recent(TimeSpan.FromDays(day)));
+            Assert.NotNull(faults.Recent(TimeSpan.FromDays(day + 0.9)));
+            Assert.Null(faults.Recent(TimeSpan.FromDays(day + 1)));
+        }
     }
 
     [Fact]

@@ -36,6 +36,9 @@ static class DatabaseMetrics
             () => Enum.GetValues<DatabaseFault>().Select(cause => new Measurement<long>(
                 ports.Failures.GetValueOrDefault(cause), Tag("cause", $"{cause}".ToLowerInvariant()))),
             description: "How often this node shut an output gate and stopped an app, by cause.");
+        meter.CreateObservableCounter("quil_disk_faults_total", () => ports.DiskFaults.Found.Count,
+            description: "Places at which this node's disk returned wrong bytes: in volumes, databases, unpacked "
+                + "files and blocks.");
 
         IEnumerable<Measurement<double>> ByApp(Func<DatabaseStatus, double> read)
             => ports.Sessions.Select(one => new Measurement<double>(read(one.Value.Status), Tag("app", one.Key)));

@@ -24,8 +24,12 @@ sealed class AppFindings(AppScope scope, LocalApps apps, OwnReport own, MemberQu
         from warning in member.Report?.Warnings ?? []
         select AppWarning($"on {member.Name}, {warning}", member.Name);
 
+    IEnumerable<HealthIssue> DisksOfOthers => _members.Where(static one => !one.IsSelf)
+        .Select(static one => one.Report?.WrongBytes?.IssueOf(one.Name)).OfType<HealthIssue>();
+
     public IReadOnlyList<HealthIssue> Issues() =>
     [
+        .. DisksOfOthers,
         .. apps.Failures.Select(static one => AppWarning(one.Problem, one.App)),
         .. own.Warnings.Select(static warning => AppWarning(warning, subject: null)),
         .. WarningsOfOthers,

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services;
@@ -6,7 +7,7 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>Makes this node's <see cref="MemberReport"/>. Thread-safe.</summary>
-sealed class OwnReport(NodePorts node, LocalApps apps, SnapshotRoom snapshots)
+sealed class OwnReport(ActorSystem system, NodePorts node, LocalApps apps, SnapshotRoom snapshots)
 {
     const int WarningsMax = 16;
 
@@ -21,7 +22,10 @@ sealed class OwnReport(NodePorts node, LocalApps apps, SnapshotRoom snapshots)
 
     IEnumerable<DeployedApp> Live => _ports.Directory.All().Where(ReportRules.NeedsMember);
 
-    public MemberReport Build() => new(MeasureDisk(), snapshots.ReservedBytes, _checked, [.. Warnings]);
+    public MemberReport Build() => new(MeasureDisk(), snapshots.ReservedBytes, _checked, [.. Warnings])
+    {
+        WrongBytes = _ports.Databases?.DiskFaults.Recent(system.Scheduler.MonotonicClock),
+    };
 
     /// <summary>Makes the checks that precede the start of an instance, for each live version.</summary>
     public async Task CheckAsync()

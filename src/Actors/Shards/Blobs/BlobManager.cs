@@ -42,7 +42,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     readonly StripedBlobs _striped;
     readonly BlobAdmission _admission;
     readonly Queue<(ReadBlob Read, IActorRef Sender, TimeSpan Expires)> _reads = new();
-    readonly BlobRepairs _repairs = new(Context.GetLogger());
+    readonly BlobRepairs _repairs;
     readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly IActorRef _region = Context.Parent;
     readonly IActorRef _self = Context.Self;
@@ -59,6 +59,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     public BlobManager(ShardSettings settings)
     {
         _settings = settings;
+        _repairs = new BlobRepairs(Context.GetLogger(), settings.DiskFaults);
         _client = new HgClient(settings.Net, settings.RequestDeadline);
         _transfers = new BlobTransfers(_client, Context.System, Self);
         _local = new LocalBlobs(settings, _region, Self);

@@ -1,4 +1,5 @@
 using Akka.Event;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -23,7 +24,7 @@ sealed record RepairReport(IReadOnlyList<BlobSearch> Searches)
 sealed record BlocksLost;
 
 /// <summary>Records, logs and counts repairs and losses. Only the blob manager's message handlers use it.</summary>
-sealed class BlobRepairs(ILoggingAdapter log)
+sealed class BlobRepairs(ILoggingAdapter log, DiskFaults? faults)
 {
     public MissingBlocks Missing { get; } = new();
 
@@ -61,6 +62,8 @@ sealed class BlobRepairs(ILoggingAdapter log)
             BlobDamage.Unreadable => "unreadable",
             _ => "missing",
         };
+        if (search.Damage == BlobDamage.Corrupt && !Missing.Contains(hash))
+            faults?.Note("a stored block");
         if (search.Outcome is SearchOutcome.Stored or SearchOutcome.Removed or SearchOutcome.Striped)
         {
             if ((Missing.Remove(hash) || wasHere) && search.Outcome == SearchOutcome.Stored)

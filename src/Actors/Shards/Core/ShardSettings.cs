@@ -3,6 +3,7 @@ using Akka.Actor;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -99,6 +100,8 @@ public sealed record ShardSettings
     internal int? SnapshotEveryOps { get; init; }
 
     internal ScrubSettings Scrub { get; init; } = new();
+
+    internal DiskFaults? DiskFaults { get; init; }
 
     /// <summary>The lost keys that the operator has replaced so far.</summary>
     internal Func<IReadOnlyList<Bytes32>> ReplacedKeys { get; init; } = static () => [];

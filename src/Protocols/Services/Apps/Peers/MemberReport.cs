@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Files;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>What only a member itself knows about its room for process apps.</summary>
@@ -8,6 +10,9 @@ namespace QuilActors.Protocols.Services.Apps;
 sealed record MemberReport(
     MemberDisk? Disk, long SnapshotBytes, IReadOnlyList<VersionSupport> Apps, IReadOnlyList<string> Warnings)
 {
+    /// <summary>Null unless its disk has lately returned some.</summary>
+    public WrongBytes? WrongBytes { get; init; }
+
     /// <returns>Null if the member has not checked this version yet.</returns>
     public VersionSupport? SupportOf(DeployedApp app) => Apps.FirstOrDefault(one => one.IsOf(app));
 }
