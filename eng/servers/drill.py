@@ -32,7 +32,8 @@ from providers import ADDRESS, DIRECTORY, DIRECTORY_AN_HOUR_AHEAD, Providers
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "second", "grow", "drain", "restore", "age")
-OLD_HOME = CHECKOUT / "tests/Samples/FifthRelease"
+OLD_HOME = CHECKOUT / "tests/Samples/SixthRelease"
+HOME_WITH_LONG_CHAIN = CHECKOUT / "tests/Samples/FifthRelease"
 REGISTRY_PORT = 5000
 MIRROR = f"QUIL_REGISTRY_MIRROR=http://127.0.0.1:{REGISTRY_PORT}"
 COMMANDS_MAX = 12
@@ -220,7 +221,8 @@ class Drill:
 
     def age(self) -> None:
         """The founder is replaced at the release's level, and the other two at the highest."""
-        self.open_old_home()
+        self.open_old_home(HOME_WITH_LONG_CHAIN)
+        wait_for("the pruning", lambda: self.first.attempt("sleep 3; quil frame get 1")[0] == NOT_FOUND)
         self.fill_up()
         self.replace_first()
         self.laptop.run("quil upgrade finish")
@@ -239,11 +241,11 @@ class Drill:
                         f"eng/release/debian.sh files {version} amd64 ~/..; rm -r ~/package")
 
     def upgrade(self, old_build: str, loses_founder: bool) -> None:
-        """Three servers of the last release, with a stack and a pruned chain, upgrade their packages under writes. If
-        they lose their founder before that, none can join them until then."""
+        """Three servers of the last release, with a stack, upgrade their packages under writes. If they lose their
+        founder before that, its replacement joins them afterwards."""
         new_build = self.build
         self.pack(old_build, find(r"last_release=(\w+)", (CHECKOUT / "eng/drills.sh").read_text()), 1)
-        self.open_old_home()
+        self.open_old_home(OLD_HOME)
         self.fill_up()
         if loses_founder:
             self.lose_first()
@@ -258,15 +260,14 @@ class Drill:
         self.replace_first()
         find("journal.keep", self.servers[-1].run("quil server settings"))
 
-    def open_old_home(self) -> None:
+    def open_old_home(self, sample: Path) -> None:
         self.start_over(FIRST[0])
-        self.first.run(f"cat '{OLD_HOME}'/home.tar.gz.* | tar -xz -C /var/lib/quil --exclude scheduled; "
+        self.first.run(f"cat '{sample}'/home.tar.gz.* | tar -xz -C /var/lib/quil --exclude scheduled; "
                        "mv /var/lib/quil/expected.json .")
         expected = json.loads((self.first.folder / "expected.json").read_text())
         self.words, self.customers.acknowledged = expected["phrase"], set(expected["orders"])
         self.log_in(self.first.run(f"{self.with_ca(FIRST[1])} --yes --set 'quil.journal.keep=1 h'"))
         self.customers.verify(self.first)
-        wait_for("the pruning", lambda: self.first.attempt("sleep 3; quil frame get 1")[0] == NOT_FOUND)
 
     def fill_up(self) -> None:
         """A join may overlap the failover that a loss has caused, so writes may fail."""

@@ -39,6 +39,8 @@ sealed class ReleasedHome : IDisposable
 
     public static ReleasedHome Fifth() => Gunzip("FifthRelease", "home");
 
+    public static ReleasedHome Sixth() => Gunzip("SixthRelease", "home");
+
     static MemoryStream Join(string folder, string parts)
         => new([.. Directory.GetFiles(folder, parts).Order(StringComparer.Ordinal).SelectMany(File.ReadAllBytes)]);
 
@@ -130,7 +132,7 @@ sealed class ReleasedHome : IDisposable
         }
     }
 
-    static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+    public static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
     async Task CheckStatementsAsync(NodeLayout node)
     {

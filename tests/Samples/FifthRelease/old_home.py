@@ -80,9 +80,9 @@ def store_backup():
     shutil.move(WORK / "scheduled", home.path)
 
 
-def fill():
+def fill(history=store_history):
     if "FAKETIME" not in os.environ:  # The clients sign with the node's time.
-        subprocess.check_call(["faketime", "--exclude-monotonic", "-f", "-99d", sys.executable, __file__, WORK, "fill"],
+        subprocess.check_call(["faketime", "--exclude-monotonic", "-f", "-99d", sys.executable, *sys.argv[:2], "fill"],
                               env=os.environ | {"FAKETIME_FORCE_MONOTONIC_FIX": "0", "NO_FAKE_STAT": "1"})
         return
     time.sleep = lambda seconds: select.select([], [], [], seconds)  # Python's own fails under faketime 0.9.10.
@@ -93,7 +93,7 @@ def fill():
         wait("the shop", ask_shop)
         ask_shop("first")
         fourth.store(home)
-        store_history()
+        history()
         token = home.quil("admin-token", "create", "owner", "--scope", "all", "--expires", "90d", "-o", "json")
         home.expected["token"] = json.loads(token)["token"]
         store_backup()

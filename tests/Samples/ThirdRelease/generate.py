@@ -4,6 +4,7 @@
     QUIL='dotnet path/to/quil.dll' generate.py FOLDER
 """
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -14,7 +15,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).parent / "../SecondRelease"))
 import generate as second  # noqa: E402 (needs the path)
 from generate import QUIL, WORK, policy, wait  # noqa: E402
 
-second.PORT = 17400
+second.PORT = int(os.environ.get("BASE_PORT", 17400))
 APP = {
     "app.conf": "name = tally\nmain = index.js\nbindings { TOTALS { actor = Total }, ROWS { bucket = rows } }\n",
     "index.js": """
