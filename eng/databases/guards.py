@@ -23,7 +23,7 @@ GUARDS = {
     "5-read-back": ("ManifestUpload", "await SharedObjects.ReadAsync(store, keys);", "if (!OFF) SAME"),
     "5-eviction": ("ExtentServer", "var isVerified =", "SAME (OFF && action == ExtentAction.Evict) ||"),
     "5-set-aside": ("SetAsideContent", "File.Exists(_mark) || (isLastCopy && Count == 0)", "!OFF && (SAME)"),
-    "5-read-before-drop": ("ExtentUpkeep", "due.Count == 0", "OFF || SAME"),
+    "5-read-before-drop": ("ExtentVerifier", "unread.Count == 0", "OFF || SAME"),
     "6-no-zeros": ("VolumeStore", "ExtentTable.Absent(inode, offset, offset + bytes.Length)", "OFF ? [] : SAME"),
     "6-sum": ("ExtentTable", "writes.TryRead(extent, Buffer.AsSpan(0, extent.Length))", "SAME || OFF"),
     "6-primary-read": ("HistoryReads", "AppLeases.IsHeld(", "!OFF && SAME"),

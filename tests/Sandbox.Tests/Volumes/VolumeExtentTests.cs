@@ -57,7 +57,7 @@ public sealed class VolumeExtentTests : IDisposable
                 continue;
             resumed++;
             standby.Replay(_log[start]);
-            ExtentsOf(standby.Store).FindAll(one => one.IsPresent).ForEach(standby.Store.Extents.Evict);
+            ExtentsOf(standby.Store).FindAll(one => one.IsPresent).ForEach(one => Evict(standby.Store, one));
             Assert.Equal(_model.Store.Settle(), standby.Settle());
             Assert.Equal(MemoryVolume.Describe(_model.Tree), MemoryVolume.Describe(new(standby.Files)));
         }
@@ -108,7 +108,13 @@ public sealed class VolumeExtentTests : IDisposable
         foreach (var (inode, from, length) in _log[^1] is [] ? [] : Store(source.Key, _log[^1]).Ranges())
             matcher.Index(source, _objects[source.Key], inode, from, length);
         ExtentsOf(_primary.Store).FindAll(one => one.IsPresent && _random.Next(3) == 0)
-            .ForEach(_primary.Store.Extents.Evict);
+            .ForEach(one => Evict(_primary.Store, one));
+    }
+
+    void Evict(VolumeStore store, Extent extent)
+    {
+        Assert.True(_objects[extent.Source.Key].TryRead(extent, new byte[extent.Length]));
+        store.Extents.Evict(extent);
     }
 
     ObjectWrites Store(string key, ReadOnlySpan<byte> records)

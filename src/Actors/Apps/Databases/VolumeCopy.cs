@@ -38,7 +38,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     public IVolumeFile File => file;
 
     /// <summary>Null until snapshots may share objects.</summary>
-    public ExtentUpkeep? Extents { get; private set; }
+    public ExtentState? Extents { get; private set; }
 
     public bool IsClosed { get; private set; }
 
@@ -64,9 +64,9 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
             && Extents?.IsStale != true;
 
     /// <summary>It cancels a snapshot of all content, which could not read evicted extents.</summary>
-    public ExtentUpkeep? Share(DatabaseStore store)
+    public ExtentState? Share(DatabaseStore store)
     {
-        if (Extents is null && (Extents = ExtentUpkeep.For(file, store)) is not null)
+        if (Extents is null && (Extents = ExtentSource.Connect(file, store)) is not null)
             Snapshot = null;
         return Extents;
     }
@@ -98,7 +98,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
         }
         (_base, _content) = (saved is null ? null : saved with { Base = null }, Content.Fuzzy);
         if (saved?.Base is { } extents)
-            Share(store)!.Base = extents;
+            Share(store)!.OnLoaded(extents);
     }
 
     /// <summary>Call this before the app may write, and after each round.</summary>
@@ -156,7 +156,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
             return false;
         // The objects of its absent extents may be gone.
         if (Extents?.Base?.Snapshot < plan.SharesFrom)
-            await Extents!.RebaseAsync(store, plan, spareBytes());
+            await new ExtentRebaser(store, Extents!).RunAsync(plan, spareBytes());
         return Extents?.IsStale != true;
     }
 
@@ -199,11 +199,12 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     {
         if (NeedsRestore || file.State != default || plan.Database.DamagedUpTo is not null)
             await RequireIntactLogAsync(store, plan, spareBytes);
-        if (Extents is { } upkeep && (upkeep.Extents.Usage.SetAsideCopies >= SetAsideMax || !Fits()))
-            await ReplaceAsync(writer => upkeep.ShrinkSetAsideAsync(store, plan, writer));
+        if (Extents is { } state && (state.Copy.Usage.SetAsideCopies >= SetAsideMax || !Fits()))
+            await ReplaceAsync(writer => new ExtentVerifier(store, state).ShrinkSetAsideAsync(plan, writer));
         await ReplaceAsync(writer
             => Fits() ? DatabaseRestore.RunAsync(store, plan, new(), writer) : throw DatabaseException.DiskFull());
-        await (Extents?.OnRestoredAsync(store, plan) ?? Task.CompletedTask);
+        if (Extents is not null)
+            await new ExtentRebaser(store, Extents).OnRestoredAsync(plan);
         MoveTo(plan.Database, Content.Exact);
 
         bool Fits() => (plan.CopyBytes ?? plan.Database.Head.Image.Bytes) <= Math.Max(0, spareBytes());
@@ -250,6 +251,6 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     void MoveTo(DatabaseRow log, Content content)
     {
         (_base, _unconfirmed, _content, NeedsRestore) = (new(log.Id, log.Head), null, content, false);
-        Extents?.InUseAt = content == Content.Exact ? null : log;
+        Extents?.OnUse(content == Content.Exact ? null : log);
     }
 }

@@ -71,7 +71,7 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
     }
 
     public PrimaryExtents? Share(DatabaseStore store, DatabaseLease lease)
-        => Extents ??= Copy.Share(store) is { } upkeep ? new(upkeep, ports, lease) : null;
+        => Extents ??= Copy.Share(store) is { } state ? new(state, ports, lease) : null;
 
     public Task<IPageReader?> ReadChangesAsync(bool hasOutput) => Copy.ReadChangesAsync(hasOutput);
 

@@ -1,13 +1,13 @@
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>The work on a primary's extents beside its rounds, in one pass at a time: it follows new snapshots, indexes
-/// the log, evicts, and begins the next snapshot. Its <see cref="HistoryRead"/> keeps the objects of absent extents.
-/// </summary>
-sealed class PrimaryExtents(ExtentUpkeep upkeep, DatabasePorts ports, DatabaseLease lease)
+/// <summary>Schedules the jobs on a primary's extents beside its rounds, one pass at a time. It also holds the copy's
+/// base with a <see cref="HistoryRead"/>, so that no object expires that the app may still read.</summary>
+sealed class PrimaryExtents(ExtentState state, DatabasePorts ports, DatabaseLease lease)
 {
     const string Reader = "primary";
 
@@ -34,12 +34,12 @@ sealed class PrimaryExtents(ExtentUpkeep upkeep, DatabasePorts ports, DatabaseLe
     /// <summary>Why the last pass failed.</summary>
     public string? Problem { get; private set; }
 
-    public bool IsStale => upkeep.IsStale;
+    public bool IsStale => state.IsStale;
 
     /// <summary>The usage if the log that is not yet indexed turns out to be all extents.</summary>
     public ExtentUsage Estimate(DatabaseRow log, SnapshotRow newest)
     {
-        var (usage, whole) = (upkeep.Extents.Usage, newest.Shared is null && _indexedCost == 0);
+        var (usage, whole) = (state.Copy.Usage, newest.Shared is null && _indexedCost == 0);
         usage = usage with { HasLoss = _hasLoss };
         return usage with { DirtyBytes = whole ? 0 : Math.Max(0, usage.DirtyBytes - BacklogOf(log, newest)) };
     }
@@ -59,10 +59,10 @@ sealed class PrimaryExtents(ExtentUpkeep upkeep, DatabasePorts ports, DatabaseLe
     {
         if (_isRunning || now < _allowed)
             return false;
-        var isShort = now >= _measureAt && ports.ExcessCache(upkeep.Extents.Usage, _hasNewObjects) > 0;
+        var isShort = now >= _measureAt && ports.ExcessCache(state.Copy.Usage, _hasNewObjects) > 0;
         _measureAt = now >= _measureAt ? now + Pause : _measureAt;
-        _isRunning = isShort || newest != _followed || upkeep.HasNewDamage
-            || (upkeep.IsVerificationDue(now) && now >= _quietFrom) || (wantsSnapshot
+        _isRunning = isShort || newest != _followed || state.HasNewDamage
+            || (state.IsVerificationDue(now) && now >= _quietFrom) || (wantsSnapshot
                 && (now >= _quietFrom || BacklogOf(log, newest) > BacklogMax || log.DamagedUpTo is not null));
         (_followed, _hasNewObjects) = (newest, _hasNewObjects && !isShort);
         if (_isRunning && !isShort)
@@ -91,45 +91,49 @@ sealed class PrimaryExtents(ExtentUpkeep upkeep, DatabasePorts ports, DatabaseLe
     public async Task<ManifestUpload?> RunAsync(
         DatabaseStore store, DatabaseRow log, Func<Task<DatabaseRow>>? nextRound)
     {
-        await HoldAsync(store, upkeep.Base?.Snapshot ?? 0);
+        await HoldAsync(store, state.Base?.Snapshot ?? 0);
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(lease.App, new(log.Head.Sequence)));
         await EvictAsync(store);
         try
         {
             _lacksRoom = false;
-            await upkeep.RebaseAsync(store, plan, ports.SpareBytes(DiskUse.NewData));
+            await new ExtentRebaser(store, state).RunAsync(plan, ports.SpareBytes(DiskUse.NewData));
         }
         catch (DatabaseException full) when (full.Fault == DatabaseFault.NoSpace)
         {
             // Snapshots and evictions go on from the old base.
             _lacksRoom = true;
         }
-        if (upkeep.IsStale)
+        if (state.IsStale)
             return null;
-        await HoldAsync(store, upkeep.Base!.Snapshot);
-        var upload = nextRound is null ? null : await ManifestUpload.BeginAsync(upkeep);
+        await HoldAsync(store, state.Base!.Snapshot);
+        var upload = nextRound is null ? null : await ManifestUpload.BeginAsync(state);
         // All that the snapshot covers is then in the log, and can be shared.
         log = nextRound is null ? log : await nextRound();
-        if (upload is not null || ports.ExcessCache(upkeep.Extents.Usage, countsDirty: true) > 0)
+        if (upload is not null || ports.ExcessCache(state.Copy.Usage, countsDirty: true) > 0)
         {
-            await upkeep.IndexAsync(store, plan, log.Head.Sequence);
+            await new ExtentIndexer(store, state).RunAsync(plan, log.Head.Sequence);
             _indexedCost = Math.Max(1, log.ReplayCost);
             await EvictAsync(store);
         }
-        if (plan.Snapshot.Shared?.LostFiles is not null && upkeep.IsVerificationDue(store.Now))
+        if (plan.Snapshot.Shared?.LostFiles is not null && state.IsVerificationDue(store.Now))
         {
-            _hasLoss = await upkeep.CheckAsync(store, ObjectChoice.Lost) == 0
-                && await upkeep.Extents.SelectAsync(ObjectChoice.Lost, 0) is not [];
+            _hasLoss = await new ObjectChecker(store, state).CheckAsync(ObjectChoice.Lost) == 0
+                && await state.Copy.SelectAsync(ObjectChoice.Lost, 0) is not [];
         }
-        await upkeep.VerifyIfDueAsync(store, plan, ports.DeletesVolumesAtStop);
+        await new ExtentVerifier(store, state).RunIfDueAsync(plan, ports.DeletesVolumesAtStop);
         // A running repair may already have passed the object.
         if (plan.Database.DamagedUpTo is null)
-            await upkeep.ReportDamageAsync(store, plan);
+            await new ObjectChecker(store, state).ReportDamageAsync(plan);
         return upload;
     }
 
     long BacklogOf(DatabaseRow log, SnapshotRow newest) => log.ReplayCost - Math.Max(_indexedCost, newest.ReplayCost);
 
     Task EvictAsync(DatabaseStore store)
-        => upkeep.EvictAsync(store, Math.Min(EvictedMax, ports.ExcessCache(upkeep.Extents.Usage, countsDirty: false)));
+    {
+        Invariant.Require(_held <= (state.Base?.Snapshot ?? 0), "a primary holds its base in the history");
+        var excess = ports.ExcessCache(state.Copy.Usage, countsDirty: false);
+        return new ObjectChecker(store, state).EvictAsync(Math.Min(EvictedMax, excess));
+    }
 }

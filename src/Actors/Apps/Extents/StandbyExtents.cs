@@ -4,8 +4,9 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>The work on the extents of a copy that no app uses. Unlike a primary, it holds nothing in the history: if
-/// its objects expire, it is restored.</summary>
+/// <summary>Schedules the jobs on the extents of a copy that no app uses, so that it neither fills the disk nor keeps
+/// content to itself that the primary has lost. It holds nothing in the history: if its objects expire, it is restored.
+/// </summary>
 sealed class StandbyExtents(DatabasePorts ports)
 {
     /// <summary>Bounds a pass, during which the copy falls behind.</summary>
@@ -15,36 +16,36 @@ sealed class StandbyExtents(DatabasePorts ports)
 
     /// <param name="plan">The copy must be at its head.</param>
     /// <returns>Whether it has evicted something, and may have to go on.</returns>
-    public async Task<bool> RunAsync(DatabaseStore store, RestorePlan plan, ExtentUpkeep upkeep)
+    public async Task<bool> RunAsync(DatabaseStore store, RestorePlan plan, ExtentState state)
     {
-        await upkeep.RebaseAsync(store, plan, ports.SpareBytes(DiskUse.NewData));
-        if (upkeep.IsStale)
+        await new ExtentRebaser(store, state).RunAsync(plan, ports.SpareBytes(DiskUse.NewData));
+        if (state.IsStale)
             return false;
-        if (ports.ExcessCache(upkeep.Extents.Usage, countsDirty: true) > 0)
-            await upkeep.IndexAsync(store, plan, plan.Database.Head.Sequence);
-        var hasEvicted = await EvictAsync(store, upkeep);
-        await upkeep.VerifyIfDueAsync(store, plan, ports.DeletesVolumesAtStop);
-        await upkeep.ReportDamageAsync(store, plan);
+        if (ports.ExcessCache(state.Copy.Usage, countsDirty: true) > 0)
+            await new ExtentIndexer(store, state).RunAsync(plan, plan.Database.Head.Sequence);
+        var hasEvicted = await EvictAsync(store, state);
+        await new ExtentVerifier(store, state).RunIfDueAsync(plan, ports.DeletesVolumesAtStop);
+        await new ObjectChecker(store, state).ReportDamageAsync(plan);
         if (plan.Snapshot.Shared?.LostFiles is not null && plan.Snapshot != _checked
             && plan.Database.Head.Sequence > plan.Snapshot.Position.Sequence)
-            await RepairAsync(store, plan, upkeep);
+            await RepairAsync(store, plan, state);
         return hasEvicted;
     }
 
-    public async Task<bool> EvictAsync(DatabaseStore store, ExtentUpkeep upkeep)
+    public async Task<bool> EvictAsync(DatabaseStore store, ExtentState state)
     {
-        var excess = Math.Min(EvictedMax, ports.ExcessCache(upkeep.Extents.Usage, countsDirty: false));
-        await upkeep.EvictAsync(store, excess);
+        var excess = Math.Min(EvictedMax, ports.ExcessCache(state.Copy.Usage, countsDirty: false));
+        await new ObjectChecker(store, state).EvictAsync(excess);
         return excess > 0;
     }
 
     /// <summary>Stores a snapshot if this copy has content that the primary lacked.</summary>
-    async Task RepairAsync(DatabaseStore store, RestorePlan plan, ExtentUpkeep upkeep)
+    async Task RepairAsync(DatabaseStore store, RestorePlan plan, ExtentState state)
     {
         var (app, row) = (plan.Database.App, plan.Database.SnapshotOf(ChunkObjects.None));
-        if (await upkeep.CheckAsync(store, ObjectChoice.Lost) > 0 || upkeep.Extents.Usage.CanRepair)
+        if (await new ObjectChecker(store, state).CheckAsync(ObjectChoice.Lost) > 0 || state.Copy.Usage.CanRepair)
         {
-            var upload = await ManifestUpload.BeginAsync(upkeep) with { IsRepair = plan.Database.DamagedUpTo != null };
+            var upload = await ManifestUpload.BeginAsync(state) with { IsRepair = plan.Database.DamagedUpTo != null };
             await SnapshotContent.StoreAsync<DatabaseRow>(store, app,
                 import => upload.RunAsync(store, import.Database, import.Import!),
                 (import, content) => DatabaseToolCalls.Compact(new(app, import, content.Into(row))));

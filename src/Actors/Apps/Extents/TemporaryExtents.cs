@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Apps;
 /// must hold a <see cref="HistoryRead"/> from the one to the other.</summary>
 sealed class TemporaryExtents(IVolumeFile file)
 {
-    ExtentUpkeep? _upkeep;
+    ExtentState? _state;
     (RestorePlan Plan, long Sequence)? _origin;
     bool _hasMetDamage;
 
@@ -16,26 +16,26 @@ sealed class TemporaryExtents(IVolumeFile file)
 
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
     {
-        _upkeep = plan.SharesFrom is null ? null : ExtentUpkeep.For(file, store);
+        _state = plan.SharesFrom is null ? null : ExtentSource.Connect(file, store);
         await file.RestoreAsync(writer => DatabaseRestore.RunAsync(store, plan, new(sequence), writer));
         _origin = (plan, sequence ?? plan.Database.Head.Sequence);
-        _hasMetDamage = _upkeep?.HasNewDamage == true;
+        _hasMetDamage = _state?.HasNewDamage == true;
     }
 
     public async Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
     {
         var newest = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, new()));
-        _upkeep ??= newest.SharesFrom is null ? null : ExtentUpkeep.For(file, store);
-        if (_upkeep is null)
+        _state ??= newest.SharesFrom is null ? null : ExtentSource.Connect(file, store);
+        if (_state is null)
             return await SnapshotContent.UploadAsync(store, import.Import!, file.ReadSnapshot());
         if (_origin is var (plan, sequence))
         {
             if (plan.Database.Id != import.Database)
                 throw new Refusal(AppCalls.Conflict, $"the data of '{app}' was deleted meanwhile");
-            await _upkeep.OnRestoredAsync(store, plan);
-            await _upkeep.IndexAsync(store, plan, sequence);
+            await new ExtentRebaser(store, _state).OnRestoredAsync(plan);
+            await new ExtentIndexer(store, _state).RunAsync(plan, sequence);
         }
-        var upload = await ManifestUpload.BeginAsync(_upkeep) with
+        var upload = await ManifestUpload.BeginAsync(_state) with
         {
             IsRepair = newest.Database.DamagedUpTo is not null,
             RepackBytes = RepackBytes,

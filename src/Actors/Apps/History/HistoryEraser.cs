@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Apps;
 
@@ -7,8 +8,8 @@ namespace QuilActors.Actors.Apps;
 /// </summary>
 sealed class HistoryEraser(DatabaseStore store)
 {
-    /// <summary>Those that are kept, or were just deleted.</summary>
-    readonly HashSet<string> _skipped = [];
+    /// <summary>The objects that remaining snapshots list, and those that were just deleted.</summary>
+    readonly HashSet<string> _listed = [], _deleted = [];
     KeptObjects? _kept;
 
     /// <returns>The size of the deleted objects.</returns>
@@ -28,11 +29,13 @@ sealed class HistoryEraser(DatabaseStore store)
 
     async Task<long> DeleteHistoryAsync(DatabaseDeletion deletion)
     {
+        Invariant.Require(deletion.IsClaimed, "history is deleted only on a claimed record");
         _kept ??= await ReadKeptAsync(deletion);
         // Without its own list, it deletes less. The next prune finds the rest.
         var listed = await SharedObjects.ReadListAsync(
             store, deletion.List ?? ChunkObjects.None, tolerates: static damage => !damage.MayBeTemporary);
         var garbage = listed.FindAll(one => DatabaseObjects.IsOf(deletion.Database, one.Key) && !IsSkipped(one.Key));
+        Invariant.Require(!garbage.Exists(one => _listed.Contains(one.Key)), "no listed object is deleted");
         await store.DeleteAsync(garbage.Select(static one => one.Key));
         var bytes = garbage.Sum(static one => one.Bytes);
         foreach (var range in deletion.Ranges())
@@ -46,7 +49,7 @@ sealed class HistoryEraser(DatabaseStore store)
         {
             var kept = await store.CallToolAsync<KeptObjects>(DatabaseToolCalls.Kept(deletion));
             foreach (var list in kept.Lists)
-                _skipped.UnionWith((await SharedObjects.ReadListAsync(store, list)).Select(static one => one.Key));
+                _listed.UnionWith((await SharedObjects.ReadListAsync(store, list)).Select(static one => one.Key));
             return kept;
         }
         catch (Refusal older) when (older.Code == Refusal.NoAction && deletion.List is null)
@@ -57,5 +60,6 @@ sealed class HistoryEraser(DatabaseStore store)
     }
 
     /// <summary>Accepts each key at most once.</summary>
-    bool IsSkipped(string key) => !_skipped.Add(key) || _kept!.Ranges.Any(range => range.Contains(key));
+    bool IsSkipped(string key)
+        => _listed.Contains(key) || !_deleted.Add(key) || _kept!.Ranges.Any(range => range.Contains(key));
 }

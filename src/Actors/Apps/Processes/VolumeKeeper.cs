@@ -125,11 +125,11 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         copy.Prepare(store, plan);
         if (!await copy.TryCatchUpAsync(store, plan, SpareBytes))
             await copy.RestoreAsync(store, plan, SpareBytes);
-        while (copy.Extents is { IsStale: false } upkeep
-            && (await _extents.RunAsync(store, plan, upkeep) || upkeep.IsVerificationDue(store.Now)))
+        while (copy.Extents is { IsStale: false } state
+            && (await _extents.RunAsync(store, plan, state) || state.IsVerificationDue(store.Now)))
             continue;
         await CloseAsync(copy);
-        return copy.Extents?.Extents.Usage ?? default;
+        return copy.Extents?.Copy.Usage ?? default;
     }
 
     /// <summary>The primary and the standby may lack content that this copy has, so the history must have it.</summary>
@@ -207,7 +207,7 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
             await copy.RestoreAsync(store, plan, SpareBytes);
         }
         // An eviction deletes the checkpoint, so the next one is due even if the log stands still.
-        if (copy.Extents is { } upkeep && await _extents.RunAsync(StoreFor(VolumeRole.Standby), plan, upkeep))
+        if (copy.Extents is { } state && await _extents.RunAsync(StoreFor(VolumeRole.Standby), plan, state))
             _saved = (null, _saved?.At ?? default);
         if (_saved is var (position, at) && (position == head || app.Changes.Now - at < SaveInterval))
             return;

@@ -59,6 +59,7 @@ sealed class ExtentMatcher(VolumeStore store)
         if (source.IsLost || (!isPresent && absent != offered.Sum) || (isSameRange && old[0].Source.Key == source.Key))
             return read;
         store.Extents.Remove(inode, from, to);
+        Invariant.Require(isPresent || old.All(static one => !one.IsPresent), "an adoption evicts nothing");
         store.Extents.Add(new(inode, from, offered.Length, offered.Sum, Intern(source)) { IsPresent = isPresent });
         return read;
     }

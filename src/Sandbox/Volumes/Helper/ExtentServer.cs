@@ -149,7 +149,11 @@ sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
     {
         string dropped;
         using (Enter())
+        {
+            Invariant.Require(!Store.Extents.Objects.Values.Any(AwaitsCheck),
+                "replaced content stays until its objects have been read");
             dropped = copy.SetAside.Drop(keepsDamaged);
+        }
         FileTree.Delete(dropped);
         return [];
     }

@@ -117,6 +117,7 @@ sealed class LocalCopy
             return;
         var cached = Store.Extents.Objects.Values.Where(one => one.WasVerifiedWithin(ExtentObject.TrustedAge, now))
             .SelectMany(static one => one.Extents).Where(static one => one.IsPresent).ToList();
+        Invariant.Require(!LastCopies.IsMarked(_folder), "a copy drops nothing while its history is damaged");
         cached.ForEach(one => Store.Extents.SetPresent(one, false));
         if (cached is not [] && TrySave(checkpoint))
             TakeOverFiles(Store);
@@ -153,8 +154,7 @@ sealed class LocalCopy
     /// <summary>No limit applies, since existing data may use the disk's reserve. The node checks first.</summary>
     public void Replay(ReadOnlySpan<byte> records)
     {
-        if (UnreadBytes > 0)
-            throw new InvalidOperationException("a copy with changes of its own cannot follow the log");
+        Invariant.Require(UnreadBytes == 0, "no replay replaces changes that the log lacks");
         _isReplaying = true;
         try
         {

@@ -57,6 +57,9 @@ sealed class Extent(Inode inode, long from, int length, ContentSum sum, ExtentOb
     /// <summary>Otherwise the local file has a hole there.</summary>
     public bool IsPresent { get; set; }
 
+    /// <summary>Whether its object has given the right content since it was last evicted.</summary>
+    public bool IsVerified { get; set; }
+
     public static long LimitAfter(long offset) => (offset & -BytesMax) + BytesMax;
 
     public bool Matches(ReadOnlySpan<byte> blocks) => VolumeHashes.OfBlocks(inode.Id, from, blocks) == sum;

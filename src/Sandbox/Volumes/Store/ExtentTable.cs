@@ -147,9 +147,11 @@ sealed class ExtentTable(IVolumeContent content)
         SetPresent(extent, true);
     }
 
-    /// <summary>Its object must have been verified.</summary>
     public void Evict(Extent extent)
     {
+        Invariant.Require(extent is { IsPresent: true, IsVerified: true } && extent.Source.Extents.Contains(extent),
+            "only an extent that was checked against its object is evicted");
+        extent.IsVerified = false;
         content.BeforeCacheChange();
         SetPresent(extent, false);
         if (extent.Inode.LocalBlocks == 0)

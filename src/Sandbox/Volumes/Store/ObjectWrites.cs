@@ -76,7 +76,7 @@ sealed class ObjectWrites
     public bool TryRead(Extent extent, Span<byte> blocks)
     {
         Read(extent.Inode.Id, extent.From, blocks);
-        return extent.Matches(blocks);
+        return extent.IsVerified = extent.Matches(blocks);
     }
 
     /// <param name="Runs">Where they begin in the records.</param>

@@ -226,12 +226,12 @@ public sealed class SharedHistoryTests : IDisposable
     [LinuxFact]
     public void A_fetch_of_a_missing_object_adopts_the_newest_manifest() => WithHead(file =>
     {
-        var (plan, upkeep) = (Plan, ExtentUpkeep.For(file, Store)!);
-        _site.Await(() => upkeep.OnRestoredAsync(Store, plan));
+        var (plan, state) = (Plan, ExtentSource.Connect(file, Store)!);
+        _site.Await(() => new ExtentRebaser(Store, state).OnRestoredAsync(plan));
         Destroy(_key);
         _site.Await(() => Store.ReportDamageAsync(plan));
         _site.Until("the repair", () => !Plan.HasDamage);
-        upkeep.InUseAt = Plan.Database;
+        state.OnUse(Plan.Database);
 
         Assert.Equal(_content, Read(file, "photo"));
     });

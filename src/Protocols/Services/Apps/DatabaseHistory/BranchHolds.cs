@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Wire;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>A branch uses the objects of another database, from the snapshot at one sequence up to another.</summary>
@@ -22,7 +24,12 @@ static class BranchHolds
     public static void Release(TableTransaction tx, long branch, long oldest)
     {
         foreach (var hold in tx.All<BranchHold>(ByBranch(branch)).Where(one => one.Fork < oldest))
+        {
+            Invariant.Require(oldest == DatabaseRetention.LastSequence
+                || DatabaseRows.Snapshots(tx, branch).All(static one => one.Shared is not { UsesOrigin: true }),
+                "a branch keeps its holds while a snapshot lists an object of an origin");
             Array.ForEach(KeysOf(hold), tx.Remove);
+        }
     }
 
     public static bool Covers(TableTransaction tx, DatabaseDeletion deletion) => tx

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -159,6 +160,8 @@ static class DatabaseRetention
 
     static void Expire(TableTransaction tx, long id, SnapshotRow oldest, SnapshotRow next, long delayMs)
     {
+        Invariant.Require(oldest.Position.Sequence < next.Position.Sequence && !HistoryReads.AnyBefore(tx, id, next),
+            "neither the newest snapshot nor the base of a reader expires");
         var bytes = oldest.OwnBytes + oldest.EarlierBytes + Math.Max(0, next.LogBytes - oldest.LogBytes);
         Drop(tx, id, oldest, next.Position.Sequence, delayMs, Math.Max(0, bytes - next.EarlierBytes));
         if (!DatabaseRows.Snapshots(tx, id).Any(static one => one.Shared?.UsesOrigin == true))

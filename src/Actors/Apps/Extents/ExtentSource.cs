@@ -1,0 +1,54 @@
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Fetches the objects of absent extents for a copy. It outlasts a short outage and follows a repair, so that
+/// neither gives the app an error for content that the network still has.</summary>
+static class ExtentSource
+{
+    /// <summary>Outlasts the restart of the member that has a block.</summary>
+    const int AttemptsMax = 10;
+
+    static readonly TimeSpan Retry = TimeSpan.FromSeconds(3);
+
+    /// <summary>A helper that fetches under its lock cannot adopt anything meanwhile.</summary>
+    static readonly TimeSpan AdoptionWaitMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>Lets a copy fetch objects, and so have extents.</summary>
+    /// <returns>Null for a copy that always has all of its content.</returns>
+    public static ExtentState? Connect(IVolumeFile file, DatabaseStore store)
+    {
+        if (file.Extents is not { } copy)
+            return null;
+        var state = new ExtentState(copy);
+        copy.Source = key => store.OnNodeAsync(own => FetchAsync(own, state, key));
+        return state;
+    }
+
+    /// <summary>If the object is gone, the newest manifest may name another one, which the helper then asks for.
+    /// </summary>
+    static async Task<ReadOnlyMemory<byte>> FetchAsync(
+        DatabaseStore store, ExtentState state, string key, int attempt = 1)
+    {
+        try
+        {
+            return await store.FetchAsync(key);
+        }
+        catch (DatabaseException doubt) when (doubt.MayBeTemporary && attempt < AttemptsMax)
+        {
+            await store.DelayAsync(Retry);
+            return await FetchAsync(store, state, key, attempt + 1);
+        }
+        catch (DatabaseException) when (state.InUseAt is { } log)
+        {
+            var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(log.App, new(log.Head.Sequence)));
+            if (plan.Database.Id == log.Id && plan.Snapshot is { Shared: not null } newest
+                && newest.Position.Sequence > state.Base?.Snapshot)
+            {
+                var adoption = store.OnNodeAsync(own => Task.WhenAny(new ExtentRebaser(own, state).AdoptAsync(newest)));
+                await Task.WhenAny(adoption, store.DelayAsync(AdoptionWaitMax));
+            }
+            throw;
+        }
+    }
+}
