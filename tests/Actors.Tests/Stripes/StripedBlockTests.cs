@@ -61,6 +61,25 @@ public sealed class StripedBlockTests
     }
 
     [Fact]
+    public async Task A_block_is_lost_once_too_many_holders_deny_it_and_in_doubt_while_they_are_down()
+    {
+        await using var cluster = new TestCluster(3, chain: _chain);
+        await FillAndReleaseAsync(cluster);
+        var stat = await cluster[0].AskAsync<ObjectStat>(new StatObject("docs", "large"));
+        _holders.DropAll();
+
+        Assert.Equal((FilesError.Busy, true), await ReadAsync("FF.."));
+        Assert.Equal((FilesError.Integrity, false), await ReadAsync("F..."));
+
+        async Task<(FilesError, bool)> ReadAsync(string script)
+        {
+            _holders.Script = script;
+            var failed = await cluster[0].AskAsync<FilesFailed>(new ReadBlock(stat.Info, 0));
+            return (failed.Error, Protocols.Hypergraph.Replication.BlockFailures.MayBeTemporary(failed.Code));
+        }
+    }
+
+    [Fact]
     public async Task A_disk_that_striping_frees_is_busy_rather_than_full()
     {
         await using var cluster = new TestCluster(3, chain: _chain);

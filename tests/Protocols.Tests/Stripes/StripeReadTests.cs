@@ -3,8 +3,8 @@ using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Protocols.Tests.Stripes;
 
-/// <summary>Each holder is a letter: . is honest, F fails, S is silent, L lies, R lies only about partial ranges, and T
-/// truncates its answers.</summary>
+/// <summary>Each holder is a letter: . is honest, F fails, S is silent, L lies, R lies only about partial ranges, T
+/// truncates its answers, and M answers that its piece is missing.</summary>
 public sealed class StripeReadTests
 {
     static readonly PieceMask Mask = new(new byte[32], default);
@@ -82,6 +82,17 @@ public sealed class StripeReadTests
         }
     }
 
+    [Fact]
+    public void A_block_is_lost_exactly_if_the_return_of_the_failed_holders_would_not_help()
+    {
+        for (var round = 0; round < 2000; round++)
+        {
+            var (holders, block) = (_random.GetString("..FMMT", 6), round % Blocks.Length);
+            Assert.Equal(!Read(block, holders.Replace('F', '.')).IsComplete, Read(block, holders).IsLost);
+        }
+        Assert.True(Read(0, "LLL...").IsLost);
+    }
+
     StripeRead Read(int block, string holders, int avoided = -1)
     {
         var (result, open) = (new byte[Blocks[block].Length], new List<PieceRange>());
@@ -106,8 +117,10 @@ public sealed class StripeReadTests
         var bytes = Pieces[range.Piece].AsSpan(range.Offset, range.Length).ToArray();
         if (holder == 'L' || (holder == 'R' && range.Length < Coded.PieceLength))
             bytes[0] ^= 1;
-        if (holder == 'F') read.OnFailure(range);
+        if (holder is 'F' or 'M') read.OnFailure(range);
         else if (holder == 'S') read.OnLate(range);
         else read.OnAnswer(range, holder == 'T' ? bytes[1..] : bytes);
+        if (holder == 'M')
+            read.OnLost(range.Piece);
     }
 }

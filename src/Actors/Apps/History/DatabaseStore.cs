@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Services;
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -197,7 +198,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
                 IAppObjects.Root, AppNames.Bucket, key, DatabaseLimits.ObjectBytesMax, cancel, allocate));
             return found?.Content ?? throw DatabaseException.Missing(key);
         }
-        catch (Refusal lost) when (lost.Code == IAppObjects.Unreadable)
+        catch (Refusal lost) when (lost.Code == IAppObjects.Unreadable || BlockFailures.MayBeTemporary(lost.Reason))
         {
             throw DatabaseException.Unreadable(lost.Message, lost.Reason);
         }
@@ -222,8 +223,8 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
                 {
                     return await request();
                 }
-                catch (Refusal refusal) when (
-                    refusal.Code == Refusal.Unavailable && StalledFor + (3 * Pause) < StallMax)
+                catch (Refusal refusal) when (refusal.Code == Refusal.Unavailable
+                    && !BlockFailures.MayBeTemporary(refusal.Reason) && StalledFor + (3 * Pause) < StallMax)
                 {
                     await _system.Delay(Pause);
                 }

@@ -342,7 +342,10 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         if (damage == BlobDamage.None)
             return new BlobBytes(hash, data);
         if (_striped.IsInUse && await _striped.AskAsync(new ReadStriped(message, false)) is not NotStriped and var read)
-            return read;
+        {
+            return read is ShardFailed { Fault: ShardFault.Integrity }
+                ? await FindUnsweptAsync(hash, damage, sources) ?? read : read;
+        }
         var search = new BlobSearch(hash, damage) { WantsData = true };
         await _fetcher.FetchAsync([search], sources, _settings.RequestDeadline, FetchBudget);
         var report = await ReportAsync([search]);
@@ -360,6 +363,19 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         return isFound ? new BlobBytes(hash, search.Data) : new ShardFailed(ShardFault.Integrity,
             $"no reachable replica has block {hash.ToShortString()}{doubt}; see `quil fs check`")
         { IsInDoubt = doubt is not null };
+    }
+
+    // A member keeps a striped block for a while. A search would end at the first one that has deleted it.
+    async Task<BlobBytes?> FindUnsweptAsync(Bytes32 hash, BlobDamage damage, IReadOnlyList<Bytes32> sources)
+    {
+        foreach (var source in sources)
+        {
+            var search = new BlobSearch(hash, damage) { WantsData = true };
+            await _fetcher.FetchAsync([search], [source], _settings.RequestDeadline, FetchBudget);
+            if (search.Outcome is SearchOutcome.Stored or SearchOutcome.NotStored)
+                return new(hash, search.Data);
+        }
+        return null;
     }
 
     async Task<RepairReport> CheckAsync(IReadOnlyList<Bytes32> hashes, IReadOnlyList<Bytes32> sources)

@@ -20,7 +20,7 @@ sealed record RepairReport(IReadOnlyList<BlobSearch> Searches)
     public IReadOnlyList<(Bytes32 Hash, BlobStanding Standing)> Standings { get; init; } = [];
 }
 
-/// <summary>On the event stream: no member can supply an intact copy of some further blocks.</summary>
+/// <summary>On the event stream: no member or holder can supply some further blocks intact.</summary>
 sealed record BlocksLost;
 
 /// <summary>Records, logs and counts repairs and losses. Only the blob manager's message handlers use it.</summary>

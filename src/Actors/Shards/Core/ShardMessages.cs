@@ -53,7 +53,8 @@ sealed record ShardFailed(ShardFault Fault, string Reason) : IStoreReply
     /// <inheritdoc cref="FilesFailed.AwaitsRoom"/>
     public static readonly ShardFailed AwaitsRoom = new(ShardFault.Busy, FilesFailed.AwaitsRoom.Message);
 
-    /// <summary>With <see cref="ShardFault.Integrity"/>: the block was not read, but may be intact.</summary>
+    /// <summary>The block was not read, but may be intact. The fault is <see cref="ShardFault.Busy"/> if it is striped,
+    /// and <see cref="ShardFault.Integrity"/> otherwise.</summary>
     public bool IsInDoubt { get; init; }
 }
 

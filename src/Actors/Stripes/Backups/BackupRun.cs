@@ -200,7 +200,8 @@ sealed class BackupRun(ActorSystem system, StorageScope scope, BackupMember memb
             var answer = await scope.Shards.TryAsk(new ReadBlob(block.Hash), Deadlines.Shards);
             if (answer is BlobBytes or ShardFailed { Fault: ShardFault.Integrity, IsInDoubt: false })
                 return answer as BlobBytes;
-            if (attempt == ReadAttempts && !_awaitsBlocks && answer is ShardFailed { IsInDoubt: true })
+            if (attempt == ReadAttempts && !_awaitsBlocks
+                && answer is ShardFailed { Fault: ShardFault.Integrity, IsInDoubt: true })
                 return null;
             if (attempt == ReadAttempts)
                 throw new StorageUnavailableException((answer as ShardFailed)?.Reason ?? "the shards did not answer");

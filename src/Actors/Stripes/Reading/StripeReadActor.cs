@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Event;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
@@ -11,10 +13,14 @@ namespace QuilActors.Actors.Stripes;
 /// is not stored again.</summary>
 sealed class StripeReadActor : ReceiveActor
 {
-    const int LocatedPerQuery = 256;
+    const int LocatedPerQuery = 256, AttemptsMax = 3, ReportedMax = 4_096;
 
     readonly IActorRef _shards, _catalog;
     readonly StripeReader _reader;
+    readonly EventStream _events = Context.System.EventStream;
+
+    /// <summary>The stripes whose loss has been published.</summary>
+    readonly ConcurrentDictionary<Bytes32, bool> _lost = [];
 
     public StripeReadActor(IActorRef shards, IActorRef catalog, StripeReader reader, Func<StorageStatusView> status)
     {
@@ -33,42 +39,54 @@ sealed class StripeReadActor : ReceiveActor
     void Answer(Func<Task<object>> answer)
         => Background.Pipe(answer, Sender, failure: error => new ShardFailed(ShardFault.Busy, error.Message));
 
+    /// <summary>A failure counts only if the stripes are unchanged afterwards. They may have been repaired or
+    /// rewritten during the read, or may be in a shard that lags behind the block's.</summary>
     async Task<object> ReadAsync(ReadStriped message)
     {
         var read = message.Read;
-        var first = await LookUpAsync(read.Hash);
-        if (!first.IsMarked && !message.IsLastResort)
+        var found = await LookUpAsync(read.Hash);
+        if (!found.IsMarked && !message.IsLastResort)
             return new NotStriped();
-        if (await TryReadAsync(read, first.Stripes, first.Holders) is { } bytes)
-            return bytes;
-        // The stripe may have been repaired or rewritten, or may be in a shard that lags behind the block's.
-        if (await _shards.Ask<object>(new SyncShards(), Deadlines.Shards) is ShardFailed failed)
-            return failed;
-        var second = await LookUpAsync(read.Hash);
-        var untried = second.Stripes.Where(stripe => !ReferenceEquals(first.Holders, second.Holders)
-            || !first.Stripes.Any(tried => tried.Id == stripe.Id && tried.Holders!.SequenceEqual(stripe.Holders!)));
-        return await TryReadAsync(read, untried, second.Holders) ?? Failure(read.Hash, second);
-    }
-
-    async Task<BlobBytes?> TryReadAsync(ReadBlob read, IEnumerable<Stripe> stripes, IReadOnlyList<HolderRecord> holders)
-    {
-        foreach (var stripe in stripes)
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            if (await _reader.ReadAsync(stripe, holders, read.Hash, read.Into, read.SkipsHash) is { } data)
-                return new BlobBytes(read.Hash, data);
+            var areAllLost = true;
+            foreach (var stripe in found.Stripes)
+            {
+                var (block, isLost)
+                    = await _reader.TryReadAsync(stripe, found.Holders, read.Hash, read.Into, read.SkipsHash);
+                if (block is { } data)
+                    return new BlobBytes(read.Hash, data);
+                areAllLost &= isLost;
+            }
+            if (await _shards.Ask<object>(new SyncShards(), Deadlines.Shards) is ShardFailed failed)
+                return failed;
+            (var tried, found) = (found, await LookUpAsync(read.Hash));
+            if (found.HasSourcesOf(tried))
+                return Failure(read.Hash, found, areAllLost);
         }
-        return null;
+        return new ShardFailed(ShardFault.Busy, $"block {read.Hash.ToShortString()} is being moved; try again");
     }
 
-    static object Failure(Bytes32 hash, Location found) => found switch
+    /// <summary>While holders may return, clients are told to try again.</summary>
+    object Failure(Bytes32 hash, Location found, bool isLost)
     {
-        { Stripes: [var stripe, ..] } => new ShardFailed(ShardFault.Busy,
-            $"block {hash.ToShortString()} needs {stripe.K} of its {stripe.Roots.Count} pieces, and too few holders "
-            + "supplied one; see `quil storage status`"),
-        { IsMarked: true } => new ShardFailed(ShardFault.Busy,
-            $"block {hash.ToShortString()} is striped, but no known stripe lists it; see `quil storage check`"),
-        _ => new NotStriped(),
-    };
+        var block = $"block {hash.ToShortString()}";
+        if (found.Stripes is not [var stripe, ..])
+        {
+            return !found.IsMarked ? new NotStriped()
+                : InDoubt($"{block} is striped, but no known stripe lists it; see `quil storage check`");
+        }
+        var need = $"{block} needs {stripe.K} of its {stripe.Roots.Count} pieces";
+        if (!isLost)
+            return InDoubt($"{need}, and too few holders supplied one; see `quil storage status`");
+        // The search that this starts reads the block again.
+        if (_lost.Count < ReportedMax && _lost.TryAdd(stripe.Id, true))
+            _events.Publish(new BlocksLost());
+        return new ShardFailed(
+            ShardFault.Integrity, $"{need}, and its holders have lost too many; see `quil storage check`");
+
+        static ShardFailed InDoubt(string reason) => new(ShardFault.Busy, reason) { IsInDoubt = true };
+    }
 
     Task<Location> LookUpAsync(Bytes32 hash) => CatalogQuery.AskAsync(_catalog,
         (catalog, _) => new Location(catalog.IsStriped(hash), ConfirmedStripes(catalog, hash), catalog.Holders));
@@ -108,5 +126,11 @@ sealed class StripeReadActor : ReceiveActor
     static Stripe[] ConfirmedStripes(StripeCatalog catalog, Bytes32 hash)
         => [.. catalog.StripesOf(hash).Where(static stripe => stripe.Holders is not null)];
 
-    sealed record Location(bool IsMarked, Stripe[] Stripes, IReadOnlyList<HolderRecord> Holders);
+    sealed record Location(bool IsMarked, Stripe[] Stripes, IReadOnlyList<HolderRecord> Holders)
+    {
+        public bool HasSourcesOf(Location other)
+            => (Stripes is [] || ReferenceEquals(Holders, other.Holders)) && Stripes.Length == other.Stripes.Length
+                && Stripes.All(stripe
+                    => other.Stripes.Any(one => one.Id == stripe.Id && one.Holders!.SequenceEqual(stripe.Holders!)));
+    }
 }

@@ -27,6 +27,11 @@ sealed class StripeReader(ActorSystem system, HolderClient client, ReadOnlyMemor
     public async Task<ReadOnlyMemory<byte>?> ReadAsync(
         Stripe stripe, IReadOnlyList<HolderRecord> holders, Bytes32 hash, Memory<byte>? into = null,
         bool skipsHash = false)
+        => (await TryReadAsync(stripe, holders, hash, into, skipsHash)).Block;
+
+    /// <summary>Like <see cref="ReadAsync"/>, and tells whether the block <see cref="StripeRead.IsLost"/>.</summary>
+    public async Task<(ReadOnlyMemory<byte>? Block, bool IsLost)> TryReadAsync(
+        Stripe stripe, IReadOnlyList<HolderRecord> holders, Bytes32 hash, Memory<byte>? into, bool skipsHash)
     {
         var block = into ?? GC.AllocateUninitializedArray<byte>(stripe.Locate(hash)?.Length ?? 0);
         Source?[] sources = [.. stripe.Holders!.Zip(stripe.Roots, (key, root)
@@ -35,10 +40,12 @@ sealed class StripeReader(ActorSystem system, HolderClient client, ReadOnlyMemor
         {
             SkipsHash = skipsHash,
         };
+        foreach (var piece in Enumerable.Range(0, sources.Length).Where(piece => sources[piece] is null))
+            read.OnLost(piece);
         await RunAsync(read, sources);
         foreach (var piece in read.WrongPieces)
             Report(sources[piece]!, HolderLapse.WrongBytes);
-        return read.IsComplete ? block : default(ReadOnlyMemory<byte>?);
+        return (read.IsComplete ? block : default(ReadOnlyMemory<byte>?), read.IsLost);
     }
 
     async Task RunAsync(StripeRead read, Source?[] sources)
@@ -74,6 +81,8 @@ sealed class StripeReader(ActorSystem system, HolderClient client, ReadOnlyMemor
                 break;
             default:
                 read.OnFailure(happened.Range);
+                if (happened.Result is { Failure.Fault: HolderFault.Missing or HolderFault.WrongAnswer })
+                    read.OnLost(happened.Range.Piece);
                 break;
         }
     }

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 /// tells them apart.</summary>
 static class BlockFailures
 {
-    /// <summary>The reason if a member or a disk that may have an intact copy has failed to answer.</summary>
+    /// <summary>The reason if a member, holder or disk that may have an intact copy has failed to answer.</summary>
     public const string InDoubt = "BlockInDoubt";
 
     public static bool MayBeTemporary(string? reason) => reason == InDoubt;

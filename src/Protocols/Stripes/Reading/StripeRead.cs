@@ -16,7 +16,7 @@ sealed class StripeRead
     readonly PieceRange[] _parts;
     readonly List<PieceRange> _open = [], _late = [];
     readonly List<Answer> _answers = [], _suspects = [];
-    readonly SortedSet<int> _wrong = [];
+    readonly SortedSet<int> _wrong = [], _lost = [];
     bool _checksRoots;
 
     /// <param name="hash">A block that the stripe lists.</param>
@@ -38,6 +38,11 @@ sealed class StripeRead
 
     /// <summary>After <see cref="Advance"/>: whether the read has neither completed nor failed.</summary>
     public bool IsWaiting => !IsComplete && _open.Count + _late.Count > 0;
+
+    /// <summary>Whether the block would stay unreadable even if every holder that has failed to answer returned.
+    /// </summary>
+    public bool IsLost => !IsComplete && _ranks.Length - _lost.Count < _stripe.K
+        && _parts.Any(part => _lost.Contains(part.Piece));
 
     /// <summary>The pieces whose holders provably sent other bytes.</summary>
     public IReadOnlyCollection<int> WrongPieces => _wrong;
@@ -79,6 +84,13 @@ sealed class StripeRead
     {
         Close(range);
         _ranks[range.Piece] = HolderRank.Excluded;
+    }
+
+    /// <summary>Its holder has answered without the right bytes, or no longer belongs to the account.</summary>
+    public void OnLost(int piece)
+    {
+        _lost.Add(piece);
+        _ranks[piece] = HolderRank.Excluded;
     }
 
     /// <summary>Hedges a request. Its answer still counts if it comes.</summary>
@@ -164,7 +176,7 @@ sealed class StripeRead
     void Convict(int piece)
     {
         _wrong.Add(piece);
-        _ranks[piece] = HolderRank.Excluded;
+        OnLost(piece);
     }
 
     void Close(PieceRange range)

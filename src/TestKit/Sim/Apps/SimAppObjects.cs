@@ -90,7 +90,8 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
                     => throw new Refusal(IAppObjects.Unreadable, lost.Message) { Reason = lost.Code },
                 FilesFailed { Error: FilesError.DiskFull } full => throw new Refusal(Refusal.DiskFull, full.Message),
                 FilesFailed { Error: FilesError.OverQuota } over => throw new Refusal(Refusal.OverQuota, over.Message),
-                var other => throw new Refusal(Refusal.Unavailable, (other as FilesFailed)?.Message ?? $"{other}"),
+                FilesFailed busy => throw new Refusal(Refusal.Unavailable, busy.Message) { Reason = busy.Code },
+                var other => throw new Refusal(Refusal.Unavailable, $"{other}"),
             };
         }
         catch (AskTimeoutException late)

@@ -87,8 +87,8 @@ sealed class DatabaseException(
         return new(DatabaseFault.Damaged, Describe) { MayBeTemporary = true };
 
         string Describe(DataTerms terms)
-            => $"the {terms.Noun} is unavailable: {cause}; start the members that are down and check the disks, "
-            + $"and only if they are lost, use `{terms.Command} restore` or import a copy";
+            => $"the {terms.Noun} is unavailable: {cause}; start the members that are down and check the disks "
+            + $"and any holders, and only if they are lost, use `{terms.Command} restore` or import a copy";
     }
 
     /// <summary>Null unless the object store is full. The usual remedy would delete the wanted state.</summary>
