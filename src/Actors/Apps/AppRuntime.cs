@@ -20,7 +20,8 @@ sealed class AppRuntime
         Activity = new AppActivity(system, ports);
         LocalApps = new LocalApps(system, ports, members);
         var snapshots = new SnapshotRoom(system, node.Ports.RandomBytes);
-        var report = new OwnReport(system, node.Ports, LocalApps, snapshots);
+        var caches = new MemberCaches(system, node.Ports, LocalApps);
+        var report = new OwnReport(system, node.Ports, LocalApps, snapshots, caches);
         var channel = new AppPeerChannel(system, node, os, members, Activity, report.Build);
         Shutdown = new ProcessShutdown(system, LocalApps, members);
         var processRouter = new ProcessRouter(system, new(os), LocalApps, members);
@@ -45,7 +46,7 @@ sealed class AppRuntime
         MemberDirectory = channel;
         Members = new MemberQueries(system, members, channel);
         Findings = new AppFindings(Scope, LocalApps, report, Members);
-        ReportsProps = ReportCollector.Props(report, Findings);
+        ReportsProps = ReportCollector.Props(report, Findings, caches);
         Handover = new AppHandover(Scope, LocalApps, members, Members);
         Processes = new ProcessClient(Scope, LocalApps, members, channel);
         Verifier = new ReceiptVerifier(Scope, receipts, members);

@@ -18,6 +18,9 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     /// <summary>The size of each process app's database or volume. The service table keeps it current.</summary>
     public IReadOnlyDictionary<string, long> DataBytes { get; set; } = new Dictionary<string, long>();
 
+    /// <summary>Those of the apps' histories that have expired early. The service table keeps it current.</summary>
+    public IReadOnlyList<ShortHistory> ShortHistories { get; set; } = [];
+
     /// <summary>Those that the reachable members have last reported.</summary>
     public IReadOnlyList<MemberDisk> Disks { get; set; } = [];
 

@@ -25,6 +25,14 @@ sealed record DatabasePorts(IDatabaseFiles Files)
     /// <summary>The disk that stores the histories. Its total is 0 if it is not known.</summary>
     public Func<(long Free, long Total)> HistoryDisk { get; init; } = static () => default;
 
+    /// <summary>False if copies and archives are on another disk than the histories.</summary>
+    public Func<bool> SharesHistoryDisk { get; init; } = static () => true;
+
+    public CachePorts Caches { get; } = new();
+
+    /// <summary>Set for the upkeep of copies that no app reads, whose caches go first and entirely.</summary>
+    public bool IsForIdleCopy { get; init; }
+
     public RecentOutput RecentOutput { get; } = new();
 
     public DiskFaults DiskFaults { get; init; } = new();
@@ -40,11 +48,17 @@ sealed record DatabasePorts(IDatabaseFiles Files)
         .Select(static one => one.Value.Status.Problem is { } problem ? $"{one.Key}: {problem}" : null)
         .OfType<string>();
 
-    /// <summary>See <see cref="DiskPolicy.ExcessCache"/>.</summary>
+    /// <summary>The more of <see cref="DiskPolicy.ExcessCache"/> and <see cref="CacheDemand.ExcessOf"/>.</summary>
     /// <param name="countsDirty">Whether the dirty content may turn out to be extents.</param>
     public long ExcessCache(ExtentUsage usage, bool countsDirty)
-        => usage.CachedBytes + (countsDirty ? usage.DirtyBytes : 0) is > 0 and var bytes
-            ? DiskPolicy.ExcessCache(bytes, SpareBytes(DiskUse.NewData), HistoryDisk().Total) : 0;
+    {
+        var (cached, dirty) = (usage.CachedBytes, countsDirty ? usage.DirtyBytes : 0);
+        if (cached + dirty <= 0)
+            return 0;
+        var disk = HistoryDisk();
+        return Math.Max(DiskPolicy.ExcessCache(cached + dirty, SpareBytes(DiskUse.NewData), disk.Total),
+            Caches.Demand.ExcessOf(cached, dirty, !IsForIdleCopy, DiskPolicy.SpareBytes(DiskUse.NewData, disk)));
+    }
 
     /// <returns>Why this node declines apps with a volume, with the remedy; null if it takes them.</returns>
     public async Task<string?> FindVolumeProblemAsync(CancellationToken cancel)

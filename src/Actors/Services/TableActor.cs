@@ -245,6 +245,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         apps.DataBytes = all.Where(static app => app.Manifest.Process is not null)
             .ToDictionary(static app => app.Name, app => DatabaseRows.WorkingBytesOf(rows, app.Name));
         apps.FootprintBytes = AppFootprint.OfFailover(all, name => apps.DataBytes[name]);
+        apps.ShortHistories = [.. all.Where(static app => app.Manifest.Process is { IsStateful: true })
+            .Select(app => ShortHistory.Find(rows, app.Name)).OfType<ShortHistory>()];
         _router.Disks = apps.Disks;
     }
 

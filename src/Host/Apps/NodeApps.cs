@@ -85,10 +85,12 @@ sealed class NodeApps : IAsyncDisposable
                 Volumes = _volumes,
                 DeletesVolumesAtStop = isEncrypted,
                 HistoryDisk = () => DiskUsage.Of(settings.Node.Data),
+                SharesHistoryDisk = () => DiskUsage.ShareSpace(settings.Node.Data, FolderOf("volumes")),
                 HadVolumes = Directory.Exists(FolderOf("volumes")),
                 SpareBytes = SpareBytes,
             },
         };
+        Ports.Databases.Caches.Others["code"] = bytes => Blocking.RunAsync(() => ShrinkCode(bytes));
         TcpPorts = new(settings.Apps.Tcp, Ports.Directory, Ports.Tcp, TimeProvider.System, warn);
     }
 
@@ -103,6 +105,7 @@ sealed class NodeApps : IAsyncDisposable
     {
         var caches = new BuildCaches(FolderOf("builds"));
         BuildMachine.RegisterMetric(_meter, () => caches.Bytes);
+        Ports.Databases!.Caches.Others["builds"] = bytes => Task.FromResult(caches.ShrinkAtNextTrim(bytes));
         return new(_settings.Apps.Builds!, _sandbox, caches, () => SpareBytes(DiskUse.NewData),
             () => BuildMachine.SpareMemoryIn(_settings.Apps.Processes?.Cgroup));
     }
@@ -164,6 +167,9 @@ sealed class NodeApps : IAsyncDisposable
 
     RunnerClient NewRunner(Action<string> warn) => new(RunnerClient.CacheFolder(FolderOf("code")),
         async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn);
+
+    long ShrinkCode(long bytes) => RunnerClient.CacheFolder(FolderOf("code")) is var folder
+        && DiskUsage.ShareSpace(_settings.Node.Data, folder) ? CodeCache.Shrink(folder, bytes, DateTime.UtcNow) : 0;
 
     async Task<IReadOnlyList<AppMember>> FetchMembersAsync()
         => await (await _platform.Task).Client.FindMembersAsync() is { } directory

@@ -113,6 +113,25 @@ sealed class ArchiveCache : IDisposable
     /// <summary>Deletes unused archives, the least recently used first. It blocks.</summary>
     public void Evict() => Evict(IdleMin);
 
+    /// <inheritdoc cref="IProcessSandbox.ShrinkArchivesAsync"/>
+    public long Shrink(long bytes, IEnumerable<string> kept)
+    {
+        var spared = kept.Where(IsHash).SelectMany(_ => Enum.GetValues<ArchiveUse>(), KeyOf).ToHashSet();
+        List<KeyValuePair<string, Cached>> unused;
+        lock (_archives)
+            unused = [.. _archives.Where(pair => pair.Value.Users == 0).OrderBy(pair => pair.Value.Used)];
+        var left = 0L;
+        foreach (var (key, archive) in unused.Where(one => !spared.Contains(one.Key) && Path.Exists(PathOf(one.Key))))
+        {
+            var size = archive.Bytes ??= FileTree.Size(PathOf(key));
+            if (bytes > 0 && TryDelete(key, archive, IdleMinWhenFull))
+                bytes -= size;
+            else
+                left += size;
+        }
+        return left;
+    }
+
     void Evict(TimeSpan idleMin)
     {
         List<KeyValuePair<string, Cached>> idle;
@@ -122,17 +141,23 @@ sealed class ArchiveCache : IDisposable
         foreach (var (hash, archive) in idle)
         {
             room -= archive.Bytes ??= FileTree.Size(PathOf(hash));
-            var trash = TemporaryPath();
-            lock (_archives)
-            {
-                if (_archives.GetValueOrDefault(hash) != archive || !IsIdle(archive, room < 0 ? idleMin : IdleMax))
-                    continue;
-                if (Directory.Exists(PathOf(hash)))
-                    Directory.Move(PathOf(hash), trash);
-                _archives.Remove(hash);
-            }
-            FileTree.Delete(trash);
+            TryDelete(hash, archive, room < 0 ? idleMin : IdleMax);
         }
+    }
+
+    bool TryDelete(string hash, Cached archive, TimeSpan idleMin)
+    {
+        var trash = TemporaryPath();
+        lock (_archives)
+        {
+            if (_archives.GetValueOrDefault(hash) != archive || !IsIdle(archive, idleMin))
+                return false;
+            if (Directory.Exists(PathOf(hash)))
+                Directory.Move(PathOf(hash), trash);
+            _archives.Remove(hash);
+        }
+        FileTree.Delete(trash);
+        return true;
     }
 
     public void Dispose() => _unpacking.Dispose();

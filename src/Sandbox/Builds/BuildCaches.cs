@@ -6,6 +6,8 @@ sealed class BuildCaches(string root)
 {
     public static readonly TimeSpan UnusedMax = TimeSpan.FromDays(14);
 
+    long _lack;
+
     /// <summary>Their total after the last trim.</summary>
     public long Bytes { get; private set; }
 
@@ -21,9 +23,20 @@ sealed class BuildCaches(string root)
         return home.FullName;
     }
 
+    /// <summary>Says how much space the disk lacks now. Unlike the other methods, it may be called during a build.
+    /// </summary>
+    /// <returns><see cref="Bytes"/></returns>
+    public long ShrinkAtNextTrim(long bytes)
+    {
+        Volatile.Write(ref _lack, bytes);
+        return Bytes;
+    }
+
     /// <summary>Keeps the most recently used caches that fit.</summary>
     public void Trim(long bytesMax, DateTime now, IReadOnlyList<string> unused)
     {
+        if (Interlocked.Exchange(ref _lack, 0) is > 0 and var lack)
+            bytesMax = Math.Min(bytesMax, Math.Max(0, Bytes - lack));
         var (total, caches) = (0L, Names().Select(name => Path.Join(root, name))
             .Select(static folder => (Folder: folder, Used: File.GetLastWriteTimeUtc(SizeFile(folder)))));
         foreach (var (folder, used) in caches.OrderByDescending(static one => one.Used))

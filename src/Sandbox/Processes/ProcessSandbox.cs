@@ -33,6 +33,8 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     /// <summary>For builds, they replace the rules for apps.</summary>
     public OutboundRules BuildRules { get; init; } = new([]);
 
+    string ArchivesFolder => Path.Join(settings.Folder, "archives");
+
     public async Task<ProcessSupport> SupportAsync(CancellationToken cancel)
     {
         var runtimes = await RuntimesAsync().WaitAsync(cancel);
@@ -50,6 +52,10 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
 
     public async Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
         => await (await CacheAsync().WaitAsync(cancel)).UnpackAsync(archive, source, cancel);
+
+    public async Task<long> ShrinkArchivesAsync(long bytes, IReadOnlyList<string> kept)
+        => Directory.Exists(ArchivesFolder) && await CacheAsync() is var cache
+            ? await SetUpAsync(() => cache.Shrink(bytes, kept)) : 0;
 
     public async Task UnpackImageAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
         => await (await CacheAsync().WaitAsync(cancel))
@@ -176,7 +182,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     {
         Directory.CreateDirectory(settings.Folder, FileTree.OwnerOnly);
         PreparedSandbox.DeleteAll(settings);
-        var cache = new ArchiveCache(Path.Join(settings.Folder, "archives"), settings.Owner, TimeProvider.System);
+        var cache = new ArchiveCache(ArchivesFolder, settings.Owner, TimeProvider.System);
         lock (_gate)
             _evictions = _isDisposed ? null : new(_ => Evict(cache), null, EvictionInterval, EvictionInterval);
         return cache;

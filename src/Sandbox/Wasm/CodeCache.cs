@@ -27,6 +27,25 @@ sealed class CodeCache(string folder, Action<string> warn, long bytesMax = 1L <<
         }
     }
 
+    /// <summary>Deletes about this many bytes of the modules that no runner has loaded for an hour.</summary>
+    /// <returns>The size of those that are left.</returns>
+    public static long Shrink(string folder, long bytes, DateTime now)
+    {
+        var (left, files) = (0L, Directory.Exists(folder) ? new DirectoryInfo(folder).GetFiles("*" + Extension) : []);
+        foreach (var file in files.Where(one => now - one.LastWriteTimeUtc >= TimeSpan.FromHours(1))
+            .OrderBy(static one => one.LastWriteTimeUtc))
+        {
+            if (bytes <= 0)
+            {
+                left += file.Length;
+                continue;
+            }
+            bytes -= file.Length;
+            file.Delete();
+        }
+        return left;
+    }
+
     /// <exception cref="Refusal">The module could not be compiled.</exception>
     public Module Load(WasmEngine engine, string name, byte[] module, bool isUserCode)
     {

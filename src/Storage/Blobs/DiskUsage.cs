@@ -13,6 +13,14 @@ static class DiskUsage
         => Directory.Exists(folder) || Directory.GetParent(folder) is not { } parent
             ? Of(folder) : OfNearest(parent.FullName);
 
+    /// <summary>Whether two folders draw on the same free space, as subvolumes do although their devices differ.
+    /// </summary>
+    public static bool ShareSpace(string first, string second)
+    {
+        var (one, other) = (OfNearest(first), OfNearest(second));
+        return one.Total == other.Total && Math.Abs(one.Free - other.Free) < DiskPolicy.ReserveBytes;
+    }
+
     /// <summary>Bytes of the disk that holds a folder. One that is gone or cannot be read has no free space.</summary>
     public static (long Free, long Total) Of(string folder)
     {

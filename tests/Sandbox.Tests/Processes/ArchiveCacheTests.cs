@@ -116,6 +116,24 @@ public sealed class ArchiveCacheTests : IDisposable
     }
 
     [LinuxFact]
+    public async Task Unused_archives_give_way_unless_they_are_kept()
+    {
+        TestArchive[] all = [.. "abcd".Select(static name => TestArchive.Tar($"{name}=1"))];
+        foreach (var archive in all)
+        {
+            await UnpackAsync(archive);
+            _clock.Now += TimeSpan.FromSeconds(1);
+        }
+        using var used = Cache.Use(all[0].Hash);
+        var size = FileTree.Size(Cache.PathOf(all[0].Hash));
+        Assert.Equal(2 * size, Cache.Shrink(1, [all[1].Hash]));
+
+        _clock.Now += ArchiveCache.IdleMinWhenFull;
+        Assert.Equal(size, Cache.Shrink(1, [all[1].Hash]));
+        Assert.Equal([true, true, false, true], all.Select(one => Directory.Exists(Cache.PathOf(one.Hash))));
+    }
+
+    [LinuxFact]
     public async Task Only_the_disk_limits_a_tar_archive_and_a_large_one_leaves_room()
     {
         var (header, free) = (new MemoryStream(), 5_500L << 20);

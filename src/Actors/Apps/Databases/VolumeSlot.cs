@@ -18,6 +18,11 @@ sealed class VolumeSlot(long serial, ChangeSignal changes)
 
     public bool HasPendingSnapshot => _copy?.Snapshot is not null;
 
+    /// <summary>What a copy on the disk may give up. A closed one keeps its last sizes.</summary>
+    public CachePart[] CacheParts(bool isBusy) => _copy is { HasPosition: true } copy
+        ? CachePart.OfVolume($"{serial}", copy.Extents?.Copy.Usage ?? new(), copy.File.State.Bytes, isBusy)
+        : CachePart.OfVolume($"{serial}", usage: null, 0, isBusy);
+
     /// <summary>Opens the copy if necessary. The caller must call <see cref="Return"/>.</summary>
     public async Task<VolumeCopy> TakeAsync(IVolumeFiles files)
     {

@@ -27,12 +27,18 @@ sealed class AppFindings(AppScope scope, LocalApps apps, OwnReport own, MemberQu
     IEnumerable<HealthIssue> DisksOfOthers => _members.Where(static one => !one.IsSelf)
         .Select(static one => one.Report?.WrongBytes?.IssueOf(one.Name)).OfType<HealthIssue>();
 
+    IEnumerable<HealthIssue> ShortHistories =>
+        from history in scope.Ports.ShortHistories
+        where Clock.Agreed(scope.System) is { } now && history.IsShortAt(now)
+        select new HealthIssue(HealthModel.Apps, false, history.Message, history.Remedy) { Subject = history.App };
+
     public IReadOnlyList<HealthIssue> Issues() =>
     [
         .. DisksOfOthers,
         .. apps.Failures.Select(static one => AppWarning(one.Problem, one.App)),
         .. own.Warnings.Select(static warning => AppWarning(warning, subject: null)),
         .. WarningsOfOthers,
+        .. ShortHistories,
         .. ReportRules.WithoutFailover(scope.Ports.Directory.All(), _members)
             .Select(static one => new HealthIssue(HealthModel.Failover, false, one.Message, one.Causes)),
         .. Unbound.Intersect(_closed).Select(static port => new HealthIssue(HealthModel.Ports,

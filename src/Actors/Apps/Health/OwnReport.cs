@@ -1,13 +1,12 @@
 using Akka.Actor;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Files;
-using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
 /// <summary>Makes this node's <see cref="MemberReport"/>. Thread-safe.</summary>
-sealed class OwnReport(ActorSystem system, NodePorts node, LocalApps apps, SnapshotRoom snapshots)
+sealed class OwnReport(ActorSystem system, NodePorts node, LocalApps apps, SnapshotRoom snapshots, MemberCaches caches)
 {
     const int WarningsMax = 16;
 
@@ -22,7 +21,7 @@ sealed class OwnReport(ActorSystem system, NodePorts node, LocalApps apps, Snaps
 
     IEnumerable<DeployedApp> Live => _ports.Directory.All().Where(ReportRules.NeedsMember);
 
-    public MemberReport Build() => new(MeasureDisk(), snapshots.ReservedBytes, _checked, [.. Warnings])
+    public MemberReport Build() => new(caches.Measure(), snapshots.ReservedBytes, _checked, [.. Warnings])
     {
         WrongBytes = _ports.Databases?.DiskFaults.Recent(system.Scheduler.MonotonicClock),
     };
@@ -60,10 +59,4 @@ sealed class OwnReport(ActorSystem system, NodePorts node, LocalApps apps, Snaps
             ? "the disk of data/apps has no room for a working copy; free some of it, or enlarge it"
             : apps.FindLackOfRoom(app.Manifest);
     }
-
-    /// <summary>With holders, blocks only pass through this disk, and uploads wait for striping.</summary>
-    MemberDisk? MeasureDisk()
-        => node.Feed.Storage.Code is not null || _ports.Databases?.HistoryDisk() is not { Total: > 0 } disk ? null
-            : new(DiskPolicy.SpareBytes(DiskUse.NewData, disk),
-                DiskPolicy.HeadroomOf(_ports.FootprintBytes, disk.Total), disk.Total);
 }

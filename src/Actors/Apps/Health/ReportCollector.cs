@@ -4,8 +4,9 @@ using QuilActors.Actors.Systems;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>/user/os/apps/_reports: keeps <see cref="OwnReport"/> and <see cref="AppFindings"/> current. They are
-/// refreshed independently, so that a slow trial of the sandbox does not hide a filling disk.</summary>
+/// <summary>/user/os/apps/_reports: keeps <see cref="OwnReport"/>, <see cref="AppFindings"/> and
+/// <see cref="MemberCaches"/> current. They are refreshed independently, so that a slow trial of the sandbox does not
+/// hide a filling disk.</summary>
 sealed class ReportCollector : ReceiveActor, IWithTimers
 {
     public const string Name = "_reports";
@@ -17,24 +18,26 @@ sealed class ReportCollector : ReceiveActor, IWithTimers
     readonly HashSet<Step> _running = [];
     long _ticks;
 
-    ReportCollector(OwnReport own, AppFindings findings)
+    ReportCollector(OwnReport own, AppFindings findings, MemberCaches caches)
     {
         Receive<Tick>(_ =>
         {
             if (_ticks % TicksPerCheck == 0 || !own.IsComplete)
                 Begin(Step.Check, own.CheckAsync);
+            if (_ticks % TicksPerRefresh == 0 && caches.AreWatched)
+                Begin(Step.Shrink, caches.ShrinkAsync);
             if (_ticks++ % TicksPerRefresh == 0 || !findings.IsComplete)
                 Begin(Step.Refresh, findings.RefreshAsync);
         });
         Receive<Ended>(OnEnded);
     }
 
-    enum Step { Check, Refresh }
+    enum Step { Check, Refresh, Shrink }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(OwnReport own, AppFindings findings)
-        => NodeProps.Of(() => new ReportCollector(own, findings));
+    public static Props Props(OwnReport own, AppFindings findings, MemberCaches caches)
+        => NodeProps.Of(() => new ReportCollector(own, findings, caches));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), new Tick(), Interval);
 

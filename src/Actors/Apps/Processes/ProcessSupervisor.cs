@@ -63,12 +63,18 @@ sealed class ProcessSupervisor : Keeper, IInspectable
         base.PostStop();
     }
 
+    /// <summary>The copy of a volume that no version uses any more is still a cache, which must be able to shrink.
+    /// </summary>
+    bool HasEarlierCopy()
+        => _scope.Ports.Databases is { HadVolumes: true, Volumes: { } files } && files.Value.HasCopy(_app.Serial);
+
     void Update()
     {
         var plan = _app.Current?.Plan ?? new();
         // A command before the first start has a generation of its own.
         Generation?[] all = [plan.Live, plan.Rollout?.Generation, plan.Primary()?.Generation];
-        if (_volume is null && _scope.Ports.Databases?.Volumes is not null && all.Any(one => one?.HasVolume == true))
+        if (_volume is null && _scope.Ports.Databases?.Volumes is not null
+            && (all.Any(one => one?.HasVolume == true) || HasEarlierCopy()))
         {
             _volume = new(_scope, _app, _apps.Node);
             Background.Run(_volume.RunAsync);

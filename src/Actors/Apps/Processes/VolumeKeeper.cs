@@ -23,8 +23,8 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
     /// <summary>How soon a closed copy learns of damage.</summary>
     static readonly TimeSpan DamageInterval = TimeSpan.FromMinutes(1);
 
-    readonly DatabasePorts _ports = scope.Ports.Databases!;
-    readonly StandbyExtents _extents = new(scope.Ports.Databases!);
+    readonly DatabasePorts _ports = scope.Ports.Databases! with { IsForIdleCopy = true };
+    readonly StandbyExtents _extents = new(scope.Ports.Databases! with { IsForIdleCopy = true });
     (DatabasePosition? Position, TimeSpan At)? _saved;
     (int Version, TimeSpan Until) _prepared;
 
@@ -100,9 +100,11 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
             await UseAsync(role, CloseAsync);
         // It is not known after a restart of the node.
         var usage = new ExtentUsage { CachedBytes = Files.HasCopy(app.Serial) ? VolumeRules.LimitMax : 0 };
-        while (usage.CachedBytes > 0 && !await app.Changes.UntilAsync(() => Role != role, IdleInterval))
+        while (usage.CachedBytes + usage.DirtyBytes > 0
+            && !await app.Changes.UntilAsync(() => Role != role, IdleInterval))
         {
-            var isDue = _ports.ExcessCache(usage, countsDirty: false) > 0 || app.Changes.Now >= verifyAt;
+            var isShort = _ports.ExcessCache(usage, countsDirty: true) > 0;
+            var isDue = isShort || app.Changes.Now >= verifyAt;
             var watches = role == VolumeRole.None || (isEncrypted && verifyAt is not null);
             if (!isDue && !(watches && app.Changes.Now >= locateAt))
                 continue;
@@ -115,6 +117,8 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
             if (!isDue || plan is not { SharesFrom: not null, HasDamage: false, Database.Head.Image.IsVolume: true })
                 continue;
             await UseAsync(role, async copy => usage = await ShrinkAsync(StoreFor(role), plan, copy));
+            // On a short disk it has been indexed, so what is still dirty will stay so.
+            usage = isShort ? usage with { DirtyBytes = 0 } : usage;
             verifyAt = isEncrypted ? app.Changes.Now + VerifyInterval : null;
         }
         return false;

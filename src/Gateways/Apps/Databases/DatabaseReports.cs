@@ -142,7 +142,7 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         var view = new AppDatabaseView(name, summary.HasApp ? StateOf(app) : "unused",
             app?.Plan?.Primary()?.Member is { } primary ? await apps.NameOfAsync(primary) : null,
             head.Image.Bytes, DatabaseLimits.BytesMax, head.Sequence, Instant.FromUnixMilliseconds(head.Time),
-            Instant.FromUnixMilliseconds(summary.Earliest), problem)
+            Instant.FromUnixMilliseconds(summary.Earliest), WithShortHistory(problem, summary))
         {
             HistoryBytes = summary.History.Bytes,
             HistoryLimitBytes = summary.History.Limit,
@@ -157,9 +157,15 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
             Files = head.Image.Files,
             Standby = standby is null ? null : await apps.NameOfAsync(standby.Member),
             IsStandbyReady = standby?.IsReady,
-            Problem = problem ?? VolumeRules.SizeWarning(new(head.Image.Bytes, head.Image.Files, 0), limit),
+            Problem = WithShortHistory(
+                problem ?? VolumeRules.SizeWarning(new(head.Image.Bytes, head.Image.Files, 0), limit), summary),
         };
     }
+
+    string? WithShortHistory(string? problem, DatabaseSummary summary)
+        => summary.HasApp && ShortHistory.Of(summary.Database, summary.Earliest) is { } history
+            && history.IsShortAt(Instant.FromUnixMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds()))
+                ? $"{problem}{(problem is null ? "" : "; ")}{history.Message}; {history.Remedy}" : problem;
 
     /// <summary>What the newest snapshot of a branch names in the histories of the others.</summary>
     static async Task<long> OriginBytesAsync(DatabaseStore store, DatabaseSummary branch, List<DatabaseSummary> all)

@@ -3,6 +3,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
@@ -20,6 +21,9 @@ public sealed class DatabaseRetentionTests
     long _now = 1_000 * Day;
 
     DatabaseSummary Summary => Ask<DatabaseSummary>(DatabaseToolCalls.Describe("shop"));
+
+    ExpiryCause? Shortness => Run(tx => ShortHistory.Find(tx, "shop")) is { } history
+        && history.IsShortAt(Instant.FromUnixMilliseconds(_now)) ? history.Cause : null;
 
     [Fact]
     public void A_restore_on_a_full_disk_names_a_remedy_that_keeps_the_wanted_state()
@@ -176,6 +180,39 @@ public sealed class DatabaseRetentionTests
         _disks.Add(new(0, 1_000 << 20, 10L << 30));
         Collect();
         Assert.Equal(100, Summary.History.Bytes >> 20);
+    }
+
+    [Fact]
+    public void A_history_gives_up_only_what_the_caches_cannot()
+    {
+        Create("shop");
+        for (var count = 0; count < 8; count++)
+            Write("shop", withSnapshot: true, logMiB: 100);
+        _disks.Add(new(750 << 20, 1_000 << 20, 10L << 30) { CacheBytes = 250 << 20 });
+        Collect();
+        Assert.Equal((800, null), (Summary.History.Bytes >> 20, Shortness));
+
+        _disks[0] = _disks[0] with { CacheBytes = 200 << 20 };
+        Collect();
+        Assert.Equal((700, ExpiryCause.Disk), (Summary.History.Bytes >> 20, Shortness));
+    }
+
+    [Fact]
+    public void A_history_is_short_from_an_early_expiry_until_it_has_seven_days_again_or_is_pruned()
+    {
+        Write(Create("shop"), withSnapshot: true, logMiB: 2_000);
+        Assert.Null(Shortness);
+        Collect();
+        _now += 6 * Day;
+        Assert.Equal(ExpiryCause.Limit, Shortness);
+        _now += Day;
+        Assert.Null(Shortness);
+
+        Write("shop", withSnapshot: true, logMiB: 2_000);
+        Collect();
+        Assert.Equal(ExpiryCause.Limit, Shortness);
+        Collect(DatabaseToolCalls.Prune(Newest("shop")));
+        Assert.Null(Shortness);
     }
 
     [Fact]

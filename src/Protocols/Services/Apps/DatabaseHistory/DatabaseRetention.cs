@@ -12,8 +12,7 @@ static class DatabaseRetention
 {
     public const string Alarm = "app-db-removal";
     public const long LastSequence = 1L << 47;
-
-    const long HistoryMs = 7 * 86_400_000;
+    public const long HistoryMs = 7 * 86_400_000;
 
     /// <summary>For this long, the size limit spares the state that an import or a restore has replaced.</summary>
     const long UndoMs = 86_400_000;
@@ -58,12 +57,17 @@ static class DatabaseRetention
         if (SnapshotLinks.SuccessorOfOldest(snapshots) is not { } successor
             || HistoryReads.AnyBefore(tx, id, successor))
             return false;
-        var size = HistorySize.Of(database, snapshots, app).Within(tx.Disks, database, expiredBytes, snapshots[^1]);
+        var own = HistorySize.Of(database, snapshots, app);
+        var size = own.Within(tx.Disks, database, expiredBytes, snapshots[^1]);
         var isOverLimit = app is not null && tx.Level >= ChainLevel.Resilience && size.Bytes > size.Limit
             && snapshots.Take(1..(snapshots.IndexOf(successor) + 1))
                 .All(one => !DatabaseDeletions.IsImport(id, one) || IsOlder(tx, id, one, UndoMs));
-        if (!isOverLimit && !IsOlder(tx, id, successor, HistoryMs))
-            return false;
+        if (!IsOlder(tx, id, successor, HistoryMs))
+        {
+            if (!isOverLimit)
+                return false;
+            Record(tx, database, size.Limit < own.Limit ? ExpiryCause.Disk : ExpiryCause.Limit);
+        }
         Expire(tx, id, oldest, next, isOverLimit ? OverLimitDelayMs : ExpiryDelayMs);
         return true;
     }
@@ -83,9 +87,14 @@ static class DatabaseRetention
         return true;
     }
 
-    /// <summary>The primary may still be uploading a segment or a snapshot into the range that was pruned.</summary>
-    public static void AfterPrune(TableTransaction tx, long id)
-        => DatabaseDeletions.AddBefore(tx, id, DatabaseRows.Snapshots(tx, id).First().Position.Sequence, ExpiryDelayMs);
+    /// <summary>The primary may still be uploading a segment or a snapshot into the range that was pruned. The
+    /// operator has now chosen where the history begins.</summary>
+    public static void AfterPrune(TableTransaction tx, DatabaseRow database)
+    {
+        var oldest = DatabaseRows.Snapshots(tx, database.Id).First();
+        DatabaseDeletions.AddBefore(tx, database.Id, oldest.Position.Sequence, ExpiryDelayMs);
+        Record(tx, database, ExpiryCause.None);
+    }
 
     /// <returns>A warning if a version would leave the database of its name unused.</returns>
     public static string[] OnActivated(TableTransaction tx, AppManifest manifest)
@@ -130,6 +139,12 @@ static class DatabaseRetention
             Drop(tx, id, snapshot, end, RemovalDelayMs);
         if (snapshots.Count > Alarms.StepRows)
             tx.SetAlarm(tx.Now, Alarm, database);
+    }
+
+    static void Record(TableTransaction tx, DatabaseRow database, ExpiryCause cause)
+    {
+        if (database.ExpiredBy != cause)
+            DatabaseRows.Save(tx, database with { ExpiredBy = cause });
     }
 
     static string NameOfKind(DatabaseRow database) => database.Head.Image.IsVolume ? "volume" : "database";

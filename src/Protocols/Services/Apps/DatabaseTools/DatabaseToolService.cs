@@ -146,7 +146,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         }
         if (isInUse)
             return new([], Next: app, IsInUse: true);
-        DatabaseRetention.AfterPrune(tx, id);
+        DatabaseRetention.AfterPrune(tx, database);
         return new([], Next: null);
     }
 

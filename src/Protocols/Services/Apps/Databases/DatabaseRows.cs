@@ -47,6 +47,9 @@ sealed record DatabaseRow(string App, long Id, DatabasePosition Head, long Token
     /// <summary>The sequence before which a prune has last deleted the history.</summary>
     public long PrunedTo { get; init; }
 
+    /// <summary>The cause of the last early expiry since the last prune.</summary>
+    public ExpiryCause ExpiredBy { get; init; }
+
     public SnapshotRow SnapshotOf(ChunkObjects objects) => new(Head, objects, ReplayCost) { LogBytes = LogBytes };
 }
 

@@ -19,8 +19,8 @@ readonly record struct HistorySize(long Bytes, long Limit)
         return new(Math.Max(bytes, snapshots.Max(static one => one.OwnBytes + one.EarlierBytes)), limit);
     }
 
-    /// <summary>Lowers the limit until each disk has its headroom, and room for the next snapshot. A history may always
-    /// take a hundredth of the disk, since deleting less would not help.</summary>
+    /// <summary>Lowers the limit until each disk has its headroom, and room for the next snapshot, once its caches
+    /// are gone. A history may always take a hundredth of the disk, since deleting less would not help.</summary>
     /// <param name="expiredBytes">What the disks will regain soon.</param>
     public HistorySize Within(
         IEnumerable<MemberDisk> disks, DatabaseRow database, long expiredBytes, SnapshotRow? newest = null)
@@ -28,9 +28,9 @@ readonly record struct HistorySize(long Bytes, long Limit)
         var (limit, next) = (Limit, newest?.WorkingBytes ?? database.Head.Image.Bytes);
         foreach (var disk in disks)
         {
-            var wanted = Math.Max(disk.HeadroomBytes, disk.NeededFor(next));
+            var surplus = disk.SpareBytes + disk.CacheBytes + expiredBytes - disk.WantedFor(next);
             var least = Math.Max(DatabaseLimits.ReplayCostMin, disk.TotalBytes / DiskShareMin);
-            limit = Math.Min(limit, Math.Max(least, Bytes + expiredBytes + disk.SpareBytes - wanted));
+            limit = Math.Min(limit, Math.Max(least, Bytes + surplus));
         }
         return this with { Limit = limit };
     }

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Files;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Draws conclusions from the members' reports. A member without a report counts as able.</summary>
@@ -23,9 +25,16 @@ static class ReportRules
         var lacking = (
             from member in members
             let disk = member.Report?.Disk
-            let missing = disk is null ? 0 : disk.NeededFor(bytes) - disk.SpareBytes
+            let missing = disk is null ? 0 : MissingOn(disk, bytes)
             where missing > 0
             select $"{member.Name} lacks {((missing - 1) >> 20) + 1} MiB").ToList();
         return lacking.Count == 0 ? null : string.Join(", ", lacking);
+    }
+
+    /// <summary>What busy caches keep of the headroom must not hold up a snapshot that fits.</summary>
+    static long MissingOn(MemberDisk disk, long bytes)
+    {
+        var kept = Math.Min(disk.CacheBytes, DiskPolicy.BusyCacheOf(disk.TotalBytes));
+        return Math.Max(bytes, disk.NeededFor(bytes) - kept) - disk.SpareBytes;
     }
 }

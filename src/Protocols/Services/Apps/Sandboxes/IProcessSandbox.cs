@@ -38,6 +38,11 @@ interface IProcessSandbox
     Task UnpackBoundAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
         => UnpackAsync(archive, source, cancel);
 
+    /// <summary>Deletes about this many bytes of unused archives, the least recently used first.</summary>
+    /// <param name="kept">The hashes of those that it spares, and does not count.</param>
+    /// <returns>The size of the unused ones that are left.</returns>
+    Task<long> ShrinkArchivesAsync(long bytes, IReadOnlyList<string> kept) => Task.FromResult(0L);
+
     /// <summary>Returns when the command has been started, which is before it listens.</summary>
     /// <exception cref="Refusal">The sandbox could not be set up.</exception>
     Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel);
