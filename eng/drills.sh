@@ -57,6 +57,8 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" volume-density volumes unshare --mount eng/databases/density.py
   "$1" volume-weeks volumes,backup eng/databases/volume_weeks.py --size "$(size 128 4096)" --files "$(size 4000 100000)"
   "$1" volume-upgrade volumes,upgrades unshare --mount eng/databases/volume_upgrade.py "$old"
+  "$1" volume-integrity volumes unshare --mount eng/databases/integrity.py --size "$(size 96 512)"
+  "$1" volume-rescue volumes,upgrades,backup eng/databases/rescue.py "$old"
   "$1" volume-guards volumes eng/databases/guards.py
   "$1" scale s3 eng/scale/drill.py --objects "$(size 20000 1000000)"
   local stacks=(--sources "${SOURCES:-artifacts/image-sources}")

@@ -1,6 +1,7 @@
 """Members with volume apps, for the drills that measure what those cost. Weeks pass with faketime."""
 import collections
 import contextlib
+import hashlib
 import json
 import os
 import re
@@ -124,6 +125,16 @@ class VolumeHome(Home):
         page = wait_for("the volumes", lambda: request(port_of(self.via, ADMIN), "/api/v1/volumes", None, token, 30))
         return {one["app"]: one for one in json.loads(page)["items"]}
 
+    def inodes(self, app: str, pattern: str) -> dict[str, int]:
+        """By the path that the app sees."""
+        lines = self.shell(app, f"stat -c '%n %i' {pattern}").splitlines()
+        return {path: int(inode) for path, inode in map(str.split, lines)}
+
+    def content_files(self, node: str) -> dict[int, Path]:
+        """Those of a node's only working copy, by inode."""
+        return {int(file.name): file for file in (self.folder / node).glob("data/apps/volumes/[0-9]*/content/*/*")
+                if file.name.isdigit()}
+
     def own_pids(self, node: str) -> set[int]:
         """The node and its helpers, without the apps."""
         below = descendants(self.processes[node].pid)
@@ -189,6 +200,33 @@ class VolumeHome(Home):
         time.sleep(3)
         self.call(app, "files", "append", f"week {self.weeks}")
         time.sleep(5)
+
+
+class KnownFiles:
+    """Files of an app, and the content that its acknowledged writes have given them."""
+
+    def __init__(self, home: VolumeHome, app: str) -> None:
+        self.home, self.app = home, app
+        self.contents: dict[str, bytearray] = {}
+
+    def add(self, path: str, size: int) -> None:
+        self.home.call(self.app, "files", "derive", path, size)
+        self.contents[path] = bytearray(hashlib.shake_128(path.encode()).digest(size))
+
+    def patch(self, path: str, offset: int, text: str) -> None:
+        self.home.call(self.app, "files", "patch", path, offset, text)
+        self.contents[path][offset:offset + len(text)] = text.encode()
+
+    def check(self, *paths: str) -> None:
+        """Checks all by default. A failed read is not repeated, so the app must be running."""
+        for path in paths or self.contents:
+            found = self.home.post(self.app, "files", "reread", path)["results"][0]
+            require(found == hashlib.sha256(self.contents[path]).hexdigest(), f"{path} of {self.app} has changed")
+
+
+def flip_bit(file: Path, offset: int) -> None:
+    with file.open("r+b", 0) as opened:
+        os.pwrite(opened.fileno(), bytes([os.pread(opened.fileno(), 1, offset)[0] ^ 1]), offset)
 
 
 def use_fake_clock(work: Path) -> None:

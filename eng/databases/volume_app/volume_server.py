@@ -29,6 +29,21 @@ class Files:
     def digest(self, folder: str) -> str:
         return hashlib.sha256(b"".join(map(Path.read_bytes, sorted(Path("/data", folder).iterdir())))).hexdigest()
 
+    def derive(self, path: str, size: int) -> None:
+        """Writes a file whose content follows from its path."""
+        Path(path).parent.mkdir(exist_ok=True)
+        Path(path).write_bytes(hashlib.shake_128(path.encode()).digest(size))
+
+    def patch(self, path: str, offset: int, text: str) -> None:
+        with open(path, "r+b", 0) as file:
+            os.pwrite(file.fileno(), text.encode(), offset)
+
+    def reread(self, path: str) -> str:
+        """The hash of a file as the volume has it, and not the page cache."""
+        with open(path, "rb") as file:
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+            return hashlib.sha256(file.read()).hexdigest()
+
     def shell(self, script: str) -> tuple[int, str]:
         return subprocess.getstatusoutput(f"cd /data; {script}")
 
