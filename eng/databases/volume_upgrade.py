@@ -1,24 +1,30 @@
 #!/usr/bin/env python3
-"""volume_upgrade.py OLD: a volume of 0.5.0 with a branch and a link goes to this build, back, and forward for good.
-Its files must not be stored again. It needs `unshare --mount`, as root. The variables are those of network.py."""
+"""volume_upgrade.py OLD: a volume of the last release, with a branch and an undone restore, goes to this build, back,
+and forward for good. Each program takes over after a stop and after a kill, with small writes into stored files in the
+log. No file may be stored again. It needs `unshare --mount`, as root. The variables are those of network.py."""
 import signal
 import sys
 import tarfile
 
 from network import QUIL, require, say, wait_for
-from volume_home import MIB, PHOTO, VolumeHome, members
+from volume_home import MIB, PHOTO, KnownFiles, VolumeHome, members
 
 APP, BRANCH, PHOTOS = "photos", "preview", 16
+SONG = "/data/songs/first"
 NEW, OLD = list(QUIL), sys.argv[1:]
 
 
-def switch(home: VolumeHome, program: list[str]) -> None:
+def switch(songs: KnownFiles, program: list[str], how: signal.Signals) -> None:
+    home = songs.home
+    for offset in 10, MIB + 4090, PHOTO - 50:
+        songs.patch(SONG, offset, f"tag of process {home.processes['n1'].pid}")
     QUIL[:] = program
-    home.restart("n1")
+    home.restart("n1", how)
     for app in APP, BRANCH:
         home.check_files(app)
         home.fill(app, 1, 100_000)
-    say(f"{program[0]} has all files")
+    songs.check()
+    say(f"{program[0]} has all files after {how.name}")
 
 
 def stored(home: VolumeHome) -> int:
@@ -26,7 +32,6 @@ def stored(home: VolumeHome) -> int:
 
 
 def undo_on_full_disk(home: VolumeHome, position: int) -> None:
-    """That leaves a link in the history."""
     head = home.volumes()[APP]["position"]
     home.quil("app", "volume", "restore", APP, "--at", f"position:{position}")
     before = stored(home)
@@ -40,6 +45,8 @@ def main() -> None:
     with members(1, disk_bytes=1024 * MIB) as home:
         home.deploy(APP)
         home.fill(APP, PHOTOS)
+        songs = KnownFiles(home, APP)
+        songs.add(SONG, PHOTO)
         home.quil("app", "volume", "prune", APP)
         home.fill(APP, 2)
         home.shell(APP, "mkdir old; echo kept >old/note")
@@ -47,12 +54,14 @@ def main() -> None:
         home.shell(APP, "rm old/note")
         home.branch(APP, BRANCH)
         undo_on_full_disk(home, position)
-        for program in NEW, OLD, NEW:
-            switch(home, program)
+        for how in signal.SIGTERM, signal.SIGKILL:
+            for program in NEW, OLD:
+                switch(songs, program, how)
+        switch(songs, NEW, signal.SIGTERM)
 
         before = stored(home)
         home.insist("upgrade", "finish")
-        wait_for("a snapshot with a manifest", lambda: stored(home) > before)
+        switch(songs, NEW, signal.SIGKILL)
         home.settle()
         say(f"the history grew from {before} to {stored(home)} bytes")
         require(stored(home) - before < PHOTO, "files were stored again")
@@ -61,7 +70,10 @@ def main() -> None:
         with tarfile.open(archive) as tar:
             require("note" in tar.getnames(), "the earlier state is lost")
 
-        home.shell(APP, "rm -r folder0; echo dirty-marker >dirty")
+        # Files that are only in the log are dirty, and would be encrypted too.
+        for app in BRANCH, APP:
+            home.quil("app", "volume", "prune", app)
+        home.shell(APP, "rm -r folder0 songs; echo dirty-marker >dirty")
         home.end("n1", signal.SIGTERM)
         left = [one for one in (home.data / "apps/volumes").rglob("*") if one.is_file()]
         require([one.name for one in left] == ["encrypted"] * 2, f"the stopped node has {left}")
