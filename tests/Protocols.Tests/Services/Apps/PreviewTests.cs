@@ -98,6 +98,7 @@ public sealed class PreviewTests : BuildTest
         Push(3, "pushed");
         World.Ask(BuildCalls.EndPoll(NextPoll(), null, "unreachable")).Open();
         List();
+        List(("another", 4));
         Assert.Equal(2, State().Previews.Count);
 
         List(("main", 1));
