@@ -117,6 +117,7 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         new DatabaseCopies(Path.Combine(TempFolder, "databases"), SpareBytes, StartSql)
         {
             Volumes = ports.Databases?.Volumes,
+            DiskFaults = ports.Databases?.DiskFaults,
         }, IsBackingUp, Client.FindMembersAsync));
 
     public SqlRouter Sql => new(Client, Members, SqlSessions);

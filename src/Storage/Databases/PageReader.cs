@@ -1,5 +1,4 @@
 using System.Buffers;
-using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Storage.Databases;
@@ -16,12 +15,16 @@ sealed class PageReader(PageHashes hashes, IReadOnlyList<int> candidates, Action
     public bool HasMore => _next < candidates.Count;
 
     /// <summary>Reads a whole SQLite file that has nothing in a journal or write-ahead log.</summary>
-    public static PageReader Of(SafeFileHandle file)
+    public static PageReader Of(CheckedFile file)
     {
-        var (hashes, (pageSize, pageCount)) = (new PageHashes(), SqliteFormat.SizeOf(file));
+        var (hashes, pageSize) = (new PageHashes(), SqliteFormat.SizeOf(file.Handle).PageSize);
+        var pageCount = (int)(file.Length / pageSize);
         hashes.Resize(pageSize, pageCount);
-        return new(hashes, [.. Enumerable.Range(1, pageCount)],
-            (number, page) => SqliteFormat.ReadPage(file, number, page));
+        return new(hashes, [.. Enumerable.Range(1, pageCount)], (number, page) =>
+        {
+            file.Position = (number - 1L) * pageSize;
+            file.ReadExactly(page);
+        });
     }
 
     public Task<byte[]> ReadAsync() => HasMore ? Task.Run(Read) : Task.FromResult<byte[]>([]);

@@ -29,24 +29,26 @@ sealed class DatabaseCopies
     /// <summary>Null on a node that keeps no volumes.</summary>
     public Lazy<IVolumeFiles>? Volumes { get; init; }
 
+    public DiskFaults? DiskFaults { get; init; }
+
     /// <summary>What a prune may store again. It needs that space twice.</summary>
     public long RepackBytes => _spareBytes(DiskUse.NewData) / 4;
 
     /// <summary>Without a write-ahead log, a file also opens in a read-only folder.</summary>
-    public static void SetJournalMode(FileStream file, bool isWal)
+    public static void SetJournalMode(CheckedFile file, bool isWal)
     {
         if (file.Length > 0)
-            RandomAccess.Write(file.SafeFileHandle, isWal ? [2, 2] : new byte[] { 1, 1 }, JournalModeOffset);
+            file.ChangeHeader(JournalModeOffset, isWal ? [2, 2] : [1, 1]);
     }
 
     /// <param name="name">Null for a random one.</param>
-    public FileStream Create(string? name = null)
+    public CheckedFile Create(string? name = null)
     {
         var file = new FileStream(Path.Combine(_folder, name ?? Path.GetRandomFileName()), FileMode.CreateNew,
             FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0, FileOptions.DeleteOnClose);
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(file.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        return file;
+        return new(file) { OnWrongBytes = () => DiskFaults?.Note("a temporary copy") };
     }
 
     /// <summary>An empty copy of the kind that the plan restores.</summary>
@@ -54,7 +56,8 @@ sealed class DatabaseCopies
     {
         var image = plan.Snapshot.Position.Image;
         RequireSpace(DiskUse.ExistingData, plan.CopyBytes ?? Math.Max(image.Bytes, plan.Database.Head.Image.Bytes));
-        return image.IsVolume ? CreateVolume() : new TemporaryDatabase(Create());
+        return image.IsVolume ? CreateVolume()
+            : new TemporaryDatabase(Create()) { SpareBytes = () => _spareBytes(DiskUse.ExistingData) };
     }
 
     public TemporaryVolume CreateVolume()
@@ -73,34 +76,36 @@ sealed class DatabaseCopies
     }
 
     /// <summary>Copies the database out of a volume, and lets SQLite recover it from its journals.</summary>
-    public async Task ExtractAsync(TemporaryVolume volume, FileStream file, CancellationToken cancel)
+    public async Task ExtractAsync(TemporaryVolume volume, CheckedFile file, CancellationToken cancel)
     {
-        await using FileStream wal = Create(file.Name + "-wal"), journal = Create(file.Name + "-journal"),
+        await using CheckedFile wal = Create(file.Name + "-wal"), journal = Create(file.Name + "-journal"),
             index = Create(file.Name + "-shm");
         foreach (var (suffix, copy) in new[] { ("", file), ("-wal", wal), ("-journal", journal) })
         {
-            RequireSpace(DiskUse.ExistingData, await volume.Files.SizeOfAsync(VolumeRules.DatabaseFile + suffix));
+            var bytes = await volume.Files.SizeOfAsync(VolumeRules.DatabaseFile + suffix);
+            // Other commands may take space meanwhile.
+            copy.BeforeWrite = () => RequireSpace(DiskUse.ExistingData, bytes - copy.Length);
+            copy.BeforeWrite();
             await volume.Files.TryReadFileAsync(VolumeRules.DatabaseFile + suffix, copy);
         }
         if (wal.Length + journal.Length == 0)
             return;
         // Recovery can add their pages to the file.
         RequireSpace(DiskUse.ExistingData, wal.Length + journal.Length);
-        if (SqliteFormat.NamesSuperJournal(journal.SafeFileHandle))
+        if (SqliteFormat.NamesSuperJournal(journal.Handle))
             throw new Refusal(Refusal.Failed, "a transaction across attached databases was unfinished; try again");
-        await using var sql = new SqlProcess(_startSql(file.Name));
-        var lines = await sql.QueryAsync("PRAGMA schema_version; PRAGMA wal_checkpoint", cancel);
-        if (lines.Find(static line => line.Error is not null) is { } failed)
-            throw new Refusal(Refusal.Failed, $"SQLite cannot open it: {failed.Error}; use `quil app volume export`");
+        await Task.Run(() => Array.ForEach([file, wal, journal], static copy => copy.VerifyAll()), cancel);
+        await RecoverAsync(file, cancel);
+        await Task.Run(file.Rehash, cancel);
     }
 
     /// <summary>Stores an upload, so that it can be read more than once.</summary>
-    public async Task SpoolAsync(FileStream file, Stream upload, long bytesMax, CancellationToken cancel)
+    public async Task SpoolAsync(CheckedFile file, Stream upload, long bytesMax, CancellationToken cancel)
     {
         var buffer = new byte[BufferBytes];
         while (await upload.ReadAtLeastAsync(buffer, BufferBytes, throwOnEndOfStream: false, cancel) is > 0 and var n)
         {
-            if (file.Position + n > bytesMax)
+            if (file.Length + n > bytesMax)
                 throw new Refusal(Refusal.OverLimit, $"the file may have {bytesMax >> 20} MiB");
             RequireSpace(DiskUse.NewData, n);
             await file.WriteAsync(buffer.AsMemory(0, n), cancel);
@@ -108,7 +113,7 @@ sealed class DatabaseCopies
     }
 
     /// <exception cref="Refusal">The upload is not an intact SQLite database.</exception>
-    public async Task ReceiveAsync(FileStream file, Stream upload, CancellationToken cancel)
+    public async Task ReceiveAsync(CheckedFile file, Stream upload, CancellationToken cancel)
     {
         var magic = new byte[SqliteFormat.Magic.Length];
         var count = await upload.ReadAtLeastAsync(magic, magic.Length, throwOnEndOfStream: false, cancel);
@@ -119,14 +124,23 @@ sealed class DatabaseCopies
         SetJournalMode(file, isWal: false);
         if (await FindDamageAsync(file, cancel) is { } damage)
         {
+            await Task.Run(file.VerifyAll, cancel);
             throw new Refusal(Refusal.Invalid, $"the file is damaged, so nothing was imported: {damage}; "
                 + "copy a database that is in use with VACUUM INTO");
         }
         SetJournalMode(file, isWal: true);
     }
 
+    async Task RecoverAsync(CheckedFile file, CancellationToken cancel)
+    {
+        await using var sql = new SqlProcess(_startSql(file.Name));
+        var lines = await sql.QueryAsync("PRAGMA schema_version; PRAGMA wal_checkpoint", cancel);
+        if (lines.Find(static line => line.Error is not null) is { } failed)
+            throw new Refusal(Refusal.Failed, $"SQLite cannot open it: {failed.Error}; use `quil app volume export`");
+    }
+
     /// <summary>A check cannot run if it needs a collation or function of the app, so weaker ones follow.</summary>
-    async Task<string?> FindDamageAsync(FileStream file, CancellationToken cancel)
+    async Task<string?> FindDamageAsync(CheckedFile file, CancellationToken cancel)
     {
         await using var sql = new SqlProcess(_startSql(file.Name));
         foreach (var check in (string[])["integrity_check(1)", "quick_check(1)", "quick_check(sqlite_schema)"])
@@ -134,7 +148,7 @@ sealed class DatabaseCopies
             var verdict = (await sql.QueryAsync($"PRAGMA {check}", cancel))
                 .Select(static line => line.Error ?? line.Row?[0].ToString()).OfType<string>().First();
             if (verdict == "ok")
-                return file.Length % SqliteFormat.SizeOf(file.SafeFileHandle).PageSize == 0 ? null : "it is truncated";
+                return file.Length % SqliteFormat.SizeOf(file.Handle).PageSize == 0 ? null : "it is truncated";
             if (verdict.Split(' ') is not (["no", "such", ..] or ["unknown", "function:", ..]))
                 return FailureText.Of(verdict);
         }

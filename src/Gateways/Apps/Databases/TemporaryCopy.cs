@@ -13,18 +13,25 @@ interface ITemporaryCopy : IDisposable
     Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import);
 }
 
-sealed record TemporaryDatabase(FileStream Content) : ITemporaryCopy
+sealed record TemporaryDatabase(CheckedFile Content) : ITemporaryCopy
 {
+    /// <summary>The disk space that a restore may still take.</summary>
+    public Func<long>? SpareBytes { get; init; }
+
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
     {
         using var writer = new PageWriter(
-            File.OpenHandle(Content.Name, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete));
+            File.OpenHandle(Content.Name, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))
+        {
+            BytesMax = sequence < plan.Database.Head.Sequence ? long.MaxValue : plan.Database.Head.Image.Bytes,
+            SpareBytes = SpareBytes,
+        };
         await DatabaseRestore.RunAsync(store, plan, new(sequence), writer);
+        Content.Adopt(writer.Hashes);
     }
 
     public Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
-        => SnapshotContent.UploadAsync(
-            store, import.Import!, Content.Length == 0 ? null : PageReader.Of(Content.SafeFileHandle));
+        => SnapshotContent.UploadAsync(store, import.Import!, Content.Length == 0 ? null : PageReader.Of(Content));
 
     public void Dispose() => Content.Dispose();
 }
@@ -40,7 +47,7 @@ sealed record TemporaryVolume(IVolumeFile Files) : ITemporaryCopy
         => Extents.UploadAsync(store, app, import);
 
     /// <summary>Replaces the database in the volume. An empty file stands for none.</summary>
-    public async Task PutDatabaseAsync(FileStream database)
+    public async Task PutDatabaseAsync(Stream database)
     {
         foreach (var suffix in (string[])["-wal", "-shm", "-journal"])
             await Files.WriteFileAsync(VolumeRules.DatabaseFile + suffix, content: null);

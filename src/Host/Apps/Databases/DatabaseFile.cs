@@ -20,6 +20,7 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
     public static readonly string[] WithJournals = [Name, Name + "-wal", Name + "-journal"];
 
     readonly string _path = Path.Combine(folder, Name);
+    readonly PageScrub _scrub = new(settings.ScrubPause);
 
     /// <summary>The state that has been passed to the log.</summary>
     PageHashes _hashes = new();
@@ -28,7 +29,10 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
     FileStamp? _hashedStamp;
     WalTailer? _tailer;
     long? _checkpointFailed;
-    bool _comparesAll;
+
+    /// <summary>Of the state that a restore is to reach.</summary>
+    long _wantedBytes = long.MaxValue;
+    bool _isNewlyAttached, _isLastCopy;
     volatile bool _isClosed;
 
     public string Folder => folder;
@@ -42,6 +46,7 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         Directory.CreateDirectory(folder);
         DatabaseFiles.Unlock(folder);
         settings.Encrypted?.Decrypt(folder);
+        _wantedBytes = image.Bytes;
         var isKept = image.PageCount > 0 && TryAdopt(image);
         // On a full disk, a restore may still take the place of the copy that it replaces.
         var room = settings.RestoreBytes() + (SharedFile.StampOf(_path)?.Bytes ?? 0);
@@ -56,7 +61,9 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
     {
         var restored = _path + ".restored";
         using var file = await RunAsync(() => File.OpenHandle(restored, FileMode.CreateNew, FileAccess.Write));
-        using var writer = new PageWriter(file);
+        // Without that room, it has been admitted in the place of the copy that it replaces.
+        var spareBytes = _wantedBytes <= settings.RestoreBytes() ? settings.RestoreBytes : null;
+        using var writer = new PageWriter(file) { BytesMax = _wantedBytes, SpareBytes = spareBytes };
         try
         {
             await write(writer);
@@ -74,15 +81,18 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         (_hashes, _hashedStamp) = (writer.Hashes, Backdate(file));
     }
 
-    public void KeepCopy(bool isLastCopy) => LastCopies.Mark(folder, isLastCopy);
+    public void KeepCopy(bool isLastCopy) => LastCopies.Mark(folder, _isLastCopy = isLastCopy);
+
+    public Stream OpenRead() => new CheckedFile(File.OpenRead(_path), _hashes);
 
     public Task AttachAsync() => RunAsync(() =>
     {
         CreateIfMissing();
-        Interlocked.Exchange(ref _tailer, new(_path, settings.BytesMax, settings.LockWait))?.Dispose();
+        var tailer = new WalTailer(_path, settings.BytesMax, settings.LockWait, _hashes, _hashedStamp);
+        Interlocked.Exchange(ref _tailer, tailer)?.Dispose();
         if (_isClosed)
             Detach();
-        (_comparesAll, _hashedStamp) = (SharedFile.StampOf(_path) != _hashedStamp, null);
+        (_isNewlyAttached, _hashedStamp) = (true, null);
         return true;
     }, LongRunning);
 
@@ -91,10 +101,14 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         var tailer = Tailer;
         if (checkpoint != CheckpointMode.Never)
             tailer.EndSnapshot();
-        if (!tailer.Poll() && !_comparesAll && !ShouldCheckpoint(checkpoint))
-            return null;
+        (var hasNews, _isNewlyAttached) = (tailer.Poll() || _isNewlyAttached, false);
+        // A finding ends the session, and the last copy has no log from which the next one could start.
         if (tailer.IsMainFileTouched)
-            await RunLongAsync(() => tailer.VerifyMainFile(_comparesAll ? null : _hashes));
+            await RunLongAsync(tailer.VerifyMainFile);
+        else if (_scrub.IsDue && !_isLastCopy)
+            await RunAsync(() => _scrub.Step(tailer), None);
+        if (!hasNews && !ShouldCheckpoint(checkpoint))
+            return null;
         if (await RunAsync(tailer.Scan) > _hashes.Image.Bytes && settings.SpareBytes() <= 0)
             throw DatabaseException.DiskFull();
         if (tailer.HasAppCheckpoint)
@@ -102,8 +116,6 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         else if (tailer.AwaitsWriter || ShouldCheckpoint(checkpoint))
             _checkpointFailed = await RunAsync(tailer.TryCheckpoint, LongRunning) ? null : Stopwatch.GetTimestamp();
         var changed = tailer.TakeChanged();
-        if (_comparesAll)
-            (changed, _comparesAll) = ([.. Enumerable.Range(1, tailer.PageCount)], false);
         _hashes.Resize(tailer.PageSize, tailer.PageCount);
         return new PageReader(_hashes, changed, tailer.ReadPage);
     }
@@ -175,11 +187,13 @@ sealed class DatabaseFile(string folder, DatabaseFiles settings, Lock folderLock
         }
     }
 
-    Task<bool> RunLongAsync(Action work) => RunAsync(() =>
+    Task<bool> RunLongAsync(Action work) => RunAsync(work, LongRunning);
+
+    Task<bool> RunAsync(Action work, TaskCreationOptions options) => RunAsync(() =>
     {
         work();
         return true;
-    }, LongRunning);
+    }, options);
 
     Task<T> RunAsync<T>(Func<T> work, TaskCreationOptions options = None) => Task.Factory.StartNew(() =>
     {

@@ -30,6 +30,9 @@ sealed class DatabaseFiles(string root) : IDatabaseFiles
     /// <summary>The pause after a checkpoint that a long transaction prevented.</summary>
     public TimeSpan CheckpointPause { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The pause between two slices of a <see cref="PageScrub"/>.</summary>
+    public TimeSpan ScrubPause { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>Null on a node without encryption.</summary>
     public CopyGrace? Grace { get; init; }
 
@@ -70,7 +73,13 @@ sealed class DatabaseFiles(string root) : IDatabaseFiles
     }
 
     public Stream OpenRead(long serial)
-        => File.OpenRead(Path.Combine(root, serial.ToString(CultureInfo.InvariantCulture), DatabaseFile.Name));
+    {
+        lock (_opened)
+        {
+            return _opened[serial].File.TryGetTarget(out var open) ? open.OpenRead()
+                : throw new ObjectDisposedException(DatabaseFile.Name);
+        }
+    }
 
     public Task DeleteAsync(Func<long, bool> isRemoved) => Task.Run(() =>
     {

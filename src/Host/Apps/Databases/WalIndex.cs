@@ -8,7 +8,8 @@ namespace QuilActors.Host.Apps;
 /// <param name="Salt">Changes whenever the write-ahead log restarts from its first frame.</param>
 /// <param name="Frames">The committed frames: SQLite's mxFrame.</param>
 /// <param name="PageCount">The size of the database, if there are frames.</param>
-readonly record struct WalHeader(ulong Salt, uint Frames, uint PageCount);
+/// <param name="Sum">Of the last frame, if there is one.</param>
+readonly record struct WalHeader(ulong Salt, uint Frames, uint PageCount, WalSum Sum);
 
 /// <summary>The header and the locks of a -shm file; see https://sqlite.org/walformat.html. The file is never mapped
 /// into memory, where an app could crash the node by truncating it.</summary>
@@ -199,14 +200,9 @@ sealed class WalIndex(SharedFile file) : IDisposable
     static WalHeader? Decode(ReadOnlySpan<byte> bytes)
     {
         var words = MemoryMarshal.Cast<byte, uint>(bytes);
-        var (first, second) = (0u, 0u);
-        for (var at = 0; at < words.Length - 2; at += 2)
-        {
-            first = unchecked(first + words[at] + second);
-            second = unchecked(second + words[at + 1] + first);
-        }
-        return words[0] != Version || (first, second) != (words[^2], words[^1]) ? null
-            : new(Salt: MemoryMarshal.Read<ulong>(bytes[32..]), Frames: words[4], PageCount: words[5]);
+        return words[0] != Version || default(WalSum).Add(bytes[..^WalSum.Bytes]) != new WalSum(words[^2], words[^1])
+            ? null : new(Salt: MemoryMarshal.Read<ulong>(bytes[32..]), Frames: words[4], PageCount: words[5],
+                Sum: new(words[6], words[7]));
     }
 
     /// <summary>A writer updates the second copy first, so one of them is intact even if it dies meanwhile.</summary>

@@ -6,7 +6,8 @@ namespace QuilActors.Host.Apps;
 
 /// <summary>Follows the commits of other processes to a SQLite database, and never takes the write lock. Nobody can
 /// checkpoint later frames, so the state that it last saw stays readable: each page is either in a frame that
-/// cannot be overwritten, or in the main file. It keeps no pages in memory.</summary>
+/// cannot be overwritten, or in the main file. It keeps no pages in memory, but their hashes, by which it verifies
+/// every page that it reads.</summary>
 sealed class WalTailer : IDisposable
 {
     /// <summary>Below 1,000, where SQLite begins to attempt a checkpoint after each commit.</summary>
@@ -27,6 +28,13 @@ sealed class WalTailer : IDisposable
     readonly WalFile _wal;
     readonly long _bytesMax;
 
+    /// <summary>As of the last scan.</summary>
+    readonly PageHashes _hashes;
+
+    /// <summary>New pages that SQLite has not written. They are free, so any content is right.</summary>
+    readonly HashSet<int> _unwritten = [];
+    readonly byte[] _page;
+
     /// <summary>The newest frame of each page that is not in the main file yet.</summary>
     Dictionary<int, uint> _frames = [];
     HashSet<int> _changed = [];
@@ -42,7 +50,9 @@ sealed class WalTailer : IDisposable
     /// <summary>The state on which a slow writer has begun, whose commit the next checkpoint follows.</summary>
     WalHeader? _barrierAt;
 
-    public WalTailer(string path, long bytesMax, TimeSpan lockWait)
+    /// <param name="known">The pages that need not be reported as changed.</param>
+    /// <param name="knownStamp">While the main file has this stamp, it must have those pages.</param>
+    public WalTailer(string path, long bytesMax, TimeSpan lockWait, PageHashes known, FileStamp? knownStamp)
     {
         // The connection keeps the three files alive until they are locked here.
         using var connection = WalMode.Enter(path, lockWait);
@@ -55,7 +65,11 @@ sealed class WalTailer : IDisposable
                 throw WalMode.Locked();
             _mainStamp = _main.Stamp();
             (PageSize, PageCount) = SqliteFormat.SizeOf(_main.Handle);
-            _wal = new(_log.Handle, PageSize);
+            (_wal, _hashes, _page) = (new(_log.Handle, PageSize), known.Copy(), new byte[PageSize]);
+            if (_mainStamp != knownStamp)
+                AdoptMainFile();
+            else if (PageSize != known.Image.PageSize)
+                throw DatabaseException.WrongBytes();
             // If the log restarts between these reads, the next scan sees another salt and begins anew.
             var header = _index.ReadHeader();
             _seen = header with { Frames = _backfilled = Math.Min(header.Frames, _index.Backfilled) };
@@ -106,22 +120,26 @@ sealed class WalTailer : IDisposable
         return _changed.Count > 0 || header != _seen || IsMainFileTouched || HasAppCheckpoint || AwaitsWriter;
     }
 
-    /// <summary>Accepts a new time of modification if the content is the same.</summary>
-    /// <param name="hashes">Of the pages that were taken; null if all will be compared anyway.</param>
-    public void VerifyMainFile(PageHashes? hashes)
+    /// <summary>Accepts a new time of modification if the content is the same. A program that bypasses the log changes
+    /// the size, the header in the first page, or most pages. Any other difference counts as the disk's.</summary>
+    public void VerifyMainFile()
     {
-        var (stamp, page) = (_main.Stamp(), new byte[PageSize]);
-        var taken = Enumerable.Range(1, Math.Min(PageCount, hashes?.Image.PageCount ?? 0))
-            .Where(number => !_changed.Contains(number));
-        if (stamp?.Bytes != _mainStamp?.Bytes || taken.Any(HasChanged))
+        var stamp = _main.Stamp();
+        if (stamp?.Bytes != _mainStamp?.Bytes)
             throw DatabaseException.WrittenDirectly();
-        _mainStamp = stamp;
-
-        bool HasChanged(int number)
+        var wrong = Enumerable.Range(1, PageCount).Where(number => !TryReadPage(number, _page)).ToList();
+        if (wrong is [var first, ..])
         {
-            ReadPage(number, page);
-            return hashes!.Update(number, page);
+            throw first == 1 || wrong.Count > PageCount / 2
+                ? DatabaseException.WrittenDirectly() : DatabaseException.WrongBytes();
         }
+        _mainStamp = stamp;
+    }
+
+    public void VerifyPages(int first, int last)
+    {
+        for (var number = first; number <= last; number++)
+            ReadPage(number, _page);
     }
 
     /// <summary>Advances to the last commit.</summary>
@@ -137,14 +155,7 @@ sealed class WalTailer : IDisposable
         if (pageCount * PageSize > _bytesMax)
             throw DatabaseException.TooLarge(pageCount * PageSize, _bytesMax);
         RequireWalWithinLimit(_wal.OffsetOf(header.Frames));
-        for (var frame = _seen.Frames; frame < header.Frames; frame++)
-        {
-            var page = _wal.PageOf(frame, header.Salt);
-            _frames[page] = frame;
-            _changed.Add(page);
-        }
-        _changed.UnionWith(Enumerable.Range(PageCount + 1, (int)Math.Max(0, pageCount - PageCount)));
-        (_seen, PageCount) = (header, (int)pageCount);
+        Advance(header, (int)pageCount);
         return pageCount * PageSize;
     }
 
@@ -153,23 +164,27 @@ sealed class WalTailer : IDisposable
     {
         int[] changed = [.. _changed.Where(page => page <= PageCount).Order()];
         _changed = [];
+        foreach (var number in _unwritten.Where(page => page <= PageCount))
+        {
+            ReadPage(number, _page);
+            _hashes.Update(number, _page);
+        }
+        _unwritten.Clear();
         return changed;
     }
 
     /// <summary>Reads a page as of the last scan.</summary>
     public void ReadPage(int number, Span<byte> page)
     {
-        if (_frames.TryGetValue(number, out var frame))
-            _wal.ReadPage(frame, page);
-        else
-            SqliteFormat.ReadPage(_main.Handle, number, page);
+        if (!TryReadPage(number, page))
+            throw DatabaseException.WrongBytes();
     }
 
     /// <summary>It stays valid until <see cref="EndSnapshot"/>.</summary>
     public PageReader ReadMainFile()
     {
         RemoveBarrier();
-        return (_snapshot = new(_main.Handle, PageSize, PageCount)).Open();
+        return (_snapshot = new(_main.Handle, _hashes.Copy())).Open();
     }
 
     public void EndSnapshot() => _snapshot = null;
@@ -222,6 +237,51 @@ sealed class WalTailer : IDisposable
         _files.ForEach(static file => file.Dispose());
     }
 
+    /// <summary>The app has written the file while nobody followed it, so all differences count as the app's.</summary>
+    void AdoptMainFile()
+    {
+        _hashes.Resize(PageSize, PageCount);
+        for (var number = 1; number <= PageCount; number++)
+        {
+            SqliteFormat.ReadPage(_main.Handle, number, _page);
+            if (_hashes.Update(number, _page))
+                _changed.Add(number);
+        }
+    }
+
+    /// <summary>SQLite made a new page from the old one, as the disk returned that, and may have moved the pages that
+    /// it cuts off. So the old pages are verified too, before a checkpoint can overwrite them.</summary>
+    void Advance(WalHeader header, int pageCount)
+    {
+        var keptPages = Math.Min(PageCount, pageCount);
+        VerifyPages(keptPages + 1, PageCount);
+        _hashes.Resize(PageSize, pageCount);
+        _wal.ReadCommitted(_seen.Frames, header, (frame, number, page) =>
+        {
+            if (number <= keptPages && !HasNewFrame(number))
+                ReadPage(number, _page);
+            _frames[number] = frame;
+            _changed.Add(number);
+            _unwritten.Remove(number);
+            if (number <= pageCount)
+                _hashes.Update(number, page);
+        });
+        _unwritten.UnionWith(Enumerable.Range(keptPages + 1, pageCount - keptPages).Where(one => !HasNewFrame(one)));
+        _changed.UnionWith(_unwritten);
+        (_seen, PageCount) = (header, pageCount);
+
+        bool HasNewFrame(int number) => _frames.TryGetValue(number, out var frame) && frame >= _seen.Frames;
+    }
+
+    bool TryReadPage(int number, Span<byte> page)
+    {
+        if (_frames.TryGetValue(number, out var frame))
+            _wal.ReadPage(frame, page);
+        else
+            SqliteFormat.ReadPage(_main.Handle, number, page);
+        return _unwritten.Contains(number) || _hashes.Matches(number, page);
+    }
+
     bool TryBackfillQuiesced(int bytesMax) => _index.TryQuiesce(() =>
     {
         Scan();
@@ -259,11 +319,10 @@ sealed class WalTailer : IDisposable
     {
         try
         {
-            var page = new byte[PageSize];
             foreach (var number in _frames.Keys.Where(number => number <= PageCount).Order())
             {
-                ReadPage(number, page);
-                RandomAccess.Write(_main.Handle, page, (number - 1L) * PageSize);
+                ReadPage(number, _page);
+                RandomAccess.Write(_main.Handle, _page, (number - 1L) * PageSize);
             }
             RandomAccess.SetLength(_main.Handle, (long)PageCount * PageSize);
             (_frames, _backfilled, _wasHeldUp) = ([], _seen.Frames, false);

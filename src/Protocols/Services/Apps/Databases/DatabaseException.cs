@@ -57,6 +57,9 @@ sealed class DatabaseException(
 
     public bool MayBeTemporary { get; private init; }
 
+    /// <summary>Whether the node's disk is to blame.</summary>
+    public bool HasWrongBytes { get; private init; }
+
     public static DatabaseException From(Exception cause) => cause switch
     {
         DatabaseException named => named,
@@ -68,6 +71,11 @@ sealed class DatabaseException(
 
     public static DatabaseException Unavailable(string cause)
         => new(DatabaseFault.Unavailable, terms => $"the {terms.Noun} is unavailable: {cause}");
+
+    public static DatabaseException WrongBytes() => new(DatabaseFault.Unavailable, terms
+        => $"this node's disk has returned wrong bytes for its copy of the {terms.Noun}, so that copy is discarded; "
+        + "the history is unaffected; check that disk, and that nothing else writes to the copy")
+    { HasWrongBytes = true };
 
     public static DatabaseException WrittenDirectly() => Unreplicable(
         "the file was changed without SQLite's write-ahead log; use a native driver in WAL mode, and copy over the "
@@ -111,10 +119,12 @@ sealed class DatabaseException(
     public DatabaseException Copy() => About(kind);
 
     public DatabaseException FollowedBy(string text)
-        => new(fault, terms => describe(terms) + text, kind) { MayBeTemporary = MayBeTemporary };
+        => new(fault, terms => describe(terms) + text, kind)
+        { MayBeTemporary = MayBeTemporary, HasWrongBytes = HasWrongBytes };
 
     /// <summary>The same failure for the user of that kind of data. Both kinds have the same log.</summary>
-    public DatabaseException About(ImageKind other) => new(fault, describe, other) { MayBeTemporary = MayBeTemporary };
+    public DatabaseException About(ImageKind other)
+        => new(fault, describe, other) { MayBeTemporary = MayBeTemporary, HasWrongBytes = HasWrongBytes };
 
     static DatabaseException NoSpace(string cause) => new(DatabaseFault.NoSpace, terms
         => $"there is no space for the {terms.Noun}: {cause}; all acknowledged writes are kept, and "

@@ -31,6 +31,17 @@ sealed class PageHashes
         return difference != 0;
     }
 
+    public bool Matches(int number, ReadOnlySpan<byte> page) => _hashes[number - 1] == HashOf(number, page);
+
+    /// <exception cref="DatabaseException">The page is not the one that was hashed.</exception>
+    public void Verify(int number, ReadOnlySpan<byte> page)
+    {
+        if (!Matches(number, page))
+            throw DatabaseException.WrongBytes();
+    }
+
+    public PageHashes Copy() => new() { _hashes = _hashes[..Image.PageCount], Image = Image };
+
     static ulong HashOf(int number, ReadOnlySpan<byte> page)
     {
         Span<byte> key = stackalloc byte[SipHash.KeyBytes];
