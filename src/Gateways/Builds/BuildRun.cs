@@ -102,7 +102,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
     async Task<AppFile?> UnpackAsync(CancellationToken cancel)
     {
         if (job.Build.Archive is { } stored)
-            await _apps.Sandbox!.UnpackAsync(stored, _apps.Archives, cancel);
+            await UnpackAsync(stored, _apps.Archives, cancel);
         if (!job.Build.IsFetched)
             return job.Build.Archive;
         var repository = job.Source.Repository ?? throw new Refusal(Refusal.Invalid, "its repository was disconnected");
@@ -110,8 +110,14 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         var git = new GitSandbox(machine, _apps.Uploads);
         (var fetched, _subject) = await git.FetchAsync(repository, job.Build.Commit!, cancel);
         using (fetched)
-            await _apps.Sandbox!.UnpackAsync(fetched.File, fetched, cancel);
+            await UnpackAsync(fetched.File, fetched, cancel);
         return fetched.File;
+    }
+
+    async Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
+    {
+        await _apps.Sandbox!.VerifyAsync(archive, cancel);
+        await _apps.Sandbox.UnpackAsync(archive, source, cancel);
     }
 
     async Task<ProcessExit> ExecuteAsync(ProcessSpec spec, CancellationToken cancel)

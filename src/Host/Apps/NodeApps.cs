@@ -59,7 +59,8 @@ sealed class NodeApps : IAsyncDisposable
         (_runner, _taskRunner) = (new(() => NewRunner(warn)), new(() => NewRunner(text => warn($"jobs: {text}"))));
         _members = new(
             settings, () => Ports!.Directory.All(), FetchMembersAsync, Dns.GetHostAddressesAsync, TimeProvider.System);
-        _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes"), _members));
+        var faults = new DiskFaults();
+        _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes"), _members, faults));
         _volumes = new(() => NodeSandbox.Volumes(
             _sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData), () => _level?.Level ?? 0,
             _encryptedVolumes.Decrypt));
@@ -83,6 +84,7 @@ sealed class NodeApps : IAsyncDisposable
             {
                 IsGated = settings.Apps.HasOutputGate,
                 Volumes = _volumes,
+                DiskFaults = faults,
                 DeletesVolumesAtStop = isEncrypted,
                 HistoryDisk = () => DiskUsage.Of(settings.Node.Data),
                 SharesHistoryDisk = () => DiskUsage.ShareSpace(settings.Node.Data, FolderOf("volumes")),

@@ -1,6 +1,7 @@
 using System.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
@@ -11,7 +12,8 @@ namespace QuilActors.Host.Apps;
 /// <summary>Configures the sandbox of process apps, and tells it what of the node they must not reach.</summary>
 static class NodeSandbox
 {
-    public static IProcessSandbox Create(NodeSettings node, string folder, MemberAddresses? members = null)
+    public static IProcessSandbox Create(
+        NodeSettings node, string folder, MemberAddresses? members = null, DiskFaults? faults = null)
     {
         if (!OperatingSystem.IsLinux())
             return NoSandbox.NeedsLinux;
@@ -30,7 +32,11 @@ static class NodeSandbox
                 => (port == node.Admin.Listen.Port || port == node.Admin.TlsListen?.Port) && IsThisMachine(address),
         };
         var ofBuilds = new OutboundRules(node.Apps.Builds?.Outbound ?? []) { IsAdminPort = rules.IsAdminPort };
-        return new ProcessSandbox(settings, new(rules, new OutboundSockets(members))) { BuildRules = ofBuilds };
+        return new ProcessSandbox(settings, new(rules, new OutboundSockets(members)))
+        {
+            BuildRules = ofBuilds,
+            DiskFaults = faults,
+        };
     }
 
     /// <summary>Deletes the files of the sandboxes that ran when the node was killed. Their apps have moved, so the

@@ -10,7 +10,8 @@ namespace QuilActors.Sandbox;
 enum ArchiveUse { Plain, Image, Bound }
 
 /// <summary>A node's unpacked archives, each in a folder named by its hash. Thread-safe.</summary>
-/// <remarks>Syncing thousands of files would be slow, so they are trusted only until the machine restarts.</remarks>
+/// <remarks>Syncing thousands of files would be slow, so they are kept only until the machine restarts. Until then,
+/// <see cref="TreeCheck"/> compares them with their checksums.</remarks>
 [SupportedOSPlatform("linux")]
 sealed class ArchiveCache : IDisposable
 {
@@ -40,14 +41,26 @@ sealed class ArchiveCache : IDisposable
             FileTree.Delete(other);
         foreach (var path in Directory.GetDirectories(_folder))
         {
-            if (Path.GetFileName(path) is var name && IsKey(name))
-                _archives[name] = new(time.GetTimestamp());
+            if (Path.GetFileName(path) is var name && IsKey(name) && File.Exists(path + TreeSums.Suffix))
+                _archives[name] = new(time.GetTimestamp(), new(Now));
             else
                 FileTree.Delete(path);
         }
+        foreach (var file in Directory.GetFiles(_folder).Where(one => !Path.Exists(Path.ChangeExtension(one, null))))
+            File.Delete(file);
     }
 
     public Func<string, (long Free, long Total)> DiskOf { get; init; } = FileTree.DiskOf;
+
+    public DiskFaults? DiskFaults { get; init; }
+
+    /// <summary>Runs a check where the files of containers can be read.</summary>
+    public Func<TreeCheck, TreeChecked> CheckOwned { get; init; } = static check => check.Run();
+
+    /// <summary>Ends the processes that run from a damaged archive.</summary>
+    public Func<string, Task> StopUsersAsync { get; init; } = static _ => Task.CompletedTask;
+
+    TimeSpan Now => _time.GetElapsedTime(0);
 
     /// <summary>Names an unpacked archive. The number changes with the way that ids and modes are given.</summary>
     /// <remarks>Without the mark, whoever uploaded the hashed text as an archive would get another app's image.
@@ -67,6 +80,10 @@ sealed class ArchiveCache : IDisposable
         from use in Enum.GetValues<ArchiveUse>()
         select FileTree.Size(Path.Join(folder, KeyOf(hash, use)))).Sum();
 
+    public static bool IsKey(string text) => IsHash(text is [OwnersMark, .. var rest] ? rest : text);
+
+    public bool IsDamaged(string key) => File.Exists(PathOf(key) + TreeCheck.DamageSuffix);
+
     public string PathOf(string key) => IsKey(key) ? Path.Join(_folder, key) : throw NoHash(key);
 
     /// <inheritdoc cref="IProcessSandbox.UnpackAsync"/>
@@ -83,6 +100,7 @@ sealed class ArchiveCache : IDisposable
         await pin.Turn.WaitAsync(cancel);
         try
         {
+            await DiscardIfDamagedAsync(key, pin.Checks, pin.Checks.WantsFullCheck(Now) ? new(target) : null);
             if (!Directory.Exists(target))
                 await DownloadAsync(archive, source, use, setOwners, cancel);
         }
@@ -98,6 +116,49 @@ sealed class ArchiveCache : IDisposable
         {
             pin.Turn.Release();
         }
+    }
+
+    /// <summary>Discards an unpacked archive if it is damaged.</summary>
+    /// <param name="slice">Null for all of it.</param>
+    public async Task VerifyAsync(string key, TreeCheck? slice = null)
+    {
+        using var pin = Hold(key);
+        await pin.Turn.WaitAsync();
+        try
+        {
+            await DiscardIfDamagedAsync(key, pin.Checks, slice ?? new(PathOf(key)));
+        }
+        finally
+        {
+            pin.Turn.Release();
+        }
+    }
+
+    /// <summary>Verifies the next slices of the archives that are in use. A start waits only for a suspect slice.
+    /// </summary>
+    public async Task ScrubAsync()
+    {
+        List<KeyValuePair<string, Cached>> due;
+        lock (_archives)
+            due = [.. _archives.Where(pair => pair.Value.Users > 0 && pair.Value.Checks.Due <= Now)];
+        due.RemoveAll(pair => !Directory.Exists(PathOf(pair.Key)));
+        var budget = CheckSchedule.StepBytes;
+        foreach (var (key, archive) in due.OrderBy(pair => pair.Value.Checks.Due).TakeWhile(_ => budget > 0))
+        {
+            var slice = new TreeCheck(PathOf(key), archive.Checks.Next, budget);
+            var result = await CheckAsync(key, slice);
+            archive.Checks.OnSlice(result, Now);
+            budget -= result.Cost;
+            if (result.IsDamaged || IsDamaged(key))
+                await VerifyAsync(key, slice);
+        }
+    }
+
+    /// <summary>After repeated failures of a process, its archives are verified before the next start.</summary>
+    public void Suspect(string key)
+    {
+        lock (_archives)
+            _archives.GetValueOrDefault(key)?.Checks.OnFailure();
     }
 
     /// <summary>Keeps an unpacked archive from eviction until the result is disposed.</summary>
@@ -154,6 +215,7 @@ sealed class ArchiveCache : IDisposable
                 return false;
             if (Directory.Exists(PathOf(hash)))
                 Directory.Move(PathOf(hash), trash);
+            DeleteNotes(hash);
             _archives.Remove(hash);
         }
         FileTree.Delete(trash);
@@ -163,8 +225,6 @@ sealed class ArchiveCache : IDisposable
     public void Dispose() => _unpacking.Dispose();
 
     static bool IsHash(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower);
-
-    static bool IsKey(string text) => IsHash(text is [OwnersMark, .. var rest] ? rest : text);
 
     static Refusal NoHash(string text) => new(IProcessSandbox.InvalidArchive, $"'{text}' is not a SHA-256 hash");
 
@@ -176,10 +236,51 @@ sealed class ArchiveCache : IDisposable
     {
         lock (_archives)
         {
-            var archive = _archives[hash] = _archives.GetValueOrDefault(hash) ?? new(_time.GetTimestamp());
+            var archive = _archives[hash] = _archives.GetValueOrDefault(hash)
+                ?? new(_time.GetTimestamp(), new(Now));
             archive.Users++;
             return new(this, archive);
         }
+    }
+
+    void DeleteNotes(string key)
+    {
+        File.Delete(PathOf(key) + TreeSums.Suffix);
+        File.Delete(PathOf(key) + TreeCheck.DamageSuffix);
+    }
+
+    async Task<TreeChecked> CheckAsync(string key, TreeCheck check)
+    {
+        try
+        {
+            return await Blocking.RunAsync(() => key[0] == OwnersMark ? CheckOwned(check) : check.Run());
+        }
+        catch (Exception fault) when (fault is Refusal || FileTree.IsFileError(fault))
+        {
+            // A check that cannot run, as for lack of descriptors, must not keep the app from starting.
+            return new(IsDamaged: false, Next: 0, Cost: 0);
+        }
+    }
+
+    /// <summary>The caller has the archive's turn.</summary>
+    /// <param name="check">Null to look only whether another process has found damage.</param>
+    async Task DiscardIfDamagedAsync(string key, CheckSchedule checks, TreeCheck? check)
+    {
+        if (!Directory.Exists(PathOf(key)))
+            return;
+        var began = Now;
+        if (check is not null && (await CheckAsync(key, check)).IsDamaged)
+            await File.WriteAllBytesAsync(PathOf(key) + TreeCheck.DamageSuffix, []);
+        if (check is { CostMax: long.MaxValue })
+            checks.OnFullCheck(began, Now);
+        if (!IsDamaged(key))
+            return;
+        DiskFaults?.Note("the unpacked files of an app");
+        await StopUsersAsync(key);
+        var trash = TemporaryPath();
+        Directory.Move(PathOf(key), trash);
+        await Blocking.RunAsync(() => FileTree.Delete(trash));
+        DeleteNotes(key);
     }
 
     async Task DownloadAsync(
@@ -194,9 +295,15 @@ sealed class ArchiveCache : IDisposable
             await Blocking.RunAsync(() => RequireSpace(archive.Size, written: 0));
             // It is stored first, so that nothing is parsed before its hash is verified.
             await using var file = File.Create(Path.Join(temporary, "archive"));
-            await source.ReadAsync(archive, content => content.CopyToAsync(file, cancel), cancel);
+            List<uint> sums = [];
+            await source.ReadAsync(
+                archive, async content => sums = await TreeSums.CopyAsync(content, file, cancel), cancel);
+            await Blocking.RunAsync(() => RequireSame(file, sums));
             await Blocking.RunAsync(() => Extract(file, Path.Join(temporary, "files"), use, setOwners, cancel));
-            Directory.Move(Path.Join(temporary, "files"), PathOf(KeyOf(archive.Sha256, use)));
+            var key = KeyOf(archive.Sha256, use);
+            DeleteNotes(key);
+            File.Move(Path.Join(temporary, "files" + TreeSums.Suffix), PathOf(key) + TreeSums.Suffix);
+            Directory.Move(Path.Join(temporary, "files"), PathOf(key));
         }
         finally
         {
@@ -205,10 +312,20 @@ sealed class ArchiveCache : IDisposable
         }
     }
 
+    void RequireSame(FileStream archive, List<uint> sums)
+    {
+        archive.Position = 0;
+        if (TreeSums.Copy(archive, Stream.Null).SequenceEqual(sums))
+            return;
+        DiskFaults?.Note("a downloaded archive");
+        throw new IOException("this node's disk has returned wrong bytes for it; check that disk");
+    }
+
     void Extract(
         FileStream archive, string folder, ArchiveUse use, Action<TreeOwners>? setOwners, CancellationToken cancel)
     {
-        var (tree, written) = (new TreeWriter(folder, _owner) { IsContainer = setOwners is not null }, archive.Length);
+        var tree = new TreeWriter(folder, _owner) { IsContainer = setOwners is not null, Sums = new() };
+        var written = archive.Length;
         var owners = setOwners is null ? null
             : new TreeOwners(Path.GetFullPath(folder), SubordinateIds.OfThisProcess.RangeFor(_owner), [], []);
         foreach (var entry in ArchiveEntry.ReadAll(archive))
@@ -220,6 +337,7 @@ sealed class ArchiveCache : IDisposable
             written += Math.Max(entry.Length, FileTree.BlockBytes);
         }
         tree.DateDirectories();
+        tree.Sums.Save(folder + TreeSums.Suffix);
         setOwners?.Invoke(owners!);
     }
 
@@ -242,8 +360,10 @@ sealed class ArchiveCache : IDisposable
         }
     }
 
-    sealed class Cached(long used)
+    sealed class Cached(long used, CheckSchedule checks)
     {
+        public CheckSchedule Checks => checks;
+
         public SemaphoreSlim Turn { get; } = new(1);
 
         public long Used { get; set; } = used;
@@ -257,6 +377,8 @@ sealed class ArchiveCache : IDisposable
     {
         /// <summary>Held while the archive is unpacked.</summary>
         public SemaphoreSlim Turn => archive.Turn;
+
+        public CheckSchedule Checks => archive.Checks;
 
         public void Dispose()
         {

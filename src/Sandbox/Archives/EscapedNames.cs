@@ -27,11 +27,13 @@ static class EscapedNames
     public static byte[] ToBytes(string text) => [.. text.EnumerateRunes()
         .SelectMany(rune => IsEscape(rune) ? [(byte)(rune.Value - Base)] : Encoding.UTF8.GetBytes($"{rune}"))];
 
+    public static bool IsEscaped(string text) => !Ascii.IsValid(text) && text.EnumerateRunes().Any(IsEscape);
+
     /// <summary>Gives unpacked files their real names. The deepest come first, so that no path leads through a renamed
     /// entry, which could be a link.</summary>
     public static void Restore(string folder, IEnumerable<string> paths)
     {
-        var escaped = paths.Where(path => Path.GetFileName(path).EnumerateRunes().Any(IsEscape));
+        var escaped = paths.Where(path => IsEscaped(Path.GetFileName(path)));
         foreach (var path in escaped.OrderByDescending(one => one.Count('/')).Select(one => Path.Join(folder, one)))
         {
             var name = Path.GetFileName(path);

@@ -26,6 +26,9 @@ sealed class TreeWriter
     /// <see cref="EscapedNames"/>.</summary>
     public bool IsContainer { get; init; }
 
+    /// <summary>Gets the checksums of what is written.</summary>
+    public TreeSums? Sums { get; init; }
+
     /// <exception cref="InvalidDataException">It conflicts with an earlier entry, or exceeds a limit.</exception>
     public void Add(ArchiveEntry entry)
     {
@@ -44,8 +47,9 @@ sealed class TreeWriter
         AddDirectory(Path.GetDirectoryName(entry.Path) ?? "");
         if (_written.Remove(entry.Path, out var earlier))
             File.Delete(earlier == EntryKind.Directory ? throw Conflict(entry.Path) : path);
+        List<uint>? sums = null;
         if (entry.Kind == EntryKind.File)
-            WriteFile(path, entry);
+            sums = WriteFile(path, entry);
         else if (entry.Kind == EntryKind.Pipe)
             Inodes.CreatePipe(path);
         else if (entry.Kind == EntryKind.SymbolicLink && IsContainer)
@@ -57,6 +61,7 @@ sealed class TreeWriter
         else
             throw new InvalidDataException($"the hard link '{entry.Path}' names no earlier file of the archive");
         Record(entry.Path, entry.Kind);
+        Sums?.Add(entry, sums);
     }
 
     /// <summary>Call this after the last entry. Caches in images, such as fontconfig's, rely on these times.</summary>
@@ -94,16 +99,17 @@ sealed class TreeWriter
 
     static InvalidDataException Conflict(string path) => new($"'{path}' is both a directory and a file or link");
 
-    static void WriteFile(string path, ArchiveEntry entry)
+    static List<uint> WriteFile(string path, ArchiveEntry entry)
     {
         using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0);
-        entry.Content.CopyTo(file);
+        var sums = TreeSums.Copy(entry.Content, file);
         if (file.Position != entry.Length)
             throw new InvalidDataException($"'{entry.Path}' does not have its stated length");
         File.SetUnixFileMode(file.SafeFileHandle, entry.Mode | UnixFileMode.UserRead);
         // Reproducible archives have no times. Servers derive ETags from them, so those must differ between versions.
         if (entry.Modified > DateTimeOffset.UnixEpoch)
             File.SetLastWriteTimeUtc(file.SafeFileHandle, entry.Modified.UtcDateTime);
+        return sums;
     }
 
     void Record(string path, EntryKind kind)

@@ -40,7 +40,10 @@ sealed class BindUpdate(
         if ((exists && _shipped.GetValueOrDefault($"{source}/")?.Hash == hash) || (archive is null && known is []))
             return;
         if (folder is not null)
+        {
+            TreeCheck.RequireIntact(folder);
             List(new($"{folder}/{ServiceMount.Content}"), source);
+        }
         foreach (var path in known)
         {
             if (exists)

@@ -16,7 +16,7 @@ enum BrokerVerb : byte
     /// or a <see cref="BrokerFailure"/>.</summary>
     Mount,
 
-    /// <summary>The last one there. It passes a channel for the reply, and a file with <see cref="TreeOwners"/>.
+    /// <summary>A third one there. It passes a channel for the reply, and a file with <see cref="TreeOwners"/>.
     /// </summary>
     SetOwners,
 
@@ -38,6 +38,10 @@ enum BrokerVerb : byte
     Reply,
     Usage,
     Exit,
+
+    /// <summary>On the broker's own channel. It has a <see cref="TreeCheck"/>, and passes a channel for the reply,
+    /// which has a file with the result.</summary>
+    CheckTree,
 }
 
 sealed record BrokerFailure(int Error, string Message)
@@ -100,6 +104,8 @@ sealed class BrokerChannel(SafeFileHandle socket) : IDisposable
 [JsonSerializable(typeof(BrokerFailure))]
 [JsonSerializable(typeof(ProcessExit))]
 [JsonSerializable(typeof(TreeOwners))]
+[JsonSerializable(typeof(TreeCheck))]
+[JsonSerializable(typeof(TreeChecked))]
 [JsonSerializable(typeof(Dictionary<string, ShippedFile>))]
 [JsonSerializable(typeof(SandboxUsage))]
 sealed partial class BrokerJson : JsonSerializerContext;

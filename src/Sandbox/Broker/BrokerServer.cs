@@ -20,6 +20,8 @@ static class BrokerServer
                 Mount(request);
             else if (request.Verb == BrokerVerb.SetOwners)
                 new Thread(() => SetOwners(request)) { Name = "owners" }.Start();
+            else if (request.Verb == BrokerVerb.CheckTree)
+                new Thread(() => CheckTree(request)) { Name = "check" }.Start();
             else
                 new Thread(() => BrokerSession.Run(request.Handles)) { Name = "sandbox" }.Start();
         }
@@ -36,6 +38,21 @@ static class BrokerServer
         }
         catch (Exception fault) when (FileTree.IsFileError(fault))
         {
+            caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(BrokerFailure.Of(fault)));
+        }
+    }
+
+    static void CheckTree(BrokerMessage request)
+    {
+        using var caller = new BrokerChannel(request.Handles[0]);
+        try
+        {
+            using var result = Descriptors.MemoryFile(BrokerChannel.Encode(request.Read<TreeCheck>().Run()));
+            caller.Send(BrokerVerb.Reply, null, result);
+        }
+        catch (Exception fault)
+        {
+            // Whatever a damaged file causes, it must not end the broker, and with it all apps.
             caller.Send(BrokerVerb.Reply, BrokerChannel.Encode(BrokerFailure.Of(fault)));
         }
     }

@@ -35,7 +35,8 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
         foreach (var mount in plan.Mounts.Where(one => one.Kind == MountKind.Volume))
         {
             using var image = Tree.Find(mount.Path);
-            new VolumeFiller(Volume, plan).Seed(mount.Source!, image);
+            new VolumeFiller(Volume, plan).Seed(mount.Source!, image,
+                () => TreeCheck.RequireIntact(launch, Path.GetRelativePath(_root.Location, image!.Location)));
         }
     }
 

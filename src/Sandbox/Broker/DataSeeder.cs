@@ -9,15 +9,18 @@ static class DataSeeder
 {
     const string Database = "app.db";
 
-    public static void Seed(string shipped, string data)
+    public static void Seed(LaunchPlan plan, string data)
     {
+        var shipped = Path.Join(plan.Folder, LaunchPlan.Merged, ProcessSpec.DataPath);
         var present = Directory.GetFileSystemEntries(data).Select(path => Path.GetFileName(path)).ToHashSet();
         // The journal of another database would damage the stored one.
         var takesDatabase = !present.Any(IsOfDatabase) && IsPlain(new FileInfo(Path.Join(shipped, Database)));
-        foreach (var entry in new DirectoryInfo(shipped).GetFileSystemInfos())
+        var wanted = Array.FindAll(new DirectoryInfo(shipped).GetFileSystemInfos(), entry
+            => !present.Contains(entry.Name) && (!IsOfDatabase(entry.Name) || (takesDatabase && IsPlain(entry))));
+        if (wanted is not [])
+            TreeCheck.RequireIntact(plan, ProcessSpec.DataPath);
+        foreach (var entry in wanted)
         {
-            if (present.Contains(entry.Name) || (IsOfDatabase(entry.Name) && !(takesDatabase && IsPlain(entry))))
-                continue;
             var copy = Path.Join(data, entry.Name);
             SystemTool.Run(["/bin/cp", "-aT", entry.FullName, copy]);
             if (IsOfDatabase(entry.Name))

@@ -43,7 +43,7 @@ static class SandboxMounts
         }
         ThreadNamespaces.Mount("tmpfs", LaunchPlan.SharedMemory, SharedMemoryOptions);
         if (plan.SeededData is { } data)
-            DataSeeder.Seed(Path.Join(plan.Folder, LaunchPlan.Merged, ProcessSpec.DataPath), data);
+            DataSeeder.Seed(plan, data);
         foreach (var (target, source) in plan.Binds)
             ThreadNamespaces.Bind(source, target);
         foreach (var (target, mount) in plan.VolumeBinds)

@@ -21,7 +21,8 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
 
     /// <summary>Gives an empty folder the image's files and owners.</summary>
     /// <param name="image">What the image has at the mount point, if anything.</param>
-    public void Seed(string source, PinnedPath? image)
+    /// <param name="verify">Is called before anything is copied.</param>
+    public void Seed(string source, PinnedPath? image, Action verify)
     {
         using var target = volume.Ensure(source, _ofRoot);
         var seed = $"seed-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(source)))}";
@@ -35,6 +36,7 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
                 target.Rights = image.Rights;
             return;
         }
+        verify();
         using var staging = OpenStaging();
         SystemTool.Run(["/bin/cp", "-aT", $"{image.Path}/.", $"{staging.Path}/{Staged}"]);
         staging.Move(Staged, staging, seed);

@@ -55,6 +55,10 @@ sealed class BrokerProcess : IAsyncDisposable
         Ask(BrokerVerb.SetOwners, null, file);
     }
 
+    /// <summary>Blocks until it is done.</summary>
+    public TreeChecked Run(TreeCheck check) => BrokerChannel.Decode<TreeChecked>(
+        Ask(BrokerVerb.CheckTree, BrokerChannel.Encode(check with { Folder = Path.GetFullPath(check.Folder) }))[0]);
+
     public async ValueTask DisposeAsync()
     {
         if (!Ended.IsCompleted)

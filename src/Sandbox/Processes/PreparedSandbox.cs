@@ -10,6 +10,7 @@ sealed class PreparedSandbox : IDisposable
 {
     readonly string _id = $"{Guid.NewGuid():N}"[..12];
     readonly List<IDisposable> _archives = [];
+    readonly ArchiveCache _cache;
     readonly SandboxSettings _settings;
     readonly SandboxFolder _folder;
 
@@ -19,7 +20,7 @@ sealed class PreparedSandbox : IDisposable
         RuncSupport? runc)
     {
         RequireValid(spec);
-        (_settings, Spec, Ports) = (settings, spec, new(settings.IsIsolated));
+        (_cache, _settings, Spec, Ports) = (cache, settings, spec, new(settings.IsIsolated));
         Names = new(rules, spec.Outbound, spec.Host);
         if (spec.Inside is SandboxedProcess { Sandbox: var running })
         {
@@ -34,6 +35,8 @@ sealed class PreparedSandbox : IDisposable
             var use = spec.Container is null ? ArchiveUse.Plain : ArchiveUse.Image;
             var layers = spec.Archives.Select(hash => ArchiveCache.KeyOf(hash, use)).ToList();
             _archives.AddRange(layers.Concat(spec.MountsWithArchives().Select(ArchiveCache.KeyOf)).Select(cache.Use));
+            var bound = spec.MountsWithArchives().Where(static mount => mount.Kind == MountKind.Project);
+            RunsFrom = [.. layers.Union(bound.Select(ArchiveCache.KeyOf))];
             _folder = new(Path.Join(ParentFolder(settings), _id), spec,
                 [.. layers.Distinct().Select(cache.PathOf)], runtimes, Owner);
             Seeds = VolumePaths.Prepare(_folder, runtimes);
@@ -70,6 +73,9 @@ sealed class PreparedSandbox : IDisposable
 
     public VolumeSeed[] Seeds { get; } = [];
 
+    /// <summary>The keys of the archives that it reads while it runs.</summary>
+    public string[] RunsFrom { get; } = [];
+
     /// <summary>Where the node's connections come from; null for loopback.</summary>
     public IPAddress? ClientAddress
         => Spec.HasRemoteClients ? StackHost.AddressOf(Spec.Host?.Number ?? StackHost.HubNumber) : null;
@@ -94,6 +100,9 @@ sealed class PreparedSandbox : IDisposable
         foreach (var folder in Directory.CreateDirectory(ParentFolder(settings)).GetDirectories())
             Delete(settings, folder.Name);
     }
+
+    [SupportedOSPlatform("linux")]
+    public void SuspectArchives() => Array.ForEach(RunsFrom, _cache.Suspect);
 
     public void Dispose()
     {

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using QuilActors.Protocols.Files;
 using QuilActors.Sandbox.Volumes;
 
 namespace QuilActors.Sandbox;
@@ -19,9 +20,10 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
 
     readonly Lock _gate = new();
     readonly List<SandboxedProcess> _processes = [];
+    readonly PeriodicTimer _scrubSteps = new(Timeout.InfiniteTimeSpan);
     Task<ArchiveCache>? _cache;
     Task<MachineRuntimes>? _finding;
-    Task? _trial, _networkTrial, _runcTrial;
+    Task? _trial, _networkTrial, _runcTrial, _scrub;
     MachineRuntimes? _runtimes;
     BrokerProcess? _broker;
     Timer? _evictions;
@@ -32,6 +34,11 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
 
     /// <summary>For builds, they replace the rules for apps.</summary>
     public OutboundRules BuildRules { get; init; } = new([]);
+
+    public DiskFaults? DiskFaults { get; init; }
+
+    /// <summary>The clock by which archives are evicted and verified.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     string ArchivesFolder => Path.Join(settings.Folder, "archives");
 
@@ -64,6 +71,10 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     public async Task UnpackBoundAsync(AppFile archive, IAppArchives source, CancellationToken cancel)
         => await (await CacheAsync().WaitAsync(cancel))
             .UnpackAsync(archive, source, ArchiveUse.Bound, owners => RunningBroker().SetOwners(owners), cancel);
+
+    public async Task VerifyAsync(AppFile archive, CancellationToken cancel)
+        => await (await CacheAsync().WaitAsync(cancel))
+            .VerifyAsync(ArchiveCache.KeyOf(archive.Sha256, ArchiveUse.Plain));
 
     public async Task<string?> FindNetworkProblemAsync(CancellationToken cancel)
     {
@@ -127,6 +138,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     {
         lock (_gate)
             _isDisposed = true;
+        _scrubSteps.Dispose();
         _processes.ForEach(process => process.Kill());
         await Task.WhenAll(_processes.Select(process => process.Removed)).WaitAsync(StopTimeMax)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -134,6 +146,8 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
             await _evictions.DisposeAsync();
         if (_broker is not null)
             await _broker.DisposeAsync();
+        await (_scrub ?? Task.CompletedTask).WaitAsync(StopTimeMax)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     static async Task<T> SetUpAsync<T>(Func<T> work)
@@ -182,11 +196,44 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     {
         Directory.CreateDirectory(settings.Folder, FileTree.OwnerOnly);
         PreparedSandbox.DeleteAll(settings);
-        var cache = new ArchiveCache(ArchivesFolder, settings.Owner, TimeProvider.System);
+        var cache = new ArchiveCache(ArchivesFolder, settings.Owner, Time)
+        {
+            DiskFaults = DiskFaults,
+            CheckOwned = check => RunningBroker().Run(check),
+            StopUsersAsync = StopUsersAsync,
+        };
         lock (_gate)
+        {
             _evictions = _isDisposed ? null : new(_ => Evict(cache), null, EvictionInterval, EvictionInterval);
+            _scrub = _isDisposed ? null : ScrubAsync(cache);
+        }
         return cache;
     }));
+
+    async Task ScrubAsync(ArchiveCache cache)
+    {
+        _scrubSteps.Period = CheckSchedule.StepInterval;
+        while (await _scrubSteps.WaitForNextTickAsync())
+        {
+            try
+            {
+                await cache.ScrubAsync();
+            }
+            catch (Exception fault) when (FileTree.IsFileError(fault))
+            {
+                // A damaged archive could not be discarded. The next pass finds it again.
+            }
+        }
+    }
+
+    async Task StopUsersAsync(string archive)
+    {
+        List<SandboxedProcess> users;
+        lock (_gate)
+            users = _processes.FindAll(process => process.Sandbox.RunsFrom.Contains(archive));
+        await Task.WhenAll(users.Select(static process => process.KillForDamageAsync())).WaitAsync(StopTimeMax)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     /// <summary>Kernels, containers and security modules forbid namespaces in many ways, so only a trial tells.
     /// </summary>
@@ -236,7 +283,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         try
         {
             await VolumeMounter.ProvideAsync(sandbox, cancel);
-            return await SetUpAsync(() => Launch(sandbox));
+            return await SetUpAsync(() => Launch(sandbox, cache));
         }
         catch
         {
@@ -248,10 +295,13 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     OutboundAccess? OutboundOf(ProcessSpec spec) => spec.IsBuild && outbound is not null
         ? outbound with { Rules = BuildRules.WithPrivate(spec.PrivateOrigins) } : outbound;
 
-    SandboxedProcess Launch(PreparedSandbox sandbox)
+    SandboxedProcess Launch(PreparedSandbox sandbox, ArchiveCache cache)
     {
         lock (_gate)
         {
+            // Those that are in the list are stopped when an archive is discarded.
+            if (sandbox.RunsFrom.Any(cache.IsDamaged))
+                throw TreeCheck.Refuse();
             var broker = RunningBroker();
             _processes.RemoveAll(process => process.Removed.IsCompleted);
             _processes.Add(new(broker, sandbox, OutboundOf(sandbox.Spec)));

@@ -16,6 +16,7 @@ sealed class SandboxedProcess : ISandboxedProcess
     readonly BrokerClient _broker;
     readonly OutboundRelay? _relay;
     Task _filesReleased = Task.CompletedTask;
+    volatile bool _hasDamagedFiles;
 
     /// <summary>Starts the command, and takes over the prepared sandbox.</summary>
     public SandboxedProcess(BrokerProcess broker, PreparedSandbox sandbox, OutboundAccess? outbound)
@@ -96,6 +97,14 @@ sealed class SandboxedProcess : ISandboxedProcess
         _broker.Tell(BrokerVerb.Kill);
     }
 
+    /// <summary>Kills it so that it is restarted, whatever its policy.</summary>
+    public Task KillForDamageAsync()
+    {
+        _hasDamagedFiles = true;
+        Kill();
+        return Exited;
+    }
+
     public async ValueTask DisposeAsync()
     {
         Kill();
@@ -145,6 +154,10 @@ sealed class SandboxedProcess : ISandboxedProcess
         _streams.Dispose();
         foreach (var listener in _listeners.Values)
             listener.Dispose();
+        if (_hasDamagedFiles)
+            return new(ExitCause.SandboxLost, exit.Code, $"was killed, because {TreeCheck.Finding}");
+        if (exit is { IsSuccess: false, Cause: ExitCause.Exited or ExitCause.SandboxLost } && OperatingSystem.IsLinux())
+            Sandbox.SuspectArchives();
         if (Sandbox.WasCrowdedOut)
         {
             return new(ExitCause.MemoryLimit, exit.Code, "was killed because the apps of its node together ran out of "

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using QuilActors.Protocols.Files;
 using QuilActors.Sandbox.Volumes;
 
 namespace QuilActors.Sandbox.Tests;
@@ -7,6 +8,7 @@ public sealed class ArchiveCacheTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("quil-archives-").FullName;
     readonly Clock _clock = new();
+    readonly DiskFaults _faults = new();
 
     ArchiveCache Cache => field ??= Open();
 
@@ -159,7 +161,65 @@ public sealed class ArchiveCacheTests : IDisposable
         Assert.Equal(IProcessSandbox.InvalidArchive, refusal.Code);
     }
 
-    ArchiveCache Open() => new($"{_folder}/cache", owner: null, _clock);
+    [LinuxFact]
+    public async Task The_scrub_finds_each_kind_of_damage_at_a_limited_rate_and_the_archive_is_unpacked_again()
+    {
+        var large = new string('x', (int)CheckSchedule.StepBytes);
+        var archive = TestArchive.Tar("a=old", "b => a", "a=new", "empty=", $"large={large}!", "link -> a");
+        var root = await UnpackAsync(archive);
+        Action[] mishaps =
+        [
+            () => ArchiveDamageTests.FlipLastBit($"{root}/large"),
+            () => ArchiveDamageTests.FlipLastBit($"{root}/b"),
+            () => File.AppendAllText($"{root}/empty", "1"),
+            () => File.Delete($"{root}/a"),
+            () => File.Move(File.CreateSymbolicLink($"{_folder}/link", "b").FullName, $"{root}/link", overwrite: true),
+            () => ArchiveDamageTests.FlipLastBit(root + TreeSums.Suffix),
+        ];
+        File.WriteAllText($"{_folder}/b", "");
+        using var running = Cache.Use(archive.Hash);
+        foreach (var (count, mishap) in mishaps.Index())
+        {
+            await PassAsync();
+            Assert.Equal((count, count + 1), (_faults.Found.Count, archive.Reads));
+            mishap();
+            await PassAsync(isFirstSliceIntact: count == 0);
+            Assert.False(Directory.Exists(root));
+            await UnpackAsync(archive);
+        }
+
+        async Task PassAsync(bool isFirstSliceIntact = false)
+        {
+            _clock.Now += TimeSpan.FromHours(1);
+            await Cache.ScrubAsync();
+            Assert.True(Directory.Exists(root) || !isFirstSliceIntact);
+            await Cache.ScrubAsync();
+        }
+    }
+
+    [LinuxFact]
+    public async Task An_archive_without_checksums_is_unpacked_again()
+    {
+        var archive = TestArchive.Tar("a=1");
+        File.Delete(await UnpackAsync(archive) + TreeSums.Suffix);
+
+        await Open().UnpackAsync(archive.File, archive, default);
+
+        Assert.Equal(2, archive.Reads);
+    }
+
+    [LinuxFact]
+    public async Task A_wrong_bit_in_the_download_is_not_unpacked()
+    {
+        var archive = TestArchive.Tar($"a={new string('x', 2 << 20)}");
+
+        var refusal = await Assert.ThrowsAsync<Refusal>(
+            () => Cache.UnpackAsync(archive.File, new DamagingSource(archive, _folder), default));
+
+        Assert.Equal((Refusal.Unavailable, 1), (refusal.Code, _faults.Found.Count));
+    }
+
+    ArchiveCache Open() => new($"{_folder}/cache", owner: null, _clock) { DiskFaults = _faults };
 
     async Task<string> UnpackAsync(TestArchive archive)
     {
@@ -167,7 +227,17 @@ public sealed class ArchiveCacheTests : IDisposable
         return Cache.PathOf(archive.Hash);
     }
 
-    sealed class Clock : TimeProvider
+    sealed class DamagingSource(TestArchive archive, string folder) : IAppArchives
+    {
+        public async Task ReadAsync(AppFile file, Func<Stream, Task> read, CancellationToken cancel)
+        {
+            await archive.ReadAsync(file, read, cancel);
+            var stored = Directory.GetFiles(folder, "archive", SearchOption.AllDirectories)[0];
+            SystemTool.Run([.. AppProcess.Shell("""printf y | dd of="$0" bs=1 seek=5000 conv=notrunc"""), stored]);
+        }
+    }
+
+    internal sealed class Clock : TimeProvider
     {
         public TimeSpan Now { get; set; }
 

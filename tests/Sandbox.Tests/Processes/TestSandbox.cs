@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using QuilActors.Protocols.Files;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Sandbox.Tests;
@@ -13,7 +14,12 @@ public sealed class TestSandbox : IAsyncLifetime, IAsyncDisposable
 
     internal OutboundAccess? Outbound { get; init; }
 
-    internal ProcessSandbox Sandbox => field ??= new(Configure(new($"{Folder}/processes")), Outbound);
+    internal TimeProvider Time { get; set; } = TimeProvider.System;
+
+    internal DiskFaults DiskFaults { get; } = new();
+
+    internal ProcessSandbox Sandbox
+        => field ??= new(Configure(new($"{Folder}/processes")), Outbound) { Time = Time, DiskFaults = DiskFaults };
 
     public Task InitializeAsync() => Task.CompletedTask;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Apps;

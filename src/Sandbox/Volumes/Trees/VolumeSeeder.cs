@@ -21,6 +21,7 @@ sealed class VolumeSeeder(VolumeTree tree, VolumeSeed seed)
         var (blocks, files) = Measure(_top, tree.Find(_names));
         if (blocks > tree.Files.FreeBlocks || files + _names.Length > tree.Files.FreeFiles)
             throw tree.Full();
+        Array.ForEach(seed.Sources, TreeCheck.RequireIntact);
         var folder = tree.MakeFolders(_names);
         try
         {

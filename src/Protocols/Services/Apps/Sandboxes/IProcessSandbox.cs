@@ -43,6 +43,10 @@ interface IProcessSandbox
     /// <returns>The size of the unused ones that are left.</returns>
     Task<long> ShrinkArchivesAsync(long bytes, IReadOnlyList<string> kept) => Task.FromResult(0L);
 
+    /// <summary>Discards what <see cref="UnpackAsync"/> has cached, if the disk has damaged it. Call this first if
+    /// the files are to become part of something that is stored.</summary>
+    Task VerifyAsync(AppFile archive, CancellationToken cancel) => Task.CompletedTask;
+
     /// <summary>Returns when the command has been started, which is before it listens.</summary>
     /// <exception cref="Refusal">The sandbox could not be set up.</exception>
     Task<ISandboxedProcess> StartAsync(ProcessSpec spec, CancellationToken cancel);
