@@ -46,6 +46,9 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     /// <exception cref="JournalFaultException">In use, damaged, of a newer version, not writable.</exception>
     public SqliteFile(string path, int pagesMax, long checkedBytesMax = long.MaxValue)
     {
+        // A member with peers gets the dropped commits from them.
+        if (checkedBytesMax == long.MaxValue)
+            WalCheck.Require(path);
         (Name, _pagesMax, _check) = (path, pagesMax, new CrashCheck(path));
         var address = new SqliteConnectionStringBuilder { DataSource = path, Mode = SqliteOpenMode.ReadWrite };
         _address = address.ToString();

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Storage.Databases;
 
 namespace QuilActors.Host.Apps;
 

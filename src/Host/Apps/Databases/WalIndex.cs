@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Storage.Databases;
 
 namespace QuilActors.Host.Apps;
 

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
-namespace QuilActors.Host.Apps;
+namespace QuilActors.Storage.Databases;
 
 /// <summary>SQLite's running checksum, in the byte order of this machine; see https://sqlite.org/fileformat.html.
 /// </summary>
