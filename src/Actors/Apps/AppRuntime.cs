@@ -46,6 +46,7 @@ sealed class AppRuntime
         MemberDirectory = channel;
         Members = new MemberQueries(system, members, channel);
         Findings = new AppFindings(Scope, LocalApps, report, Members);
+        ports.Databases?.Caches.Others["databases"] = new IdleDatabases(Scope, LocalApps).ShrinkAsync;
         ReportsProps = ReportCollector.Props(report, Findings, caches);
         Handover = new AppHandover(Scope, LocalApps, members, Members);
         Processes = new ProcessClient(Scope, LocalApps, members, channel);

@@ -1,10 +1,11 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox.Volumes;
+using QuilActors.TestKit.Sim.Apps;
 
 namespace QuilActors.Simulation.Tests.Apps;
 
-/// <summary>One volume on three members, whose disks have 100 MiB.</summary>
+/// <summary>One app on three members, whose disks have 100 MiB.</summary>
 [Trait("speed", "slow")]
 public sealed class HistoryRoomTests : IDisposable
 {
@@ -70,6 +71,37 @@ public sealed class HistoryRoomTests : IDisposable
         Put("note");
         _site.Prune(App);
         _site.Until("its end", () => Net.World.Nodes.All(node => IssuesAt(node.Index) == ""));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_copy_of_a_disabled_database_gives_way_unless_its_history_is_unreadable(bool isDamaged)
+    {
+        var content = new byte[3 << 20];
+        _random.NextBytes(content);
+        Net.Apps.Processes.Programs["fill"] = process =>
+        {
+            var pages = Net.Apps.DatabaseOf(process);
+            pages.Resize(content.Length / SimPages.PageSize);
+            foreach (var (index, page) in content.Chunk(SimPages.PageSize).Index())
+                pages.Write(index, page);
+            return process.ServeAsync(static _ => Task.FromResult(""));
+        };
+        var filler = new AppProcess { Web = "fill", Archives = [new("app", "", 0)], HasDatabase = true };
+        _site.Call(AppCalls.Deploy(new() { Name = App, Process = filler })).Open();
+        Net.Run(20);
+        _site.Call(AppCalls.SetDisabled(App, true)).Open();
+        LeaveFree(90);
+        Net.Run(90);
+        Assert.Equal([0, 0, 3], CachedMiB);
+        if (isDamaged)
+            _site.Await(() => _site.Store.DeleteAsync(_site.Objects(DatabaseObjects.Prefix).Select(one => one.Key)));
+
+        LeaveFree(30);
+        Net.Run(30);
+
+        Assert.Equal(isDamaged ? 1 : 0, Net.Apps.DatabaseFolders.Count);
     }
 
     void Deploy(long? historyBytes)

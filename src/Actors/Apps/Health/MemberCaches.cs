@@ -14,7 +14,9 @@ sealed class MemberCaches(ActorSystem system, NodePorts node, LocalApps apps)
     readonly AppPorts _ports = node.Apps!;
     readonly Lock _gate = new();
     readonly CacheLedger _ledger = new();
-    volatile CachePart[] _others = [new("others", CacheKind.Unknown, CachePart.UnmeasuredBytes)];
+
+    /// <summary>Null until they have been measured.</summary>
+    volatile CachePart[]? _others;
 
     /// <summary>Whether a history could expire for lack of this disk's space.</summary>
     public bool AreWatched => _ports.Directory.All().Any(HasHistory) && FindDisk() is not null;
@@ -32,20 +34,22 @@ sealed class MemberCaches(ActorSystem system, NodePorts node, LocalApps apps)
                 ports.Caches.Demand = new();
                 return disk;
             }
+            var others = _others ?? [new("others", CacheKind.Unknown, CachePart.UnmeasuredBytes)];
             (ports.Caches.Demand, var bytes) = _ledger.Measure(disk, _ports.DataBytes.Values.DefaultIfEmpty().Max(),
-                _others.Concat(PartsOfVolumes(ports)), system.Scheduler.MonotonicClock);
+                others.Concat(PartsOfVolumes(ports)), system.Scheduler.MonotonicClock);
             return disk with { CacheBytes = bytes };
         }
     }
 
-    /// <summary>Asks the caches besides the volumes for what is lacking, one after the other.</summary>
+    /// <summary>Asks the caches besides the volumes for what is lacking, one after the other. That can take long, so
+    /// the first call only measures them.</summary>
     public async Task ShrinkAsync()
     {
         var (caches, parts) = (_ports.Databases!.Caches, new List<CachePart>());
         var others = caches.Others.OrderBy(static one => one.Key, StringComparer.Ordinal);
         foreach (var (name, shrink) in others.Prepend(new("archives", ShrinkArchivesAsync)))
         {
-            var lack = Measure() is { } disk ? caches.Demand.LackAt(disk.SpareBytes) : 0;
+            var lack = _others is not null && Measure() is { } disk ? caches.Demand.LackAt(disk.SpareBytes) : 0;
             parts.Add(new(name, CacheKind.Idle, await TryShrinkAsync(shrink, lack)));
         }
         _others = [.. parts];

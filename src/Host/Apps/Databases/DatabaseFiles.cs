@@ -81,6 +81,10 @@ sealed class DatabaseFiles(string root) : IDatabaseFiles
         }
     }
 
+    public long DisposableBytesOf(long serial)
+        => Path.Combine(root, serial.ToString(CultureInfo.InvariantCulture)) is var folder
+            && LastCopies.IsMarked(folder) ? 0 : FileTree.Size(folder) + (Encrypted?.SizeOf(folder) ?? 0);
+
     public Task DeleteAsync(Func<long, bool> isRemoved) => Task.Run(() =>
     {
         foreach (var folder in Directory.Exists(root) ? Directory.GetDirectories(root) : [])

@@ -20,6 +20,9 @@ sealed class EncryptedCopies(string root, StorageKey key, Func<long> spareBytes,
 
     public IEnumerable<string> Files => Directory.Exists(root) ? Directory.GetFiles(root) : [];
 
+    /// <returns>Zero if the folder has no encrypted copy.</returns>
+    public long SizeOf(string folder) => new FileInfo(PathOf(folder)) is { Exists: true } stored ? stored.Length : 0;
+
     public void EncryptAll(string databases)
     {
         foreach (var folder in Directory.Exists(databases) ? Directory.GetDirectories(databases) : [])

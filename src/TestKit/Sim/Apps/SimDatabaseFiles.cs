@@ -25,6 +25,9 @@ sealed class SimDatabaseFiles(Dictionary<string, SimPages> folders, SimNode node
     public Stream OpenRead(long serial)
         => new MemoryStream([.. folders[FolderOf(serial)].Pages.SelectMany(one => one)]);
 
+    public long DisposableBytesOf(long serial)
+        => (folders.GetValueOrDefault(FolderOf(serial))?.Pages.Count ?? 0L) * SimPages.PageSize;
+
     public Task DeleteAsync(Func<long, bool> isRemoved)
     {
         foreach (var serial in _serials.Where(isRemoved))

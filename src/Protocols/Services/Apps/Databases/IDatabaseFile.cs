@@ -89,6 +89,9 @@ interface IDatabaseFiles
     /// <summary>Reads the app's file, which has just been restored or reused.</summary>
     Stream OpenRead(long serial);
 
+    /// <summary>The disk space that <see cref="DeleteAsync"/> would free.</summary>
+    long DisposableBytesOf(long serial) => 0;
+
     /// <summary>Deletes the copies of the apps whose serials match.</summary>
     Task DeleteAsync(Func<long, bool> isRemoved);
 }
