@@ -65,10 +65,6 @@ static class DiskPolicy
     public static long HeadroomOf(long footprintBytes, long diskBytes)
         => Math.Max(RoomForApps(footprintBytes, diskBytes) + (diskBytes / 20), diskBytes / 10);
 
-    /// <summary>The part of that headroom in which running apps may cache their busiest files. It costs no history.
-    /// </summary>
-    public static long BusyCacheOf(long diskBytes) => diskBytes / 100;
-
     /// <summary>How much of its cache a copy of a volume should give up. It aims at a quarter of free disk, but
     /// may keep about as much as is free, so that busy files stay cached.</summary>
     /// <param name="spareBytes">What new data may still take.</param>

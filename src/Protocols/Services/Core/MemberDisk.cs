@@ -13,6 +13,10 @@ sealed record MemberDisk(long SpareBytes, long HeadroomBytes, long TotalBytes)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long CacheBytes { get; init; }
 
+    /// <summary>The part of the headroom in which running apps may cache their busiest files. It costs no history.
+    /// </summary>
+    public long BusyCacheBytes => TotalBytes / 100;
+
     /// <summary>The spare space that a history wants, if its next snapshot has this size.</summary>
     public long WantedFor(long bytes) => Math.Max(HeadroomBytes, NeededFor(bytes));
 

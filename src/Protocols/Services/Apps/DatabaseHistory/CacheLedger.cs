@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -82,7 +81,7 @@ sealed class CacheLedger
     {
         var (parts, wanted) = (all.Where(static one => one.Bytes != 0).ToList(), disk.WantedFor(snapshotBytes));
         Invariant.Require(parts.TrueForAll(static one => one.Bytes > 0), "a cache has a size");
-        var floor = DiskPolicy.BusyCacheOf(disk.TotalBytes) / Math.Max(1, parts.Count(IsBusy));
+        var floor = disk.BusyCacheBytes / Math.Max(1, parts.Count(IsBusy));
         var isShort = disk.SpareBytes < wanted;
         _asked = parts.Where(one => isShort && !(IsBusy(one) && one.Bytes <= floor))
             .ToDictionary(static one => (one.Owner, one.Kind), one => ProgressOf(one, now));

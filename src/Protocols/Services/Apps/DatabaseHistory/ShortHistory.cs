@@ -1,17 +1,15 @@
-using QuilActors.Protocols.Admin;
+using System.Globalization;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
-
-/// <summary>Why a part of a history has expired before it was seven days old.</summary>
-enum ExpiryCause { None, Limit, Disk }
 
 /// <summary>A history that has expired early, and has not been pruned since.</summary>
 /// <param name="Earliest">The first time that can be restored, in milliseconds since 1970.</param>
 sealed record ShortHistory(string App, long Earliest, ExpiryCause Cause)
 {
     public string Message => $"the history of {App} reaches back only to "
-        + $"{InstantConverter.ToText(Instant.FromUnixMilliseconds(Earliest))} instead of seven days, because "
+        + DateTimeOffset.FromUnixTimeMilliseconds(Earliest).ToString("s", CultureInfo.InvariantCulture)
+        + "Z instead of seven days, because "
         + (Cause == ExpiryCause.Disk ? "a member lacked disk space" : "it was over its size limit");
 
     public string Remedy => (Cause == ExpiryCause.Disk

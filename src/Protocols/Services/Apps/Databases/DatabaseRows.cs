@@ -33,6 +33,9 @@ sealed record ChunkObjects(string Prefix, int Count, long Bytes)
     public string KeyOf(int index) => $"{Prefix}{index:x4}";
 }
 
+/// <summary>Why a part of a history has expired before it was seven days old.</summary>
+enum ExpiryCause { None, Limit, Disk }
+
 /// <param name="Id">Never used for another database.</param>
 /// <param name="Token">The fencing token of the last primary.</param>
 /// <param name="ReplayCost">The work to replay the whole log, in bytes.</param>

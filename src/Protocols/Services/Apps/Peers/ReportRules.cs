@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Files;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Draws conclusions from the members' reports. A member without a report counts as able.</summary>
@@ -34,7 +32,7 @@ static class ReportRules
     /// <summary>What busy caches keep of the headroom must not hold up a snapshot that fits.</summary>
     static long MissingOn(MemberDisk disk, long bytes)
     {
-        var kept = Math.Min(disk.CacheBytes, DiskPolicy.BusyCacheOf(disk.TotalBytes));
+        var kept = Math.Min(disk.CacheBytes, disk.BusyCacheBytes);
         return Math.Max(bytes, disk.NeededFor(bytes) - kept) - disk.SpareBytes;
     }
 }
