@@ -46,7 +46,7 @@ public sealed class RemovedGuardTests(Xunit.Abstractions.ITestOutputHelper outpu
         Environment.SetEnvironmentVariable("QUIL_WITHOUT", guard);
         var failure = Enumerable.Range(0, 6).Select(seed =>
         {
-            using var site = new VolumeSite((ulong)seed + 1);
+            using var site = new VolumeSite((ulong)seed + 1, logsCuts: seed % 4 != 1);
             return Record.Exception(new VolumeCampaign(site, seed).Run);
         }).FirstOrDefault(one => one is not null);
         output.WriteLine($"{failure?.Message}");

@@ -106,12 +106,26 @@ sealed class HistoryVerbs(CliContext context, string group, string noun)
 
     /// <summary>Downloads an export into a file, and says so.</summary>
     public async Task SaveAsync(ParseResult parsed, string path, Func<Stream, Task> download)
+        => ReportSaved(parsed, path, await LocalDatabase.WriteAsync(path, download), lost: []);
+
+    /// <param name="lost">The files that the export lacks.</param>
+    public void ReportSaved(ParseResult parsed, string path, long bytes, List<string> lost)
     {
-        var bytes = await LocalDatabase.WriteAsync(path, download);
+        var saved = new JsonObject { ["file"] = path, ["bytes"] = bytes };
+        if (lost.Count > 0)
+            saved["lostFiles"] = new JsonArray([.. lost.Select(static one => JsonValue.Create(one))]);
         if (context.Printer(parsed) is { IsTable: false } print)
-            print.Document(new JsonObject { ["file"] = path, ["bytes"] = bytes });
+            print.Document(saved);
         else
-            context.Print($"wrote {Units.Bytes(bytes)} to {path}");
+            context.Print($"wrote {Units.Bytes(bytes)} to {path}" + Lines(lost.Select(static one => $"lost: {one}")));
+        if (lost.Count > 0)
+        {
+            throw new CliException(ExitCode.Integrity, "FilesLost",
+                $"the archive lacks {Units.Count(lost.Count, "file")} whose stored content is damaged or unreachable: "
+                    + new NamedFiles(lost, lost.Count),
+                "all other files are complete; start the members and holders that are down and export again, or take "
+                    + "the rest from an earlier position with --at, or from a backup");
+        }
     }
 
     public void Report(ParseResult parsed, AppDatabaseChangeView change, string done)
@@ -121,16 +135,30 @@ sealed class HistoryVerbs(CliContext context, string group, string noun)
         var undo = change.WasDamaged ? "the replaced state could not be read, so this cannot be undone now"
             : $"to undo it, run: quil app {group} restore {change.App} --at {at}";
         var note = change.Note is null ? "" : $"; {change.Note}";
+        var doubt = DoubtOf(change);
         if (change.Problem is { } problem)
         {
             throw new CliException(
-                ExitCode.Failed, "NotRunning", $"the data is {done}, but the app does not run: {problem}", undo);
+                ExitCode.Failed, "NotRunning", $"the data is {done}, but the app does not run: {problem}{doubt}", undo);
         }
         if (context.Printer(parsed) is { IsTable: false } print)
             print.One(change, AppDatabaseJson.Default.AppDatabaseChangeView);
         else
-            context.Print($"{done} {Units.Bytes(change.Bytes)} at position {change.Position}{note}\n{undo}");
+            context.Print($"{done} {Units.Bytes(change.Bytes)} at position {change.Position}{note}{doubt}\n{undo}");
     }
+
+    static string DoubtOf(AppDatabaseChangeView change) => change.DoubtfulFiles switch
+    {
+        null => "",
+        [] => "\nno file that still exists is in doubt",
+        var named => "\nthese files have all their writes, but the app may have read a wrong byte, so check them:"
+            + Lines(named.Select(static one => $"  {one}"))
+            + (change.DoubtfulCount > named.Count ? $"\n  and {change.DoubtfulCount - named.Count} more" : ""),
+    };
+
+    /// <summary>Begins a line for each. An app chooses its file names, so they must not control the terminal.</summary>
+    static string Lines(IEnumerable<string> lines) => string.Concat(
+        lines.SelectMany(static line => line.Select(static one => char.IsControl(one) ? '?' : one).Prepend('\n')));
 
     static (string Name, string Value)[] VolumeFields(AppDatabaseView found) => found.Paths is null ? []
         : [("standby", StandbyOf(found)), ("volume", string.Join(", ", found.Paths)), ("files", $"{found.Files}")];

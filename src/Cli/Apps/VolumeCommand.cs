@@ -8,8 +8,8 @@ static class VolumeCommand
         var verbs = new HistoryVerbs(context, "volume", "volume");
         return Verb.Group("volume", "Copy and restore the volumes of apps",
             verbs.List(AppVolumeRoutes.List), verbs.Show(AppVolumeRoutes.Get), Export(context, verbs),
-            Import(context, verbs), verbs.Restore(AppVolumeRoutes.Restore), verbs.Branch(AppVolumeRoutes.Branch),
-            verbs.Prune(AppVolumeRoutes.Prune));
+            Import(context, verbs), verbs.Restore(AppVolumeRoutes.Restore), Rescue(context, verbs),
+            verbs.Branch(AppVolumeRoutes.Branch), verbs.Prune(AppVolumeRoutes.Prune));
     }
 
     static Option<string> Folder() => new("--path")
@@ -30,17 +30,31 @@ static class VolumeCommand
     {
         var (app, at, folder) = (new AppArgument(), HistoryVerbs.At(), Folder());
         var file = new Argument<string>("file") { Description = "file to write; with gzip if it ends in .gz or .tgz" };
-        return Verb.Ask(context, "export", "Write a volume to a tar file", (parsed, admin, _, cancel) =>
+        return Verb.Ask(context, "export", "Write a volume to a tar file", async (parsed, admin, _, cancel) =>
         {
             var route = app.Route(parsed, AppVolumeRoutes.Export).With(AppDatabaseRoutes.At, parsed.GetValue(at))
                 .With(AppVolumeRoutes.Path, parsed.GetValue(folder));
             var path = parsed.GetValue(file)!;
-            return verbs.SaveAsync(parsed, path, async to =>
+            var lost = new List<string>();
+            var bytes = await LocalDatabase.WriteAsync(path, async to =>
             {
                 await using var compressed = VolumeArchive.CompressorFor(path, to);
-                await admin.DownloadAsync(route, compressed ?? to, cancel);
+                lost = await VolumeDownload.SaveAsync(
+                    tar => admin.DownloadAsync(route, tar, cancel), compressed ?? to, parsed.GetValue(folder));
             });
+            verbs.ReportSaved(parsed, path, bytes, lost);
         }, app, file, at, folder);
+    }
+
+    static Command Rescue(CliContext context, HistoryVerbs verbs)
+    {
+        var (app, at) = (new AppArgument(), HistoryVerbs.At());
+        return Verb.Ask(context, "rescue", "Restart the app on all its writes although their checksum is wrong",
+            async (parsed, admin, _, cancel) =>
+            {
+                var route = app.Route(parsed, AppVolumeRoutes.Rescue).With(AppDatabaseRoutes.At, parsed.GetValue(at));
+                verbs.Report(parsed, await admin.CallAsync(route, cancel), "rescued");
+            }, app, at);
     }
 
     static Command Import(CliContext context, HistoryVerbs verbs)

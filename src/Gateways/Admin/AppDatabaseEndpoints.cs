@@ -37,6 +37,8 @@ sealed partial class AppDatabaseEndpoints(AdminContext context) : ICommandPalett
         Change(AppVolumeRoutes.Import, ImageKind.Volume, (http, apps, app) => apps.DatabaseTools.ImportVolumeAsync(
             app, FolderOf(http), http.Request.Body, apps.Databases.VolumeLimitOf(app), http.RequestAborted)),
         Restore(AppVolumeRoutes.Restore, ImageKind.Volume),
+        Change(AppVolumeRoutes.Rescue, ImageKind.Volume,
+            (http, apps, app) => apps.DatabaseTools.RescueAsync(app, TargetOf(http), http.RequestAborted)),
         Branch(AppVolumeRoutes.Branch, ImageKind.Volume),
         Prune(AppVolumeRoutes.Prune, ImageKind.Volume),
     ];

@@ -64,6 +64,7 @@ static class NodeSandbox
         return new VolumeFiles(folder, sandbox is ProcessSandbox real ? real.MountAsync : RefuseAsync, spareBytes)
         {
             KeepsExtended = () => level() >= ChainLevel.Longevity,
+            LogsCuts = () => level() >= ChainLevel.Integrity,
             BeforeOpen = beforeOpen,
         };
 

@@ -59,6 +59,12 @@ sealed record AppDatabaseChangeView(string App, long Bytes, long Position, Insta
 
     /// <summary>What happened to the rest of a volume, if the request named only a part.</summary>
     public string? Note { get; init; }
+
+    /// <summary>After a rescue: up to 1,000 files that were written when the checksum went wrong.</summary>
+    public IReadOnlyList<string>? DoubtfulFiles { get; init; }
+
+    /// <summary>After a rescue: the number of all such files.</summary>
+    public int? DoubtfulCount { get; init; }
 }
 
 /// <summary>Statements that run in order, until one fails.</summary>

@@ -22,7 +22,8 @@ static class AppVolumeRoutes
         "GET apps/{app}/volume", "Get a volume's primary, standby, size and history", AppDatabaseJson.Default)
     { Commands = "quil app volume show", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };
 
-    public static readonly AdminRoute Export = new("GET apps/{app}/volume/files", "Download a volume as a tar file")
+    public static readonly AdminRoute Export = new(
+        "GET apps/{app}/volume/files", "Download a volume as a tar file, with an empty NAME.lost for each lost file")
     {
         Commands = "quil app volume export",
         Parameters = [AppRoutes.App, AppDatabaseRoutes.At, Path],
@@ -45,6 +46,14 @@ static class AppVolumeRoutes
     {
         Commands = "quil app volume restore",
         Parameters = [AppRoutes.App, AppDatabaseRoutes.At.Required()],
+        IsLongRunning = true,
+    };
+
+    public static readonly AdminRoute<AppDatabaseChangeView> Rescue = new(
+        "POST apps/{app}/volume/rescue", "Restart an app on files whose checksum is wrong", AppDatabaseJson.Default)
+    {
+        Commands = "quil app volume rescue",
+        Parameters = [AppRoutes.App, AppDatabaseRoutes.At],
         IsLongRunning = true,
     };
 

@@ -48,7 +48,8 @@ public sealed class VolumeExtentTests : IDisposable
             var (standby, start) = (Open(), _log.Count);
             standby.Replay(Snapshot(() => { }));
             standby.Store.Extents.ShouldCache = _ => false;
-            standby.Store.Extents.MakePresent([.. ExtentsOf(standby.Store).Where(_ => _random.Next(4) > 0)]);
+            foreach (var extent in ExtentsOf(standby.Store).Where(_ => _random.Next(4) > 0))
+                standby.Store.Extents.TryFill(extent, _objects[extent.Source.Key]);
             Assert.True(standby.TrySave(new(7, new(1, 2, standby.Settle().ToImage())) { Base = new(1, true, 1) }));
             Change(10);
             standby.Replay(_log[start]);
@@ -100,6 +101,7 @@ public sealed class VolumeExtentTests : IDisposable
     {
         if (steps == 0)
             return;
+        _primary.Store.Editor.LogsCuts = _random.Next(3) > 0;
         for (var step = 0; step < steps; step++)
             _primary.ChangeRandomly(_random);
         _log.Add(_primary.TakeBatch().Records);

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -19,6 +20,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     /// <summary>Changes after that position, which were read for a round.</summary>
     RepeatableReader? _unconfirmed;
     Content _content;
+    int _reportedFaults;
 
     enum Content
     {
@@ -75,8 +77,18 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     public void Prepare(DatabaseStore store, RestorePlan plan)
     {
         file.KeepCopy(plan.HasDamage);
+        ExtentSource.ConnectHistory(file, store, plan.Database.App, new());
         if (plan.SharesFrom is not null)
             Share(store);
+    }
+
+    /// <summary>Passes on what the copy has found since the last call.</summary>
+    public void ReportFaults(DiskFaults faults, string app)
+    {
+        var found = file.Extents?.Usage.DiskFaults ?? 0;
+        if (found > _reportedFaults)
+            faults.Note($"the volume of {app}", found - _reportedFaults);
+        _reportedFaults = Math.Max(_reportedFaults, found);
     }
 
     /// <summary>Loads the checkpoint, if that has not been tried.</summary>
@@ -149,7 +161,7 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     /// <returns>False if it needs a restore.</returns>
     public async Task<bool> TryCatchUpAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
-        if (NeedsRestore || Extents?.IsStale == true)
+        if (NeedsRestore || Extents?.IsStale == true || file.Extents?.Usage.Unrepaired > 0)
             return false;
         await LoadAsync(store, plan);
         if (IsFarBehind(plan, spareBytes) || !await TryReplayAsync(store, plan.Database))
@@ -183,9 +195,10 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
             }
         }
         catch (Exception failure) when (
-            failure is DatabaseException { Fault: DatabaseFault.Damaged } or Refusal { Code: DatabaseCalls.TooEarly })
+            failure is DatabaseException { Fault: DatabaseFault.Damaged or DatabaseFault.NoSpace }
+                or Refusal { Code: DatabaseCalls.TooEarly or IVolumeExtents.WrongBytes })
         {
-            // The content was replaced since, or that part of the log has expired.
+            // The content was replaced since or is damaged, that part of the log has expired, or the cache must go.
             NeedsRestore = true;
             return false;
         }
@@ -199,15 +212,32 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     {
         if (NeedsRestore || file.State != default || plan.Database.DamagedUpTo is not null)
             await RequireIntactLogAsync(store, plan, spareBytes);
-        if (Extents is { } state && (state.Copy.Usage.SetAsideCopies >= SetAsideMax || !Fits()))
-            await ReplaceAsync(writer => new ExtentVerifier(store, state).ShrinkSetAsideAsync(plan, writer));
-        await ReplaceAsync(writer
-            => Fits() ? DatabaseRestore.RunAsync(store, plan, new(), writer) : throw DatabaseException.DiskFull());
+        var isShort = Extents?.Copy.Usage.SetAsideCopies >= SetAsideMax || !Fits();
+        if (!await TryRestoreAsync(isShort) && (isShort || Extents is null || !await TryRestoreAsync(frees: true)))
+            throw DatabaseException.DiskFull();
         if (Extents is not null)
             await new ExtentRebaser(store, Extents).OnRestoredAsync(plan);
         MoveTo(plan.Database, Content.Exact);
 
         bool Fits() => (plan.CopyBytes ?? plan.Database.Head.Image.Bytes) <= Math.Max(0, spareBytes());
+
+        // The estimate can be far too low, since a few bytes of log may make a block dirty.
+        async Task<bool> TryRestoreAsync(bool frees)
+        {
+            if (frees && Extents is { } state)
+                await ReplaceAsync(writer => new ExtentVerifier(store, state).ShrinkSetAsideAsync(plan, writer));
+            try
+            {
+                await ReplaceAsync(writer => Fits() ? DatabaseRestore.RunAsync(store, plan, new(), writer)
+                    : throw DatabaseException.DiskFull());
+                return true;
+            }
+            catch (DatabaseException full) when (full.Fault == DatabaseFault.NoSpace)
+            {
+                await EmptyAsync();
+                return false;
+            }
+        }
     }
 
     public Task EmptyAsync() => ReplaceAsync(static _ => Task.CompletedTask);

@@ -68,6 +68,10 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
             Copy.Dispose();
             throw;
         }
+        finally
+        {
+            _copy?.ReportFaults(ports.DiskFaults, lease.App);
+        }
     }
 
     public PrimaryExtents? Share(DatabaseStore store, DatabaseLease lease)
@@ -91,6 +95,7 @@ sealed class VolumePrimary(DatabasePorts ports, VolumeSlot slot, long bytesMax)
     /// <summary>Call this at the end of each step and round.</summary>
     public void Confirm(DatabaseRow log, DatabasePhase phase)
     {
+        Copy.ReportFaults(ports.DiskFaults, log.App);
         if (phase != DatabasePhase.Staged)
             Copy.Confirm(log, isHeld: phase == DatabasePhase.Detached && !HasWriters());
     }

@@ -25,6 +25,12 @@ static class ExtentSource
         return state;
     }
 
+    /// <summary>Lets a copy rebuild the dirty blocks that its disk damages. That works at every level.</summary>
+    /// <param name="target">The position of a copy that does not follow the log.</param>
+    public static void ConnectHistory(IVolumeFile file, DatabaseStore store, string app, RestoreTarget target)
+        => file.Extents?.History
+            = writer => store.OnNodeAsync(own => DatabaseRestore.RunAsync(own, app, target, writer));
+
     /// <summary>If the object is gone, the newest manifest may name another one, which the helper then asks for.
     /// </summary>
     static async Task<ReadOnlyMemory<byte>> FetchAsync(

@@ -61,7 +61,7 @@ sealed class PrimaryExtents(ExtentState state, DatabasePorts ports, DatabaseLeas
             return false;
         var isShort = now >= _measureAt && ports.ExcessCache(state.Copy.Usage, _hasNewObjects) > 0;
         _measureAt = now >= _measureAt ? now + Pause : _measureAt;
-        _isRunning = isShort || newest != _followed || state.HasNewDamage
+        _isRunning = isShort || newest != _followed || state.HasNewDamage || state.Copy.Usage.Unrepaired > 0
             || (state.IsVerificationDue(now) && now >= _quietFrom) || (wantsSnapshot
                 && (now >= _quietFrom || BacklogOf(log, newest) > BacklogMax || log.DamagedUpTo is not null));
         (_followed, _hasNewObjects) = (newest, _hasNewObjects && !isShort);
@@ -93,6 +93,7 @@ sealed class PrimaryExtents(ExtentState state, DatabasePorts ports, DatabaseLeas
     {
         await HoldAsync(store, state.Base?.Snapshot ?? 0);
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(lease.App, new(log.Head.Sequence)));
+        await BlockRepairer.RunAsync(store, state);
         await EvictAsync(store);
         try
         {

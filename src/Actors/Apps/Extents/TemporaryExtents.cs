@@ -3,8 +3,8 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>Restores a tool's copy of a volume without its content, and stores only what has changed in it. The tool
-/// must hold a <see cref="HistoryRead"/> from the one to the other.</summary>
+/// <summary>Restores a tool's copy of a volume without its content, and stores only what has changed in it, so that no
+/// tool needs the disk space of the whole volume. The tool must hold a <see cref="HistoryRead"/> meanwhile.</summary>
 sealed class TemporaryExtents(IVolumeFile file)
 {
     ExtentState? _state;
@@ -14,13 +14,26 @@ sealed class TemporaryExtents(IVolumeFile file)
     /// <inheritdoc cref="ManifestUpload.RepackBytes"/>
     public long RepackBytes { get; set; }
 
+    /// <summary>Whether the restore accepts a wrong checksum; see <see cref="RescueWriter"/>.</summary>
+    public bool IsRescue { get; set; }
+
+    /// <summary>Null unless a rescue has met a wrong checksum.</summary>
+    public NamedFiles? Doubtful { get; private set; }
+
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
     {
         _state = plan.SharesFrom is null ? null : ExtentSource.Connect(file, store);
-        await file.RestoreAsync(writer => DatabaseRestore.RunAsync(store, plan, new(sequence), writer));
         _origin = (plan, sequence ?? plan.Database.Head.Sequence);
-        _hasMetDamage = _state?.HasNewDamage == true;
+        ExtentSource.ConnectHistory(file, store, plan.Database.App, new(_origin.Value.Sequence));
+        await file.RestoreAsync(writer => IsRescue ? RescueAsync(store, plan, sequence, new(writer, file))
+            : DatabaseRestore.RunAsync(store, plan, new(sequence), writer));
+        _hasMetDamage = _state?.HasNewDamage == true && !IsRescue;
     }
+
+    /// <summary>Tells the table of lost objects that the tool has met, so that a copy which has them stores them.
+    /// </summary>
+    public Task ReportDamageAsync(DatabaseStore store)
+        => _state?.HasNewDamage == true ? store.ReportDamageAsync(_origin!.Value.Plan) : Task.CompletedTask;
 
     public async Task<SnapshotContent> UploadAsync(DatabaseStore store, string app, DatabaseDeletion import)
     {
@@ -44,5 +57,12 @@ sealed class TemporaryExtents(IVolumeFile file)
         // The primary may have what the replay lacked, and stores a snapshot of its own.
         return _hasMetDamage && content.Shared!.LostFiles is { } lost
             ? throw DatabaseException.Damaged($"these files cannot be read: {lost}") : content;
+    }
+
+    async Task RescueAsync(DatabaseStore store, RestorePlan plan, long? sequence, RescueWriter writer)
+    {
+        await file.JudgeWritesAsync(areInDoubt: false);
+        await DatabaseRestore.RunAsync(store, plan, new(sequence), writer);
+        Doubtful = writer.HasMetMismatch ? await file.NameDoubtfulAsync() : null;
     }
 }

@@ -89,7 +89,8 @@ sealed class DatabaseRestore
     }
 
     static DatabaseException Mismatch(DatabasePosition position)
-        => DatabaseException.Damaged($"the pages at position {position.Sequence} do not match their checksum");
+        => position.Image.IsVolume ? DatabaseException.WrongChecksum(position.Sequence)
+            : DatabaseException.Damaged($"the pages at position {position.Sequence} do not match their checksum");
 
     static async Task<DatabasePosition> RestoreAsync(
         DatabaseStore store, RestorePlan plan, RestoreTarget target, IPageWriter file)
@@ -147,8 +148,8 @@ sealed class DatabaseRestore
         await _file.WriteAsync(position.Image, inline);
         await _store.DownloadAsync(
             objects.Keys(), static key => key, (_, chunk) => _file.WriteAsync(position.Image, chunk));
-        _position = position.Sequence < _verifiedFrom || _file.HasGaps || _file.Image == position.Image ? position
-            : throw Mismatch(position);
+        _position = position.Sequence < _verifiedFrom || _file.HasGaps || await _file.AcceptsAsync(position.Image)
+            ? position : throw Mismatch(position);
     }
 
     sealed class DiscardingWriter : IPageWriter

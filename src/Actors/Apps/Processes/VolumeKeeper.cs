@@ -238,6 +238,7 @@ sealed class VolumeKeeper(AppScope scope, LocalApp app, string node)
         }
         finally
         {
+            copy.ReportFaults(_ports.DiskFaults, app.Name);
             app.Volume.Return();
         }
     }

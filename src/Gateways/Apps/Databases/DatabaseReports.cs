@@ -87,6 +87,8 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         {
             UndoPosition = head.Sequence - 1,
             Note = change.Note,
+            DoubtfulFiles = change.Doubtful?.Paths,
+            DoubtfulCount = change.Doubtful?.Count,
             WasDamaged = !change.CanUndo,
         };
 

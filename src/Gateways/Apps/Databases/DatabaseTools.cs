@@ -8,7 +8,11 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Gateways.Apps;
 
 /// <param name="Note">What happened to data that the command did not name.</param>
-sealed record DataChange(DatabaseReplaced Replaced, string? Note = null, bool CanUndo = true);
+sealed record DataChange(DatabaseReplaced Replaced, string? Note = null, bool CanUndo = true)
+{
+    /// <summary>Only after a rescue.</summary>
+    public NamedFiles? Doubtful { get; init; }
+}
 
 /// <summary>Exports, replaces, branches and prunes databases and volumes. It works on the replicated log, so it needs
 /// no primary, and the app runs on until one transaction makes the change. Failures are a <see cref="Refusal"/>.
@@ -35,7 +39,9 @@ sealed class DatabaseTools(
     public Task ExportVolumeAsync(string app, RestoreTarget at, string folder, Stream tar, CancellationToken cancel)
         => EditAsync(app, history => history.UseAsync(at, async copy =>
         {
-            await (await history.AsVolumeAsync(copy)).Files.ExportAsync(folder, tar);
+            var volume = await history.AsVolumeAsync(copy);
+            await volume.Files.ExportAsync(folder, tar);
+            await volume.Extents.ReportDamageAsync(history.Store);
             return true;
         }), cancel);
 
@@ -81,6 +87,26 @@ sealed class DatabaseTools(
             throw explained;
         }
     }
+
+    /// <summary>Like a restore, of a state whose records are intact but do not lead to its checksum.</summary>
+    public Task<DataChange> RescueAsync(string app, RestoreTarget at, CancellationToken cancel)
+        => ChangeAsync(app, async history =>
+        {
+            NamedFiles? doubtful = null;
+            history.IsRescue = true;
+            var replaced = at == new RestoreTarget() ? await history.ChangeVolumeAsync(RequireMismatchAsync)
+                : await history.UseAsync(at, async copy =>
+                {
+                    await RequireMismatchAsync(await history.AsVolumeAsync(copy));
+                    return await history.ReplaceAsync(copy);
+                });
+            return new(replaced) { Doubtful = doubtful };
+
+            Task RequireMismatchAsync(TemporaryVolume volume)
+                => (doubtful = volume.Extents.Doubtful) is not null ? Task.CompletedTask
+                    : throw new Refusal(AppCalls.Conflict, "nothing was changed: these files match their checksum, so "
+                        + $"they need no rescue; `quil app volume show {app}` names any other problem");
+        }, cancel);
 
     public async Task<AppUpdate> BranchAsync(string app, string name, RestoreTarget at, CancellationToken cancel)
         => AppCalls.ReadUpdate(await ShareAsync(app, at, point => DatabaseToolCalls.Branch(name, point), cancel));
@@ -134,9 +160,10 @@ sealed class DatabaseTools(
                 (_, var volume) => new(await history.ReplaceAsync(volume), FilesToo),
             });
         }
-        catch (Exception full) when (DatabaseException.From(full).Fault == DatabaseFault.NoSpace)
+        catch (Exception failure) when (
+            DatabaseException.From(failure) is { Fault: DatabaseFault.NoSpace } or { IsOnlyChecksum: true })
         {
-            // The primary may need the space of the temporary copies.
+            // An undo needs neither room nor a right checksum. The primary may need the space of the temporary copies.
             history.DeleteCopies();
             if (await history.ResolveAsync(at) is not { } sequence
                 || await history.Undo.TryLinkAsync(sequence) is not { } undone)

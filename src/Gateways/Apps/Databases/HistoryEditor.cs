@@ -16,6 +16,9 @@ sealed class HistoryEditor(
 
     public DatabaseStore Store => store;
 
+    /// <inheritdoc cref="TemporaryExtents.IsRescue"/>
+    public bool IsRescue { get; set; }
+
     public HistoryUndo Undo => new(store, app);
 
     public Task<long?> ResolveAsync(RestoreTarget at)
@@ -45,6 +48,7 @@ sealed class HistoryEditor(
         return await new HistoryReader(store, app, $"{Guid.NewGuid():N}").ReadAsync(sequence, async plan =>
         {
             var copy = Own(copies.CreateFor(plan));
+            (copy as TemporaryVolume)?.Extents.IsRescue = IsRescue;
             await copy.RestoreAsync(store, plan, sequence);
             return await use(copy);
         });
@@ -102,7 +106,7 @@ sealed class HistoryEditor(
         async Task<DatabaseReplaced> AttemptAsync()
         {
             var head = (await FindHeadAsync())?.Sequence;
-            using var attempt = new HistoryEditor(node, store, copies, app, cancel);
+            using var attempt = new HistoryEditor(node, store, copies, app, cancel) { IsRescue = IsRescue };
             return await (head is null ? ChangeAsync(null) : attempt.UseAsync(new(head), ChangeAsync));
 
             async Task<DatabaseReplaced> ChangeAsync(ITemporaryCopy? copy)

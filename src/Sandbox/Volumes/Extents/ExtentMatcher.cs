@@ -1,15 +1,13 @@
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>Finds extents by comparing stored content with the store's own. It therefore needs no record of what has
-/// changed since, and a wrong offer does no harm. Not thread-safe.</summary>
+/// <summary>Finds extents by comparing stored content with the hashes of the store's own. It therefore needs no record
+/// of what has changed since, and a wrong offer does no harm. Not thread-safe.</summary>
 sealed class ExtentMatcher(VolumeStore store)
 {
     const int Block = VolumeState.BlockBytes;
 
     /// <summary>Shorter runs within a file stay dirty, so that scattered writes do not inflate the manifest.</summary>
     const int RunBytesMin = 64 << 10;
-
-    byte[] Local => field ??= new byte[Extent.BytesMax];
 
     byte[] Stored => field ??= new byte[Extent.BytesMax];
 
@@ -22,16 +20,15 @@ sealed class ExtentMatcher(VolumeStore store)
         length = (int)Math.Clamp(size - from, 0, length);
         if (!IsWorthwhile(0, length))
             return;
-        store.ReadLocal(inode, from, Local.AsSpan(0, length));
         writes.Read(id, from, Stored.AsSpan(0, length));
         for (int start = 0, at = 0; at <= length; at += Block)
         {
-            if (at < length && !(ExtentTable.Next(inode, from + at)?.From <= from + at)
-                && Local.AsSpan(at, Block).SequenceEqual(Stored.AsSpan(at, Block)))
+            if (at < length && ExtentTable.At(inode, from + at) is null
+                && inode.Sums[from + at] == VolumeHashes.OfBlock(id, from + at, Stored.AsSpan(at, Block)))
                 continue;
             if (IsWorthwhile(start, at) && !store.IsScanWithin(inode, from + start, from + at)
-                && VolumeHashes.OfBlocks(id, from + start, Stored.AsSpan(start..at)) is { Blocks: > 0 } sum)
-                store.Extents.Add(new(inode, from + start, at - start, sum, Intern(source)) { IsPresent = true });
+                && inode.Sums.SumOf(from + start, from + at) is { Blocks: > 0 } sum)
+                store.Extents.AddPresent(new(inode, from + start, at - start, sum, store.Extents.Intern(source)));
             start = at + Block;
         }
 
@@ -47,28 +44,28 @@ sealed class ExtentMatcher(VolumeStore store)
         if (store.Find(id) is not { IsOrphan: false } inode || store.IsScanWithin(inode, from, to))
             return 0;
         var old = ExtentTable.Overlapping(inode, from, to);
+        var same = old is [var only] && (only.From, only.To) == (from, to) ? only : null;
+        var unread = same is null ? Array.FindAll(old, static one => one.LacksSums) : [];
+        var read = unread.Sum(static one => one.Length);
+        if (!Array.TrueForAll(unread, store.Blocks.TryLearn))
+            return read + Adopt(id, offered, source, ref canRepair);
         var absent = ExtentTable.Absent(inode, from, to).Aggregate(default(ContentSum), (sum, one) => sum + one.Sum);
-        var isSameRange = old is [var only] && (only.From, only.To) == (from, to);
-        var (read, isPresent) = (isSameRange ? 0 : offered.Length, absent.Blocks == 0);
+        var isPresent = absent.Blocks == 0;
         canRepair |= isPresent && ReplayGaps.IsGap(source);
         if (ExtentTable.AbsentAtEdges(inode, from, to) is not []
-            || (isSameRange ? old[0].Sum : absent + LocalSum(inode, from, read)) != offered.Sum)
+            || (same?.Sum ?? (absent + inode.Sums.SumOf(from, to))) != offered.Sum)
             return read;
         canRepair |= source.IsLost && isPresent;
         // An extent is either present or absent, and only a verified object allows an eviction.
-        if (source.IsLost || (!isPresent && absent != offered.Sum) || (isSameRange && old[0].Source.Key == source.Key))
+        if (source.IsLost || (!isPresent && absent != offered.Sum) || same?.Source.Key == source.Key)
             return read;
-        store.Extents.Remove(inode, from, to);
-        Invariant.Require(isPresent || old.All(static one => !one.IsPresent), "an adoption evicts nothing");
-        store.Extents.Add(new(inode, from, offered.Length, offered.Sum, Intern(source)) { IsPresent = isPresent });
+        Invariant.Require(Array.TrueForAll(old, one => one.IsPresent == isPresent), "an adoption evicts nothing");
+        Array.ForEach(old, store.Extents.Remove);
+        store.Extents.Add(new(inode, from, offered.Length, offered.Sum, store.Extents.Intern(source))
+        {
+            IsPresent = isPresent,
+            HasSums = same?.HasSums ?? isPresent,
+        });
         return read;
-    }
-
-    ExtentObject Intern(ExtentObject source) => store.Extents.Intern(source);
-
-    ContentSum LocalSum(Inode inode, long from, int length)
-    {
-        store.ReadLocal(inode, from, Local.AsSpan(0, length));
-        return VolumeHashes.OfBlocks(inode.Id, from, Local.AsSpan(0, length));
     }
 }

@@ -1,60 +1,72 @@
 using System.Text;
-using System.Threading.Channels;
 
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>The node's side of <see cref="ObjectFetcher"/>. Each request is a line with a key. The answers come in the
-/// same order, each as a length or a failure, and a chunk.</summary>
+/// <summary>The node's side of <see cref="ObjectFetcher"/>. It answers each request as soon as it can, so that an
+/// object for which the network waits delays no other. A request is a line with a key. An answer has the number of its
+/// request, a length or a failure, and a chunk.</summary>
 static class ObjectFeed
 {
     public const int Damaged = -1, Unavailable = -2, OutOfReach = -3;
 
-    /// <summary>Ends with the helper. That bounds the open requests.</summary>
+    /// <summary>The first bounds the memory of a burst. A read that is slow counts only towards the second.</summary>
+    const int FreshMax = 8, OpenMax = 128;
+
+    static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Ends with the helper.</summary>
     public static async Task RunAsync(Stream socket, Func<string, Task<ReadOnlyMemory<byte>>> read)
     {
-        var answers = Channel.CreateUnbounded<Task<(int, ReadOnlyMemory<byte>)>>();
+        using SemaphoreSlim fresh = new(FreshMax), open = new(OpenMax);
+        var (answers, sending) = (new List<Task>(), new StepQueue());
         await using (socket)
-            await Task.WhenAll(ReceiveAsync(), SendAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        {
+            await ReceiveAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(answers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
 
         async Task ReceiveAsync()
         {
             using var keys = new StreamReader(socket, Encoding.Latin1, leaveOpen: true);
-            try
+            for (var number = 0; await keys.ReadLineAsync() is { } key; number++)
             {
-                while (await keys.ReadLineAsync() is { } key)
-                    answers.Writer.TryWrite(ReadAsync(key));
-            }
-            finally
-            {
-                answers.Writer.Complete();
+                answers.RemoveAll(static one => one.IsCompleted);
+                answers.Add(AnswerAsync(number, key));
             }
         }
 
-        async Task SendAsync()
+        async Task AnswerAsync(int number, string key)
         {
-            await foreach (var answer in answers.Reader.ReadAllAsync())
+            await open.WaitAsync();
+            await fresh.WaitAsync();
+            var reading = ReadAsync(read, key);
+            await ((Task)reading.WaitAsync(Slow)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            fresh.Release();
+            var (length, chunk) = await reading;
+            await Task.WhenAny(sending.RunAsync(async () =>
             {
-                var (length, chunk) = await answer;
-                await socket.WriteAsync(BitConverter.GetBytes(length));
+                await socket.WriteAsync((byte[])[.. BitConverter.GetBytes(number), .. BitConverter.GetBytes(length)]);
                 await socket.WriteAsync(chunk);
-            }
+                return true;
+            }));
+            open.Release();
         }
+    }
 
-        async Task<(int, ReadOnlyMemory<byte>)> ReadAsync(string key)
+    static async Task<(int, ReadOnlyMemory<byte>)> ReadAsync(Func<string, Task<ReadOnlyMemory<byte>>> read, string key)
+    {
+        try
         {
-            try
-            {
-                var chunk = await read(key);
-                return chunk.Length <= RecordChunk.BytesMax ? (chunk.Length, chunk) : (Damaged, default);
-            }
-            catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
-            {
-                return (damage.MayBeTemporary ? OutOfReach : Damaged, default);
-            }
-            catch (Exception)
-            {
-                return (Unavailable, default);
-            }
+            var chunk = await read(key);
+            return chunk.Length <= RecordChunk.BytesMax ? (chunk.Length, chunk) : (Damaged, default);
+        }
+        catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
+        {
+            return (damage.MayBeTemporary ? OutOfReach : Damaged, default);
+        }
+        catch (Exception)
+        {
+            return (Unavailable, default);
         }
     }
 }

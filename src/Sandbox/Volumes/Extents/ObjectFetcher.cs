@@ -2,43 +2,48 @@ using System.Text;
 
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>Gets objects from the node for a helper, and keeps the last few in memory. It never takes the store's lock,
-/// so its holder may wait here. Thread-safe.</summary>
+/// <summary>Gets objects from the node for a helper, and keeps the last few in memory, so that a full disk does not
+/// make each read a fetch. It never takes the store's lock, so its holder may wait here. Thread-safe.</summary>
 sealed class ObjectFetcher(Stream socket)
 {
-    const int RecentMax = 8;
+    const int RecentMax = 64, RecentBytesMax = 32 << 20, ReadAheadMax = 4;
 
     readonly OrderedDictionary<string, Request> _recent = [];
-    readonly Queue<Request> _open = [];
+    readonly Dictionary<int, Request> _open = [];
     readonly RecordChunk _decoder = new();
+    int _sent;
     bool _wasUsed;
 
-    /// <summary>The objects that the holder of the store's lock has fetched beforehand.</summary>
+    /// <summary>The objects that the holder of the store's lock has fetched beforehand. While this is set, it waits
+    /// for no other.</summary>
     public IReadOnlyDictionary<string, Request>? Prepared { get; set; }
+
+    /// <summary>Is called after each answer.</summary>
+    public Action? OnAnswer { get; set; }
 
     /// <inheritdoc cref="ExtentTable.Fetch"/>
     public ObjectWrites Get(string key)
     {
-        var request = Prepared?.GetValueOrDefault(key) ?? Begin(key);
+        var request = Prepared is null ? Begin(key) : Prepared.GetValueOrDefault(key)
+            ?? throw new UnreadableExtentException(key, isDamage: false) { IsPending = true };
         return request.Wait() ?? throw new UnreadableExtentException(key, request.Answer != ObjectFeed.Unavailable)
         {
             IsFinal = request.Answer is not (ObjectFeed.Unavailable or ObjectFeed.OutOfReach),
         };
     }
 
-    public Request Begin(string key)
+    public Request Begin(string key, bool isAhead = false)
     {
         lock (_recent)
         {
-            if (!_recent.Remove(key, out var request))
-            {
-                _open.Enqueue(request = new(key));
-                socket.Write(Encoding.Latin1.GetBytes(key + '\n'));
-            }
-            if (_recent.Count == RecentMax)
-                _recent.RemoveAt(0);
             _wasUsed = true;
-            return _recent[key] = request;
+            if (_recent.Remove(key, out var request))
+                return _recent[key] = request;
+            if (_open.Values.FirstOrDefault(one => one.Key == key) is { } open)
+                return open;
+            request = _open[_sent++] = new(key, isAhead);
+            socket.Write(Encoding.Latin1.GetBytes(key + '\n'));
+            return request;
         }
     }
 
@@ -47,8 +52,8 @@ sealed class ObjectFetcher(Stream socket)
     {
         lock (_recent)
         {
-            if (_open.Count < RecentMax / 2)
-                Begin(key);
+            if (_open.Values.Count(static one => one.IsAhead) < ReadAheadMax)
+                Begin(key, isAhead: true);
         }
     }
 
@@ -70,7 +75,7 @@ sealed class ObjectFetcher(Stream socket)
         try
         {
             while (true)
-                Receive(reader.ReadInt32());
+                Receive(reader.ReadInt32(), reader.ReadInt32());
         }
         catch (IOException)
         {
@@ -78,27 +83,35 @@ sealed class ObjectFetcher(Stream socket)
         }
     }
 
-    void Receive(int length)
+    void Receive(int number, int length)
     {
         var chunk = SpareBuffers.ChunkOf(this).AsSpan(0, Math.Max(0, length));
         socket.ReadExactly(chunk);
         var writes = ObjectWrites.Decode(_decoder, chunk, isKept: true);
         lock (_recent)
         {
-            var request = _open.Dequeue();
-            if (writes is null)
-                _recent.Remove(request.Key);
-            request.Complete(writes, length);
+            _open.Remove(number, out var request);
+            request!.Complete(writes, length);
+            // A rebuilt object depends on the moment at which it was asked for.
+            if (writes is not null && !RebuildKey.Is(request.Key))
+                _recent[request.Key] = request;
+            while (_recent.Count > RecentMax || _recent.Values.Sum(one => one.Wait()!.RecordBytes) > RecentBytesMax)
+                _recent.RemoveAt(0);
         }
+        OnAnswer?.Invoke();
     }
 
-    public sealed class Request(string key)
+    public sealed class Request(string key, bool isAhead)
     {
         readonly object _done = new();
         ObjectWrites? _writes;
-        bool _isDone;
+        volatile bool _isDone;
 
         public string Key => key;
+
+        public bool IsAhead => isAhead;
+
+        public bool IsDone => _isDone;
 
         /// <summary>The length of the chunk, or a failure of <see cref="ObjectFeed"/>.</summary>
         public int Answer { get; private set; }

@@ -1,44 +1,54 @@
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>A fuzzy snapshot like <see cref="VolumeSnapshot"/>, which copies only the dirty content. Its manifest has
-/// the objects, and then the names, attributes and extents.</summary>
+/// <summary>A fuzzy snapshot like <see cref="VolumeSnapshot"/>, which copies only the dirty content, so that unchanged
+/// files are not stored again. Its manifest has the objects, and then the names, attributes and extents.</summary>
 /// <param name="manifest">Keeps the latter until all objects are known.</param>
 sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
 {
-    const int LostNamesMax = 10, NameCharactersMax = 200;
+    const int LostNamesMax = 10;
 
     /// <summary>The log assigns whatever is added later, so a bulk write is not stored twice.</summary>
     readonly (Inode Inode, long Size)[] _inodes = [.. store.Inodes.Select(static one => (one, one.Attributes.Size))];
     readonly OrderedDictionary<string, ExtentObject> _objects = [];
     readonly HashSet<Inode> _lost = [];
     ExtentObject? _open;
+    long _nextBytes;
     int _closed;
+    bool _hasSmallFile, _hasUnrepaired;
 
     /// <summary>The records of the next new object.</summary>
     public RecordWriter Data { get; } = new();
 
-    /// <summary>Each step adds at most one extent.</summary>
-    /// <exception cref="IOException">The local content does not match its checksum.</exception>
+    /// <summary>Whether <see cref="Data"/> must become an object before the next step.</summary>
+    public bool IsFull => Data.IsFull || (_hasSmallFile && Data.Written.Length + _nextBytes > ChunkCutter.SmallBytes);
+
+    /// <summary>Each step adds at most one extent. Small files come first, and get small objects.</summary>
+    /// <exception cref="Refusal">Some dirty blocks are damaged. It has found all, so that one repair suffices.
+    /// </exception>
     public IEnumerable<UpcomingRead?> Steps(string dataPrefix)
     {
         var (keys, buffer) = (new ChunkObjects(dataPrefix, 0, 0), new byte[Extent.BytesMax]);
         VolumeSnapshot.WriteLastId(store, manifest.Next());
-        foreach (var (inode, size) in _inodes.Where(static one => !one.Inode.IsOrphan))
+        var inodes = _inodes.Where(static one => IsSmall(one.Size)).Concat(_inodes.Where(one => !IsSmall(one.Size)));
+        foreach (var (inode, size) in inodes.Where(static one => !one.Inode.IsOrphan))
         {
             foreach (var step in VolumeSnapshot.Describe(inode, manifest.Next))
                 yield return step;
-            var scan = store.Scan = new(store.Content, inode, inode.Attributes.Size);
+            var scan = store.Scan = new(store.Blocks, inode, inode.Attributes.Size);
             while (HasContent(inode) && scan.NextBytes > 0)
             {
                 var isDirty = ExtentTable.Next(inode, scan.Position)?.From != scan.Position;
+                _nextBytes = isDirty ? size - scan.Position : 0;
                 yield return isDirty ? new(inode.Id, scan.Position, scan.NextBytes) : null;
                 if (HasContent(inode) && ReadNext(scan, size, keys, buffer) is { } extent)
                     Add(extent);
             }
             store.Scan = null;
             if (HasContent(inode))
-                scan.RequireIntact();
+                scan.RequireComplete();
         }
+        if (_hasUnrepaired)
+            throw new Refusal(Refusal.Failed, UnreadableExtentException.WrongBytes);
 
         static bool HasContent(Inode inode) => inode is { IsOrphan: false, Content.Blocks: > 0 };
     }
@@ -47,7 +57,7 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
     public void CloseObject(int storedBytes)
     {
         _open?.Bytes = (storedBytes, Data.Written.Length);
-        (_open, _closed) = (null, _closed + 1);
+        (_open, _closed, _hasSmallFile) = (null, _closed + 1, false);
         Data.Reset();
     }
 
@@ -70,16 +80,11 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
     /// <inheritdoc cref="SharedContent.LostFiles"/>
     public string? NameLostFiles(VolumeTree tree)
     {
-        var (path, names) = (new List<string>(), new List<string>());
-        foreach (var (_, name, inode, depth) in _lost.Count == 0 ? [] : tree.Walk(store.Root))
-        {
-            path.RemoveRange(depth, path.Count - depth);
-            path.Add(name);
-            if (names.Count < LostNamesMax && _lost.Remove(inode) && string.Join('/', path) is var whole)
-                names.Add(AppPaths.Quote(ByteNames.ToText('/' + whole[..Math.Min(whole.Length, NameCharactersMax)])));
-        }
-        return names is [] ? null : string.Join(", ", names) + (_lost.Count > 0 ? $" and {_lost.Count} more" : "");
+        var paths = tree.PathsOf(_lost).Take(LostNamesMax).ToList();
+        return paths is [] ? null : new NamedFiles(paths, _lost.Count).ToString();
     }
+
+    static bool IsSmall(long size) => size <= ChunkCutter.SmallBytes;
 
     Extent? ReadNext(ContentScan scan, long size, ChunkObjects keys, byte[] buffer)
     {
@@ -90,11 +95,12 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
             return next.From < size ? next : null;
         }
         var before = scan.Sum;
-        var blocks = scan.ReadDirty(buffer, next?.From ?? long.MaxValue);
+        var blocks = scan.Read(buffer, next?.From ?? long.MaxValue);
         var (from, sum) = (scan.Position - blocks.Length, scan.Sum - before);
         if (sum.Blocks == 0 || from >= size)
             return null;
         Data.Bytes(scan.Inode.Id, from, VolumeSnapshot.Zeros, blocks);
+        _hasSmallFile |= IsSmall(size);
         // It is read back before the manifest counts.
         _open ??= new(keys.KeyOf(_closed), sequence: 0) { VerifiedAt = store.Extents.Now };
         return new(scan.Inode, from, blocks.Length, sum, _open);
@@ -104,6 +110,7 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
     {
         _objects.TryAdd(extent.Source.Key, extent.Source, out var number);
         manifest.Next().Extent(extent, number, isPresent: false);
+        _hasUnrepaired |= extent.Source.IsRebuild;
         if (extent.Source.IsLost)
             _lost.Add(extent.Inode);
     }

@@ -121,7 +121,9 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
 
     FileError Init(FuseRequest request)
     {
-        const ushort major = 7, minor = 31, backgroundMax = 64, congestion = 48, timeGranularity = 1, replyBytes = 64;
+        const ushort major = 7, minor = 31, timeGranularity = 1, replyBytes = 64;
+        // Reads that wait for an object count towards these, and must not hold up those of other files.
+        const ushort backgroundMax = 1_024, congestion = 768;
         var (_, _, readAhead, offered) = (request.U32(), request.U32(), request.U32(), request.U32());
         reply.U32(major, minor, readAhead, offered & (uint)Features.Wanted);
         reply.U16(backgroundMax, congestion);

@@ -2,6 +2,14 @@ using QuilActors.Crypto.Files;
 
 namespace QuilActors.Sandbox.Volumes;
 
+/// <param name="Hash">Of the file, with this as zeros. The volume's checksum covers neither the position nor the
+/// objects of extents. Versions up to 0.6.0 ignore it, and write none.</param>
+sealed record CheckpointHeader(long LogId, DatabasePosition Position, ExtentBase? Base, string? Hash)
+{
+    /// <summary>Its length does not depend on the hash.</summary>
+    public byte[] Encode(ulong hash) => VolumeJson.Encode(this with { Hash = $"{hash:x16}" });
+}
+
 /// <summary>A store's metadata at a position of its log. Its name tells whether the content files are exactly those of
 /// that position, or a replay has changed them since, which makes the whole a fuzzy snapshot.</summary>
 sealed class CheckpointFile
@@ -44,11 +52,13 @@ sealed class CheckpointFile
         using (var writer = new BinaryWriter(file))
         {
             writer.Write(checkpoint.Base is null ? Version : ExtentsVersion);
-            WritePart(writer, VolumeJson.Encode(checkpoint));
-            var records = new RecordWriter();
+            var header = new CheckpointHeader(checkpoint.LogId, checkpoint.Position, checkpoint.Base, null);
+            var (records, hash) = (new RecordWriter(), WritePart(writer, header.Encode(0), hash: 0));
             foreach (var _ in VolumeSnapshot.Steps(store, records, isCheckpoint: true).Where(_ => records.IsFull))
-                Flush(records, writer);
-            Flush(records, writer);
+                hash = Flush(records, writer, hash);
+            hash = Flush(records, writer, hash);
+            file.Position = sizeof(byte);
+            WritePart(writer, header.Encode(hash), hash);
             file.Flush(flushToDisk: true);
         }
         // There are never two, so deleting one leaves none.
@@ -58,7 +68,8 @@ sealed class CheckpointFile
     }
 
     /// <param name="store">An empty one, which is useless after a failure.</param>
-    /// <returns>Null if there is none, or it is damaged or unwanted.</returns>
+    /// <returns>Null if there is none, or it is unwanted.</returns>
+    /// <exception cref="InvalidDataException">It is damaged.</exception>
     public VolumeCheckpoint? Load(VolumeStore store, Func<VolumeCheckpoint, bool> isWanted)
     {
         if (_path is null)
@@ -67,33 +78,43 @@ sealed class CheckpointFile
         try
         {
             if (reader.ReadByte() is not (Version or ExtentsVersion)
-                || VolumeJson.Decode<VolumeCheckpoint>(ReadPart(reader)) is not { Position: not null } checkpoint
-                || !isWanted(checkpoint))
+                || VolumeJson.Decode<CheckpointHeader>(ReadPart(reader)) is not { Position: not null } header)
+                throw RecordReader.Malformed();
+            var checkpoint = new VolumeCheckpoint(header.LogId, header.Position) { Base = header.Base };
+            if (!isWanted(checkpoint))
                 return null;
-            while (reader.BaseStream.Position < reader.BaseStream.Length)
+            var (hash, start) = (VolumeHashes.OfPart(0, header.Encode(0)), reader.BaseStream.Position);
+            while (header.Hash is not null && reader.BaseStream.Position < reader.BaseStream.Length)
+                hash = VolumeHashes.OfPart(hash, ReadPart(reader));
+            if (header.Hash is not null && header.Hash != $"{hash:x16}")
+                throw RecordReader.Malformed();
+            for (reader.BaseStream.Position = start; reader.BaseStream.Position < reader.BaseStream.Length;)
                 store.Replay(_chunk.Decode(ReadPart(reader)), isCheckpoint: true);
-            return store.Settle().ToImage() == checkpoint.Position.Image ? checkpoint : null;
+            return store.Settle().ToImage() == checkpoint.Position.Image ? checkpoint : throw RecordReader.Malformed();
         }
-        catch (Exception fault) when (fault is InvalidDataException or IOException or System.Text.Json.JsonException)
+        catch (Exception fault) when (fault is IOException or System.Text.Json.JsonException)
         {
-            return null;
+            throw RecordReader.Malformed();
         }
     }
 
-    static void WritePart(BinaryWriter writer, ReadOnlySpan<byte> part)
+    /// <returns>The hash of the file up to here.</returns>
+    static ulong WritePart(BinaryWriter writer, ReadOnlySpan<byte> part, ulong hash)
     {
         writer.Write(part.Length);
         writer.Write(part);
+        return VolumeHashes.OfPart(hash, part);
     }
 
     static byte[] ReadPart(BinaryReader reader) => reader.ReadInt32() is >= 0 and <= RecordChunk.BytesMax and var length
         ? reader.ReadBytes(length) : throw RecordReader.Malformed();
 
-    void Flush(RecordWriter records, BinaryWriter writer)
+    ulong Flush(RecordWriter records, BinaryWriter writer, ulong hash)
     {
         if (!records.Written.IsEmpty)
-            WritePart(writer, _chunk.Encode(records.Written).Span);
+            hash = WritePart(writer, _chunk.Encode(records.Written).Span, hash);
         records.Reset();
+        return hash;
     }
 
     void Move(string from, string to)

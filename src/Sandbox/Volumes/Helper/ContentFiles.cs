@@ -45,7 +45,6 @@ sealed class ContentFiles(string folder, Action beforeChange, Action beforeCache
 
     public void Read(long inode, long offset, Span<byte> bytes) => Read(HandleOf(inode), offset, bytes);
 
-    /// <returns>False if that would wait for the disk.</returns>
     public bool TryReadCached(long inode, long offset, Span<byte> bytes)
     {
         var file = HandleOf(inode);

@@ -28,6 +28,19 @@ sealed class ExtentClient(
 
     public Func<string, Task<ReadOnlyMemory<byte>>>? Source { get; set; }
 
+    public Func<IPageWriter, Task>? History { get; set; }
+
+    public async Task<ReadOnlyMemory<byte>> FetchAsync(string key)
+    {
+        if (!RebuildKey.Is(key))
+            return await (Source ?? throw Unconnected())(key);
+        using var rebuilder = new RegionRebuilder(RebuildKey.Parse(key), FetchAsync);
+        await (History ?? throw Unconnected())(rebuilder);
+        return rebuilder.ToChunk();
+
+        static Refusal Unconnected() => new(Refusal.Unavailable, "this copy of the volume cannot read its history");
+    }
+
     public Task IndexAsync(string key, long sequence, ReadOnlyMemory<byte> chunk)
         => CallAsync(new(ExtentVerb.Index, key, sequence), chunk);
 

@@ -1,13 +1,14 @@
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>The helper's side of <see cref="IVolumeExtents"/>, for one store. It takes the lock for one extent at a
-/// time, and never waits for the node. Call it from one thread.</summary>
+/// time and never waits for the node, so no job stalls the app. Call it from one thread.</summary>
 sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
 {
     /// <summary>These bound one call.</summary>
     const int AdoptedBytesMax = 256 << 20, SelectedMax = 8_192;
 
     readonly ExtentMatcher _matcher = new(copy.Store);
+    readonly ObjectSelector _selector = new(copy.Store.Extents, copy.SetAside);
     readonly List<ExtentObject> _adopted = [];
     readonly Dictionary<ObjectChoice, Queue<SelectedObject>> _selected = [];
     readonly RecordQueue _manifest = new(copy.OpenSpill);
@@ -35,20 +36,7 @@ sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
 
     static Refusal Replaced() => new(Refusal.Unavailable, "the volume was restored meanwhile");
 
-    static IEnumerable<ExtentObject> UpTo(
-        long bytes, IEnumerable<ExtentObject> objects, Func<ExtentObject, long> sizeOf)
-    {
-        foreach (var one in objects.TakeWhile(_ => bytes > 0))
-        {
-            bytes -= sizeOf(one);
-            yield return one;
-        }
-    }
-
     static SelectedObject Describe(ExtentObject source) => new(source.Key, source.BytesOf(arePresent: false));
-
-    static long LiveBytes(ExtentObject source) => source.Extents.Sum(
-        static one => Math.Min(one.Sum.Blocks * VolumeState.BlockBytes, one.Inode.Attributes.Size - one.From));
 
     Lock.Scope Enter()
     {
@@ -114,43 +102,17 @@ sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
     {
         using var scope = Enter();
         if (isFirst)
-            _selected[choice] = new(Choose(choice, bound).Select(Describe));
+            _selected[choice] = new(_selector.Choose(choice, bound, _adopted).Select(Describe));
         var rest = _selected.GetValueOrDefault(choice) ?? throw Replaced();
         return [.. Enumerable.Range(0, Math.Min(SelectedMax, rest.Count)).Select(_ => rest.Dequeue())];
     }
-
-    IEnumerable<ExtentObject> Choose(ObjectChoice choice, long bound)
-    {
-        var all = Store.Extents.Objects.Values;
-        return choice switch
-        {
-            ObjectChoice.Lost => all.Where(static one => one.IsLost),
-            ObjectChoice.Unlisted => all.Where(one => one.Sequence <= bound)
-                .ExceptBy(_adopted.Select(static one => one.Key), static one => one.Key),
-            ObjectChoice.Sparse => UpTo(bound,
-                all.Where(static one => !one.IsLost && 2 * LiveBytes(one) < one.Bytes.Records).OrderBy(LiveBytes),
-                static one => one.BytesOf(arePresent: true) + one.BytesOf(arePresent: false)),
-            ObjectChoice.Cold => UpTo(bound,
-                all.Where(static one => one.Extents.Any(static extent => extent.IsPresent)).OrderBy(one => one.Used),
-                static one => one.BytesOf(arePresent: true)),
-            ObjectChoice.SetAside => UpTo(bound, all.Where(AwaitsCheck), static one => one.Bytes.Records),
-            ObjectChoice.Unverified => UpTo(bound, all.Where(NeedsRereading), static one => one.Bytes.Records),
-            _ => all,
-        };
-    }
-
-    bool AwaitsCheck(ExtentObject source)
-        => !(source.IsChecked = source.IsChecked || !source.Extents.Any(copy.SetAside.MayHave));
-
-    bool NeedsRereading(ExtentObject source) => !source.IsLost
-        && !source.WasVerifiedWithin(ExtentObject.RereadAge, Store.Extents.Now) && source.BytesOf(arePresent: true) > 0;
 
     byte[] DropSetAside(bool keepsDamaged)
     {
         string dropped;
         using (Enter())
         {
-            Invariant.Require(!Store.Extents.Objects.Values.Any(AwaitsCheck),
+            Invariant.Require(!_selector.Choose(ObjectChoice.SetAside, long.MaxValue, []).Any(),
                 "replaced content stays until its objects have been read");
             dropped = copy.SetAside.Drop(keepsDamaged);
         }
@@ -171,7 +133,7 @@ sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
                 isIntact &= !extent.Source.Extents.Contains(extent) || Apply(action, extent, isVerified);
         }
         using var scope = Enter();
-        if (Store.Extents.Objects.GetValueOrDefault(key) is { } source)
+        if (Store.Extents.Objects.GetValueOrDefault(key) is { IsRebuild: false } source)
             (source.IsLost, source.IsChecked, source.VerifiedAt) = (!isIntact, true, isIntact ? Store.Extents.Now : 0);
         return isIntact;
     }
@@ -180,17 +142,29 @@ sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
     {
         if (isVerified && action != ExtentAction.Dissolve)
         {
-            if (action == ExtentAction.Evict && extent is { IsPresent: true, Inode.DiskReads: 0 })
+            if (action == ExtentAction.Evict && extent.IsPresent)
                 Store.Extents.Evict(extent);
             return true;
         }
+        if (extent.Source.IsRebuild && !isVerified)
+            return GiveUp(extent);
         if (!isVerified && action != ExtentAction.Dissolve)
             Store.Extents.NoteDamage(extent.Source);
+        if (!Store.Blocks.TryLearn(extent) && extent.IsPresent)
+            return true;
         if (!extent.IsPresent && !isVerified && !copy.SetAside.TryRead(extent, Buffer))
             return extent.Inode.IsOrphan;
-        Store.Extents.Fill(extent, Buffer);
-        Store.Extents.Remove(extent);
+        Store.Extents.Dissolve(extent, Buffer);
         return true;
+    }
+
+    /// <summary>No log has the writes to a deleted file, so its loss says nothing against the history.</summary>
+    bool GiveUp(Extent unrepaired)
+    {
+        Store.Gaps.GiveUp(unrepaired);
+        if (!unrepaired.Inode.IsOrphan)
+            Store.Extents.NoteDamage(unrepaired.Source);
+        return false;
     }
 
     byte[] BeginSnapshot(long id)
@@ -220,7 +194,7 @@ sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
         using var steps = snapshot.Steps(prefix).GetEnumerator();
         for (var hasMore = true; hasMore;)
         {
-            while (!snapshot.Data.IsFull && (hasMore = TryStep()))
+            while (!snapshot.IsFull && (hasMore = TryStep()))
             {
                 if (steps.Current is { } read)
                     copy.Content.Prefetch(read, Buffer);

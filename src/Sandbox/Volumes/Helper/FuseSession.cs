@@ -4,43 +4,53 @@ using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>Serves one mount. An operation is in the log before its caller gets the reply. Call all but
-/// <see cref="Serve"/> under the lock.</summary>
-sealed class FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fetcher, Lock gate, Action wantRound)
+/// <summary>Serves one mount. An operation is in the log before its caller gets the reply, and none waits for the
+/// network while it holds the lock. Call all but <see cref="Serve"/> under the lock.</summary>
+sealed class FuseSession
 {
     readonly Dictionary<long, byte[]> _withheld = [];
+    readonly SafeFileHandle _device;
+    readonly LocalCopy _copy;
+    readonly ObjectFetcher _fetcher;
+    readonly Lock _gate;
+    readonly Action _wantRound;
+    readonly ParkedRequests _parked;
+
+    /// <summary>The serving thread sends its replies outside the lock, so other threads need a buffer of their own.
+    /// </summary>
+    Lazy<Handler> _late = null!;
     bool _hasAsked;
+
+    public FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fetcher, Lock gate, Action wantRound)
+    {
+        (_device, _copy, _fetcher, _gate, _wantRound) = (device, copy, fetcher, gate, wantRound);
+        _parked = new(copy, fetcher, gate, message => AnswerLate(message, waitsForDisk: false));
+    }
 
     public RoundWindow Window { get; } = new();
 
     public bool HasEnded { get; private set; }
 
-    /// <summary>Whether rounds are running, for which writers can wait.</summary>
-    public bool IsAttached { get; set; }
-
     /// <summary>Returns when the mount is gone. An exception leaves the lock taken, so that no round can read half an
     /// operation; the process must then end.</summary>
     public void Serve(FileOperations files, IdMap ids)
     {
-        // This thread sends its replies outside the lock, so parked requests need a buffer of their own.
-        var (input, own, late) = (new byte[FuseRequest.BytesMax], NewHandler(), new Lazy<Handler>(NewHandler));
-        var parked = new ParkedRequests(copy, fetcher, gate, message => Send(HasEnded
-            ? late.Value.Reply.Finish(new FuseRequest(message).Unique, FileError.Io)
-            : Handle(new(message), late.Value)));
-        while (FuseDevice.Receive(device, input) is > 0 and var length)
+        var (input, own) = (new byte[FuseRequest.BytesMax], NewHandler());
+        _late = new(NewHandler);
+        while (FuseDevice.Receive(_device, input) is > 0 and var length)
         {
-            gate.Enter();
+            _gate.Enter();
             var hasEnded = HasEnded;
             var message = input.AsSpan(0, length);
-            var reply = hasEnded || parked.TryPark(message) ? [] : Handle(new(message), own);
-            gate.Exit();
+            var reply = hasEnded || _parked.TryPark(message) ? [] : Handle(message, own, waitsForDisk: false);
+            _gate.Exit();
             if (hasEnded)
                 break;
             Send(reply);
         }
-        lock (gate)
+        lock (_gate)
             End();
-        device.Dispose();
+        _device.Dispose();
 
         Handler NewHandler()
         {
@@ -52,7 +62,7 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fe
     public void ReleaseWriters()
     {
         foreach (var reply in _withheld.Values)
-            FuseDevice.Send(device, reply);
+            FuseDevice.Send(_device, reply);
         _withheld.Clear();
         _hasAsked = false;
     }
@@ -64,77 +74,90 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fe
             return;
         HasEnded = true;
         ReleaseWriters();
-        foreach (var inode in copy.Store.Inodes.Where(static one => one.Lookups > 0).ToList())
-            copy.Store.Forget(inode, inode.Lookups);
+        foreach (var inode in _copy.Store.Inodes.Where(static one => one.Lookups > 0).ToList())
+            _copy.Store.Forget(inode, inode.Lookups);
     }
 
+    void AnswerLate(byte[] message, bool waitsForDisk) => Send(HasEnded
+        ? _late.Value.Reply.Finish(new FuseRequest(message).Unique, FileError.Io)
+        : Handle(message, _late.Value, waitsForDisk));
+
     /// <returns>Empty if there is no reply, or it comes later.</returns>
-    ReadOnlySpan<byte> Handle(FuseRequest request, Handler handler)
+    ReadOnlySpan<byte> Handle(ReadOnlySpan<byte> message, Handler handler, bool waitsForDisk)
     {
+        var request = new FuseRequest(message);
         // The caller has a signal, and could not even be killed while it waits.
         if (request.Operation == FuseOperation.Interrupt)
             return _withheld.Remove(request.I64(), out var withheld) ? withheld : [];
-        var before = copy.UnreadBytes;
-        if (Run(request, handler) is not { } error)
+        var before = _copy.UnreadBytes;
+        if (Run(message, handler, waitsForDisk) is not { } error)
+        {
+            handler.Reply.Reset();
             return [];
-        copy.RequireBoundedLog();
+        }
+        _copy.RequireBoundedLog();
         var reply = handler.Reply.Finish(request.Unique, error);
-        if (!IsAttached || copy.UnreadBytes <= Math.Max(before, Window.Bytes))
+        if (!_copy.IsAttached || _copy.UnreadBytes <= Math.Max(before, Window.Bytes))
             return reply;
         _withheld[request.Unique] = reply.ToArray();
         if (!_hasAsked)
-            wantRound();
+            _wantRound();
         _hasAsked = true;
         return [];
     }
 
-    FileError? Run(FuseRequest request, Handler handler)
+    FileError? Run(ReadOnlySpan<byte> message, Handler handler, bool waitsForDisk)
     {
+        var request = new FuseRequest(message);
+        _fetcher.Prepared = _parked.Fetched;
         try
         {
-            return request.Operation == FuseOperation.Read ? Read(request, handler.Reply)
+            return request.Operation == FuseOperation.Read ? Read(message, handler.Reply, waitsForDisk)
                 : handler.Protocol.Handle(request);
         }
-        catch (UnreadableExtentException)
+        catch (UnreadableExtentException unreadable)
         {
-            return FileError.Io;
+            if (!unreadable.IsPending)
+                return FileError.Io;
+            _parked.Park(message, unreadable.Key);
+            return null;
+        }
+        finally
+        {
+            _fetcher.Prepared = null;
         }
     }
 
     /// <returns>Null if another thread waits for the disk, and replies.</returns>
-    FileError? Read(FuseRequest request, FuseReply reply)
+    FileError? Read(ReadOnlySpan<byte> message, FuseReply reply, bool waitsForDisk)
     {
-        if (copy.Store.Find(request.Inode) is not { } inode)
+        var request = new FuseRequest(message);
+        if (_copy.Store.Find(request.Inode) is not { } inode)
             return FileError.NotFound;
         var (offset, wanted) = request.Range();
         var length = (int)Math.Clamp(inode.Attributes.Size - offset, 0, wanted);
-        var bytes = reply.Append(length);
-        copy.Store.Extents.NoteUse(inode, offset);
-        var isOnDisk = inode.LocalBlocks > 0 && ExtentTable.Absent(inode, offset, offset + length) is [];
-        if (!isOnDisk)
-            copy.Store.Read(inode, offset, bytes);
-        if (!isOnDisk || copy.Content.TryReadCached(inode.Id, offset, bytes))
+        _copy.Store.Extents.NoteUse(inode, offset);
+        // Objects that were fetched for it must be used now.
+        if (_copy.Store.Editor.TryRead(inode, offset, reply.Append(length), waitsForDisk || _parked.Fetched.Count > 0))
             return FileError.None;
-        reply.Reset();
-        var (unique, file) = (request.Unique, copy.Content.Open(inode.Id));
-        inode.DiskReads++;
-        ThreadPool.QueueUserWorkItem(_ =>
-        {
-            ReadFromDisk(unique, file, offset, length);
-            lock (gate)
-                inode.DiskReads--;
-        });
+        var unread = Array.FindAll(ExtentTable.Overlapping(inode, offset, offset + length), one => one.LacksSums);
+        var from = Math.Min(offset, unread.FirstOrDefault()?.From ?? offset);
+        var to = Math.Max(offset + length, unread.LastOrDefault()?.To ?? 0);
+        var (kept, range) = (message.ToArray(), new UpcomingRead(inode.Id, from, (int)(to - from)));
+        ThreadPool.QueueUserWorkItem(_ => ReadFromDisk(kept, range));
         return null;
     }
 
-    void ReadFromDisk(long unique, SafeFileHandle file, long offset, int length)
+    /// <summary>Fills the page cache outside the lock. The content is verified under it, where it cannot change.
+    /// </summary>
+    void ReadFromDisk(byte[] message, UpcomingRead range)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(FuseReply.HeaderBytes + length);
-        var reply = new FuseReply(buffer);
-        using (file)
-            ContentFiles.Read(file, offset, reply.Append(length));
-        Send(reply.Finish(unique, FileError.None));
+        var buffer = ArrayPool<byte>.Shared.Rent(range.Length);
+        _copy.Content.Prefetch(range, buffer);
         ArrayPool<byte>.Shared.Return(buffer);
+        _gate.Enter();
+        AnswerLate(message, waitsForDisk: true);
+        _gate.Exit();
     }
 
     void Send(ReadOnlySpan<byte> reply)
@@ -142,7 +165,7 @@ sealed class FuseSession(SafeFileHandle device, LocalCopy copy, ObjectFetcher fe
         try
         {
             if (!reply.IsEmpty)
-                FuseDevice.Send(device, reply);
+                FuseDevice.Send(_device, reply);
         }
         catch (ObjectDisposedException)
         {

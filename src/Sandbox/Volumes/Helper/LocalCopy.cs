@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Files;
-
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>A store in a folder of the node, with its checkpoint and its unread records. It leaves the folder alone
@@ -15,9 +13,6 @@ sealed class LocalCopy
     /// <summary>Writers leave this much and two manifests, so that a prune can store a snapshot.</summary>
     const long PruneBytes = 8 << 20;
 
-    /// <summary>Extents up to this size are always worth caching, since one object has many.</summary>
-    const int SmallExtentBytes = 256 << 10;
-
     /// <summary>Estimates of the compressed records in a manifest.</summary>
     const int FileRecordBytes = 32, ExtentRecordBytes = 24;
 
@@ -26,7 +21,8 @@ sealed class LocalCopy
     readonly CheckpointFile _checkpoint;
     FileOperations? _files;
     long _bytesMax = VolumeState.DefaultBytesMax, _spareBytes = int.MaxValue;
-    bool _isReplaying;
+    ReplayRoom? _room;
+    int _diskFaults;
 
     public LocalCopy(string folder, bool isLogged)
     {
@@ -57,7 +53,15 @@ sealed class LocalCopy
     /// <summary>Nanoseconds since 1970.</summary>
     public Func<long> Now { get; init; } = static () => InodeAttributes.TimeOf(DateTime.UtcNow);
 
-    public bool IsTemporary => !_isLogged;
+    /// <inheritdoc cref="ContentEditor.LogsCuts"/>
+    /// <remarks>It takes effect with <see cref="SetLimits"/>.</remarks>
+    public bool LogsCuts { get; set; }
+
+    /// <summary>Whether rounds are running, for which writers and repairs can wait.</summary>
+    public bool IsAttached { get; set; }
+
+    /// <summary>The free and the total bytes of a folder's disk.</summary>
+    public Func<string, (long Free, long Total)> DiskOf { get; init; } = FileTree.DiskOf;
 
     public bool CanRepair { get; set; }
 
@@ -66,12 +70,14 @@ sealed class LocalCopy
         get
         {
             if (_files?.Store is not { Extents: var extents } store)
-                return default;
+                return new() { DiskFaults = _diskFaults };
             var cached = extents.PresentBlocks * VolumeState.BlockBytes;
             var manifest = (store.Used.Files * FileRecordBytes) + (extents.Count * ExtentRecordBytes);
             return new(store.LocalBytes - cached, cached, manifest, extents.Damaged, CanRepair)
             {
                 SetAsideCopies = SetAside.Count,
+                DiskFaults = _diskFaults,
+                Unrepaired = extents.Unrepaired,
                 HasGaps = store.Gaps.AreOpen,
             };
         }
@@ -89,8 +95,13 @@ sealed class LocalCopy
         if (Shares && _isLogged)
             spareBytes = (spareBytes - PruneBytes - (2 * Usage.ManifestBytes) - UnreadBytes - Taken.Bytes) / 2;
         _files?.KeepsExtended = KeepsExtended;
+        _files?.Store.Editor.LogsCuts = LogsCuts;
         _files?.Quota = new(bytesMax, _files.Store.DiskBytes + spareBytes ?? _files.Quota.DiskBytes);
     }
+
+    /// <summary>Whether the log may still lack the last change of damaged blocks, so that a rebuild would fail.
+    /// </summary>
+    public bool AwaitsRound(ExtentObject source) => IsAttached && source.ReadyAtRound > Store.Extents.Rounds;
 
     public void RequireBoundedLog()
     {
@@ -113,12 +124,12 @@ sealed class LocalCopy
     /// <param name="now">In seconds since 1970.</param>
     public void DropCache(long now)
     {
-        if (!_checkpoint.IsExact || Load(static one => one.Base is not null) is not { } checkpoint)
+        if (!_checkpoint.IsExact || Load(static one => one.Base is not null, readsContent: false) is not { } checkpoint)
             return;
         var cached = Store.Extents.Objects.Values.Where(one => one.WasVerifiedWithin(ExtentObject.TrustedAge, now))
             .SelectMany(static one => one.Extents).Where(static one => one.IsPresent).ToList();
         Invariant.Require(!LastCopies.IsMarked(_folder), "a copy drops nothing while its history is damaged");
-        cached.ForEach(one => Store.Extents.SetPresent(one, false));
+        cached.ForEach(one => Store.Extents.MarkAbsent(one));
         if (cached is not [] && TrySave(checkpoint))
             TakeOverFiles(Store);
     }
@@ -128,6 +139,11 @@ sealed class LocalCopy
 
     /// <summary>Keeps the next process from trusting these files.</summary>
     public void Distrust() => _checkpoint.Delete();
+
+    /// <inheritdoc cref="IVolumeFile.JudgeWritesAsync"/>
+    public void JudgeWrites(bool areInDoubt) => (Store.Doubtful ??= new(Store)).Judge(areInDoubt);
+
+    public NamedFiles NameDoubtful() => Store.Doubtful?.Name(new(Files)) ?? new([], 0);
 
     public bool TryReuse(DatabaseImage image) => _files is not null ? IsAt(image)
         : _checkpoint.IsExact && Load(checkpoint => checkpoint.Position.Image == image) is not null;
@@ -142,7 +158,7 @@ sealed class LocalCopy
 
     public bool TrySave(VolumeCheckpoint checkpoint)
     {
-        if (!IsAt(checkpoint.Position.Image))
+        if (!IsAt(checkpoint.Position.Image) || Store.Extents.Unrepaired > 0)
             return false;
         if (checkpoint.Base is not null)
             SetAside.Protect();
@@ -151,18 +167,19 @@ sealed class LocalCopy
         return true;
     }
 
-    /// <summary>No limit applies, since existing data may use the disk's reserve. The node checks first.</summary>
+    /// <exception cref="Refusal">The disk is full or has damaged the content. The copy is then fuzzy.</exception>
     public void Replay(ReadOnlySpan<byte> records)
     {
         Invariant.Require(UnreadBytes == 0, "no replay replaces changes that the log lacks");
-        _isReplaying = true;
+        var (store, room) = (Store, _room ??= new(Store, () => DiskOf(_folder)));
+        store.Extents.CachesProvisionally = true;
         try
         {
-            Store.Replay(records);
+            store.Replay(records, afterRecord: room.Require);
         }
         finally
         {
-            _isReplaying = false;
+            store.Extents.CachesProvisionally = false;
         }
     }
 
@@ -173,20 +190,73 @@ sealed class LocalCopy
             throw new InvalidOperationException("the previous changes were not read to their end");
         if (Shares)
             SetAside.Protect();
+        OnVerified();
+        _room = null;
+        Store.Extents.Rounds++;
         Store.Settle();
         if (Store.Log is { } log)
             (Taken, Store.Log) = (log, Taken);
     }
 
-    bool IsAt(DatabaseImage image) => Store.Settle().ToImage() == image && UnreadBytes + Taken.Bytes == 0;
+    bool IsAt(DatabaseImage image)
+    {
+        if (Store.Settle().ToImage() != image || UnreadBytes + Taken.Bytes > 0)
+            return false;
+        OnVerified();
+        return true;
+    }
 
-    VolumeCheckpoint? Load(Func<VolumeCheckpoint, bool> isWanted)
+    /// <summary>Call this when the content is that of a position, so that no replay is under way.</summary>
+    void OnVerified()
+    {
+        Store.Blocks.MayBeAhead = false;
+        Store.Extents.KeepProvisional();
+        Store.Extents.TrimSums();
+    }
+
+    /// <param name="readsContent">Otherwise only the metadata may be used.</param>
+    VolumeCheckpoint? Load(Func<VolumeCheckpoint, bool> isWanted, bool readsContent = true)
     {
         var store = new VolumeStore(Content);
-        if (_checkpoint.Load(store, isWanted) is not { } checkpoint || !TakeOverFiles(store))
-            return null;
-        Use(store);
-        return checkpoint;
+        try
+        {
+            if (_checkpoint.Load(store, isWanted) is not { } checkpoint)
+                return null;
+            if (TakeOverFiles(store) && (!readsContent || TrySurvey(store)))
+            {
+                Use(store);
+                return checkpoint;
+            }
+        }
+        catch (Exception damage) when (damage is InvalidDataException or IOException
+            && DatabaseException.From(damage).Fault != DatabaseFault.NoSpace)
+        {
+            // A restore takes its place.
+        }
+        _diskFaults++;
+        return null;
+    }
+
+    /// <summary>Hashes the dirty content, for which a checkpoint has only the sum of each file. Files that are ahead of
+    /// it are taken as they are, since the replay that they need ends with the log's checksum.</summary>
+    /// <returns>False if a file is not what an exact checkpoint says.</returns>
+    bool TrySurvey(VolumeStore store)
+    {
+        store.Blocks.MayBeAhead = !_checkpoint.IsExact;
+        foreach (var inode in store.Inodes.Where(static one => one.LocalBlocks > 0))
+        {
+            var cached = (inode.Extents ?? []).Where(static one => one.IsPresent).Sum(static one => one.Sum.Blocks);
+            if (_checkpoint.IsExact && cached == inode.LocalBlocks)
+                continue;
+            var isDeleted = !_checkpoint.IsExact && !Content.Has(inode.Id);
+            if (isDeleted)
+                inode.Extents?.FindAll(static one => one.IsPresent).ForEach(store.Extents.Remove);
+            var sum = store.Blocks.Survey(inode, hasFile: !isDeleted);
+            if (_checkpoint.IsExact && sum != inode.Content)
+                return false;
+            store.SetContent(inode, sum);
+        }
+        return true;
     }
 
     /// <summary>Deletes what the checkpoint does not count as local.</summary>
@@ -197,7 +267,6 @@ sealed class LocalCopy
         // The replay that an inexact checkpoint needs deletes the missing files again.
         if (!Content.Adopt([.. stored.Select(static inode => inode.Id)], _checkpoint.IsExact) && _checkpoint.IsExact)
             return false;
-        stored.ForEach(inode => inode.NeedsRehash = !_checkpoint.IsExact);
         var files = ContentFiles.At($"{_folder}/content");
         foreach (var extent in stored.Where(inode => inode.AbsentBlocks > 0 && files.Has(inode.Id))
             .SelectMany(static inode => ExtentTable.Absent(inode, 0, long.MaxValue)))
@@ -215,20 +284,20 @@ sealed class LocalCopy
         Taken.Clear();
         store.Log = _isLogged ? new(OpenSpill) : null;
         (store.Extents.Fetch, store.Extents.ShouldCache) = (Fetch ?? store.Extents.Fetch, ShouldCache);
-        store.Extents.TrySalvage = SetAside.TryRead;
+        (store.Extents.TrySalvage, store.Blocks.OnFault) = (SetAside.TryRead, () => _diskFaults++);
+        _room = null;
         (_files, CanRepair) = (new(store, Now), false);
         SetLimits(_bytesMax, _spareBytes);
         return _files;
     }
 
-    /// <summary>A tool reads a large file only once. A file that awaits its rehash has no reliable sum.</summary>
-    bool ShouldCache(Extent extent) => (_isLogged || extent.Length <= SmallExtentBytes)
-        && !(_isReplaying && extent.Inode.NeedsRehash)
-        && Files.FreeOnDisk * VolumeState.BlockBytes > DiskPolicy.CacheFloorBytes / 2;
+    /// <summary>A tool reads each file only once, and so does a replay, unless its writes are scattered.</summary>
+    bool ShouldCache(Extent extent)
+        => (Store.IsReplaying ? extent.Source.IsRefetched : _isLogged) && Files.HasRoomToCache;
 
     void BeforeChange()
     {
-        if (_isReplaying)
+        if (_files?.Store.IsReplaying == true)
             _checkpoint.MarkBehind();
         else
             _checkpoint.Delete();

@@ -2,33 +2,46 @@ using System.Diagnostics;
 
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>Holds the kernel's requests that need absent extents or disk space, and waits for those outside the lock,
-/// so that other files and the rounds go on. Call it under the lock.</summary>
-/// <param name="answer">Handles a request, under the lock.</param>
+/// <summary>Holds the kernel's requests that need absent extents or disk space. One thread answers each as soon as it
+/// has what it needs, so a fetch that waits delays neither other files nor the rounds. Call it under the lock.
+/// </summary>
+/// <param name="answer">Handles a request, under the lock. It may park it again.</param>
 sealed class ParkedRequests(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Action<byte[]> answer)
 {
-    const int WorkersMax = 4, ReadAheadBytes = 8 << 20;
+    const int ReadAheadBytes = 8 << 20;
 
     /// <summary>How long writes wait for the node to evict extents, before the disk counts as full.</summary>
-    static readonly TimeSpan SpaceWaitMax = TimeSpan.FromSeconds(10), SpacePoll = TimeSpan.FromMilliseconds(20);
+    static readonly TimeSpan SpaceWaitMax = TimeSpan.FromSeconds(10), Poll = TimeSpan.FromMilliseconds(20);
 
-    readonly Queue<byte[]> _waiting = [];
+    static readonly Dictionary<string, ObjectFetcher.Request> NoObjects = [];
+
+    readonly List<Parked> _waiting = [];
+    readonly object _signal = new();
     (long Inode, long Offset) _lastRead;
     long? _fullSince;
-    int _workers;
+    bool _isWorking, _isSignalled;
+
+    /// <summary>The objects that the request which is being handled may use.</summary>
+    public IReadOnlyDictionary<string, ObjectFetcher.Request> Fetched { get; private set; } = NoObjects;
 
     /// <returns>False if the request can be handled at once.</returns>
     public bool TryPark(ReadOnlySpan<byte> message)
     {
-        if (!copy.Shares || (NeededBy(new(message)) is [] && !AwaitsSpace(new(message))))
+        if (NeededBy(new(message)) is [] && !AwaitsSpace(new(message)))
             return false;
-        _waiting.Enqueue(message.ToArray());
-        if (_workers < WorkersMax)
-        {
-            _workers++;
-            new Thread(Work) { Name = "parked", IsBackground = true }.Start();
-        }
+        Park(message, key: null);
         return true;
+    }
+
+    /// <param name="key">That of an object which the request has turned out to need.</param>
+    public void Park(ReadOnlySpan<byte> message, string? key)
+    {
+        _waiting.Add(new(message.ToArray(), key, new(Fetched)));
+        fetcher.OnAnswer = Signal;
+        if (!_isWorking)
+            new Thread(Work) { Name = "parked", IsBackground = true }.Start();
+        _isWorking = true;
+        Signal();
     }
 
     Extent[] NeededBy(FuseRequest request)
@@ -36,9 +49,9 @@ sealed class ParkedRequests(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Ac
 
     bool AwaitsSpace(FuseRequest request)
     {
-        // A write may fetch an extent at each end.
+        // The largest write, with some room for its records.
         const int writeBlocksMax = 3 * Extent.BytesMax / VolumeState.BlockBytes;
-        if (request.Operation is not (FuseOperation.Write or FuseOperation.Allocate))
+        if (!copy.Shares || request.Operation is not (FuseOperation.Write or FuseOperation.Allocate))
             return false;
         _fullSince = copy.Files.FreeOnDisk >= writeBlocksMax ? null : _fullSince ?? Stopwatch.GetTimestamp();
         return _fullSince is { } since && Stopwatch.GetElapsedTime(since) < SpaceWaitMax;
@@ -47,43 +60,83 @@ sealed class ParkedRequests(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Ac
     /// <summary>As in <see cref="FuseSession.Serve"/>, an exception leaves the lock taken.</summary>
     void Work()
     {
-        gate.Enter();
-        while (_waiting.TryDequeue(out var message))
+        for (var hasMore = true; hasMore;)
         {
-            var fetched = new Dictionary<string, ObjectFetcher.Request>();
-            while (TryFetchMore(new(message), fetched) is var isFetching && (isFetching || AwaitsSpace(new(message))))
+            AwaitSignal();
+            for (var index = 0; ; gate.Exit())
             {
-                gate.Exit();
-                foreach (var request in fetched.Values)
-                    request.Wait();
-                Thread.Sleep(isFetching ? TimeSpan.Zero : SpacePoll);
                 gate.Enter();
+                if (index == _waiting.Count)
+                    break;
+                index += TryAnswer(index) ? 0 : 1;
             }
-            fetcher.Prepared = fetched;
-            answer(message);
-            fetcher.Prepared = null;
+            hasMore = _isWorking = _waiting.Count > 0;
+            gate.Exit();
         }
-        _workers--;
-        gate.Exit();
     }
 
-    bool TryFetchMore(FuseRequest request, Dictionary<string, ObjectFetcher.Request> fetched)
+    bool TryAnswer(int index)
     {
-        var needed = Array.FindAll(NeededBy(request), one => !fetched.ContainsKey(one.Source.Key));
-        foreach (var extent in needed)
-            fetched[extent.Source.Key] = fetcher.Begin(extent.Source.Key);
-        if (request.Operation == FuseOperation.Read && needed is [.., var last])
+        var parked = _waiting[index];
+        if (!HasObjects(parked) || AwaitsSpace(new(parked.Message)))
+            return false;
+        _waiting.RemoveAt(index);
+        Fetched = parked.Fetched;
+        answer(parked.Message);
+        Fetched = NoObjects;
+        return true;
+    }
+
+    /// <summary>Asks for those that are missing. An adoption may change meanwhile which ones are needed.</summary>
+    bool HasObjects(Parked parked)
+    {
+        var request = new FuseRequest(parked.Message);
+        var (needed, asked, hasAll) = (NeededBy(request), parked.Fetched.Count, true);
+        var named = parked.Key is null ? null : copy.Store.Extents.Objects.GetValueOrDefault(parked.Key);
+        foreach (var source in needed.Select(static one => one.Source).Append(named).OfType<ExtentObject>())
+        {
+            if (!parked.Fetched.TryGetValue(source.Key, out var fetch) && !copy.AwaitsRound(source))
+                fetch = parked.Fetched[source.Key] = fetcher.Begin(source.Key);
+            hasAll &= fetch?.IsDone == true;
+        }
+        if (request.Operation == FuseOperation.Read && parked.Fetched.Count > asked && needed is [.., var last])
             ReadAhead(last);
-        return needed is not [];
+        return hasAll;
     }
 
     /// <summary>Only a file that is read in order.</summary>
     void ReadAhead(Extent extent)
     {
-        var isInOrder = _lastRead.Inode == extent.Inode.Id
-            && extent.From - _lastRead.Offset is > 0 and < ReadAheadBytes;
+        var distance = _lastRead.Inode == extent.Inode.Id ? extent.From - _lastRead.Offset : 0;
         _lastRead = (extent.Inode.Id, extent.From);
-        foreach (var next in isInOrder ? ExtentTable.Absent(extent.Inode, extent.To, extent.To + ReadAheadBytes) : [])
-            fetcher.ReadAhead(next.Source.Key);
+        if (distance is <= 0 or >= ReadAheadBytes)
+            return;
+        foreach (var next in ExtentTable.Absent(extent.Inode, extent.To, extent.To + ReadAheadBytes))
+        {
+            if (next.Source is { IsRebuild: false, IsLost: false })
+                fetcher.ReadAhead(next.Source.Key);
+        }
     }
+
+    void Signal()
+    {
+        lock (_signal)
+        {
+            _isSignalled = true;
+            Monitor.Pulse(_signal);
+        }
+    }
+
+    /// <summary>Nothing signals free space or the end of a round.</summary>
+    void AwaitSignal()
+    {
+        lock (_signal)
+        {
+            if (!_isSignalled)
+                Monitor.Wait(_signal, Poll);
+            _isSignalled = false;
+        }
+    }
+
+    sealed record Parked(byte[] Message, string? Key, Dictionary<string, ObjectFetcher.Request> Fetched);
 }

@@ -2,9 +2,9 @@ using QuilActors.Crypto.Files;
 
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>The content files that restores of a copy have replaced, in numbered folders. They stay until the history
-/// has been read, and stand in for damaged objects, since inode numbers are the same in all copies. Not thread-safe.
-/// </summary>
+/// <summary>Keeps the content files that restores of a copy have replaced, in numbered folders, since they may be the
+/// last copy of a damaged object. They stay until the history has been read. Inode numbers are the same in all copies,
+/// so they can stand in for any extent whose sum they have. Not thread-safe.</summary>
 /// <param name="folder">That of the copy.</param>
 sealed class SetAsideContent(string folder)
 {
@@ -81,8 +81,8 @@ sealed class SetAsideContent(string folder)
     {
         if (!copy.Has(extent.Inode.Id))
             return default;
-        using var file = copy.Open(extent.Inode.Id);
-        ContentFiles.Read(file, extent.From, buffer.AsSpan(0, extent.Length));
+        // What cannot be read keeps the buffer's content, and so fails its sum unless it is right.
+        copy.Prefetch(new(extent.Inode.Id, extent.From, extent.Length), buffer);
         return VolumeHashes.OfBlocks(extent.Inode.Id, extent.From, buffer.AsSpan(0, extent.Length));
     }
 }

@@ -20,6 +20,8 @@ enum VolumeVerb
     Seed,
     DeleteFile,
     FileSize,
+    JudgeWrites,
+    NameDoubtful,
 
     // A descriptor comes with these: the FUSE device, or a socket for the content.
     Mount,
@@ -39,6 +41,9 @@ readonly record struct VolumeRequest(VolumeVerb Verb, long BytesMax, long? Spare
 {
     /// <inheritdoc cref="LocalCopy.Shares"/>
     public bool Shares { get; init; }
+
+    /// <inheritdoc cref="ContentEditor.LogsCuts"/>
+    public bool LogsCuts { get; init; }
 
     /// <summary>The size of the <see cref="ExtentRequest"/> with which the body begins.</summary>
     public int HeadBytes { get; init; }
@@ -78,6 +83,8 @@ sealed record SeedRequest(VolumeSeed[] Seeds, int HiddenMax, bool KeepsMount = f
 [JsonSerializable(typeof(IdMap))]
 [JsonSerializable(typeof(ExtentRequest))]
 [JsonSerializable(typeof(SelectedObject[]))]
+[JsonSerializable(typeof(NamedFiles))]
+[JsonSerializable(typeof(CheckpointHeader))]
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(long))]
 sealed partial class VolumeJson : JsonSerializerContext

@@ -25,7 +25,6 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
 
     readonly RecordChunk _chunk = new();
     FuseSession? _mount;
-    bool _isAttached;
 
     VolumeTree Tree => new(copy.Files);
 
@@ -90,6 +89,7 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
         lock (gate)
         {
             (copy.KeepsExtended, copy.Shares) = (request.KeepsExtended, request.Shares);
+            copy.LogsCuts = request.LogsCuts;
             copy.SetLimits(request.BytesMax, request.SpareBytes);
             try
             {
@@ -103,7 +103,7 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
                 return (Status() with { IsRefused = true }, VolumeJson.Encode(refused));
             }
         }
-        var records = copy.Taken.Dequeue();
+        var records = copy.Taken.DequeueCut();
         return (reply with { RecordBytes = records.Length, HasMore = copy.Taken.Bytes > 0 }, _chunk.Encode(records));
     }
 
@@ -129,6 +129,11 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
                 return VolumeJson.Encode(TryTransfer(verb, PathOf(body)));
             case VolumeVerb.FileSize:
                 return VolumeJson.Encode(FindFile(PathOf(body))?.Attributes.Size ?? 0);
+            case VolumeVerb.NameDoubtful:
+                return VolumeJson.Encode(copy.NameDoubtful());
+            case VolumeVerb.JudgeWrites:
+                copy.JudgeWrites(areInDoubt: body is [1]);
+                break;
             case VolumeVerb.Clear:
                 copy.Clear();
                 break;
@@ -139,8 +144,7 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
                 copy.CloseGaps(VolumeJson.Decode<DatabaseImage>(body));
                 break;
             case VolumeVerb.Attach or VolumeVerb.Detach:
-                _isAttached = verb == VolumeVerb.Attach;
-                _mount?.IsAttached = _isAttached;
+                copy.IsAttached = verb == VolumeVerb.Attach;
                 _mount?.ReleaseWriters();
                 break;
             case VolumeVerb.FirstChanges:
@@ -162,7 +166,6 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
     {
         var files = copy.Files;
         var mount = _mount = new(ReceiveDescriptor(), copy, fetcher, gate, () => Descriptors.Send(signals, [1], []));
-        mount.IsAttached = _isAttached;
         StartThread("fuse", () => mount.Serve(files, ids));
     }
 
@@ -186,7 +189,7 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
         if (verb == VolumeVerb.Import)
             new VolumeTar(Tree, path).Import(content, StartsAsGzip(socket.Socket));
         else if (verb == VolumeVerb.Export)
-            new VolumeTar(Tree, path) { IsRescue = !copy.IsTemporary }.Export(content);
+            new VolumeExport(Tree, path).Write(content);
         else if (verb == VolumeVerb.WriteFile)
             Tree.ReplaceFile(VolumeTree.Split(path), content);
         else if (FindFile(path) is { } file)

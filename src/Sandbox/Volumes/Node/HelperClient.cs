@@ -6,26 +6,6 @@ using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>Runs asynchronous steps one at a time, in the order of the calls. Thread-safe.</summary>
-sealed class StepQueue
-{
-    Task _last = Task.CompletedTask;
-
-    public async Task<T> RunAsync<T>(Func<Task<T>> step)
-    {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Interlocked.Exchange(ref _last, done.Task);
-        try
-        {
-            return await step();
-        }
-        finally
-        {
-            done.SetResult();
-        }
-    }
-}
-
 /// <summary>Starts a helper and calls it. Once it has ended, every call throws the cause as a
 /// <see cref="DatabaseException"/>. Thread-safe.</summary>
 [SupportedOSPlatform("linux")]
@@ -62,6 +42,9 @@ sealed class HelperClient : IDisposable
     /// <inheritdoc cref="FileOperations.KeepsExtended"/>
     public Func<bool> KeepsExtended { get; init; } = static () => true;
 
+    /// <inheritdoc cref="ContentEditor.LogsCuts"/>
+    public Func<bool> LogsCuts { get; init; } = static () => true;
+
     public long BytesMax { get; set; } = VolumeState.DefaultBytesMax;
 
     /// <summary>A helper that takes longer over a round is killed, since it holds back all of the app's output. A round
@@ -92,7 +75,8 @@ sealed class HelperClient : IDisposable
                 if (passed is not null)
                     process.Pass(passed);
                 var request = new VolumeRequest(verb, BytesMax, MeasureSpareIfDue(), KeepsExtended());
-                return process.Requests.CallAsync(request with { Shares = Extents.Source is not null }, body);
+                request = request with { Shares = Extents.Source is not null, LogsCuts = LogsCuts() };
+                return process.Requests.CallAsync(request, body);
             });
             (_last, _usage) = (new(answer.Reply), new(answer.Reply.Usage));
             return Accept(answer);
@@ -143,7 +127,8 @@ sealed class HelperClient : IDisposable
         if (!answer.Reply.IsRefused)
             return answer;
         var (code, message) = VolumeJson.Decode<VolumeRefusal>(answer.Body);
-        throw code != UnreadableExtentException.Code ? new Refusal(code, message)
+        throw code == Refusal.DiskFull ? DatabaseException.DiskFull()
+            : code != UnreadableExtentException.Code ? new Refusal(code, message)
             : _damage?.Copy() ?? DatabaseException.Damaged(message);
     }
 
@@ -158,7 +143,7 @@ sealed class HelperClient : IDisposable
 
     async Task<ReadOnlyMemory<byte>> FetchAsync(string key, Task helperEnded)
     {
-        var read = Extents.Source?.Invoke(key) ?? throw Closed();
+        var read = Extents.FetchAsync(key);
         if (await Task.WhenAny(read, helperEnded) != read)
             throw Closed();
         _damage = read.Exception?.InnerException as DatabaseException;

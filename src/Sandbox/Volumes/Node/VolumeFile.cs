@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Crypto.Files;
+using QuilActors.Protocols.Files;
 
 namespace QuilActors.Sandbox.Volumes;
 
@@ -109,7 +110,7 @@ sealed class VolumeFile : IVolumeFile
         await using var tar = new FileStream(path + ".part", FileMode.Create, FileAccess.Write);
         try
         {
-            await ExportAsync("", tar);
+            await ExportAsync("", new ObservedStream(tar, RequireRoom));
             tar.Flush(flushToDisk: true);
             File.Move(tar.Name, path, overwrite: true);
             NativeFiles.SyncName(path);
@@ -118,6 +119,13 @@ sealed class VolumeFile : IVolumeFile
         finally
         {
             File.Delete(tar.Name);
+        }
+
+        // An archive has the holes of sparse files as zeros, so the size of the volume does not bound it.
+        void RequireRoom(ReadOnlySpan<byte> part)
+        {
+            if (DiskPolicy.SpareBytes(DiskUse.NewData, FileTree.DiskOf(Folder)) < part.Length)
+                throw DatabaseException.DiskFull();
         }
     }
 
@@ -129,6 +137,11 @@ sealed class VolumeFile : IVolumeFile
     public Task WriteFileAsync(string path, Stream? content) => content is null
         ? _helper.CallAsync(VolumeVerb.DeleteFile, VolumeJson.Encode(path))
         : _helper.TransferAsync(VolumeVerb.WriteFile, path, content);
+
+    public Task JudgeWritesAsync(bool areInDoubt)
+        => _helper.CallAsync(VolumeVerb.JudgeWrites, new[] { Convert.ToByte(areInDoubt) });
+
+    public Task<NamedFiles> NameDoubtfulAsync() => AskAsync<NamedFiles>(VolumeVerb.NameDoubtful, []);
 
     /// <returns>The shipped files that the volume hides.</returns>
     public Task<string[]> SeedAsync(SeedRequest seeds) => AskAsync<string[]>(VolumeVerb.Seed, VolumeJson.Encode(seeds));

@@ -20,6 +20,9 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
     /// <inheritdoc cref="FileOperations.KeepsExtended"/>
     public Func<bool> KeepsExtended { get; init; } = static () => true;
 
+    /// <inheritdoc cref="ContentEditor.LogsCuts"/>
+    public Func<bool> LogsCuts { get; init; } = static () => true;
+
     /// <summary>Gets the folder of a copy before it is opened, to put back what a stopping node has encrypted.
     /// </summary>
     public Action<string>? BeforeOpen { get; init; }
@@ -90,7 +93,11 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
             foreach (var (unused, _) in _folders.Where(static one => one.Value.Free.IsCompleted).ToList())
                 _folders.Remove(unused);
             var free = PrepareAfterAsync(Close(name), folder);
-            HelperClient helper = new(folder, !isTemporary, free, spareBytes) { KeepsExtended = KeepsExtended };
+            HelperClient helper = new(folder, !isTemporary, free, spareBytes)
+            {
+                KeepsExtended = KeepsExtended,
+                LogsCuts = LogsCuts,
+            };
             var file = new VolumeFile(folder, helper, createMount);
             _folders[name] = (file, isTemporary ? DeleteAfterAsync(file.Ended, name) : file.Ended);
             return file;

@@ -1,30 +1,5 @@
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>A sparse file for each inode that has a block other than zeros. Changes are in whole blocks.</summary>
-interface IVolumeContent
-{
-    bool Has(long inode);
-
-    void Create(long inode);
-
-    /// <summary>Holes, and all beyond the end, read as zeros.</summary>
-    void Read(long inode, long offset, Span<byte> bytes);
-
-    /// <returns>The first offset from this one that may hold data; null if there is none.</returns>
-    long? NextData(long inode, long offset);
-
-    void Write(long inode, long offset, ReadOnlySpan<byte> blocks);
-
-    void PunchHole(long inode, long offset, int length);
-
-    void Delete(long inode);
-
-    /// <summary>Precedes a change that no replay would repeat: an extent is fetched or evicted.</summary>
-    void BeforeCacheChange()
-    {
-    }
-}
-
 /// <summary>One read-modify-write at a time: load a range, change <see cref="New"/>, and commit the blocks that differ.
 /// </summary>
 sealed class BlockEditor(IVolumeContent content)
@@ -49,7 +24,12 @@ sealed class BlockEditor(IVolumeContent content)
         Cleared,
     }
 
-    public long Offset => _start + _range.Start.Value;
+    /// <summary>Where the blocks of the range begin.</summary>
+    public long From => _start;
+
+    public long To => _start + _length;
+
+    public ReadOnlySpan<byte> NewBlocks => _new.AsSpan(0, _length);
 
     public ReadOnlySpan<byte> Old => _old.AsSpan(_range);
 
@@ -72,19 +52,16 @@ sealed class BlockEditor(IVolumeContent content)
         return runs;
     }
 
-    /// <summary>An absent extent in the range has zeros, which must not be changed.</summary>
-    public void Load(Inode inode, long offset, int length)
+    /// <returns>The blocks of the range, which the caller fills before <see cref="CopyOld"/>.</returns>
+    public Span<byte> Begin(Inode inode, long offset, int length)
     {
         var skipped = (int)(offset % Block);
         (_inode, _start, _range) = (inode, offset - skipped, skipped..(skipped + length));
         _length = (int)BlocksOf(skipped + length) * Block;
-        var blocks = _old.AsSpan(0, _length);
-        if (inode.LocalBlocks == 0)
-            blocks.Clear();
-        else
-            content.Read(inode.Id, _start, blocks);
-        blocks.CopyTo(_new);
+        return _old.AsSpan(0, _length);
     }
+
+    public void CopyOld() => _old.AsSpan(0, _length).CopyTo(_new);
 
     /// <summary>By how many stored blocks the file would grow.</summary>
     public int CountGrowth()
@@ -95,17 +72,17 @@ sealed class BlockEditor(IVolumeContent content)
         return growth;
     }
 
+    /// <summary>Also writes the unchanged blocks that came from absent extents.</summary>
     /// <returns>The new sum of the file.</returns>
     public ContentSum Commit(ContentScan? scan)
     {
-        var (sum, runStart, run) = (_inode.Content, 0, Change.None);
-        if (Old.SequenceEqual(New))
-            return sum;
-        if (_inode.LocalBlocks == 0)
-            content.Create(_inode.Id);
+        var (sum, runStart, run, hasFile) = (_inode.Content, 0, Change.None, _inode.LocalBlocks > 0);
         for (var at = 0; at < _length; at += Block)
         {
-            var change = ChangeAt(at);
+            var old = _inode.Sums[_start + at];
+            var hash = old != 0 && _old.AsSpan(at, Block).SequenceEqual(_new.AsSpan(at, Block)) ? old
+                : VolumeHashes.OfBlock(_inode.Id, _start + at, _new.AsSpan(at, Block));
+            var change = hash == old ? Change.None : hash != 0 ? Change.Written : Change.Cleared;
             if (change != run)
             {
                 Store(run, runStart, at);
@@ -113,22 +90,19 @@ sealed class BlockEditor(IVolumeContent content)
             }
             if (change == Change.None)
                 continue;
-            var difference = SumAt(_new, at) - SumAt(_old, at);
+            if (!hasFile)
+                content.Create(_inode.Id);
+            var difference = ContentSum.OfBlock(hash) - ContentSum.OfBlock(old);
             scan?.OnChanged(_start + at, difference);
-            sum += difference;
+            (sum, _inode.Sums[_start + at], hasFile) = (sum + difference, hash, true);
         }
         Store(run, runStart, _length);
-        if (sum.Blocks == _inode.AbsentBlocks)
+        if (hasFile && sum.Blocks == _inode.AbsentBlocks)
             content.Delete(_inode.Id);
         return sum;
     }
 
     static bool HasData(ReadOnlySpan<byte> blocks, int at) => blocks.Slice(at, Block).ContainsAnyExcept((byte)0);
-
-    Change ChangeAt(int at) => _old.AsSpan(at, Block).SequenceEqual(_new.AsSpan(at, Block)) ? Change.None
-        : HasData(_new, at) ? Change.Written : Change.Cleared;
-
-    ContentSum SumAt(byte[] blocks, int at) => VolumeHashes.OfBlocks(_inode.Id, _start + at, blocks.AsSpan(at, Block));
 
     void Store(Change change, int from, int to)
     {

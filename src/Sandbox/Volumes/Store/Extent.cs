@@ -27,6 +27,21 @@ sealed class ExtentObject(string key, long sequence)
     /// <summary>Orders the objects by their last use.</summary>
     public long Used { get; set; }
 
+    /// <summary>Orders the objects by their last fetch; zero before the first.</summary>
+    public long LastLoad { get; set; }
+
+    /// <summary>Whether it was needed again after other objects.</summary>
+    public bool IsRefetched { get; set; }
+
+    /// <summary>Whether it has a <see cref="RebuildKey"/>, and so is not stored.</summary>
+    public bool IsRebuild { get; } = RebuildKey.Is(key);
+
+    /// <summary>For such an object: the round at whose start the log has all of its content.</summary>
+    public long ReadyAtRound { get; init; }
+
+    /// <summary>For such an object: its content, for the rest of the operation that has repaired its extents.</summary>
+    public ObjectWrites? Rebuilt { get; set; }
+
     public HashSet<Extent> Extents { get; } = [];
 
     /// <summary>A clock may have been ahead.</summary>
@@ -39,7 +54,7 @@ sealed class ExtentObject(string key, long sequence)
 /// <summary>Whole blocks of a file, which result from applying an object's writes to zeros.</summary>
 sealed class Extent(Inode inode, long from, int length, ContentSum sum, ExtentObject source)
 {
-    /// <summary>No extent crosses a multiple of this, which bounds what one write makes dirty.</summary>
+    /// <summary>No extent crosses a multiple of this, which bounds what is read to verify one.</summary>
     public const int BytesMax = BlockEditor.RangeBytesMax;
 
     public Inode Inode => inode;
@@ -60,18 +75,25 @@ sealed class Extent(Inode inode, long from, int length, ContentSum sum, ExtentOb
     /// <summary>Whether its object has given the right content since it was last evicted.</summary>
     public bool IsVerified { get; set; }
 
-    public static long LimitAfter(long offset) => (offset & -BytesMax) + BytesMax;
+    /// <summary>Whether its inode has the hashes of its blocks. A present extent gets them when it is first read.
+    /// </summary>
+    public bool HasSums { get; set; }
 
-    public bool Matches(ReadOnlySpan<byte> blocks) => VolumeHashes.OfBlocks(inode.Id, from, blocks) == sum;
+    public bool LacksSums => IsPresent && !HasSums;
+
+    public static long LimitAfter(long offset) => (offset & -BytesMax) + BytesMax;
 }
 
 /// <summary>An absent extent could not be read. The operation has changed nothing.</summary>
 /// <param name="isDamage">Otherwise the network did not answer.</param>
 sealed class UnreadableExtentException(string key, bool isDamage)
-    : Exception($"the object {AppNames.Bucket}/{key} {(isDamage ? "is missing or damaged" : "cannot be read now")}")
+    : Exception(RebuildKey.Is(key) ? WrongBytes
+        : $"the object {AppNames.Bucket}/{key} {(isDamage ? "is missing or damaged" : "cannot be read now")}")
 {
     /// <summary>The code of the helper's refusal, if it is damage.</summary>
     public const string Code = "UnreadableExtent";
+
+    public const string WrongBytes = "this node's disk has returned wrong bytes; try again, and check the disk";
 
     public string Key => key;
 
@@ -79,4 +101,7 @@ sealed class UnreadableExtentException(string key, bool isDamage)
 
     /// <summary>Damage that no absent member can undo.</summary>
     public bool IsFinal { get; init; } = isDamage;
+
+    /// <summary>It was not asked for, since the caller must not wait. The operation is repeated with it.</summary>
+    public bool IsPending { get; init; }
 }

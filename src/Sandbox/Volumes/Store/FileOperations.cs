@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Files;
+
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>Linux's error numbers.</summary>
@@ -53,6 +55,9 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
     long FreeInVolume => Math.Max(0, (Quota.Bytes / Block) - store.Used.Blocks);
 
     public long FreeOnDisk => Math.Max(0, (Quota.DiskBytes - store.DiskBytes) / Block);
+
+    /// <summary>A cache leaves room for the app's writes.</summary>
+    public bool HasRoomToCache => FreeOnDisk * Block > DiskPolicy.CacheFloorBytes / 2;
 
     public FileError Create(Inode directory, string name, InodeAttributes attributes)
     {
@@ -173,8 +178,8 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
         var (old, end, blocksMax) = (file.Attributes, offset + data.Length, file.ChargedBlocks + FreeInVolume);
         var reserved = old.Reserved + AppendedBlocks(old, offset, end);
         var spare = Math.Min(blocksMax - file.Content.Blocks, FreeOnDisk);
-        var fetched = ExtentTable.Absent(file, offset, end).Sum(static one => one.Sum.Blocks);
-        if (reserved > blocksMax || fetched > FreeOnDisk || !store.TryWrite(file, offset, data, spare))
+        var fetched = ExtentTable.Absent(file, offset, end) is [] ? 0 : BlockEditor.BlocksOf(end) - (offset / Block);
+        if (reserved > blocksMax || fetched > FreeOnDisk || !store.Editor.TryWrite(file, offset, data, spare))
             return FileError.NoSpace;
         var size = Math.Max(old.Size, end);
         Modify(file, old with { Size = size, Reserved = reserved });
@@ -187,7 +192,7 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
             return FileError.TooLarge;
         var old = file.Attributes;
         if (size < old.Size)
-            store.Zero(file, size, BlockEditor.SizeMax);
+            store.Editor.Zero(file, size, BlockEditor.SizeMax);
         Modify(file, old with { Size = size, Reserved = Math.Min(old.Reserved, BlockEditor.BlocksOf(size)) });
         return FileError.None;
     }
@@ -212,7 +217,7 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
         length = Math.Min(length, old.Size - offset);
         if (length <= 0)
             return;
-        store.Zero(file, offset, offset + length);
+        store.Editor.Zero(file, offset, offset + length);
         Modify(file, isHole ? old with { Reserved = Math.Max(0, old.Reserved - (length / Block)) } : old);
     }
 

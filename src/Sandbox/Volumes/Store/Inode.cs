@@ -64,6 +64,8 @@ sealed class Inode(long id)
 {
     public const long RootId = 1;
 
+    BlockSums? _sums;
+
     public long Id => id;
 
     public InodeAttributes Attributes { get; set; } = new(0, default);
@@ -81,8 +83,8 @@ sealed class Inode(long id)
     /// <summary>It has a content file unless this is zero.</summary>
     public long LocalBlocks => Content.Blocks - AbsentBlocks;
 
-    /// <summary>The reads that run outside the lock, which an eviction would give zeros.</summary>
-    public int DiskReads { get; set; }
+    /// <summary>Of its dirty blocks, and of those of the extents that have <see cref="Extent.HasSums"/>.</summary>
+    public BlockSums Sums => _sums ??= new();
 
     /// <summary>Null until it has had an entry.</summary>
     public DirectoryEntries? Entries { get; set; }
@@ -96,10 +98,9 @@ sealed class Inode(long id)
     /// <summary>Deleted, but still open. It is no longer part of the replicated state.</summary>
     public bool IsOrphan { get; set; }
 
-    /// <summary>The stored content may be newer than <see cref="Content"/>.</summary>
-    public bool NeedsRehash { get; set; }
-
     public bool IsDirectory => Attributes.Kind == InodeKind.Directory;
 
     public long ChargedBlocks => Math.Max(Content.Blocks, Attributes.Reserved);
+
+    public void ForgetSums() => _sums = null;
 }

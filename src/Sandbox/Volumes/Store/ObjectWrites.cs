@@ -73,10 +73,10 @@ sealed class ObjectWrites
     }
 
     /// <returns>False if the result does not have the extent's sum.</returns>
-    public bool TryRead(Extent extent, Span<byte> blocks)
+    public bool TryRead(Extent extent, Span<byte> blocks, Span<ulong> hashes = default)
     {
         Read(extent.Inode.Id, extent.From, blocks);
-        return extent.IsVerified = extent.Matches(blocks);
+        return extent.IsVerified = VolumeHashes.OfBlocks(extent.Inode.Id, extent.From, blocks, hashes) == extent.Sum;
     }
 
     /// <param name="Runs">Where they begin in the records.</param>

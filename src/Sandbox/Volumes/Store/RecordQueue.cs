@@ -10,13 +10,15 @@ sealed class RecordQueue(Func<Stream> openSpill)
 
     readonly RecordWriter _last = new();
     readonly Queue<ArraySegment<byte>> _first = [];
-    readonly Queue<int> _spilled = [];
+    readonly Queue<(int Length, ulong Hash)> _spilled = [];
+    readonly Queue<int> _parts = [];
+    ReadOnlyMemory<byte> _rest;
     Stream? _spill;
     int _firstBytes;
 
     public long SpilledBytes { get; private set; }
 
-    public long Bytes => _firstBytes + SpilledBytes + _last.Written.Length;
+    public long Bytes => _firstBytes + SpilledBytes + _last.Written.Length + _rest.Length;
 
     Stack<byte[]> Unused => SpareBuffers.Of<Stack<byte[]>>(this);
 
@@ -36,7 +38,7 @@ sealed class RecordQueue(Func<Stream> openSpill)
         else
         {
             (_spill ??= openSpill()).Write(records);
-            _spilled.Enqueue(records.Length);
+            _spilled.Enqueue((records.Length, VolumeHashes.OfPart(0, records)));
             SpilledBytes += records.Length;
         }
         _last.Reset();
@@ -44,7 +46,29 @@ sealed class RecordQueue(Func<Stream> openSpill)
     }
 
     /// <summary>The records of the oldest chunk, which are valid until the next call.</summary>
-    public ReadOnlySpan<byte> Dequeue()
+    public ReadOnlySpan<byte> Dequeue() => DequeueWhole().Span;
+
+    /// <summary>Like <see cref="Dequeue"/> for a batch, whose small files get chunks of their own.</summary>
+    public ReadOnlySpan<byte> DequeueCut()
+    {
+        if (_rest.IsEmpty)
+            ChunkCutter.Cut((_rest = DequeueWhole()).Span).ForEach(_parts.Enqueue);
+        var part = _rest[.._parts.Dequeue()];
+        _rest = _rest.Length > part.Length ? _rest[part.Length..] : default;
+        return part.Span;
+    }
+
+    public void Clear()
+    {
+        _spill?.Dispose();
+        (_spill, SpilledBytes, _firstBytes, _rest) = (null, 0, 0, default);
+        _first.Clear();
+        _spilled.Clear();
+        _parts.Clear();
+        _last.Reset();
+    }
+
+    ReadOnlyMemory<byte> DequeueWhole()
     {
         if (_first.TryDequeue(out var kept))
         {
@@ -52,27 +76,20 @@ sealed class RecordQueue(Func<Stream> openSpill)
             _firstBytes -= kept.Count;
             return kept;
         }
-        if (_spilled.TryDequeue(out var length))
+        if (_spilled.TryDequeue(out var spilled))
         {
             _spill!.Seek(-SpilledBytes, SeekOrigin.End);
-            var buffer = TakeBuffer();
-            _spill.ReadExactly(buffer, 0, length);
-            Unused.Push(buffer);
-            SpilledBytes -= length;
-            return buffer.AsSpan(0, length);
+            var buffer = new ArraySegment<byte>(TakeBuffer(), 0, spilled.Length);
+            _spill.ReadExactly(buffer);
+            Unused.Push(buffer.Array!);
+            SpilledBytes -= spilled.Length;
+            // No output has followed these records, so the helper can end without them.
+            return VolumeHashes.OfPart(0, buffer) == spilled.Hash ? buffer
+                : throw new IOException(UnreadableExtentException.WrongBytes);
         }
-        var records = _last.Written;
+        var records = _last.WrittenMemory;
         Clear();
         return records;
-    }
-
-    public void Clear()
-    {
-        _spill?.Dispose();
-        (_spill, SpilledBytes, _firstBytes) = (null, 0, 0);
-        _first.Clear();
-        _spilled.Clear();
-        _last.Reset();
     }
 
     byte[] TakeBuffer() => Unused.TryPop(out var buffer) ? buffer : SpareBuffers.NewChunk();

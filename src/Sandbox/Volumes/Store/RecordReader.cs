@@ -55,6 +55,26 @@ ref struct RecordReader(ReadOnlySpan<byte> records)
     public ExtentRecord Extent(int sources) => new(Blocks(BlockEditor.SizeMax), (int)Blocks(BlockEditor.RangeBytesMax),
         Sum(), (int)UpTo(sources - 1), UpTo(1) == 1);
 
+    public CutRecord Cut()
+    {
+        var cut = new CutRecord(Blocks(BlockEditor.SizeMax), (int)Blocks(BlockEditor.RangeBytesMax), Sum(),
+            (int)Blocks(BlockEditor.RangeBytesMax), Sum());
+        return Fits(cut.LeftSum, cut.LeftLength) && Fits(cut.Sum - cut.LeftSum, cut.Length - cut.LeftLength) ? cut
+            : throw Malformed();
+
+        static bool Fits(ContentSum sum, int length)
+            => length > 0 && sum.Blocks >= 0 && sum.Blocks <= length / VolumeState.BlockBytes;
+    }
+
+    /// <summary>Passes the fields of a write.</summary>
+    /// <returns>Where it ends in its file.</returns>
+    public long SkipWrite()
+    {
+        var (offset, length) = (UpTo(BlockEditor.SizeMax), (int)UpTo(BlockEditor.RangeBytesMax));
+        Runs(length, [], 0);
+        return offset + length;
+    }
+
     /// <summary>Copies the changed runs of a write over the old content, as far as they lie within it.</summary>
     /// <param name="start">Where the write begins in the content; it may be negative.</param>
     public void Runs(int length, scoped Span<byte> content, int start)
@@ -78,6 +98,7 @@ ref struct RecordReader(ReadOnlySpan<byte> records)
         RecordKind.Attributes => Attributes().Size,
         RecordKind.Extended => Take((int)UpTo(ExtendedAttributes.BytesMax)).Length,
         RecordKind.Drop => 0,
+        RecordKind.Cut => Cut().From,
         _ => throw Malformed(),
     };
 

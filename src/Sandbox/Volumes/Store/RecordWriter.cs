@@ -23,10 +23,16 @@ enum RecordKind : byte
 
     /// <summary>Only in a manifest or a checkpoint, after its <see cref="Source"/>.</summary>
     Extent = 9,
+
+    /// <summary>It assigns nothing, but states the sum of the first part of an extent. 0.6.0 cannot read it.</summary>
+    Cut = 10,
 }
 
 /// <param name="Source">The number of its object.</param>
 readonly record struct ExtentRecord(long From, int Length, ContentSum Sum, int Source, bool IsPresent);
+
+/// <summary>The content of a range with this sum begins with a part of that length and sum.</summary>
+readonly record struct CutRecord(long From, int Length, ContentSum Sum, int LeftLength, ContentSum LeftSum);
 
 /// <summary>Encodes records: a kind, an inode number and fields, with numbers in LEB128.</summary>
 sealed class RecordWriter
@@ -38,6 +44,8 @@ sealed class RecordWriter
     ArrayBufferWriter<byte>? _buffer;
 
     public ReadOnlySpan<byte> Written => _buffer is null ? [] : _buffer.WrittenSpan;
+
+    public ReadOnlyMemory<byte> WrittenMemory => _buffer?.WrittenMemory ?? default;
 
     public bool IsFull => Written.Length >= RecordChunk.FullBytes;
 
@@ -111,6 +119,10 @@ sealed class RecordWriter
     public void Extent(Extent extent, int source, bool isPresent) => Begin(RecordKind.Extent, extent.Inode.Id,
         extent.From / VolumeState.BlockBytes, extent.Length / VolumeState.BlockBytes, extent.Sum.Blocks,
         unchecked((long)extent.Sum.Hash), source, isPresent ? 1 : 0);
+
+    public void Cut(long inode, in CutRecord cut) => Begin(RecordKind.Cut, inode, cut.From / VolumeState.BlockBytes,
+        cut.Length / VolumeState.BlockBytes, cut.Sum.Blocks, unchecked((long)cut.Sum.Hash),
+        cut.LeftLength / VolumeState.BlockBytes, cut.LeftSum.Blocks, unchecked((long)cut.LeftSum.Hash));
 
     void Begin(RecordKind kind, params ReadOnlySpan<long> fields)
     {

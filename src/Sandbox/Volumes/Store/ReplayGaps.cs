@@ -14,23 +14,30 @@ sealed class ReplayGaps(VolumeStore store)
 
     public static bool IsGap(ExtentObject source) => source.Key.EndsWith(Suffix, StringComparison.Ordinal);
 
-    /// <summary>Makes each extent either present or a gap.</summary>
-    public void Prepare(Extent[] absent)
+    public bool IsOpen(Extent extent) => _open.Count > 0 && IsGap(extent.Source) && _open.Contains(extent);
+
+    /// <summary>Fetches an absent extent that a replay changes, or makes it a gap.</summary>
+    /// <returns>Empty for a gap.</returns>
+    /// <exception cref="Refusal">The disk has damaged dirty content. Only the log before this record has
+    /// it.</exception>
+    public ReadOnlySpan<byte> Load(Extent absent)
     {
-        foreach (var extent in absent)
+        if (absent.Source.IsRebuild)
+            throw new Refusal(IVolumeExtents.WrongBytes, UnreadableExtentException.WrongBytes);
+        try
         {
-            try
-            {
-                store.Extents.MakePresent(_open.Contains(extent) ? [] : [extent]);
-            }
-            catch (UnreadableExtentException unreadable) when (unreadable.IsFinal)
-            {
-                var key = extent.Source.Key + (IsGap(extent.Source) ? "" : Suffix);
-                var nowhere = store.Extents.Intern(new(key, extent.Source.Sequence) { IsLost = true });
-                _open.Add(store.ReplaceAbsent(extent, extent.Sum, nowhere));
-            }
+            return IsOpen(absent) ? [] : store.Extents.Load(absent);
+        }
+        catch (UnreadableExtentException unreadable) when (unreadable.IsFinal)
+        {
+            _open.Add(GiveUp(absent, absent.Source.Key + (IsGap(absent.Source) ? "" : Suffix), absent.Source.Sequence));
+            return [];
         }
     }
+
+    /// <summary>Makes a damaged block that the history cannot rebuild lost, so that another copy may supply it.
+    /// </summary>
+    public void GiveUp(Extent unrepaired) => GiveUp(unrepaired, $"lost/{unrepaired.Inode.Id}{Suffix}", sequence: 0);
 
     /// <summary>Gives the gaps sums that add up to the log's checksum. Those are the true ones if there is only one
     /// gap, or if an earlier copy has them all. Otherwise no content matches them.</summary>
@@ -49,6 +56,9 @@ sealed class ReplayGaps(VolumeStore store)
     }
 
     static bool IsInUse(Extent extent) => extent.Source.Extents.Contains(extent);
+
+    Extent GiveUp(Extent absent, string key, long sequence)
+        => store.ReplaceAbsent(absent, absent.Sum, store.Extents.Intern(new(key, sequence) { IsLost = true }));
 
     bool TryAssign(DatabaseImage image, Func<Extent, ContentSum> sumOf)
     {

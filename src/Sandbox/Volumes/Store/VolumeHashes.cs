@@ -6,6 +6,9 @@ namespace QuilActors.Sandbox.Volumes;
 /// <summary>The number of blocks that are not all zeros, and the XOR of their hashes.</summary>
 readonly record struct ContentSum(long Blocks, ulong Hash)
 {
+    /// <param name="hash">Zero for a block of zeros.</param>
+    public static ContentSum OfBlock(ulong hash) => new(hash == 0 ? 0 : 1, hash);
+
     public static ContentSum operator +(ContentSum a, ContentSum b) => new(a.Blocks + b.Blocks, a.Hash ^ b.Hash);
 
     public static ContentSum operator -(ContentSum a, ContentSum b) => new(a.Blocks - b.Blocks, a.Hash ^ b.Hash);
@@ -17,17 +20,26 @@ static class VolumeHashes
     const int Block = VolumeState.BlockBytes;
 
     /// <param name="offset">Of the first of the whole blocks.</param>
-    public static ContentSum OfBlocks(long inode, long offset, ReadOnlySpan<byte> blocks)
+    /// <param name="hashes">Receives that of each block, unless it is empty.</param>
+    public static ContentSum OfBlocks(long inode, long offset, ReadOnlySpan<byte> blocks, Span<ulong> hashes = default)
     {
         var sum = default(ContentSum);
         for (var at = 0; at < blocks.Length; at += Block)
         {
-            var block = blocks.Slice(at, Block);
-            if (block.ContainsAnyExcept((byte)0))
-                sum += new ContentSum(1, Hash(inode, offset + at, block));
+            var hash = OfBlock(inode, offset + at, blocks.Slice(at, Block));
+            if (!hashes.IsEmpty)
+                hashes[at / Block] = hash;
+            sum += ContentSum.OfBlock(hash);
         }
         return sum;
     }
+
+    /// <returns>Zero for a block of zeros.</returns>
+    public static ulong OfBlock(long inode, long offset, ReadOnlySpan<byte> block)
+        => block.ContainsAnyExcept((byte)0) ? Hash(inode, offset, block) : 0;
+
+    /// <summary>For the parts of a local file, each of which gets the result for the previous one.</summary>
+    public static ulong OfPart(ulong previous, ReadOnlySpan<byte> part) => Hash(0, unchecked((long)previous), part);
 
     public static ulong OfEntry(long directory, string name, long inode)
         => inode == 0 ? 0 : Hash(-directory, inode, name);

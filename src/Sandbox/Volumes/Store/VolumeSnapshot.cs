@@ -14,7 +14,7 @@ static class VolumeSnapshot
     /// <exception cref="IOException">The local content does not match its checksum.</exception>
     public static IEnumerable<UpcomingRead?> Steps(VolumeStore store, RecordWriter output, bool isCheckpoint = false)
     {
-        var buffer = new byte[ContentScan.StepBytes];
+        var buffer = new byte[isCheckpoint ? 0 : Extent.BytesMax];
         var numbers = new Dictionary<ExtentObject, int>();
         foreach (var source in isCheckpoint ? store.Extents.Objects.Values : [])
         {
@@ -63,15 +63,19 @@ static class VolumeSnapshot
 
     static IEnumerable<UpcomingRead> CopyContent(VolumeStore store, Inode inode, RecordWriter output, byte[] buffer)
     {
-        var scan = store.Scan = new(store.Content, inode, inode.Attributes.Size);
+        var scan = store.Scan = new(store.Blocks, inode, inode.Attributes.Size);
         while (scan.NextBytes > 0)
         {
             yield return new(inode.Id, scan.Position, scan.NextBytes);
             if (inode.IsOrphan || inode.Content.Blocks == 0)
                 yield break;
-            var blocks = scan.Read(buffer);
-            output.Bytes(inode.Id, scan.Position - blocks.Length, Zeros, blocks);
+            var blocks = scan.Read(buffer, long.MaxValue);
+            // A damaged snapshot must not replace the history that could repair it.
+            if (inode.AbsentBlocks > 0)
+                throw new IOException(UnreadableExtentException.WrongBytes);
+            if (!blocks.IsEmpty)
+                output.Bytes(inode.Id, scan.Position - blocks.Length, Zeros, blocks);
         }
-        scan.RequireIntact();
+        scan.RequireComplete();
     }
 }

@@ -18,7 +18,6 @@ sealed class VolumeStore
     readonly Dictionary<long, Inode> _inodes = [];
     readonly HashSet<Inode> _touched = [];
     readonly RecordWriter _hashed = new();
-    readonly BlockEditor _editor;
 
     /// <summary>The objects of the manifest or checkpoint that it was loaded from.</summary>
     readonly List<ExtentObject> _sources = [];
@@ -27,7 +26,8 @@ sealed class VolumeStore
 
     public VolumeStore(IVolumeContent content)
     {
-        (Content, Extents, _editor, Root) = (content, new(content), new(content), GetOrAdd(Inode.RootId));
+        (Content, Extents, Root) = (content, new(content), GetOrAdd(Inode.RootId));
+        (Blocks, Editor, Gaps) = (new(this), new(this), new(this));
         Root.Attributes = EmptyRoot;
     }
 
@@ -35,7 +35,16 @@ sealed class VolumeStore
 
     public ExtentTable Extents { get; }
 
-    public ReplayGaps Gaps => field ??= new(this);
+    public CheckedBlocks Blocks { get; }
+
+    public ContentEditor Editor { get; }
+
+    public ReplayGaps Gaps { get; }
+
+    /// <summary>Set only for a rescue.</summary>
+    public DoubtfulFiles? Doubtful { get; set; }
+
+    public bool IsReplaying { get; private set; }
 
     public Inode Root { get; }
 
@@ -59,8 +68,6 @@ sealed class VolumeStore
     public long LocalBytes => (StoredBlocks - Extents.AbsentBlocks) * VolumeState.BlockBytes;
 
     long StoredBlocks { get; set; }
-
-    byte[] RehashBuffer => field ??= new byte[ContentScan.StepBytes];
 
     public static int ExtraFilesOf(string target) => target.Length / TargetBytesPerFile;
 
@@ -113,53 +120,21 @@ sealed class VolumeStore
     /// </summary>
     public bool IsScanWithin(Inode inode, long from, long to) => ScanOf(inode)?.Divides(from, to) == true;
 
-    /// <summary>This and all changes of content fetch the absent extents that they need.</summary>
-    /// <exception cref="UnreadableExtentException">One cannot be fetched.</exception>
-    public void Read(Inode inode, long offset, Span<byte> bytes)
-    {
-        ReadLocal(inode, offset, bytes);
-        foreach (var extent in ExtentTable.Absent(inode, offset, offset + bytes.Length))
-        {
-            var (from, to) = (Math.Max(offset, extent.From), Math.Min(offset + bytes.Length, extent.To));
-            Extents.Load(extent).Slice((int)(from - extent.From), (int)(to - from))
-                .CopyTo(bytes[(int)(from - offset)..]);
-        }
-    }
+    public RecordWriter? LogOf(Inode inode) => inode.IsOrphan ? null : Log?.Next();
 
-    /// <summary>Has zeros in the place of absent extents.</summary>
-    public void ReadLocal(Inode inode, long offset, Span<byte> bytes)
-    {
-        if (inode.LocalBlocks == 0)
-            bytes.Clear();
-        else
-            Content.Read(inode.Id, offset, bytes);
-    }
+    public ContentScan? ScanOf(Inode inode) => Scan?.Inode == inode ? Scan : null;
 
-    /// <returns>False, without any change, if that needs more new blocks than are spare.</returns>
-    public bool TryWrite(Inode inode, long offset, ReadOnlySpan<byte> data, long spareBlocks)
+    public void SetContent(Inode inode, ContentSum sum)
     {
-        Extents.MakePresent(ExtentTable.Absent(inode, offset, offset + data.Length));
-        _editor.Load(inode, offset, data.Length);
-        if (_editor.Old.SequenceEqual(data))
-            return true;
-        data.CopyTo(_editor.New);
-        if (_editor.CountGrowth() > spareBlocks)
-            return false;
-        LogOf(inode)?.Bytes(inode.Id, offset, _editor.Old, data);
-        Commit(inode);
-        return true;
-    }
-
-    public void Zero(Inode inode, long from, long to)
-    {
-        Extents.MakePresent(ExtentTable.AbsentAtEdges(inode, from, to));
-        LogOf(inode)?.Zero(inode.Id, from, to);
-        Clear(inode, from, to);
+        Count(inode, -1);
+        inode.Content = sum;
+        Count(inode, 1);
     }
 
     /// <returns>The new extent of that range.</returns>
     public Extent ReplaceAbsent(Extent extent, ContentSum sum, ExtentObject source)
     {
+        Invariant.Require(!extent.IsPresent, "a gap replaces no local content");
         var next = new Extent(extent.Inode, extent.From, extent.Length, sum, source);
         Extents.Remove(extent);
         Extents.Add(next);
@@ -185,26 +160,26 @@ sealed class VolumeStore
         inode.Lookups -= lookups;
         if (inode.Lookups > 0 || !inode.IsOrphan)
             return;
-        Empty(inode);
+        Editor.Empty(inode);
         Count(inode, -1);
         _inodes.Remove(inode.Id);
     }
 
     /// <summary>Applies records without logging them.</summary>
     /// <exception cref="InvalidDataException">They are malformed.</exception>
-    public void Replay(ReadOnlySpan<byte> records, bool isCheckpoint = false)
+    public void Replay(ReadOnlySpan<byte> records, bool isCheckpoint = false, Action? afterRecord = null)
     {
         var log = Log;
-        Log = null;
+        (Log, IsReplaying) = (null, true);
         try
         {
-            for (var reader = new RecordReader(records); reader.HasMore;)
+            for (var reader = new RecordReader(records); reader.HasMore; afterRecord?.Invoke())
                 ReplayNext(ref reader, isCheckpoint);
         }
         finally
         {
             Settle();
-            Log = log;
+            (Log, IsReplaying) = (log, false);
         }
     }
 
@@ -217,17 +192,18 @@ sealed class VolumeStore
             return;
         }
         var inode = ReadInode(ref reader) ?? throw RecordReader.Malformed();
-        if (inode.NeedsRehash && kind is RecordKind.Bytes or RecordKind.Zero)
-            Rehash(inode);
+        if (kind is RecordKind.Bytes or RecordKind.Zero)
+            Doubtful?.OnWritten(inode);
         switch (kind)
         {
             case RecordKind.Bytes:
-                ReplayWrite(inode, ref reader);
+                Editor.ReplayWrite(inode, ref reader);
                 break;
             case RecordKind.Zero:
-                var (start, end) = (reader.UpTo(BlockEditor.SizeMax), reader.UpTo(BlockEditor.SizeMax));
-                Gaps.Prepare(ExtentTable.AbsentAtEdges(inode, start, end));
-                Clear(inode, start, end);
+                Editor.Zero(inode, reader.UpTo(BlockEditor.SizeMax), reader.UpTo(BlockEditor.SizeMax));
+                break;
+            case RecordKind.Cut:
+                Editor.ReplayCut(inode, reader.Cut());
                 break;
             case RecordKind.Entry:
                 var child = ReadInode(ref reader);
@@ -263,84 +239,6 @@ sealed class VolumeStore
     {
         LastId = Math.Max(LastId, id);
         return Find(id) ?? (_inodes[id] = new(id));
-    }
-
-    /// <summary>An interrupted replay may have changed present extents, and replaced absent ones.</summary>
-    void Rehash(Inode inode)
-    {
-        var absent = default(ContentSum);
-        foreach (var extent in Enumerable.Reverse(ExtentTable.Overlapping(inode, 0, long.MaxValue)))
-        {
-            if (extent.IsPresent)
-                Extents.Remove(extent);
-            else if (Content.Has(inode.Id))
-                Content.PunchHole(inode.Id, extent.From, extent.Length);
-            absent += extent.IsPresent ? default : extent.Sum;
-        }
-        var scan = new ContentScan(Content, inode, BlockEditor.SizeMax);
-        for (var hasMore = Content.Has(inode.Id); hasMore;)
-            hasMore = !scan.Read(RehashBuffer).IsEmpty;
-        inode.NeedsRehash = false;
-        if (scan.Sum.Blocks == 0)
-            Content.Delete(inode.Id);
-        SetContent(inode, scan.Sum + absent);
-    }
-
-    RecordWriter? LogOf(Inode inode) => inode.IsOrphan ? null : Log?.Next();
-
-    ContentScan? ScanOf(Inode inode) => Scan?.Inode == inode ? Scan : null;
-
-    void ReplayWrite(Inode inode, ref RecordReader reader)
-    {
-        var (offset, length) = (reader.UpTo(BlockEditor.SizeMax), (int)reader.UpTo(BlockEditor.RangeBytesMax));
-        Gaps.Prepare(ExtentTable.Absent(inode, offset, offset + length));
-        _editor.Load(inode, offset, length);
-        reader.Runs(length, _editor.New, 0);
-        foreach (var gap in ExtentTable.Absent(inode, offset, offset + length))
-            _editor.New[(int)Math.Max(0, gap.From - offset)..(int)Math.Min(length, gap.To - offset)].Clear();
-        Commit(inode);
-    }
-
-    void Clear(Inode inode, long from, long to)
-    {
-        if (from == 0 && to == BlockEditor.SizeMax)
-            Empty(inode);
-        foreach (var extent in ExtentTable.Absent(inode, from, to).Except(ExtentTable.AbsentAtEdges(inode, from, to)))
-        {
-            ScanOf(inode)?.OnChanged(extent.From, default(ContentSum) - extent.Sum);
-            SetContent(inode, inode.Content - extent.Sum);
-        }
-        Extents.Remove(inode, from, to);
-        while (inode.LocalBlocks > 0 && Content.NextData(inode.Id, from) is { } data && data < to)
-        {
-            from = Math.Min(to, data + ContentScan.StepBytes);
-            _editor.Load(inode, data, (int)(from - data));
-            _editor.New.Clear();
-            Commit(inode);
-        }
-    }
-
-    void Commit(Inode inode)
-    {
-        if (inode.Extents is not null && !_editor.Old.SequenceEqual(_editor.New))
-            Extents.Remove(inode, _editor.Offset, _editor.Offset + _editor.New.Length, withAbsent: false);
-        SetContent(inode, _editor.Commit(ScanOf(inode)));
-    }
-
-    void Empty(Inode inode)
-    {
-        if (inode.LocalBlocks > 0)
-            Content.Delete(inode.Id);
-        Extents.Remove(inode, 0, long.MaxValue);
-        ScanOf(inode)?.OnEmptied();
-        SetContent(inode, default);
-    }
-
-    void SetContent(Inode inode, ContentSum sum)
-    {
-        Count(inode, -1);
-        inode.Content = sum;
-        Count(inode, 1);
     }
 
     /// <summary>Adds an inode to the totals, or subtracts it.</summary>

@@ -5,7 +5,11 @@ namespace QuilActors.Sandbox.Volumes;
 
 /// <param name="Attributes">The target of a hard link is the path of an earlier member.</param>
 /// <param name="Capabilities">The value of that attribute. Only images keep it.</param>
-sealed record TarMember(string Path, InodeAttributes Attributes, bool IsHardLink = false, string Capabilities = "");
+sealed record TarMember(string Path, InodeAttributes Attributes, bool IsHardLink = false, string Capabilities = "")
+{
+    /// <summary>Other programs ignore it.</summary>
+    public string? Comment { get; init; }
+}
 
 /// <summary>Reads ustar, GNU and pax headers, and writes pax headers. System.Formats.Tar would alter the names that are
 /// not UTF-8. Malformed input causes an <see cref="InvalidDataException"/>.</summary>
@@ -21,7 +25,7 @@ static class TarHeaders
     static readonly Range Name = ..100, Mode = 100..108, User = 108..116, Group = 116..124, Size = 124..136,
         Time = 136..148, Checksum = 148..156, Link = 157..257, Magic = 257..265, Prefix = 345..500;
 
-    static readonly string[] Keywords = ["path", "linkpath", "size", "mtime", "uid", "gid", Capabilities];
+    static readonly string[] Keywords = ["path", "linkpath", "size", "mtime", "uid", "gid", "comment", Capabilities];
 
     static readonly (char Type, InodeKind Kind)[] Kinds =
     [
@@ -73,6 +77,8 @@ static class TarHeaders
         ExtendNumber("size", size, Size);
         ExtendNumber("uid", attributes.Owner.User, User);
         ExtendNumber("gid", attributes.Owner.Group, Group);
+        if (member.Comment is { } comment)
+            Extend("comment", comment);
         foreach (var (name, value) in ExtendedAttributes.Unpack(attributes.Extended))
             Extend(AttributeKeyword + name.Replace("%", "%25").Replace("=", "%3D"), value);
         tar.Write(HeaderOf(Pax, new("PaxHeader", attributes with { Target = "" }), pax.Length));
@@ -146,7 +152,8 @@ static class TarHeaders
             Modified = long.CreateSaturating(seconds * InodeAttributes.NanosecondsPerSecond),
             Target = target,
             Extended = AttributesIn(extended),
-        }, type == HardLink, extended.GetValueOrDefault(Capabilities, ""));
+        }, type == HardLink, extended.GetValueOrDefault(Capabilities, ""))
+        { Comment = extended.GetValueOrDefault("comment") };
 
         string TextAt(Range field) => ByteNames.Terminated(header.AsSpan(field));
 

@@ -2,39 +2,10 @@ using System.IO.Compression;
 
 namespace QuilActors.Sandbox.Volumes;
 
-/// <summary>Imports and exports a folder of a volume, with owners, modes, times, links and pipes.</summary>
+/// <summary>Imports a tar file into a folder of a volume, with owners, modes, times, links and pipes.</summary>
 sealed class VolumeTar(VolumeTree tree, string folder)
 {
     readonly string[] _folder = VolumeTree.Split(folder);
-
-    /// <summary>Whether an export has an empty NAME.lost for a file with a damaged extent, instead of failing.
-    /// </summary>
-    public bool IsRescue { get; init; }
-
-    /// <summary>Leaves out sockets, which tar cannot hold, and placeholders, which an import creates again.</summary>
-    public void Export(Stream tar)
-    {
-        if (tree.Find(_folder) is not { IsDirectory: true } top)
-            throw VolumeTree.Invalid(folder, "is not a folder of the volume");
-        if (!top.Attributes.IsPlaceholder)
-            TarHeaders.Write(tar, new("./", top.Attributes));
-        var (names, firstPaths) = (new List<string>(), new Dictionary<Inode, string>());
-        foreach (var (_, name, inode, depth) in tree.Walk(top))
-        {
-            names.RemoveRange(depth, names.Count - depth);
-            names.Add(name);
-            var (path, attributes) = (string.Join('/', names), inode.Attributes);
-            if (attributes.IsPlaceholder || attributes.Kind == InodeKind.Socket)
-                continue;
-            if (IsRescue && IsLost(inode))
-                TarHeaders.Write(tar, new($"{path}.lost", attributes with { Size = 0 }));
-            else if (!inode.IsDirectory && attributes.Links > 1 && !firstPaths.TryAdd(inode, path))
-                TarHeaders.Write(tar, new(path, attributes with { Target = firstPaths[inode] }, IsHardLink: true));
-            else
-                Write(tar, inode.IsDirectory ? path + '/' : path, inode);
-        }
-        tar.Write(new byte[2 * TarHeaders.BlockBytes]);
-    }
 
     /// <summary>Replaces the folder's content, and reads the archive to its end.</summary>
     public void Import(Stream archive, bool isCompressed)
@@ -54,29 +25,6 @@ sealed class VolumeTar(VolumeTree tree, string folder)
             throw new Refusal(Refusal.Invalid,
                 $"the file is no usable tar archive: {cause}; create one with `tar -czf FILE -C FOLDER .`");
         }
-    }
-
-    bool IsLost(Inode inode)
-    {
-        try
-        {
-            foreach (var extent in ExtentTable.Absent(inode, 0, long.MaxValue))
-                tree.Store.Extents.Load(extent);
-            return false;
-        }
-        catch (UnreadableExtentException unreadable) when (unreadable.IsDamage)
-        {
-            return true;
-        }
-    }
-
-    void Write(Stream tar, string path, Inode inode)
-    {
-        TarHeaders.Write(tar, new(path, inode.Attributes));
-        if (inode.Attributes.Kind != InodeKind.File)
-            return;
-        tree.CopyTo(inode, tar);
-        tar.Write(TarHeaders.PaddingOf(inode.Attributes.Size));
     }
 
     void AddAll(Stream tar)

@@ -4,6 +4,8 @@ namespace QuilActors.Sandbox.Volumes;
 /// <see cref="ByteNames"/>. Failures are a <see cref="Refusal"/>.</summary>
 sealed class VolumeTree(FileOperations files)
 {
+    const int PathCharactersMax = 400;
+
     readonly byte[] _buffer = new byte[64 << 10];
 
     public FileOperations Files => files;
@@ -39,6 +41,26 @@ sealed class VolumeTree(FileOperations files)
             foreach (var (name, child) in List(next.Inode).OrderByDescending(one => one.Name, StringComparer.Ordinal))
                 pending.Push((next.Inode, name, child, next.Depth + 1));
         }
+    }
+
+    /// <summary>Like <see cref="Walk"/>, with each path below the directory.</summary>
+    public IEnumerable<(string Path, Inode Parent, Inode Inode)> WalkPaths(Inode top)
+    {
+        var names = new List<string>();
+        foreach (var (parent, name, inode, depth) in Walk(top))
+        {
+            names.RemoveRange(depth, names.Count - depth);
+            names.Add(name);
+            yield return (string.Join('/', names), parent, inode);
+        }
+    }
+
+    /// <summary>One path for each of these files that still has a name, as text for the user.</summary>
+    public IEnumerable<string> PathsOf(HashSet<Inode> wanted)
+    {
+        var left = wanted.ToHashSet();
+        return WalkPaths(Store.Root).TakeWhile(_ => left.Count > 0).Where(one => left.Remove(one.Inode))
+            .Select(static one => ByteNames.ToText('/' + one.Path[..Math.Min(one.Path.Length, PathCharactersMax)]));
     }
 
     /// <summary>Like <c>mkdir -p</c>. New directories in a placeholder are placeholders.</summary>
@@ -107,7 +129,7 @@ sealed class VolumeTree(FileOperations files)
         for (var offset = 0L; offset < file.Attributes.Size; offset += _buffer.Length)
         {
             var part = _buffer.AsMemory(0, (int)Math.Min(_buffer.Length, file.Attributes.Size - offset));
-            Store.Read(file, offset, part.Span);
+            Store.Editor.TryRead(file, offset, part.Span, waits: true);
             yield return part;
         }
     }

@@ -64,6 +64,7 @@ public sealed class SharedHistoryTests : IDisposable
         {
             using var copy = new VolumeCopy(file);
             copy.Prepare(Store, plan);
+            Array.ForEach(names, name => Read(file, name));
             new SetAsideContent(file.Folder).Protect();
             Destroy(key);
 
@@ -180,7 +181,7 @@ public sealed class SharedHistoryTests : IDisposable
         {
             using var copy = new VolumeCopy(file);
             copy.Prepare(Store, plan);
-            Read(file, "photo");
+            Array.ForEach([.. names, "photo"], name => Read(file, name));
             new SetAsideContent(file.Folder).Protect();
             Destroy(key);
 
@@ -324,7 +325,7 @@ public sealed class SharedHistoryTests : IDisposable
         using var tar = new MemoryStream();
         Destroy(_key);
 
-        _site.Await(() => file.UseAsync(tree => new VolumeTar(tree, "") { IsRescue = true }.Export(tar)));
+        _site.Await(() => file.UseAsync(tree => new VolumeExport(tree, "").Write(tar)));
 
         Assert.Contains("photo.lost", ByteNames.Encoding.GetString(tar.ToArray()));
     });
@@ -367,15 +368,14 @@ public sealed class SharedHistoryTests : IDisposable
         return content.ToArray();
     }
 
-    void WithHead(Action<StoreVolumeFile> use)
-        => _site.WithTool(App, Plan.Database.Head.Sequence, (file, _) => use(file));
+    /// <summary>The copy caches what it reads, as a node's does.</summary>
+    void WithHead(Action<StoreVolumeFile> use) => _site.WithTool(App, Plan.Database.Head.Sequence, (file, _) =>
+    {
+        _site.Await(() => file.UseAsync(static tree => tree.Store.Extents.ShouldCache = static _ => true));
+        use(file);
+    });
 
     void Put(string name, byte[] bytes) => _site.InApp(App, tree => tree.ReplaceFile([name], new MemoryStream(bytes)));
 
     void Destroy(string key) => _site.Await(() => Store.DeleteAsync([key]));
-
-    sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "volumes need Linux";
-    }
 }

@@ -22,13 +22,24 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
     public StoreVolumeFile(string folder, bool isLogged, ActorSystem system)
     {
         (Folder, _system) = (Directory.CreateDirectory(folder).FullName, system);
-        _copy = new(folder, isLogged) { Fetch = Fetch, Now = () => system.Scheduler.MonotonicClock.Ticks };
+        _copy = new(folder, isLogged)
+        {
+            Fetch = Fetch,
+            Now = () => system.Scheduler.MonotonicClock.Ticks,
+            DiskOf = _ => Disk(),
+        };
         _server = new(_copy, new());
         Extents = new ExtentClient(CallAsync, () => _copy.Usage, () => system.Scheduler.Now);
     }
 
     /// <summary>Runs before each call to the extents.</summary>
     public Func<ExtentRequest, Task>? OnRequest { get; init; }
+
+    /// <inheritdoc cref="LocalCopy.LogsCuts"/>
+    public bool LogsCuts { get => _copy.LogsCuts; init => _copy.LogsCuts = value; }
+
+    /// <summary>What a replay measures.</summary>
+    public Func<(long Free, long Total)> Disk { get; set; } = static () => (1L << 40, 1L << 40);
 
     public bool IsClosed { get; private set; }
 
@@ -62,9 +73,11 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
     {
         while (TryRun(operation) is { } key)
         {
+            while (Copy.Store.Extents.Objects.GetValueOrDefault(key) is { } source && Copy.AwaitsRound(source))
+                await _system.Delay(CallTime);
             try
             {
-                _fetched[key] = ObjectWrites.Decode(_codec, (await Extents.Source!(key)).Span, isKept: true);
+                _fetched[key] = ObjectWrites.Decode(_codec, (await Extents.FetchAsync(key)).Span, isKept: true);
             }
             catch (DatabaseException)
             {
@@ -99,7 +112,7 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
         Copy.TakeChanges();
         var chunks = new Queue<byte[]>();
         while (Copy.Taken.Bytes > 0)
-            chunks.Enqueue(_codec.Encode(Copy.Taken.Dequeue()).ToArray());
+            chunks.Enqueue(_codec.Encode(Copy.Taken.DequeueCut()).ToArray());
         return Task.FromResult<IPageReader?>(chunks.Count == 0 ? null : new Reader(Image, chunks));
     }
 
@@ -115,11 +128,13 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
         }
     }
 
-    public Task AttachAsync() => Task.CompletedTask;
+    public Task AttachAsync() => Task.FromResult(_copy.IsAttached = true);
 
-    public void Detach()
-    {
-    }
+    public void Detach() => _copy.IsAttached = false;
+
+    public Task JudgeWritesAsync(bool areInDoubt) => UseAsync(_ => Copy.JudgeWrites(areInDoubt));
+
+    public Task<NamedFiles> NameDoubtfulAsync() => Task.FromResult(Copy.NameDoubtful());
 
     public Task<string> SaveArchiveAsync() => Task.FromResult("saved.tar");
 
@@ -157,6 +172,10 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
             _fetched.Clear();
             throw DatabaseException.Damaged(absent.Message);
         }
+        catch (Refusal full) when (full.Code == Refusal.DiskFull)
+        {
+            throw DatabaseException.DiskFull();
+        }
     }
 
     ObjectWrites Fetch(string key)
@@ -192,6 +211,9 @@ sealed class StoreVolumeFiles(
     string root, ActorSystem system, Dictionary<string, StoreVolumeFile> open, Func<ExtentRequest, Task> onRequest)
     : IVolumeFiles
 {
+    /// <inheritdoc cref="LocalCopy.LogsCuts"/>
+    public bool LogsCuts { get; init; }
+
     public Task<string?> FindProblemAsync(CancellationToken cancel) => Task.FromResult<string?>(null);
 
     public bool HasCopy(long serial) => open.ContainsKey($"{root}/{serial}");
@@ -204,7 +226,7 @@ sealed class StoreVolumeFiles(
     {
         var folder = $"{root}/{serial}";
         open.GetValueOrDefault(folder)?.Dispose();
-        return open[folder] = new(folder, isLogged: true, system) { OnRequest = onRequest };
+        return open[folder] = new(folder, isLogged: true, system) { OnRequest = onRequest, LogsCuts = LogsCuts };
     }
 
     public IVolumeFile OpenTemporary() => throw new NotSupportedException();

@@ -27,7 +27,9 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
 
     long Head => site.Locate(_app).Database.Head.Sequence;
 
-    SimInstance Primary => site.InApp(_app, _ => { });
+    public string App => _app;
+
+    public SimInstance Primary => site.InApp(_app, _ => { });
 
     public void Run()
     {
@@ -44,7 +46,9 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         _history[_app].Remove(0);
         // Each three seeds have every episode.
         new Random(seed / 3).Shuffle(episodes);
-        foreach (var episode in episodes.Where((_, index) => index % 3 == seed % 3))
+        var ofDisks = new DiskEpisodes(this, site, _random).All;
+        new Random(seed / 3).Shuffle(ofDisks);
+        foreach (var episode in episodes.Concat(ofDisks).Where((_, index) => index % 3 == seed % 3))
         {
             _app = Pick([.. _history.Keys]);
             site.Note($"{episode.Method.Name} of {_app}");
@@ -92,7 +96,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         _history[_app][head.Sequence] = result;
     }
 
-    void Write(string name, int offset, int length)
+    public void Write(string name, int offset, int length)
     {
         var content = Resized(name, old => Math.Max(old, offset + length));
         _random.NextBytes(content.AsSpan(offset, length));
@@ -100,9 +104,15 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
             tree => tree.Require(tree.Files.Write(Open(tree, name), offset, content.AsSpan(offset, length)), name));
     }
 
-    void Delete(string name) => Apply(Now.Remove(name), tree => tree.DeleteIfPresent([name]));
+    public void Truncate(string name, int size)
+        => Apply(Now.SetItem(name, Resized(name, _ => size)), tree => tree.Files.Truncate(Open(tree, name), size));
 
-    void Change(int count)
+    /// <returns>The process that has read all files.</returns>
+    public SimInstance CheckApp() => site.InApp(_app, tree => Compare(Now, tree));
+
+    public void Delete(string name) => Apply(Now.Remove(name), tree => tree.DeleteIfPresent([name]));
+
+    public void Change(int count)
     {
         for (; count > 0; count--)
         {
@@ -112,7 +122,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
             if (choice == 0)
                 Delete(name);
             else if (choice == 1)
-                Apply(Now.SetItem(name, Resized(name, _ => offset)), to => to.Files.Truncate(Open(to, name), offset));
+                Truncate(name, offset);
             else
                 Write(name, offset, _random.Next(1, 9_000) + (choice % 2 * ObjectBytes));
         }
@@ -137,7 +147,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
     }
 
     /// <summary>The app writes while its primary stores a snapshot.</summary>
-    void Week()
+    public void Week()
     {
         var before = site.Locate(_app).Snapshot;
         Write("log", 0, 100);
@@ -339,11 +349,12 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
         Change(2);
         site.Net.Run(2);
         Destroy(key);
-        site.WithTool(_app, Head, (file, _) =>
+        site.WithTool(_app, Head, (file, extents) =>
         {
             Assert.Throws<DatabaseException>(() => site.Await(() => file.UseAsync(to => Read(to, Open(to, Victim)))));
             site.Await(() => file.UseAsync(tree => tree.DeleteIfPresent([Victim])));
             site.Await(() => file.UseAsync(tree => Compare(Now.Remove(Victim), tree)));
+            site.Await(() => extents.ReportDamageAsync(site.Store));
         });
         AwaitRepair(key);
     }
@@ -375,7 +386,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
     /// <returns>The key of an object that has only this file, and that no restore replays.</returns>
     string AddVictim()
     {
-        site.Until("a standby", () => AppCalls.ReadApp(site.Call(AppCalls.Get(_app))).Plan?.Standby?.IsReady == true);
+        site.AwaitStandby(_app);
         Delete(Victim);
         Write(Victim, 0, ObjectBytes);
         site.Net.Run(2);

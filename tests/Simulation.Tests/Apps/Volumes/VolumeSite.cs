@@ -20,11 +20,13 @@ sealed class VolumeSite : IDisposable
     Func<SimInstance, Task> _request = _ => Task.CompletedTask;
     int _tools;
 
-    public VolumeSite(ulong seed)
+    /// <param name="logsCuts">Otherwise the primaries write the log of 0.6.0.</param>
+    public VolumeSite(ulong seed, bool logsCuts = false)
     {
         var apps = new SimApps();
         apps.Volumes.Replacement = (node, system) => new StoreVolumeFiles(
-            $"{_root}/{node.Name}", system, _open, request => OnRequest?.Invoke(request) ?? Task.CompletedTask);
+            $"{_root}/{node.Name}", system, _open, request => OnRequest?.Invoke(request) ?? Task.CompletedTask)
+        { LogsCuts = logsCuts };
         apps.Processes.Programs["serve"] = process => process.ServeAsync(async _ =>
         {
             await _request(process);
@@ -84,13 +86,16 @@ sealed class VolumeSite : IDisposable
     public IReadOnlyList<AppObjectInfo> Objects(string prefix) => Net.Await(() => Store.ListAsync(prefix, ""));
 
     /// <summary>Restores a position without any working copy.</summary>
-    public void WithTool(string app, long sequence, Action<StoreVolumeFile, TemporaryExtents> use, bool hasLease = true)
+    public void WithTool(
+        string app, long sequence, Action<StoreVolumeFile, TemporaryExtents> use, bool hasLease = true,
+        bool isRescue = false)
     {
         var read = new HistoryRead(app, $"tool{++_tools}", From: 0);
         using var file = new StoreVolumeFile($"{_root}/{read.Reader}", isLogged: false, Via.System!);
         if (hasLease)
             Await(() => Store.RunAsync(DatabaseToolCalls.SetRead(read)));
-        var (extents, plan) = (new TemporaryExtents(file) { RepackBytes = 1 << 20 }, Locate(app, sequence));
+        var extents = new TemporaryExtents(file) { RepackBytes = 1 << 20, IsRescue = isRescue };
+        var plan = Locate(app, sequence);
         Await(() => extents.RestoreAsync(Store, plan, sequence));
         use(file, extents);
         if (hasLease)
@@ -119,20 +124,38 @@ sealed class VolumeSite : IDisposable
     }
 
     /// <summary>Makes these nodes' disks so full for a moment that they cache nothing.</summary>
-    public void Evict(IEnumerable<SimNode> nodes)
+    public void Evict(IEnumerable<SimNode> nodes) => WhileTight(nodes, static () => { });
+
+    public void WhileTight(Action work) => WhileTight(World.Nodes, work);
+
+    public void WhileTight(IEnumerable<SimNode> nodes, Action work)
     {
         foreach (var node in nodes)
             Net.Apps.Volumes.SpareBytes[node] = 32 << 20;
         Net.Run(3);
+        work();
         Net.Apps.Volumes.SpareBytes.Clear();
     }
 
-    /// <summary>Ends the open copies beside the primary's, without a checkpoint.</summary>
-    public List<StoreVolumeFile> KillStandby(string app)
+    public void AwaitStandby(string app)
+        => Until("a standby", () => AppCalls.ReadApp(Call(AppCalls.Get(app))).Plan?.Standby?.IsReady == true);
+
+    /// <summary>The open copies beside the primary's.</summary>
+    public List<StoreVolumeFile> StandbysOf(string app)
     {
         var primary = FileOf(InApp(app, _ => { }));
-        var others = _open.Values.Except([primary])
-            .Where(one => !one.IsClosed && Path.GetFileName(one.Folder) == Path.GetFileName(primary.Folder)).ToList();
+        return [.. _open.Values.Except([primary])
+            .Where(one => !one.IsClosed && Path.GetFileName(one.Folder) == Path.GetFileName(primary.Folder))];
+    }
+
+    /// <summary>Those of a node's copies.</summary>
+    public IEnumerable<string> FoldersOf(SimNode node)
+        => _open.Keys.Where(one => Path.GetDirectoryName(one) == $"{_root}/{node.Name}").Order(StringComparer.Ordinal);
+
+    /// <summary>Ends those copies without a checkpoint.</summary>
+    public List<StoreVolumeFile> KillStandby(string app)
+    {
+        var others = StandbysOf(app);
         others.ForEach(static one => one.Dispose());
         others.ForEach(static one => new CheckpointFile(one.Folder).Delete());
         return others;
@@ -141,9 +164,9 @@ sealed class VolumeSite : IDisposable
     /// <summary>Does to the copies of a stopped node what encryption at rest does.</summary>
     public void DropCaches(SimNode node)
     {
-        foreach (var (folder, file) in _open.Where(one => Path.GetDirectoryName(one.Key) == $"{_root}/{node.Name}"))
+        foreach (var folder in FoldersOf(node))
         {
-            file.Dispose();
+            _open[folder].Dispose();
             if (!LastCopies.IsMarked(folder))
                 new LocalCopy(folder, isLogged: false).DropCache(Via.System!.Scheduler.Now.ToUnixTimeSeconds());
         }

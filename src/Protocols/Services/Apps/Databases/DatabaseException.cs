@@ -60,6 +60,9 @@ sealed class DatabaseException(
     /// <summary>Whether the node's disk is to blame.</summary>
     public bool HasWrongBytes { get; private init; }
 
+    /// <summary>Whether it is a <see cref="WrongChecksum"/>.</summary>
+    public bool IsOnlyChecksum { get; private init; }
+
     public static DatabaseException From(Exception cause) => cause switch
     {
         DatabaseException named => named,
@@ -83,6 +86,13 @@ sealed class DatabaseException(
 
     public static DatabaseException Damaged(string cause) => new(DatabaseFault.Damaged, terms
         => $"the {terms.Noun}'s history is damaged: {cause}; go back with `{terms.Command} restore`, or import a copy");
+
+    /// <summary>All records of a volume's log were read, but they lead to other content than its checksum says.
+    /// </summary>
+    public static DatabaseException WrongChecksum(long sequence) => new(DatabaseFault.Damaged, terms
+        => $"the {terms.Noun}'s history is damaged: the files at position {sequence} do not match their checksum; "
+        + "`quil app volume rescue` keeps all writes, and names the files in doubt")
+    { IsOnlyChecksum = true };
 
     public static DatabaseException Missing(string key) => Damaged($"the object {AppNames.Bucket}/{key} is missing");
 
@@ -118,13 +128,14 @@ sealed class DatabaseException(
     /// <summary>An exception collects a stack trace, so concurrent callers must not share one.</summary>
     public DatabaseException Copy() => About(kind);
 
-    public DatabaseException FollowedBy(string text)
-        => new(fault, terms => describe(terms) + text, kind)
-        { MayBeTemporary = MayBeTemporary, HasWrongBytes = HasWrongBytes };
+    public DatabaseException FollowedBy(string text) => Like(terms => describe(terms) + text, kind);
 
     /// <summary>The same failure for the user of that kind of data. Both kinds have the same log.</summary>
-    public DatabaseException About(ImageKind other)
-        => new(fault, describe, other) { MayBeTemporary = MayBeTemporary, HasWrongBytes = HasWrongBytes };
+    public DatabaseException About(ImageKind other) => Like(describe, other);
+
+    DatabaseException Like(Func<DataTerms, string> text, ImageKind about)
+        => new(fault, text, about)
+        { MayBeTemporary = MayBeTemporary, HasWrongBytes = HasWrongBytes, IsOnlyChecksum = IsOnlyChecksum };
 
     static DatabaseException NoSpace(string cause) => new(DatabaseFault.NoSpace, terms
         => $"there is no space for the {terms.Noun}: {cause}; all acknowledged writes are kept, and "

@@ -28,6 +28,9 @@ interface IPageWriter : IDisposable
     /// <summary>Ascribes to that content the whole difference from the log's image. Reading it then fails.</summary>
     Task CloseGapsAsync(DatabaseImage image) => Task.CompletedTask;
 
+    /// <summary>Whether a restore may go on, given the image that the log has for what was written.</summary>
+    Task<bool> AcceptsAsync(DatabaseImage logged) => Task.FromResult(Image == logged);
+
     /// <summary>Gives the file the size of the image, and writes the pages.</summary>
     /// <param name="chunk">A <see cref="PageChunk"/>, or empty.</param>
     Task WriteAsync(DatabaseImage image, ReadOnlyMemory<byte> chunk);

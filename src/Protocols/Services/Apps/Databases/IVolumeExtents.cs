@@ -4,11 +4,21 @@ namespace QuilActors.Protocols.Services.Apps;
 /// may therefore be absent from the disk. All other content is dirty. The app may run during every call.</summary>
 interface IVolumeExtents
 {
+    /// <summary>The code with which a replay is refused if the disk has damaged the content that it builds on.
+    /// </summary>
+    const string WrongBytes = "WrongBytes";
+
     /// <summary>As of the last call to the copy.</summary>
     ExtentUsage Usage { get; }
 
     /// <summary>Reads an object for an absent extent. It is null until snapshots may share objects.</summary>
     Func<string, Task<ReadOnlyMemory<byte>>>? Source { get; set; }
+
+    /// <summary>Replays the log of the copy, for dirty blocks that the disk has damaged.</summary>
+    Func<IPageWriter, Task>? History { get; set; }
+
+    /// <summary>Reads an object from <see cref="Source"/>, or rebuilds it from <see cref="History"/>.</summary>
+    Task<ReadOnlyMemory<byte>> FetchAsync(string key);
 
     /// <summary>Makes extents of the dirty content that this object has too.</summary>
     /// <param name="sequence">That of its batch or snapshot.</param>
@@ -55,7 +65,7 @@ enum ObjectChoice
     /// <summary>Neither named by the manifest that was adopted last, nor in the log after the given sequence.</summary>
     Unlisted,
 
-    /// <summary>Less than half in use, up to the given bytes of content.</summary>
+    /// <summary>Less than half in use, or too large for their small files; up to the given bytes of content.</summary>
     Sparse,
 
     /// <summary>The least recently used, until their present extents have the given bytes.</summary>
@@ -66,6 +76,9 @@ enum ObjectChoice
 
     /// <summary>Cached, and last read almost too long ago to be dropped at a stop; up to the given bytes.</summary>
     Unverified,
+
+    /// <summary>Not stored, but standing for damaged dirty blocks whose last change is in the log.</summary>
+    Unrepaired,
 }
 
 enum ExtentAction
@@ -88,6 +101,12 @@ readonly record struct ExtentUsage(long DirtyBytes, long CachedBytes, long Manif
     /// <summary>How many restores have left content that awaits <see cref="IVolumeExtents.DropSetAsideAsync"/>.
     /// </summary>
     public int SetAsideCopies { get; init; }
+
+    /// <summary>At how many places the disk has returned wrong bytes since the copy was opened.</summary>
+    public int DiskFaults { get; init; }
+
+    /// <summary>How many damaged dirty blocks wait to be rebuilt from the log.</summary>
+    public int Unrepaired { get; init; }
 
     /// <summary>Whether a primary's last check has found objects still lost.</summary>
     public bool HasLoss { get; init; }

@@ -46,7 +46,8 @@ interface IVolumeFile : IDatabaseFile
     /// <exception cref="Os.Services.Refusal">The archive is invalid or too large.</exception>
     Task ImportAsync(string folder, Stream tar);
 
-    /// <summary>Writes a folder as a tar file. Only for a temporary copy.</summary>
+    /// <summary>Writes a folder as a tar file, with an empty NAME.lost for each lost file. Only for a temporary copy.
+    /// </summary>
     Task ExportAsync(string folder, Stream tar);
 
     /// <summary>Writes all files to a tar file in the copy's folder. No sandbox may be running.</summary>
@@ -62,6 +63,12 @@ interface IVolumeFile : IDatabaseFile
     /// <summary>Creates or replaces a file and its parents, within one batch. No sandbox may be running.</summary>
     /// <param name="content">Null deletes the file, if there is one.</param>
     Task WriteFileAsync(string path, Stream? content);
+
+    /// <summary>For a rescue: judges the files that were replayed since the last call. The first call only begins.
+    /// </summary>
+    Task JudgeWritesAsync(bool areInDoubt) => throw new NotSupportedException();
+
+    Task<NamedFiles> NameDoubtfulAsync() => throw new NotSupportedException();
 
     /// <summary>Mounts the volume for a program of the node, such as a SQL session.</summary>
     Task<VolumeAccess> AccessAsync();

@@ -16,6 +16,9 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
     /// <summary>After lost files have become readable, or have been deleted.</summary>
     static readonly TimeSpan LostRecheck = TimeSpan.FromHours(1);
 
+    /// <summary>Some dirty content outlasts a snapshot, so it alone makes one due no more often than this.</summary>
+    static readonly TimeSpan DirtyAge = TimeSpan.FromMinutes(5);
+
     long _rowBytes = plan.RowBytes;
     SnapshotRow _snapshot = plan.Snapshot;
     TimeSpan? _segmentDue = plan.RowBytes > 0 ? opened : null;
@@ -74,8 +77,8 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
             ? DatabaseLimits.SnapshotAge : LostRecheck;
         var age = agreedTime - Math.Max(_snapshot.StoredAt, _snapshot.Position.Time);
         return !IsStoringSnapshot && now >= _snapshotAllowed && database.Head.Sequence > _snapshot.Position.Sequence
-            && ((Extents is { } extents ? IsLogLong(database, extents) : IsLogLong(database)) || IsDamaged(database)
-                || age > ageMax.TotalMilliseconds || _snapshotProblem is not null);
+            && ((Extents is { } extents ? IsLogLong(database, extents, age) : IsLogLong(database))
+                || IsDamaged(database) || age > ageMax.TotalMilliseconds || _snapshotProblem is not null);
     }
 
     /// <summary>Whether a snapshot needs a new position although nothing has changed: the log is damaged, the last
@@ -131,11 +134,12 @@ sealed class LogUpkeep(RestorePlan plan, TimeSpan opened)
     }
 
     /// <summary>Deleted content counts like log, since only a snapshot lets it expire. Dirty content cannot be evicted,
-    /// so it is stored while that still fits.</summary>
-    bool IsLogLong(DatabaseRow database, ExtentUsage extents)
+    /// so it is stored while that still fits, even if it comes from a short log.</summary>
+    bool IsLogLong(DatabaseRow database, ExtentUsage extents, long? age)
     {
         var deleted = Math.Max(0, _snapshot.Position.Image.Bytes - database.Head.Image.Bytes);
         var cost = database.ReplayCost - _snapshot.ReplayCost + Math.Max(UnsharedBytes, deleted);
+        cost = age > DirtyAge.TotalMilliseconds ? Math.Max(cost, extents.DirtyBytes) : cost;
         var manifests = Math.Clamp(SpareBytes / 2, 2 * extents.ManifestBytes, ManifestFactor * extents.ManifestBytes);
         return cost > CostMin + manifests + (extents.DirtyBytes / 4 * (SpareBytes < 3 * extents.DirtyBytes ? 1 : 5));
     }

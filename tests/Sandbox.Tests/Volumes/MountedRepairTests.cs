@@ -1,0 +1,64 @@
+using QuilActors.Sandbox.Volumes;
+using QuilActors.Tests.Shared;
+using static QuilActors.Sandbox.Tests.TestVolumes;
+
+namespace QuilActors.Sandbox.Tests;
+
+/// <summary>Damaged and absent content, through the kernel and a real helper.</summary>
+[Trait("speed", "slow")]
+public sealed class MountedRepairTests(TestVolumes volumes) : IClassFixture<TestVolumes>
+{
+    [VolumeFact]
+    public async Task A_write_to_a_damaged_block_waits_until_the_log_has_rebuilt_it()
+    {
+        using VolumeFile volume = volumes.Open(), restored = volumes.Open();
+        await volumes.RunAsync(volume, "seq 9999 > /data/table");
+        var log = await RoundAsync(volume);
+        volume.Extents.History = async writer =>
+        {
+            foreach (var chunk in log)
+                await writer.WriteAsync(default, chunk);
+        };
+        var path = Assert.Single(Directory.GetFiles($"{volume.Folder}/content/00"));
+        await Tool.RunAsync("sh", "-c", $"printf X | dd of={path} bs=1 seek=9000 conv=notrunc status=none");
+
+        await volumes.RunAsync(volume, "printf row | dd of=/data/table bs=3 seek=2800 conv=notrunc status=none");
+
+        await RestoreAsync(restored, [.. log, .. await RoundAsync(volume)]);
+        Assert.Equal((volume.State, 1), (restored.State, volume.Extents.Usage.DiskFaults));
+        Assert.Equal(["0"],
+            await volumes.RunAsync(volume, "dd if=/data/table iflag=direct status=none | tr -dc X | wc -c"));
+    }
+
+    [VolumeFact]
+    public async Task Fetches_that_wait_delay_no_other_file()
+    {
+        const int waiting = 12;
+        var (stored, asked, release) = (new StoredVolume(), new SemaphoreSlim(0), new TaskCompletionSource());
+        for (var file = 0; file <= waiting; file++)
+        {
+            stored.Add($"data/{file}", 5_000);
+            stored.Commit(indexes: true);
+        }
+        var intact = stored.Objects.Keys.Last();
+        stored.Snapshot();
+        using var volume = volumes.Open();
+        volume.Extents.Source = async key =>
+        {
+            asked.Release();
+            await (key == intact ? Task.CompletedTask : release.Task);
+            return stored.Objects[key];
+        };
+        await RestoreAsync(volume, stored.History);
+        var readers = await volumes.Host.StartAsync(
+            Shell(volume, $"for file in $(seq 0 {waiting - 1}); do cksum /data/$file & done; wait"));
+        for (var file = 0; file < waiting; file++)
+            Assert.True(await asked.WaitAsync(Hang.Limit));
+
+        Assert.Equal(["5000"], await volumes.RunAsync(volume, $"cat /data/{waiting} | wc -c"));
+
+        Assert.False(readers.Exited.IsCompleted);
+        release.SetResult();
+        Assert.True((await readers.Exited).IsSuccess);
+    }
+}

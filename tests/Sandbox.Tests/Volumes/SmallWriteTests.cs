@@ -1,0 +1,145 @@
+using QuilActors.Protocols.Files;
+using QuilActors.Sandbox.Volumes;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Sandbox.Tests;
+
+/// <summary>What small writes and small files cost in dirty bytes, fetches and disk space.</summary>
+public sealed class SmallWriteTests : IDisposable
+{
+    const int Block = VolumeState.BlockBytes, Songs = 8, SongBytes = 3 << 19;
+
+    readonly string _folder = Directory.CreateTempSubdirectory("quil-volume-").FullName;
+    readonly StoredVolume _volume = new();
+
+    public void Dispose() => FileTree.Delete(_folder);
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Tags_make_only_their_blocks_dirty_and_with_cuts_their_replay_fetches_nothing(bool logsCuts)
+    {
+        var songs = Enumerable.Range(0, Songs).Select(song => _volume.Add($"{song}", SongBytes)).ToList();
+        _volume.Snapshot();
+        _volume.Store.Editor.LogsCuts = logsCuts;
+        foreach (var song in songs)
+        {
+            _volume.Primary.Files.Write(song, 10, "Artist=Somebody"u8);
+            _volume.Primary.Files.Write(song, 700_000, "Album=Something"u8);
+            _volume.Primary.Files.Truncate(song, SongBytes - 10_000);
+        }
+        _volume.Commit();
+
+        var restored = _volume.Restore();
+
+        Assert.Equal(!logsCuts, _volume.Fetched.Count > 0);
+        Assert.Equal(3 * Songs * Block, restored.Store.LocalBytes);
+        Assert.Equal(3 * Songs * Block, _volume.Store.LocalBytes - (_volume.Store.Extents.PresentBlocks * Block));
+        Assert.Equal(MemoryVolume.Describe(_volume.Primary.Tree), MemoryVolume.Describe(restored.Tree));
+    }
+
+    [Fact]
+    public void Writes_all_over_a_file_leave_a_bounded_number_of_extents()
+    {
+        var (file, most) = (_volume.Add("table", Extent.BytesMax), 0);
+        _volume.Snapshot();
+        for (var offset = 0; offset < Extent.BytesMax; offset += 2 * Block)
+        {
+            _volume.Primary.Files.Write(file, offset, "row"u8);
+            most = Math.Max(most, file.Extents!.Count);
+        }
+
+        Assert.Equal(ContentEditor.NeighboursMax, most);
+    }
+
+    /// <summary>The golden sample of the record that the third version added.</summary>
+    [Fact]
+    public void A_cut_keeps_its_record()
+    {
+        const string record = "0A02" + "020303AC02" + "010105";
+        var (writer, cut) = (new RecordWriter(), new CutRecord(2 * Block, 3 * Block, new(3, 300), Block, new(1, 5)));
+
+        writer.Cut(2, cut);
+
+        Assert.Equal(record, Convert.ToHexString(writer.Written));
+        Assert.Equal(cut, new RecordReader(Convert.FromHexString(record).AsSpan(2)).Cut());
+        Assert.Throws<InvalidDataException>(() => _volume.Store.Replay(Convert.FromHexString("0A02020303AC02030105")));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_miss_of_a_small_file_fetches_at_most_one_mebibyte(bool isIndexed)
+    {
+        int[] sizes = [20_000, 3 << 20, 400_000, 100, 20_000, ChunkCutter.SmallBytes - Block, 60_000];
+        for (var file = 0; file < 5 * sizes.Length; file++)
+            _volume.Add($"{file}", sizes[file % sizes.Length]);
+        _volume.Snapshot(isIndexed);
+        var copy = _volume.Restore();
+
+        foreach (var file in copy.Store.Inodes.Where(static one => one.Attributes.Size <= ChunkCutter.SmallBytes))
+        {
+            _volume.Fetched.Clear();
+            copy.Tree.CopyTo(file, Stream.Null);
+            Assert.InRange(_volume.Fetched.Distinct().Sum(key => _volume.Objects[key].Length), 0, 1 << 20);
+        }
+        Assert.Contains(_volume.Objects.Values, static one => one.Length > 2 << 20);
+    }
+
+    [Fact]
+    public void A_large_object_with_small_files_is_stored_again()
+    {
+        var (thumbnails, photos) = (new ExtentObject("thumbnails", 1), new ExtentObject("photos", 1));
+        for (var file = 0; file < 8; file++)
+        {
+            var (size, source) = file % 2 == 0 ? (400_000, thumbnails) : (800_000, photos);
+            var inode = _volume.Add($"{file}", size);
+            var length = (int)BlockEditor.BlocksOf(inode.Attributes.Size) * Block;
+            _volume.Store.Extents.AddPresent(new(inode, 0, length, inode.Content, source));
+            source.Bytes = (0, source.Bytes.Records + length);
+        }
+
+        var chosen = new ObjectSelector(_volume.Store.Extents, new(_folder)).Choose(ObjectChoice.Sparse, 1 << 30, []);
+
+        Assert.Equal([thumbnails], chosen);
+    }
+
+    [LinuxFact]
+    public void A_short_log_that_makes_many_blocks_dirty_does_not_take_the_journals_reserve()
+    {
+        const long total = 1L << 30, room = 20 << 20;
+        var (file, floor) = (_volume.Add("sparse", 0), DiskPolicy.ReserveOf(DiskUse.ExistingData, total));
+        for (var offset = 0L; offset < 2 * room; offset += Block)
+            _volume.Primary.Files.Write(file, offset, [1]);
+        _volume.Commit();
+        LocalCopy copy = null!;
+        copy = new(_folder, isLogged: false) { DiskOf = _ => (floor + room - copy.Store.LocalBytes, total) };
+
+        var refusal = Assert.Throws<Refusal>(() => _volume.Replay(records => copy.Replay(records)));
+
+        Assert.Equal(Refusal.DiskFull, refusal.Code);
+        Assert.InRange(copy.Store.LocalBytes, room / 2, room);
+    }
+
+    [LinuxFact]
+    public void A_replay_gives_up_what_it_has_cached_before_it_runs_out_of_room()
+    {
+        const long total = 1L << 30, room = 12 << 20;
+        var songs = Enumerable.Range(0, 6).Select(song => _volume.Add($"{song}", RecordChunk.FullBytes)).ToList();
+        _volume.Snapshot();
+        _volume.Store.Editor.LogsCuts = false;
+        for (var offset = 0; offset < 3 * Block; offset += Block)
+            songs.ForEach(song => _volume.Primary.Files.Write(song, (2 << 20) + offset, "tag"u8));
+        _volume.Commit();
+        var (free, most) = (DiskPolicy.ReserveOf(DiskUse.NewData, total) + room, 0L);
+        LocalCopy copy = null!;
+        copy = new(_folder, isLogged: false) { Fetch = _volume.Fetch, DiskOf = Measure };
+
+        _volume.Replay(records => copy.Replay(records));
+
+        Assert.Equal(_volume.Store.Settle(), copy.Settle());
+        Assert.InRange(most, room, room + RecordChunk.BytesMax);
+
+        (long, long) Measure(string folder)
+        {
+            most = Math.Max(most, copy.Store.LocalBytes);
+            return (free - copy.Store.LocalBytes, total);
+        }
+    }
+}
