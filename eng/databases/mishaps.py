@@ -49,6 +49,22 @@ def overwrite(files: list[Path]) -> None:
         file.write_bytes(old[:32] + b"?" * len(old[32:]))
 
 
+def flip(file: Path, offset: int) -> None:
+    """Like a failing disk, it keeps the file's time."""
+    before = file.stat()
+    with file.open("r+b") as opened:
+        byte = os.pread(opened.fileno(), 1, offset)[0]
+        os.pwrite(opened.fileno(), bytes([byte ^ 1]), offset)
+    os.utime(file, ns=(before.st_atime_ns, before.st_mtime_ns))
+
+
+def flip_middles(folder: Path, pattern: str) -> None:
+    files = [file for file in folder.rglob(pattern) if file.is_file() and file.stat().st_size > 0]
+    require(files, f"{folder} has no file to damage")
+    for file in files:
+        flip(file, file.stat().st_size // 2)
+
+
 class Home:
     """Each node is a `quil run` of its own. The mishaps strike n1, and the clients use it."""
 
@@ -201,6 +217,37 @@ def damage(home: Home) -> None:
     overwrite([home.key, *home.data.glob("journal.db*")])
 
 
+def flip_app_bits(home: Home, node: str) -> None:
+    """The database's bit is in the page of the next write. Each member must name the server."""
+
+    def is_named(place: str) -> bool:
+        answers = [home.attempt("status", "--node", one, "-o", "json").stdout for one in home.nodes]
+        return all(re.search(f"{node} has returned wrong bytes [^;]*{place}", answer) for answer in answers)
+
+    apps = home.folder / node / "data/apps"
+    for file in (apps / "databases").glob("*/app.db*"):
+        if (offset := file.read_bytes().rfind(home.records[0].encode())) >= 0 and file.suffix != ".db-shm":
+            flip(file, offset)
+    home.write()
+    wait_for("the database's bit in the health", lambda: is_named("the database of drill"))
+    flip_middles(apps / "processes/archives", "drill_server.py")
+    wait_for("the archive's bit in the health", lambda: is_named("unpacked files"))
+
+
+def flip_bits(home: Home) -> None:
+    flip_middles(home.data / "index", "*")
+    if len(home.nodes) > 1:
+        flip_middles(home.data / "blobs", "*")
+    home.start()
+    home.wait_until_ready()
+    home.verify()
+    primary, _ = wait_for("the app", lambda: sql("n1", "select 1"))
+    flip_app_bits(home, primary)
+    home.verify()
+    home.stop()
+    flip(home.key, home.key.stat().st_size // 2)
+
+
 def run_command(home: Home, command: str) -> None:
     if command == "quil fs df":
         home.quil("fs", "df")
@@ -222,6 +269,7 @@ MISHAPS: dict[str, Callable[[Home], object]] = {
     "Clock a day ahead, then corrected": lambda home: date_files(home, 1),
     "Disk nearly full": fill,
     "Damaged file": damage,
+    "Wrong bit": flip_bits,
     "Long outage": lambda home: date_files(home, -12),
     "Planned stop": lambda home: require(home.processes["n1"].returncode == 0, "the node has not stopped cleanly"),
 }

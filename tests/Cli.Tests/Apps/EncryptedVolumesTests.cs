@@ -40,15 +40,22 @@ public sealed class EncryptedVolumesTests : IDisposable
     }
 
     [ProcessFact(FilesApp.Needs)]
-    public void A_cut_file_leaves_an_empty_copy()
+    [Trait("wrong-bit", "Encrypted copies")]
+    public void A_cut_file_or_a_wrong_bit_leaves_an_empty_copy()
     {
         Save();
         Volumes.EncryptAll($"{_root}/volumes");
-        File.WriteAllBytes($"{Folder}/encrypted", File.ReadAllBytes($"{Folder}/encrypted")[..^1]);
+        var stored = File.ReadAllBytes($"{Folder}/encrypted");
+        foreach (var damaged in (byte[][])[stored[..^1], Flip(0), Flip(stored.Length / 2), Flip(stored.Length - 1)])
+        {
+            File.WriteAllBytes($"{Folder}/encrypted", damaged);
 
-        Volumes.Decrypt(Folder);
+            Volumes.Decrypt(Folder);
 
-        Assert.Empty(Directory.GetFileSystemEntries(Folder));
+            Assert.Empty(Directory.GetFileSystemEntries(Folder));
+        }
+
+        byte[] Flip(int at) => [.. stored[..at], (byte)(stored[at] ^ 1), .. stored[(at + 1)..]];
     }
 
     [ProcessFact(FilesApp.Needs)]

@@ -109,6 +109,7 @@ public sealed class BackupTests : BackupFixture
     }
 
     [Fact]
+    [Trait("wrong-bit", "Backups")]
     public async Task Damage_to_any_file_is_named_and_stops_a_restore()
     {
         await FillAsync("n1");

@@ -91,6 +91,18 @@ public sealed class KeyCustodyTests : IAsyncLifetime
         Assert.IsType<KeyStanding.Doubted>(Source.Inspect());
     }
 
+    [Theory]
+    [InlineData("signing.key")]
+    [InlineData("signing.binding")]
+    [Trait("wrong-bit", "Validator's files")]
+    public void No_wrong_bit_lets_another_key_sign(string name)
+        => Assert.All(WrongBitTests.EachFlip(Path.Combine(_home, "source", "ledger", name)), _ =>
+        {
+            KeyStanding? standing = null;
+            Assert.True(Record.Exception(() => standing = Source.Inspect()) is null or IOException);
+            Assert.True(standing is not KeyStanding.Usable(var key) || key.PublicKey == Key.PublicKey);
+        });
+
     static NodeIdentity KeyOf(KeyCustody custody) => Assert.IsType<KeyStanding.Usable>(custody.Inspect()).Key;
 
     SigningFolder Folder(string name) => new("h1", Path.Combine(_home, name), Genesis);

@@ -91,6 +91,7 @@ public sealed class ShelfTests
     }
 
     [Fact]
+    [Trait("wrong-bit", "Indexes")]
     public void No_changed_byte_of_a_file_or_a_list_is_believed()
     {
         var atoms = Shelve(AtomMap.Empty().With(Enumerable.Range(0, 5).SelectMany(static i => Atom(i, i % 4).Ops)));

@@ -14,6 +14,7 @@ public sealed class HolderScrubTests
     [InlineData((128 << 10) + 1)]
     [InlineData(300_000)]
     [InlineData(ErasureCode.PieceBytesMax)]
+    [Trait("wrong-bit", "Pieces")]
     public void Chunks_at_segment_boundaries_are_proved_and_damage_elsewhere_in_the_piece_is_found(int length)
     {
         var (disk, bytes) = (new MemoryHolderDisk(), new SeededBytes(1).Next(length));

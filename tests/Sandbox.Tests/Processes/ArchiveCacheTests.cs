@@ -162,6 +162,7 @@ public sealed class ArchiveCacheTests : IDisposable
     }
 
     [LinuxFact]
+    [Trait("wrong-bit", "Unpacked files")]
     public async Task The_scrub_finds_each_kind_of_damage_at_a_limited_rate_and_the_archive_is_unpacked_again()
     {
         var large = new string('x', (int)CheckSchedule.StepBytes);

@@ -2,6 +2,7 @@ namespace QuilActors.Sandbox.Tests;
 
 /// <summary>A bit flips in the unpacked files of real sandboxes.</summary>
 [Trait("speed", "slow")]
+[Trait("wrong-bit", "Unpacked files")]
 public sealed class ArchiveDamageTests(TestVolumes volumes) : IClassFixture<TestVolumes>
 {
     TestSandbox Host => volumes.Host;

@@ -21,6 +21,7 @@ public sealed class WrongBytesTests : IDisposable
     public void Dispose() => FileTree.Delete(_folder);
 
     [Theory, InlineData(false), InlineData(true)]
+    [Trait("wrong-bit", "Volume's content")]
     public void A_write_beside_a_flipped_bit_leaves_a_log_that_can_be_replayed(bool isStored)
     {
         var file = _volume.Add("table", 5 * Block);
@@ -122,6 +123,7 @@ public sealed class WrongBytesTests : IDisposable
     }
 
     [LinuxFact]
+    [Trait("wrong-bit", "Volume's checkpoint")]
     public void No_flipped_bit_in_a_checkpoint_changes_what_is_loaded()
     {
         var (saved, files) = Save();
@@ -153,6 +155,26 @@ public sealed class WrongBytesTests : IDisposable
         var copy = Open();
 
         Assert.Equal((null, 1), (copy.Resume(), copy.Usage.DiskFaults));
+    }
+
+    [LinuxFact]
+    [Trait("wrong-bit", "Volume's replaced content")]
+    public void Replaced_content_with_a_flipped_bit_does_not_stand_in_for_an_object()
+    {
+        var (copy, content) = (Open(), _volume.RandomBytes(Block));
+        var tree = new VolumeTree(copy.Files);
+        tree.ReplaceFile(["file"], new MemoryStream(content));
+        copy.Settle();
+        var file = tree.Find(["file"])!;
+        var lost = new Extent(file, 0, Block, file.Content, new("lost", 1));
+        copy.SetAside.Protect();
+        copy.Clear();
+        Assert.True(copy.SetAside.TryRead(lost, new byte[Block]));
+
+        content[808] ^= 1;
+        File.WriteAllBytes($"{_folder}/replaced/0/00/{file.Id}", content);
+
+        Assert.False(copy.SetAside.TryRead(lost, new byte[Block]));
     }
 
     [Fact]

@@ -75,6 +75,7 @@ public sealed class ScheduledBackupTests : IDisposable
     }
 
     [Fact]
+    [Trait("wrong-bit", "Backups")]
     public void Damaged_and_missing_packs_are_replaced_and_reported()
     {
         Start();

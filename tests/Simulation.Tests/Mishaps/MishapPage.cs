@@ -29,6 +29,10 @@ static partial class MishapPage
     public static IEnumerable<string> StoredFormats => Rows("docs/reference/formats.md", "Stored formats")
         .SelectMany(static row => row[0].Split(", ")).Select(static format => format.Split(' ')[0].Trim('`'));
 
+    /// <summary>Each kind of file, with the paths of the tests that its row links to.</summary>
+    public static IEnumerable<(string Kind, string[] Tests)> WrongBits => Rows(Page, "A wrong bit").Select(static row
+        => (row[0], TestLink.Matches(row[^1]).Select(static link => Checkout.PathOf(link.Value)).ToArray()));
+
     public static IEnumerable<Promise> Promises(string role)
         => from row in Rows(Page, role)
            from scope in row[1].Split(", ")
@@ -48,4 +52,7 @@ static partial class MishapPage
 
     [GeneratedRegex("`([^`]+)`")]
     static partial Regex Code { get; }
+
+    [GeneratedRegex(@"tests/[\w./]+\.cs")]
+    static partial Regex TestLink { get; }
 }

@@ -16,6 +16,13 @@ public sealed class MishapTests
         [Validators] = static seed => new ValidatorRole(seed),
     };
 
+    static readonly string[] KindsOfFiles =
+    [
+        "Journal", "Journal's write-ahead log", "Block files", "Packs and segments", "Indexes", "Keys", "State files",
+        "Pieces", "Deal log", "Validator's files", "Backups", "Database", "Temporary copies", "Unpacked files",
+        "Volume's content", "Volume's checkpoint", "Volume's replaced content", "Encrypted copies",
+    ];
+
     /// <summary>Each of these gets a network of its own.</summary>
     public static IEnumerable<object[]> Columns
         => from role in Roles.Keys.Except([Validators])
@@ -54,6 +61,19 @@ public sealed class MishapTests
         => Assert.All(Roles.Keys.Append(MishapPage.DrilledRole), static role => Assert.Equal(
             Trial.Mishaps.Keys.SelectMany(static mishap => new[] { (mishap, "one"), (mishap, "all") }),
             MishapPage.Promises(role).Select(static one => (one.Mishap, one.Nodes)).Where(one => one.Nodes != "two")));
+
+    /// <summary>A test proves a kind of file by the trait <c>wrong-bit</c>.</summary>
+    [Fact]
+    public void Each_kind_of_file_has_a_test_with_a_wrong_bit()
+    {
+        Assert.Equal(KindsOfFiles, MishapPage.WrongBits.Select(static row => row.Kind));
+        Assert.All(MishapPage.WrongBits, static row =>
+        {
+            Assert.NotEmpty(row.Tests);
+            Assert.All(row.Tests, test => Assert.Contains(
+                $"[Trait(\"wrong-bit\", \"{row.Kind}\")]", File.ReadAllText(test), StringComparison.Ordinal));
+        });
+    }
 
     [Theory]
     [MemberData(nameof(Columns))]
@@ -128,10 +148,9 @@ public sealed class MishapTests
         Assert.StartsWith(ValidatorRole.KeysStay, market.FailureOf(trial.RunAsync), StringComparison.Ordinal);
     }
 
-    /// <summary>These need no remedy and leave the network as it was, so the next one need not grow and age another.
-    /// </summary>
-    static bool MayShareNetwork(Promise promise) => promise.Remedies is []
-        && promise.Mishap is "Folder moved or copied" or "Planned stop" or "Old backup restored" or "Wiped";
+    /// <summary>These leave the network as it was, so the next one need not grow and age another.</summary>
+    static bool MayShareNetwork(Promise promise) => promise is { Mishap: Trial.WrongBit }
+        or { Remedies: [], Mishap: "Folder moved or copied" or "Planned stop" or "Old backup restored" or "Wiped" };
 
     static IEnumerable<Promise> Applicable(string role) => MishapPage.Promises(role).Where(static one => one.Applies);
 

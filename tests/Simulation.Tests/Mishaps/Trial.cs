@@ -8,6 +8,8 @@ namespace QuilActors.Simulation.Tests.Mishaps;
 /// who runs only the commands that the health names.</summary>
 sealed class Trial(Role role, Promise promise)
 {
+    public const string WrongBit = "Wrong bit";
+
     /// <summary>Longer than every grace period before a deletion.</summary>
     const int UnattendedSeconds = 45;
 
@@ -29,6 +31,7 @@ sealed class Trial(Role role, Promise promise)
             ["Clock a day ahead, then corrected"] = static trial => trial.RunAheadAsync(),
             ["Disk nearly full"] = static trial => trial.RestartAsync(static machine => machine.SetFull(true)),
             ["Damaged file"] = static trial => trial.ForEachVictim(static machine => machine.Damage()),
+            [WrongBit] = static trial => trial.FlipBitsAsync(),
             ["Long outage"] = static trial => trial.SwitchOffAsync(),
             ["Planned stop"] = static trial => trial.RestartAsync(static _ => { }),
         };
@@ -66,7 +69,9 @@ sealed class Trial(Role role, Promise promise)
         {
             var working = role.Parts.Where(part => !promise.MayStop(part));
             await Clients.RequireAsync("before the remedy", working, [Cluster.Nodes[^1]]);
-            await role.FailOverAsync(working);
+            // A restart would end the warning of wrong bytes.
+            if (promise.Mishap != WrongBit)
+                await role.FailOverAsync(working);
         }
         foreach (var (cause, command) in promise.Remedies)
             await RemedyAsync(cause, command);
@@ -113,6 +118,7 @@ sealed class Trial(Role role, Promise promise)
             _ when role.Commands.TryGetValue(command, out var run) => run(this),
             "quil backup restore" => RestoreAsync(),
             "quil stop" => Task.WhenAll(Copies.Select(static copy => copy.StopAsync())),
+            "quil server drain" => RestartAsync(static _ => { }),
             "quil fs df" => FreeSpaceAsync(),
             "quil status -w" => LetPass(Day),
             _ => throw new MishapFailure($"the test cannot run `{command}`"),
@@ -140,6 +146,13 @@ sealed class Trial(Role role, Promise promise)
             copy.ClockState.Jump(original.ClockState.Utc(role.World.Ticks) - copy.ClockState.Utc(role.World.Ticks));
         Copies[^1].Start();
     });
+
+    /// <summary>It writes first, since members with holders keep a block only until it is striped.</summary>
+    async Task FlipBitsAsync()
+    {
+        await Clients.RequireAsync("before the bits flip", role.Parts[..1], [Cluster.Nodes[0]]);
+        Assert.NotEqual(0, Victims.Index().Sum(victim => victim.Item.FlipBits(victim.Index, Victims.Count)));
+    }
 
     async Task RunAheadAsync()
     {

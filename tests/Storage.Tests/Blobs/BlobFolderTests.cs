@@ -153,6 +153,7 @@ public sealed class BlobFolderTests : IDisposable
     }
 
     [Fact]
+    [Trait("wrong-bit", "Block files")]
     public async Task A_damaged_blob_is_noticed_and_mended_by_storing_it_again()
     {
         using var store = new BlobFolder(_root);

@@ -49,6 +49,7 @@ public sealed class BlobPacksTests : IDisposable
     [InlineData(0)]
     [InlineData(4)]
     [InlineData(20)]
+    [Trait("wrong-bit", "Packs and segments")]
     public async Task Bytes_that_went_bad_cost_no_other_blob(int offset)
     {
         var blobs = Enumerable.Range(0, 3).Select(i => Blob(i, 1000)).ToList();

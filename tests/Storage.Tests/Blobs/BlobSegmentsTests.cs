@@ -94,6 +94,7 @@ public sealed class BlobSegmentsTests : IDisposable
     }
 
     [Fact]
+    [Trait("wrong-bit", "Packs and segments")]
     public async Task The_layout_is_fixed_and_a_damaged_block_is_replaced()
     {
         var (hash, data) = Block(1);

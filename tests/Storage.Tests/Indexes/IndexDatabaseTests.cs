@@ -98,6 +98,7 @@ public sealed class IndexDatabaseTests : IDisposable
     }
 
     [Fact]
+    [Trait("wrong-bit", "Indexes")]
     public void A_flipped_bit_is_noticed_and_nothing_more_is_committed()
     {
         Fill();

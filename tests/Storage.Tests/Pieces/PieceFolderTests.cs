@@ -52,6 +52,7 @@ public sealed class PieceFolderTests : IDisposable
     }
 
     [Fact]
+    [Trait("wrong-bit", "Deal log")]
     public void Damage_before_the_last_record_is_an_error()
     {
         Reopen(folder =>

@@ -7,6 +7,7 @@ using QuilActors.Storage.Databases;
 namespace QuilActors.Host.Tests.Apps;
 
 /// <summary>A disk returns wrong bytes for the working copy of a database. The replica stands for the log.</summary>
+[Trait("wrong-bit", "Database")]
 public sealed class DatabaseDamageTests : IDisposable
 {
     const int PageBytes = 4_096;

@@ -427,6 +427,7 @@ public sealed class DatabaseFileTests : IDisposable
     [SqliteTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("wrong-bit", "Encrypted copies")]
     public async Task An_unused_copy_is_encrypted_and_needs_its_log_only_if_it_rots(bool hasRotted)
     {
         var app = await StartAttachedAsync();

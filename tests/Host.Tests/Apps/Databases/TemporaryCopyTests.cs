@@ -31,6 +31,7 @@ public sealed class TemporaryCopyTests : IDisposable
     [InlineData(false, 200)]
     [InlineData(false, (PageBytes * Pages) - 1)]
     [InlineData(true, 70_000)]
+    [Trait("wrong-bit", "Temporary copies")]
     public async Task A_wrong_bit_is_neither_exported_nor_stored(bool isRestored, int offset)
     {
         await (isRestored ? RestoreAsync(spareBytes: null) : SpoolAsync());

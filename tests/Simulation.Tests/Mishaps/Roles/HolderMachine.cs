@@ -47,6 +47,26 @@ sealed class HolderMachine(Role role, SimHolder holder) : Machine(holder.Node)
         Start();
     }
 
+    /// <summary>The code tolerates two holders with wrong pieces. The others have a wrong bit in the last record of
+    /// their deal log, which then counts as an interrupted append.</summary>
+    public override int FlipBits(int victim, int victims)
+    {
+        var (disk, random) = (holder.Disk, role.World.Stream("damage"));
+        if (victim >= 2)
+        {
+            Kill();
+            disk.ReplaceLog(disk.Log.SkipLast(1));
+            Start();
+            return 1;
+        }
+        foreach (var root in disk.Pieces.Keys.ToList())
+        {
+            var piece = disk.Pieces[root] = [.. disk.Pieces[root]];
+            piece[random.Below(piece.Length)] ^= 1;
+        }
+        return disk.Pieces.Count;
+    }
+
     public override async Task<IEnumerable<string>> HealthAsync()
     {
         if (!Node.IsUp)

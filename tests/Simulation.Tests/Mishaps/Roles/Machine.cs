@@ -21,6 +21,10 @@ abstract class Machine(SimNode node)
 
     public abstract void Damage();
 
+    /// <summary>Flips one bit in each of some files, and leaves enough on the other victims to repair them.</summary>
+    /// <returns>The number of files.</returns>
+    public abstract int FlipBits(int victim, int victims);
+
     /// <summary>Each problem that its status shows, with the remedy.</summary>
     public abstract Task<IEnumerable<string>> HealthAsync();
 

@@ -45,5 +45,12 @@ sealed class MemberMachine(Role role, SimNode node) : Machine(node)
             Node.Blobs.Damage(hash, role.World.Stream("damage"));
     }
 
+    public override int FlipBits(int victim, int victims)
+    {
+        var share = Node.Blobs.Hashes.Where(hash => (int)(hash.Prefix % (ulong)victims) == victim).ToList();
+        share.ForEach(hash => Node.Blobs.FlipBit(hash, role.World.Stream("damage")));
+        return share.Count;
+    }
+
     public override Task<IEnumerable<string>> HealthAsync() => Task.FromResult(HealthOf(Node));
 }

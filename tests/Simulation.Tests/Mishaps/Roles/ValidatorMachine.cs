@@ -60,6 +60,14 @@ sealed class ValidatorMachine : Machine
         Start();
     }
 
+    public override int FlipBits(int victim, int victims)
+    {
+        Kill();
+        Ledger.Binding = (char)(Ledger.Binding[0] ^ 1) + Ledger.Binding[1..];
+        Start();
+        return 1;
+    }
+
     public override async Task<IEnumerable<string>> HealthAsync()
         => Node.IsUp && await StatusAsync() is { View.Problem: { } problem } ? [$"{Node}: {problem}"] : [];
 
