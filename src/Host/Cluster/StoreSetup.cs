@@ -42,7 +42,7 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
     {
         var (database, leases) = settings.Journal.Store == JournalStoreSetting.Postgres
             ? await OpenPostgresAsync(settings, identity, own, waits ? say : null, cancel)
-            : OpenSqlite(settings.Node, own, checkedBytesMax);
+            : OpenSqlite(settings.Node, own, checkedBytesMax, say);
         if (leases is PostgresPlacement)
             new EncryptionRecord(settings.Node).WriteIfMissing(await EncryptionState.ReadAsync(database));
         if (cluster is not null)
@@ -113,8 +113,11 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
         => PostgresStore.Open(AddressOf(settings, identity));
 
     static (JournalDatabase, IShardPlacement) OpenSqlite(
-        IdentitySettings node, Action<Func<ValueTask>> own, long checkedBytesMax)
+        IdentitySettings node, Action<Func<ValueTask>> own, long checkedBytesMax, Action<string> say)
     {
+        // Without peers, opening refuses such a journal.
+        if (checkedBytesMax != long.MaxValue)
+            StateMarkerFile.BreakSealIfCommitsAreLost(node.Data, say);
         var store = SqliteStore.Open(Path.Combine(node.Data, DataFolder.JournalFile), pagesMax: 0, checkedBytesMax);
         own(store.DisposeAsync);
         return (store.Database, new SingleProcessPlacement(store, node.Name));

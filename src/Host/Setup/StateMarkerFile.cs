@@ -4,6 +4,7 @@ using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Backup;
+using QuilActors.Storage.Journal;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Setup;
@@ -49,6 +50,17 @@ sealed class StateMarkerFile : IStateMarkerStore
         if (await RestoreMark.ReadAsync(slots) is { IsPending: true } mark)
             file._settleRestore = () => slots.Write(RestoreMark.SlotId, (mark with { IsPending = false }).ToArray());
         return file;
+    }
+
+    /// <summary>Call it before the journal of a member with peers is opened. If that is about to lose commits, which
+    /// may be votes, the folder must count as restored, so that the node catches up as a learner.</summary>
+    public static void BreakSealIfCommitsAreLost(string data, Action<string> say)
+    {
+        if (WalCheck.FindDamage(Path.Combine(data, DataFolder.JournalFile)) is not { } damage)
+            return;
+        File.Delete(Path.Combine(data, SealName));
+        SecretFile.SyncName(Path.Combine(data, SealName));
+        say($"the disk has returned wrong bytes: {damage}, so this node catches up from the others; check that disk");
     }
 
     /// <summary>The path of a file that belongs to one key. The keys of several nodes may share a folder.</summary>

@@ -15,11 +15,17 @@ static class WalCheck
     /// <exception cref="JournalCorruptException">Acknowledged commits would be dropped.</exception>
     public static void Require(string journal)
     {
+        if (FindDamage(journal) is { } damage)
+            throw new JournalCorruptException(journal, damage);
+    }
+
+    /// <returns>Null if no commit would be dropped, except perhaps the last two.</returns>
+    public static string? FindDamage(string journal)
+    {
         if (new FileInfo(journal + "-wal") is not { Exists: true, Length: > HeaderBytes } file)
-            return;
+            return null;
         using var log = file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        if (FindDamage(log) is { } offset)
-            throw new JournalCorruptException(journal, $"{file.Name} is intact only in its first {offset} bytes");
+        return FindDamage(log) is { } offset ? $"{file.Name} is intact only in its first {offset} bytes" : null;
     }
 
     static long? FindDamage(Stream log)

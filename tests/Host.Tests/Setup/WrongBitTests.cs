@@ -71,6 +71,29 @@ public sealed class WrongBitTests : IDisposable
         }
     }
 
+    [Fact]
+    [Trait("wrong-bit", "Journal's write-ahead log")]
+    public async Task A_member_whose_journal_loses_commits_counts_as_restored()
+    {
+        var (running, log) = (Path.Combine(_home, "running.db"), Path.Combine(_home, DataFolder.JournalFile + "-wal"));
+        await using var store = SqliteStore.Open(running);
+        for (var row = 1; row <= 4; row++)
+            await store.Journal.Write([new("a", [new(row, 1, [1], 1001, "m", "w")], null, 0)]);
+        var (content, before) = (await File.ReadAllBytesAsync(running + "-wal"), IdentityAfterStart());
+
+        await File.WriteAllBytesAsync(log, content);
+        Assert.Equal(before, IdentityAfterStart());
+        content[100] ^= 1;
+        await File.WriteAllBytesAsync(log, content);
+        Assert.NotEqual(before, IdentityAfterStart());
+
+        ulong IdentityAfterStart()
+        {
+            StateMarkerFile.BreakSealIfCommitsAreLost(_home, static _ => { });
+            return new StateMarkerFile(KeyFile, _home).FolderIdentity;
+        }
+    }
+
     /// <summary>Flips the lowest bit of each byte in turn.</summary>
     internal static IEnumerable<int> EachFlip(string path)
     {
