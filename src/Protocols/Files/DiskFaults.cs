@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Files;
 
@@ -16,6 +17,13 @@ sealed class DiskFaults
 
     /// <summary>How many were found since the node started, and where the last one was.</summary>
     public (long Count, string Last) Found => _found.ToValueTuple();
+
+    /// <summary>It is the same on every member, so all of them make one incident.</summary>
+    public static HealthIssue IssueOf(string server, WrongBytes found) => new(HealthModel.Repairs, IsFault: false,
+        $"the disk of {server} has returned wrong bytes {(found.Count == 1 ? "once" : $"{found.Count} times")}, "
+        + $"last in {found.Last}",
+        $"check or replace that disk; `quil server drain {server}` moves the apps away first")
+    { Subject = server };
 
     /// <param name="place">Such as "the volume of wiki". It must not have a user's text.</param>
     public void Note(string place, int count = 1)
@@ -37,14 +45,4 @@ sealed class DiskFaults
             return count > 0 && now - _dated.At < WarnsFor ? new(count, last) : null;
         }
     }
-}
-
-/// <summary>What a server's <see cref="DiskFaults"/> has counted.</summary>
-sealed record WrongBytes(long Count, string Last)
-{
-    /// <summary>It is the same on every member, so all of them make one incident.</summary>
-    public HealthIssue IssueOf(string server) => new(HealthModel.Repairs, IsFault: false,
-        $"the disk of {server} has returned wrong bytes {(Count == 1 ? "once" : $"{Count} times")}, last in {Last}",
-        $"check or replace that disk; `quil server drain {server}` moves the apps away first")
-    { Subject = server };
 }

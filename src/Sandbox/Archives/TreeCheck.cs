@@ -38,13 +38,6 @@ sealed record TreeCheck(string Folder, long From = 0, long CostMax = long.MaxVal
         throw Refuse();
     }
 
-    /// <summary>The same for a path in an overlay.</summary>
-    public static void RequireIntact(LaunchPlan plan, string path)
-    {
-        foreach (var source in plan.Layers.Select(layer => Path.Join(plan.Folder, layer, path)))
-            RequireIntact(source);
-    }
-
     public static Refusal Refuse() => new(Refusal.Unavailable, $"{Finding}; the next start unpacks them again");
 
     /// <summary>It blocks, and needs the right to read all files.</summary>

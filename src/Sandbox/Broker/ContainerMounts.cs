@@ -36,7 +36,7 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
         {
             using var image = Tree.Find(mount.Path);
             new VolumeFiller(Volume, plan).Seed(mount.Source!, image,
-                () => TreeCheck.RequireIntact(launch, Path.GetRelativePath(_root.Location, image!.Location)));
+                () => launch.RequireIntact(Path.GetRelativePath(_root.Location, image!.Location)));
         }
     }
 

@@ -18,7 +18,7 @@ static class DataSeeder
         var wanted = Array.FindAll(new DirectoryInfo(shipped).GetFileSystemInfos(), entry
             => !present.Contains(entry.Name) && (!IsOfDatabase(entry.Name) || (takesDatabase && IsPlain(entry))));
         if (wanted is not [])
-            TreeCheck.RequireIntact(plan, ProcessSpec.DataPath);
+            plan.RequireIntact(ProcessSpec.DataPath);
         foreach (var entry in wanted)
         {
             var copy = Path.Join(data, entry.Name);

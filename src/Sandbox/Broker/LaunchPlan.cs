@@ -98,4 +98,11 @@ sealed record LaunchPlan
             + "or raise limits.disk or quil.apps.disk",
         _ => $"exceeded its limit of {Threads} processes and threads; start fewer of them",
     });
+
+    /// <summary>Verifies a file or folder in all layers, before it is copied from the overlay.</summary>
+    public void RequireIntact(string path)
+    {
+        foreach (var layer in Layers)
+            TreeCheck.RequireIntact(Path.Join(Folder, layer, path));
+    }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -24,8 +25,10 @@ sealed class AppFindings(AppScope scope, LocalApps apps, OwnReport own, MemberQu
         from warning in member.Report?.Warnings ?? []
         select AppWarning($"on {member.Name}, {warning}", member.Name);
 
-    IEnumerable<HealthIssue> DisksOfOthers => _members.Where(static one => !one.IsSelf)
-        .Select(static one => one.Report?.WrongBytes?.IssueOf(one.Name)).OfType<HealthIssue>();
+    IEnumerable<HealthIssue> DisksOfOthers =>
+        from member in _members
+        where member is { IsSelf: false, Report.WrongBytes: not null }
+        select DiskFaults.IssueOf(member.Name, member.Report!.WrongBytes!);
 
     IEnumerable<HealthIssue> ShortHistories =>
         from history in scope.Ports.ShortHistories

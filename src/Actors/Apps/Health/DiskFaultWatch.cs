@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Files;
 
 namespace QuilActors.Actors.Apps;
 
@@ -17,7 +18,7 @@ sealed class DiskFaultWatch(ActorSystem system, NodePorts node)
         var now = system.Scheduler.MonotonicClock;
         if (node.Apps?.Databases?.DiskFaults.Recent(now) is not { } found)
             return [];
-        var issue = found.IssueOf(node.Identity.Name);
+        var issue = DiskFaults.IssueOf(node.Identity.Name, found);
         if (_logged is not var (count, at) || (found.Count > count && now - at >= LogEvery))
         {
             _logged = (found.Count, now);

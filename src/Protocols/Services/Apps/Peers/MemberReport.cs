@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Files;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>What only a member itself knows about its room for process apps.</summary>
@@ -16,6 +14,9 @@ sealed record MemberReport(
     /// <returns>Null if the member has not checked this version yet.</returns>
     public VersionSupport? SupportOf(DeployedApp app) => Apps.FirstOrDefault(one => one.IsOf(app));
 }
+
+/// <summary>How often a server's disk has returned wrong bytes, and where it did so last.</summary>
+sealed record WrongBytes(long Count, string Last);
 
 /// <param name="Problem">Why the member could not run the version, with the remedy; null if it could.</param>
 sealed record VersionSupport(long Serial, int Version, string? Problem)
