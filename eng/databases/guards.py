@@ -12,24 +12,26 @@ from network import HERE, require, say
 # The file, a text in it, and its replacement. There, SAME is that text, and OFF is true without the guard.
 GUARDS = {
     "1-gate": ("OutputGate", "WaitAsync(isEnabled)", "WaitAsync(isEnabled && !OFF)"),
-    "1-change-ends-extent": ("VolumeStore", "inode.Extents is not null &&", "!OFF && SAME"),
+    "1-change-ends-extent": ("ContentEditor", "var replaced =", "SAME OFF ? [] :"),
     "2-snapshots": ("KeptObjects", "one.Shared?.Base < oldest", "!OFF && SAME"),
     "2-deletions": ("KeptObjects", "one is { IsClaimed: false, From: > 0 }", "!OFF && SAME"),
     "2-unreadable-list": ("HistoryEraser", "ReadListAsync(store, list)", "ReadListAsync(store, list, _ => OFF)"),
     "3-base-retained": ("DatabaseRows", "shared?.Base is { } sequence", "!OFF && SAME"),
-    "3-unlisted-dissolve": ("ExtentServer", "one.Sequence <= bound", "!OFF && SAME"),
+    "3-unlisted-dissolve": ("ObjectSelector", "one.Sequence <= bound", "!OFF && SAME"),
     "4-hold": ("DatabaseRetention", "one.Shared?.UsesOrigin == true", "!OFF && SAME"),
     "4-inherited-hold": ("BranchHolds", "snapshot.Shared?.UsesOrigin == true", "!OFF && SAME"),
     "5-read-back": ("ManifestUpload", "await SharedObjects.ReadAsync(store, keys);", "if (!OFF) SAME"),
     "5-eviction": ("ExtentServer", "var isVerified =", "SAME (OFF && action == ExtentAction.Evict) ||"),
     "5-set-aside": ("SetAsideContent", "File.Exists(_mark) || (isLastCopy && Count == 0)", "!OFF && (SAME)"),
     "5-read-before-drop": ("ExtentVerifier", "unread.Count == 0", "OFF || SAME"),
-    "6-no-zeros": ("VolumeStore", "ExtentTable.Absent(inode, offset, offset + bytes.Length)", "OFF ? [] : SAME"),
-    "6-sum": ("ExtentTable", "writes.TryRead(extent, Buffer.AsSpan(0, extent.Length))", "SAME || OFF"),
+    "6-no-zeros": ("ContentEditor", "ExtentTable.Absent(inode, offset, offset + blocks.Length)", "OFF ? [] : SAME"),
+    "6-sum": ("ExtentTable", "writes.TryRead(extent, Buffer.AsSpan(0, extent.Length), _hashes)", "SAME || OFF"),
     "6-primary-read": ("HistoryReads", "AppLeases.IsHeld(", "!OFF && SAME"),
     "7-names": ("SharedSnapshot", "if (extent.Source.IsLost", "SAME && !OFF"),
     "7-standby": ("StandbyExtents", "plan.Snapshot != _checked", "!OFF && SAME"),
     "7-one-file": ("ReplayGaps", "unreadable.IsFinal", "!OFF && SAME"),
+    "8-blocks": ("CheckedBlocks", "VolumeHashes.OfBlock(inode.Id, from + at, blocks.Slice(at, Block)) == expected",
+                 "(OFF || SAME)"),
 }
 
 TEST = """

@@ -116,7 +116,7 @@ public sealed class VolumeStoreTests
         Files.Write(file, 0, [1]);
         _volume.Blocks[file.Id][0][0]++;
 
-        Assert.Throws<IOException>(() => VolumeSnapshot.Steps(Store, new()).Count());
+        Assert.Throws<WrongBytesException>(() => VolumeSnapshot.Steps(Store, new()).Count());
     }
 
     [Theory]

@@ -115,7 +115,7 @@ public sealed class WrongBytesTests : IDisposable
             queue.Next().Bytes(2, 0, VolumeSnapshot.Zeros, data);
         spill.GetBuffer()[1_000] ^= 1;
 
-        Assert.Throws<IOException>(() =>
+        Assert.Throws<WrongBytesException>(() =>
         {
             while (queue.Bytes > 0)
                 queue.DequeueCut();

@@ -433,7 +433,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable
             return;
         _ports.Failures.AddOrUpdate(cause.Fault, 1, static (_, count) => count + 1);
         if (cause.HasWrongBytes)
-            _ports.DiskFaults.Note($"the database of {_lease.App}");
+            _ports.DiskFaults.Note($"the {(_volume is null ? "database" : "volume")} of {_lease.App}");
         if (cause.Fault != DatabaseFault.Fenced)
             Context.GetLogger().Warning("app {0}: {1}", _lease.App, cause.Message);
         Context.Parent.Tell(new DatabaseLost(_session, cause));

@@ -65,7 +65,7 @@ sealed class DatabaseCopies
         var volumes = Volumes ?? throw new Refusal(Refusal.Invalid, "this node keeps no volumes; use another node");
         var files = volumes.Value.OpenTemporary();
         files.BytesMax = VolumeRules.LimitMax;
-        return new(files);
+        return new(files) { DiskFaults = DiskFaults };
     }
 
     /// <summary>Replaces a folder of the copy, within the volume's limit and the disk's.</summary>

@@ -1,4 +1,5 @@
 using QuilActors.Actors.Apps;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Databases;
 
@@ -40,6 +41,8 @@ sealed record TemporaryVolume(IVolumeFile Files) : ITemporaryCopy
 {
     public TemporaryExtents Extents { get; } = new(Files);
 
+    public DiskFaults? DiskFaults { get; set; }
+
     public Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
         => Extents.RestoreAsync(store, plan, sequence);
 
@@ -55,5 +58,11 @@ sealed record TemporaryVolume(IVolumeFile Files) : ITemporaryCopy
         await Files.WriteFileAsync(VolumeRules.DatabaseFile, database.Length == 0 ? null : database);
     }
 
-    public void Dispose() => Files.Dispose();
+    public void Dispose()
+    {
+        if (Files.Extents?.Usage.DiskFaults is > 0 and var count)
+            DiskFaults?.Note("a temporary copy", count);
+        DiskFaults = null;
+        Files.Dispose();
+    }
 }

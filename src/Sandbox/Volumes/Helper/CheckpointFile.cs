@@ -1,3 +1,4 @@
+using System.Text;
 using QuilActors.Crypto.Files;
 
 namespace QuilActors.Sandbox.Volumes;
@@ -8,6 +9,10 @@ sealed record CheckpointHeader(long LogId, DatabasePosition Position, ExtentBase
 {
     /// <summary>Its length does not depend on the hash.</summary>
     public byte[] Encode(ulong hash) => VolumeJson.Encode(this with { Hash = $"{hash:x16}" });
+
+    /// <summary>The bytes from which this was decoded, as they were hashed.</summary>
+    public byte[] WithoutHash(byte[] json)
+        => Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(json).Replace($"\"{Hash}\"", $"\"{0:x16}\""));
 }
 
 /// <summary>A store's metadata at a position of its log. Its name tells whether the content files are exactly those of
@@ -77,13 +82,14 @@ sealed class CheckpointFile
         using var reader = new BinaryReader(File.OpenRead(_path));
         try
         {
-            if (reader.ReadByte() is not (Version or ExtentsVersion)
-                || VolumeJson.Decode<CheckpointHeader>(ReadPart(reader)) is not { Position: not null } header)
+            var (version, json) = (reader.ReadByte(), ReadPart(reader));
+            if (version is not (Version or ExtentsVersion)
+                || VolumeJson.Decode<CheckpointHeader>(json) is not { Position: not null } header)
                 throw RecordReader.Malformed();
             var checkpoint = new VolumeCheckpoint(header.LogId, header.Position) { Base = header.Base };
             if (!isWanted(checkpoint))
                 return null;
-            var (hash, start) = (VolumeHashes.OfPart(0, header.Encode(0)), reader.BaseStream.Position);
+            var (hash, start) = (VolumeHashes.OfPart(0, header.WithoutHash(json)), reader.BaseStream.Position);
             while (header.Hash is not null && reader.BaseStream.Position < reader.BaseStream.Length)
                 hash = VolumeHashes.OfPart(hash, ReadPart(reader));
             if (header.Hash is not null && header.Hash != $"{hash:x16}")

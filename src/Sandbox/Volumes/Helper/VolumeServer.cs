@@ -16,6 +16,8 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
     /// <summary>The exit code is this plus the <see cref="DatabaseFault"/>.</summary>
     public const int FirstFaultCode = 64;
 
+    public const int WrongBytesCode = FirstFaultCode - 1;
+
     public const string LockFile = "lock";
 
     const int SignalsDescriptor = 0, RequestsDescriptor = 3, SnapshotsDescriptor = 4, ObjectsDescriptor = 5;
@@ -78,7 +80,7 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
         {
             Console.Error.WriteLine(second.Message);
         }
-        Environment.Exit(FirstFaultCode + (int)cause.Fault);
+        Environment.Exit(fault is WrongBytesException ? WrongBytesCode : FirstFaultCode + (int)cause.Fault);
     }
 
     static string PathOf(ReadOnlySpan<byte> body) => ByteNames.FromText(VolumeJson.Decode<string>(body));

@@ -78,6 +78,8 @@ sealed class HelperProcess : IDisposable
         var line = Encoding.UTF8.GetString(said, 0, RandomAccess.Read(errors, said, 0)).Split('\n')[0];
         Array.ForEach<IDisposable>([errors, _signals, Requests, Snapshots], static one => one.Dispose());
         wantRound();
+        if (code == VolumeServer.WrongBytesCode)
+            return DatabaseException.WrongBytes();
         var fault = (DatabaseFault)(code - VolumeServer.FirstFaultCode);
         return Enum.IsDefined(fault) ? new(fault, line) : new(DatabaseFault.Unavailable,
             $"the volume's helper process has ended: {(line == "" ? $"exit code {code}" : line)}");

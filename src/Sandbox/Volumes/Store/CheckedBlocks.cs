@@ -169,7 +169,7 @@ sealed class CheckedBlocks(VolumeStore store)
     /// <summary>The next round takes the last change of these blocks, and has committed it when another begins.
     /// </summary>
     ExtentObject Rebuild(Inode inode, long offset) => ++_rebuilds > RebuildsMax
-        ? throw new IOException($"this node's disk has returned wrong bytes more than {RebuildsMax} times; replace it")
+        ? throw new WrongBytesException()
         : new(new RebuildKey(inode.Id, RebuildKey.RegionOf(offset)).Format(_rebuilds), sequence: long.MaxValue)
         {
             IsChecked = true,

@@ -84,8 +84,7 @@ sealed class RecordQueue(Func<Stream> openSpill)
             Unused.Push(buffer.Array!);
             SpilledBytes -= spilled.Length;
             // No output has followed these records, so the helper can end without them.
-            return VolumeHashes.OfPart(0, buffer) == spilled.Hash ? buffer
-                : throw new IOException(UnreadableExtentException.WrongBytes);
+            return VolumeHashes.OfPart(0, buffer) == spilled.Hash ? buffer : throw new WrongBytesException();
         }
         var records = _last.WrittenMemory;
         Clear();

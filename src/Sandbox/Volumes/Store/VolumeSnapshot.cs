@@ -11,7 +11,7 @@ static class VolumeSnapshot
 
     /// <summary>Each step writes at most one record, or the attributes of one inode.</summary>
     /// <param name="isCheckpoint">Whether to write the extents and the sum of each file instead of its content.</param>
-    /// <exception cref="IOException">The local content does not match its checksum.</exception>
+    /// <exception cref="WrongBytesException">The local content does not match its checksum.</exception>
     public static IEnumerable<UpcomingRead?> Steps(VolumeStore store, RecordWriter output, bool isCheckpoint = false)
     {
         var buffer = new byte[isCheckpoint ? 0 : Extent.BytesMax];
@@ -72,7 +72,7 @@ static class VolumeSnapshot
             var blocks = scan.Read(buffer, long.MaxValue);
             // A damaged snapshot must not replace the history that could repair it.
             if (inode.AbsentBlocks > 0)
-                throw new IOException(UnreadableExtentException.WrongBytes);
+                throw new WrongBytesException();
             if (!blocks.IsEmpty)
                 output.Bytes(inode.Id, scan.Position - blocks.Length, Zeros, blocks);
         }
