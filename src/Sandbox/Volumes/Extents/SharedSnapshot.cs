@@ -79,10 +79,7 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
 
     /// <inheritdoc cref="SharedContent.LostFiles"/>
     public string? NameLostFiles(VolumeTree tree)
-    {
-        var paths = tree.PathsOf(_lost).Take(LostNamesMax).ToList();
-        return paths is [] ? null : new NamedFiles(paths, _lost.Count).ToString();
-    }
+        => tree.Name(_lost, LostNamesMax) is { Paths: [_, ..] } named ? named.ToString() : null;
 
     static bool IsSmall(long size) => size <= ChunkCutter.SmallBytes;
 

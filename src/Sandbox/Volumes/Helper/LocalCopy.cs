@@ -13,6 +13,8 @@ sealed class LocalCopy
     /// <summary>Writers leave this much and two manifests, so that a prune can store a snapshot.</summary>
     const long PruneBytes = 8 << 20;
 
+    const int DoubtfulNamesMax = 1_000;
+
     /// <summary>Estimates of the compressed records in a manifest.</summary>
     const int FileRecordBytes = 32, ExtentRecordBytes = 24;
 
@@ -143,7 +145,7 @@ sealed class LocalCopy
     /// <inheritdoc cref="IVolumeFile.JudgeWritesAsync"/>
     public void JudgeWrites(bool areInDoubt) => (Store.Doubtful ??= new(Store)).Judge(areInDoubt);
 
-    public NamedFiles NameDoubtful() => Store.Doubtful?.Name(new(Files)) ?? new([], 0);
+    public NamedFiles NameDoubtful() => new VolumeTree(Files).Name(Store.Doubtful?.Find() ?? [], DoubtfulNamesMax);
 
     public bool TryReuse(DatabaseImage image) => _files is not null ? IsAt(image)
         : _checkpoint.IsExact && Load(checkpoint => checkpoint.Position.Image == image) is not null;

@@ -4,8 +4,6 @@ namespace QuilActors.Sandbox.Volumes;
 /// files that a batch has written if its checksum is off by another amount than before. Not thread-safe.</summary>
 sealed class DoubtfulFiles(VolumeStore store)
 {
-    const int NamesMax = 1_000;
-
     readonly HashSet<Inode> _written = [], _doubtful = [];
 
     public void OnWritten(Inode inode) => _written.Add(inode);
@@ -18,6 +16,6 @@ sealed class DoubtfulFiles(VolumeStore store)
         _written.Clear();
     }
 
-    public NamedFiles Name(VolumeTree tree)
-        => new([.. tree.PathsOf(_doubtful).Take(NamesMax)], _doubtful.Count(one => store.Find(one.Id) == one));
+    /// <summary>Those that still exist.</summary>
+    public HashSet<Inode> Find() => [.. _doubtful.Where(one => store.Find(one.Id) == one)];
 }

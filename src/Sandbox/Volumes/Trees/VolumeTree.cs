@@ -55,12 +55,13 @@ sealed class VolumeTree(FileOperations files)
         }
     }
 
-    /// <summary>One path for each of these files that still has a name, as text for the user.</summary>
-    public IEnumerable<string> PathsOf(HashSet<Inode> wanted)
+    /// <summary>Finds one path for each of the first of these files, as text for the user.</summary>
+    public NamedFiles Name(HashSet<Inode> wanted, int pathsMax)
     {
         var left = wanted.ToHashSet();
-        return WalkPaths(Store.Root).TakeWhile(_ => left.Count > 0).Where(one => left.Remove(one.Inode))
+        var paths = WalkPaths(Store.Root).TakeWhile(_ => left.Count > 0).Where(one => left.Remove(one.Inode))
             .Select(static one => ByteNames.ToText('/' + one.Path[..Math.Min(one.Path.Length, PathCharactersMax)]));
+        return new([.. paths.Take(pathsMax)], wanted.Count);
     }
 
     /// <summary>Like <c>mkdir -p</c>. New directories in a placeholder are placeholders.</summary>

@@ -5,13 +5,12 @@ sealed class ObjectSelector(ExtentTable table, SetAsideContent setAside)
 {
     IEnumerable<ExtentObject> Stored => table.Objects.Values.Where(static one => !one.IsRebuild);
 
-    /// <param name="adopted">Those of the manifest that was adopted last.</param>
-    public IEnumerable<ExtentObject> Choose(
-        ObjectChoice choice, long bound, List<ExtentObject> adopted) => choice switch
+    /// <param name="known">Those of the manifest that was adopted last.</param>
+    public IEnumerable<ExtentObject> Choose(ObjectChoice choice, long bound, List<ExtentObject> known) => choice switch
     {
         ObjectChoice.Lost => Stored.Where(static one => one.IsLost),
         ObjectChoice.Unlisted => Stored.Where(one => one.Sequence <= bound)
-            .ExceptBy(adopted.Select(static one => one.Key), static one => one.Key),
+            .ExceptBy(known.Select(static one => one.Key), static one => one.Key),
         ObjectChoice.Sparse => UpTo(bound, Stored.Where(IsWasteful).OrderBy(LiveBytes),
             static one => one.BytesOf(arePresent: true) + one.BytesOf(arePresent: false)),
         ObjectChoice.Cold => UpTo(bound,

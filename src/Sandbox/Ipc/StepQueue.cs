@@ -1,4 +1,4 @@
-namespace QuilActors.Sandbox.Volumes;
+namespace QuilActors.Sandbox;
 
 /// <summary>Runs asynchronous steps one at a time, in the order of the calls. Thread-safe.</summary>
 sealed class StepQueue
