@@ -2,7 +2,6 @@ using QuilActors.Crypto.Linux;
 using QuilActors.Gateways.Apps;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
-using QuilActors.Sandbox.Volumes;
 using QuilActors.Storage.Blobs;
 
 namespace QuilActors.Host.Apps;

@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Files;
 using QuilActors.Sandbox.Volumes;
-using QuilActors.Tests.Shared;
 
 namespace QuilActors.Sandbox.Tests;
 

@@ -1,6 +1,5 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Services.Apps;
-using QuilActors.Sandbox.Volumes;
 using QuilActors.TestKit.Sim.Apps;
 
 namespace QuilActors.Simulation.Tests.Apps;
