@@ -49,6 +49,29 @@ public sealed class SmallWriteTests : IDisposable
         Assert.Equal(ContentEditor.NeighboursMax, most);
     }
 
+    [LinuxFact]
+    public void The_parts_of_an_extent_that_is_cut_during_a_dissolution_are_dissolved_too()
+    {
+        var (first, second) = (_volume.Add("first", 8 * Block).Id, _volume.Add("second", 8 * Block).Id);
+        _volume.Snapshot();
+        var (key, chunk) = _volume.Objects.First();
+        var copy = new LocalCopy(_folder, isLogged: false) { Fetch = _volume.Fetch };
+        _volume.Replay(records => copy.Replay(records));
+        foreach (var extent in copy.Store.Extents.Objects[key].Extents.ToList())
+            copy.Store.Extents.TryFill(extent, _volume.Fetch(key));
+        var (later, server) = (copy.Store.Find(second)!.Extents![0], new ExtentServer(copy, new(), new()));
+        // The first extent is found damaged, which gives this test its turn between two steps.
+        copy.Store.Find(first)!.Extents![0].HasSums = false;
+        File.WriteAllBytes($"{_folder}/content/00/{first}", [1]);
+        copy.Store.Blocks.OnFault = () => copy.Files.Write(later.Inode, 3 * Block, "a write of the app"u8);
+
+        server.Answer(new(ExtentVerb.Apply, key) { Action = ExtentAction.Dissolve }, chunk);
+
+        Assert.StartsWith("a write", System.Text.Encoding.Latin1.GetString(
+            new VolumeTree(copy.Files).Read(later.Inode).First().Span[(3 * Block)..]));
+        Assert.Empty(copy.Store.Extents.Objects);
+    }
+
     /// <summary>The golden sample of the record that the third version added.</summary>
     [Fact]
     public void A_cut_keeps_its_record()

@@ -34,7 +34,6 @@ public sealed class VolumeExportTests
             _volume.Add($"previews/{file * 77 % 120 % 7}/{file * 77 % 120}", 400_000);
         _volume.Snapshot();
         var copy = _volume.Restore();
-        copy.Files.Quota = copy.Files.Quota with { DiskBytes = 0 };
 
         RequireAllFiles(Export(copy));
 
@@ -49,18 +48,17 @@ public sealed class VolumeExportTests
             Array.ForEach(logs, log => _volume.Primary.Files.Write(log, offset, _volume.RandomBytes(Extent.BytesMax)));
         _volume.Snapshot();
         var copy = _volume.Restore();
-        copy.Files.Quota = copy.Files.Quota with { DiskBytes = hasRoom ? 1 << 30 : 0 };
 
-        RequireAllFiles(Export(copy));
+        RequireAllFiles(Export(copy, hasRoom));
 
         Assert.Equal(hasRoom, _volume.Fetched.Distinct().Count() == _volume.Fetched.Count);
         Assert.Empty(copy.Blocks);
     }
 
-    static List<(PaxTarEntry Entry, byte[] Content)> Export(MemoryVolume copy)
+    static List<(PaxTarEntry Entry, byte[] Content)> Export(MemoryVolume copy, bool hasRoom = false)
     {
         var (tar, members) = (new MemoryStream(), new List<(PaxTarEntry, byte[])>());
-        new VolumeExport(copy.Tree, "").Write(tar);
+        new VolumeExport(copy.Tree, "", () => hasRoom).Write(tar);
         tar.Position = 0;
         using var reader = new TarReader(tar);
         while (reader.GetNextEntry() is PaxTarEntry entry)

@@ -51,7 +51,7 @@ public sealed class VolumeTarTests(TestVolumes volumes) : IClassFixture<TestVolu
         await TestVolumes.RestoreAsync(copy, await TestVolumes.RoundAsync(volume));
         var (imported, exported) = (new MemoryVolume(), new MemoryStream());
         Import(imported, await File.ReadAllBytesAsync(await copy.SaveArchiveAsync()));
-        new VolumeExport(imported.Tree, "data/data").Write(exported);
+        new VolumeExport(imported.Tree, "data/data", () => true).Write(exported);
         await volume.WriteFileAsync("data/out", new MemoryStream(exported.ToArray()));
 
         Assert.Equal(["['user.a=%'] True"], await volumes.RunAsync(volume, """

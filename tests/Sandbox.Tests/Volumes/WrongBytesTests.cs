@@ -177,6 +177,28 @@ public sealed class WrongBytesTests : IDisposable
         Assert.False(copy.SetAside.TryRead(lost, new byte[Block]));
     }
 
+    [LinuxFact]
+    public void A_copy_that_was_ahead_of_its_checkpoint_checks_its_cache_after_the_replay()
+    {
+        var (photo, table) = (_volume.Add("photo", Block), _volume.Add("table", Block));
+        _volume.Snapshot();
+        var standby = Open();
+        _volume.Replay(records => standby.Replay(records));
+        var cached = standby.Store.Find(photo.Id)!.Extents![0];
+        standby.Store.Extents.TryFill(cached, _volume.Fetch(cached.Source.Key));
+        Assert.True(standby.TrySave(new(7, new(1, 2, standby.Settle().ToImage())) { Base = new(1, true, 1) }));
+        Primary.Files.Write(table, 0, [1, 2, 3]);
+        var batch = Primary.TakeBatch();
+        standby.Replay(batch.Records);
+        File.WriteAllBytes($"{_folder}/content/00/{photo.Id}", _volume.RandomBytes(Block));
+
+        Assert.NotNull((standby = Open()).Resume());
+        standby.Replay(batch.Records);
+
+        Assert.Equal(MemoryVolume.Describe(Primary.Tree), MemoryVolume.Describe(new(standby.Files)));
+        Assert.Equal((batch.State, 1), (standby.Settle(), standby.Usage.DiskFaults));
+    }
+
     [Fact]
     public void Block_sums_find_the_next_block_with_data()
     {

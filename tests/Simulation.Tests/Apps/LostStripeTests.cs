@@ -16,7 +16,7 @@ public sealed class LostStripeTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_history_learns_at_once_that_holders_have_lost_an_object_or_cannot_supply_it(bool isLost)
+    public void A_history_learns_at_once_of_an_object_that_holders_have_lost_and_waits_for_absent_ones(bool isLost)
     {
         var tuning = StorageTuning.Devnet with { StripeAfter = TimeSpan.FromSeconds(1) };
         using var net = new AppNetwork(nodes: 1, house: new() { Holders = 3, Storage = tuning });
@@ -40,6 +40,7 @@ public sealed class LostStripeTests
         var damage = Assert.Throws<DatabaseException>(() => net.Await(() => store.FetchAsync(Key)));
 
         Assert.Equal((DatabaseFault.Damaged, !isLost), (damage.Fault, damage.MayBeTemporary));
-        Assert.InRange((node.System.Scheduler.MonotonicClock - began).TotalSeconds, 0, 5);
+        var seconds = (node.System.Scheduler.MonotonicClock - began).TotalSeconds;
+        Assert.InRange(seconds, isLost ? 0 : 10, isLost ? 5 : 25);
     }
 }

@@ -6,8 +6,8 @@ namespace QuilActors.Actors.Apps;
 /// neither gives the app an error for content that the network still has.</summary>
 static class ExtentSource
 {
-    /// <summary>Outlasts the restart of the member that has a block.</summary>
-    const int AttemptsMax = 10;
+    /// <summary>Outlasts the restart of the member or the holders that have a block.</summary>
+    const int AttemptsMax = 20;
 
     static readonly TimeSpan Retry = TimeSpan.FromSeconds(3);
 
@@ -28,25 +28,23 @@ static class ExtentSource
     /// <summary>Lets a copy rebuild the dirty blocks that its disk damages. That works at every level.</summary>
     /// <param name="target">The position of a copy that does not follow the log.</param>
     public static void ConnectHistory(IVolumeFile file, DatabaseStore store, string app, RestoreTarget target)
-        => file.Extents?.History
-            = writer => store.OnNodeAsync(own => DatabaseRestore.RunAsync(own, app, target, writer));
+        => file.Extents?.History = writer => store.OnNodeAsync(own
+            => OutlastOutageAsync(own, AttemptsMax, () => DatabaseRestore.RunAsync(own, app, target, writer)));
 
     /// <summary>If the object is gone, the newest manifest may name another one, which the helper then asks for.
     /// </summary>
-    static async Task<ReadOnlyMemory<byte>> FetchAsync(
-        DatabaseStore store, ExtentState state, string key, int attempt = 1)
+    static async Task<ReadOnlyMemory<byte>> FetchAsync(DatabaseStore store, ExtentState state, string key)
     {
         try
         {
-            return await store.FetchAsync(key);
+            return await OutlastOutageAsync(store, state.HasOutwaited ? 1 : AttemptsMax, () => store.FetchAsync(key));
         }
-        catch (DatabaseException doubt) when (doubt.MayBeTemporary && attempt < AttemptsMax)
+        catch (DatabaseException failure)
         {
-            await store.DelayAsync(Retry);
-            return await FetchAsync(store, state, key, attempt + 1);
-        }
-        catch (DatabaseException) when (state.InUseAt is { } log)
-        {
+            if (failure.MayBeTemporary)
+                state.OnOutwaited();
+            if (state.InUseAt is not { } log)
+                throw;
             var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(log.App, new(log.Head.Sequence)));
             if (plan.Database.Id == log.Id && plan.Snapshot is { Shared: not null } newest
                 && newest.Position.Sequence > state.Base?.Snapshot)
@@ -55,6 +53,21 @@ static class ExtentSource
                 await Task.WhenAny(adoption, store.DelayAsync(AdoptionWaitMax));
             }
             throw;
+        }
+    }
+
+    static async Task<T> OutlastOutageAsync<T>(DatabaseStore store, int attempts, Func<Task<T>> read)
+    {
+        for (store.AwaitsHolders = false; ; await store.DelayAsync(Retry))
+        {
+            try
+            {
+                return await read();
+            }
+            catch (DatabaseException doubt) when (doubt.MayBeTemporary && --attempts > 0)
+            {
+                // The next attempt may find it.
+            }
         }
     }
 }

@@ -30,6 +30,10 @@ sealed class ExtentState(IVolumeExtents copy)
     /// <summary>Whether the copy or a job has met a damaged object of which the table has not been told.</summary>
     public bool HasNewDamage => _facts.HasSkipped || copy.Usage.Damaged > _facts.Reported;
 
+    /// <summary>Whether a tool or a replay has waited in vain for an outage to end. It reads one object after another,
+    /// so it must not wait again for each.</summary>
+    public bool HasOutwaited => _facts.HasOutwaited;
+
     public bool IsVerificationDue(TimeSpan now) => now >= _facts.VerifyAt;
 
     public void OnEmptied() => Change(static old => new() { HasSkipped = old.HasSkipped });
@@ -38,7 +42,9 @@ sealed class ExtentState(IVolumeExtents copy)
     /// </summary>
     public void OnLoaded(ExtentBase first) => Change(old => old with { Base = first });
 
-    public void OnUse(DatabaseRow? log) => Change(old => old with { InUseAt = log });
+    public void OnUse(DatabaseRow? log) => Change(old => old with { InUseAt = log, HasOutwaited = false });
+
+    public void OnOutwaited() => Change(static old => old with { HasOutwaited = old.InUseAt is null });
 
     /// <summary>Call this once no extent names an object that the snapshot and the log after it lack.</summary>
     public void OnRebased(long snapshot) => Change(old =>
@@ -92,5 +98,5 @@ sealed class ExtentState(IVolumeExtents copy)
 
     sealed record Facts(
         ExtentBase? Base = null, bool IsStale = false, DatabaseRow? InUseAt = null, int Reported = 0,
-        bool HasSkipped = false, TimeSpan VerifyAt = default);
+        bool HasSkipped = false, TimeSpan VerifyAt = default, bool HasOutwaited = false);
 }

@@ -37,6 +37,10 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
     /// <summary>How long requests are repeated without any progress.</summary>
     public TimeSpan StallMax { get; set; } = DatabaseLimits.StallMax;
 
+    /// <summary>Whether that includes a block whose holders are out of reach. It then counts as damage that may be
+    /// temporary.</summary>
+    public bool AwaitsHolders { get; set; } = true;
+
     /// <summary>Cancels the next request, like the token.</summary>
     public Func<bool>? IsUnwanted { get; init; }
 
@@ -224,7 +228,8 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
                     return await request();
                 }
                 catch (Refusal refusal) when (refusal.Code == Refusal.Unavailable
-                    && !BlockFailures.MayBeTemporary(refusal.Reason) && StalledFor + (3 * Pause) < StallMax)
+                    && (AwaitsHolders || !BlockFailures.MayBeTemporary(refusal.Reason))
+                    && StalledFor + (3 * Pause) < StallMax)
                 {
                     await _system.Delay(Pause);
                 }

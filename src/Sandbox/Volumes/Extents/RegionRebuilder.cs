@@ -44,6 +44,12 @@ sealed class RegionRebuilder(RebuildKey region, Func<string, Task<ReadOnlyMemory
         for (var reader = new RecordReader(_codec.Decode(chunk)); reader.HasMore;)
         {
             var (kind, inode) = (reader.Kind(), reader.Number());
+            // The replay has begun again, perhaps at a newer manifest.
+            if (kind == RecordKind.Source && inode == 0)
+            {
+                _sources.Clear();
+                Array.Clear(_content);
+            }
             if (kind == RecordKind.Source)
                 _sources.Add(reader.Source().Key);
             else if (kind == RecordKind.Extent)

@@ -123,19 +123,31 @@ sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
     bool Apply(ExtentAction action, string key, ReadOnlySpan<byte> chunk)
     {
         var (writes, isIntact) = (chunk.IsEmpty ? null : ObjectWrites.Decode(codec, chunk, isKept: false), true);
-        Extent[] extents;
-        using (Enter())
-            extents = [.. Store.Extents.Objects.GetValueOrDefault(key)?.Extents ?? []];
-        foreach (var extent in extents)
+        var visited = new HashSet<Extent>();
+        // A write may cut an extent meanwhile, and its parts name the same object.
+        while (NextOrFinish() is [_, ..] extents)
         {
-            var isVerified = writes?.TryRead(extent, Buffer.AsSpan(0, extent.Length)) == true;
-            using (Enter())
-                isIntact &= !extent.Source.Extents.Contains(extent) || Apply(action, extent, isVerified);
+            foreach (var extent in extents)
+            {
+                var isVerified = writes?.TryRead(extent, Buffer.AsSpan(0, extent.Length)) == true;
+                using (Enter())
+                    isIntact &= !extent.Source.Extents.Contains(extent) || Apply(action, extent, isVerified);
+            }
         }
-        using var scope = Enter();
-        if (Store.Extents.Objects.GetValueOrDefault(key) is { IsRebuild: false } source)
-            (source.IsLost, source.IsChecked, source.VerifiedAt) = (!isIntact, true, isIntact ? Store.Extents.Now : 0);
         return isIntact;
+
+        Extent[] NextOrFinish()
+        {
+            using var scope = Enter();
+            var source = Store.Extents.Objects.GetValueOrDefault(key);
+            Extent[] unvisited = [.. source?.Extents.Where(visited.Add) ?? []];
+            if (unvisited is not [] || source is not { IsRebuild: false })
+                return unvisited;
+            Invariant.Require(action != ExtentAction.Dissolve || !isIntact
+                || source.Extents.All(static one => one.Inode.IsOrphan), "no file names an object that was dissolved");
+            (source.IsLost, source.IsChecked, source.VerifiedAt) = (!isIntact, true, isIntact ? Store.Extents.Now : 0);
+            return [];
+        }
     }
 
     bool Apply(ExtentAction action, Extent extent, bool isVerified)
@@ -150,8 +162,7 @@ sealed class ExtentServer(LocalCopy copy, Lock gate, RecordChunk codec)
             return GiveUp(extent);
         if (!isVerified && action != ExtentAction.Dissolve)
             Store.Extents.NoteDamage(extent.Source);
-        if (!Store.Blocks.TryLearn(extent) && extent.IsPresent)
-            return true;
+        Store.Blocks.TryLearn(extent);
         if (!extent.IsPresent && !isVerified && !copy.SetAside.TryRead(extent, Buffer))
             return extent.Inode.IsOrphan;
         Store.Extents.Dissolve(extent, Buffer);

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Files;
+
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>A store in a folder of the node, with its checkpoint and its unread records. It leaves the folder alone
@@ -104,6 +106,11 @@ sealed class LocalCopy
     /// <summary>Whether the log may still lack the last change of damaged blocks, so that a rebuild would fail.
     /// </summary>
     public bool AwaitsRound(ExtentObject source) => IsAttached && source.ReadyAtRound > Store.Extents.Rounds;
+
+    /// <summary>An export is one long request, and nobody can evict what it keeps. So it measures the disk, and leaves
+    /// room for apps and histories.</summary>
+    public bool HasRoomForExport() => DiskOf(_folder) is var disk && DiskPolicy.SpareBytes(DiskUse.NewData, disk)
+        > (2 * DiskPolicy.CacheFloorBytes) + DiskPolicy.HeadroomOf(footprintBytes: 0, disk.Total);
 
     public void RequireBoundedLog()
     {
@@ -294,8 +301,8 @@ sealed class LocalCopy
     }
 
     /// <summary>A tool reads each file only once, and so does a replay, unless its writes are scattered.</summary>
-    bool ShouldCache(Extent extent)
-        => (Store.IsReplaying ? extent.Source.IsRefetched : _isLogged) && Files.HasRoomToCache;
+    bool ShouldCache(Extent extent) => (Store.IsReplaying ? extent.Source.IsRefetched : _isLogged)
+        && Files.FreeOnDisk * VolumeState.BlockBytes > DiskPolicy.CacheFloorBytes / 2;
 
     void BeforeChange()
     {

@@ -191,7 +191,7 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
         if (verb == VolumeVerb.Import)
             new VolumeTar(Tree, path).Import(content, StartsAsGzip(socket.Socket));
         else if (verb == VolumeVerb.Export)
-            new VolumeExport(Tree, path).Write(content);
+            new VolumeExport(Tree, path, copy.HasRoomForExport).Write(content);
         else if (verb == VolumeVerb.WriteFile)
             Tree.ReplaceFile(VolumeTree.Split(path), content);
         else if (FindFile(path) is { } file)

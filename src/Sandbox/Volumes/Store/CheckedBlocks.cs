@@ -25,8 +25,8 @@ sealed class CheckedBlocks(VolumeStore store)
     /// <summary>Is called for each place at which the disk has returned wrong bytes.</summary>
     public Action? OnFault { get; set; }
 
-    /// <summary>Set while the files may have changes of an interrupted replay. A changed extent then becomes dirty as
-    /// it is, and the checksum at the end of the log decides.</summary>
+    /// <summary>Set while the files may have changes of an interrupted replay. The next replay then takes a changed
+    /// extent as it is, and the checksum at the end of the log decides.</summary>
     public bool MayBeAhead { get; set; }
 
     byte[] Buffer => field ??= new byte[Extent.BytesMax];
@@ -61,7 +61,7 @@ sealed class CheckedBlocks(VolumeStore store)
         Span<ulong> hashes = stackalloc ulong[extent.Length / Block];
         TryReadFile(inode, extent.From, blocks.Span, waits: true);
         var found = VolumeHashes.OfBlocks(inode.Id, extent.From, blocks.Span, hashes);
-        if (found != extent.Sum && !MayBeAhead)
+        if (found != extent.Sum && !(MayBeAhead && store.IsReplaying))
         {
             OnDamage(inode);
             store.Extents.MakeAbsent(extent);

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Files;
-
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>Linux's error numbers.</summary>
@@ -55,9 +53,6 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
     long FreeInVolume => Math.Max(0, (Quota.Bytes / Block) - store.Used.Blocks);
 
     public long FreeOnDisk => Math.Max(0, (Quota.DiskBytes - store.DiskBytes) / Block);
-
-    /// <summary>A cache leaves room for the app's writes.</summary>
-    public bool HasRoomToCache => FreeOnDisk * Block > DiskPolicy.CacheFloorBytes / 2;
 
     public FileError Create(Inode directory, string name, InodeAttributes attributes)
     {

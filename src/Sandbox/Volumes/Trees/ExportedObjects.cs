@@ -7,7 +7,7 @@ sealed class ExportedObjects : IDisposable
 {
     const long MemoryBytes = 32 << 20;
 
-    readonly VolumeTree _tree;
+    readonly Func<bool> _hasRoom;
     readonly ExtentTable _table;
     readonly Func<string, ObjectWrites> _fetch;
     readonly Func<Extent, bool> _shouldCache;
@@ -20,9 +20,9 @@ sealed class ExportedObjects : IDisposable
     readonly Dictionary<string, UnreadableExtentException> _lost = [];
     long _heldBytes;
 
-    public ExportedObjects(VolumeTree tree, IEnumerable<Inode> files)
+    public ExportedObjects(VolumeStore store, IEnumerable<Inode> files, Func<bool> hasRoom)
     {
-        (_tree, _table) = (tree, tree.Store.Extents);
+        (_hasRoom, _table) = (hasRoom, store.Extents);
         foreach (var extent in files.SelectMany(static file => ExtentTable.Absent(file, 0, long.MaxValue)))
             (_pending.TryGetValue(extent.Source.Key, out var set) ? set : _pending[extent.Source.Key] = []).Add(extent);
         FitIntoMemory = _pending.Keys.Sum(key => _table.Objects[key].Bytes.Records) <= MemoryBytes;
@@ -69,11 +69,8 @@ sealed class ExportedObjects : IDisposable
     {
         while (_heldBytes > MemoryBytes && _held.GetAt(0) is var (key, writes))
         {
-            foreach (var extent in _pending.GetValueOrDefault(key) ?? [])
-            {
-                if (_tree.Files.HasRoomToCache)
-                    _table.TryFill(extent, writes);
-            }
+            foreach (var extent in (_hasRoom() ? _pending.GetValueOrDefault(key) : null) ?? [])
+                _table.TryFill(extent, writes);
             Forget(key);
         }
     }
@@ -86,7 +83,7 @@ sealed class ExportedObjects : IDisposable
 
     void Forget(string key) => _heldBytes -= _held.Remove(key, out var writes) ? writes.RecordBytes : 0;
 
-    /// <summary>It asks only once for a lost object, since each attempt can take half a minute.</summary>
+    /// <summary>It asks only once for a lost object, since each attempt can take a minute.</summary>
     ObjectWrites Fetch(string key)
     {
         if (_held.Remove(key, out var writes))

@@ -2,7 +2,8 @@ namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>Writes a folder of a volume as a tar file, with owners, modes, times, links and pipes. A file is fetched
 /// before its header is written, so one that is lost becomes an empty NAME.lost, and takes no other with it.</summary>
-sealed class VolumeExport(VolumeTree tree, string folder)
+/// <param name="hasRoom">Measures whether the disk can take further content that is needed later.</param>
+sealed class VolumeExport(VolumeTree tree, string folder, Func<bool> hasRoom)
 {
     /// <summary>Begins the comment of a member that stands for a lost file. The file's path follows.</summary>
     public const string LostComment = "lost: ";
@@ -19,7 +20,7 @@ sealed class VolumeExport(VolumeTree tree, string folder)
             throw VolumeTree.Invalid(folder, "is not a folder of the volume");
         var all = tree.WalkPaths(top).Prepend((Path: ".", Parent: top, Inode: top))
             .Where(static one => one.Inode.Attributes is { IsPlaceholder: false, Kind: not InodeKind.Socket });
-        using var objects = new ExportedObjects(tree, all.Select(static one => one.Inode));
+        using var objects = new ExportedObjects(tree.Store, all.Select(static one => one.Inode), hasRoom);
         if (!objects.FitIntoMemory)
         {
             // Files then follow the order of their objects. Their folders come before them, so that any program can

@@ -325,7 +325,7 @@ public sealed class SharedHistoryTests : IDisposable
         using var tar = new MemoryStream();
         Destroy(_key);
 
-        _site.Await(() => file.UseAsync(tree => new VolumeExport(tree, "").Write(tar)));
+        _site.Await(() => file.UseAsync(tree => new VolumeExport(tree, "", () => true).Write(tar)));
 
         Assert.Contains("photo.lost", ByteNames.Encoding.GetString(tar.ToArray()));
     });
