@@ -139,7 +139,8 @@ sealed class HistoryVerbs(CliContext context, string group, string noun)
         if (change.Problem is { } problem)
         {
             throw new CliException(
-                ExitCode.Failed, "NotRunning", $"the data is {done}, but the app does not run: {problem}{doubt}", undo);
+                ExitCode.Failed, "NotRunning",
+                $"the data is {done}{note}, but the app does not run: {problem}{doubt}", undo);
         }
         if (context.Printer(parsed) is { IsTable: false } print)
             print.One(change, AppDatabaseJson.Default.AppDatabaseChangeView);
@@ -150,8 +151,8 @@ sealed class HistoryVerbs(CliContext context, string group, string noun)
     static string DoubtOf(AppDatabaseChangeView change) => change.DoubtfulFiles switch
     {
         null => "",
-        [] => "\nno file that still exists is in doubt",
-        var named => "\nthese files have all their writes, but the app may have read a wrong byte, so check them:"
+        [] => "\nno file that still exists is known to be affected",
+        var named => "\nthese files were written when the damage occurred, so check them:"
             + Lines(named.Select(static one => $"  {one}"))
             + (change.DoubtfulCount > named.Count ? $"\n  and {change.DoubtfulCount - named.Count} more" : ""),
     };

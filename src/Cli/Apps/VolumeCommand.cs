@@ -49,12 +49,17 @@ static class VolumeCommand
     static Command Rescue(CliContext context, HistoryVerbs verbs)
     {
         var (app, at) = (new AppArgument(), HistoryVerbs.At());
-        return Verb.Ask(context, "rescue", "Restart the app on all its writes although their checksum is wrong",
+        var skipsLost = new Option<bool>("--skip-lost")
+        {
+            Description = "leave out the changes that no member has any more; this cannot be undone",
+        };
+        return Verb.Ask(context, "rescue", "Restart the app on the end of a damaged history",
             async (parsed, admin, _, cancel) =>
             {
-                var route = app.Route(parsed, AppVolumeRoutes.Rescue).With(AppDatabaseRoutes.At, parsed.GetValue(at));
+                var route = app.Route(parsed, AppVolumeRoutes.Rescue).With(AppDatabaseRoutes.At, parsed.GetValue(at))
+                    .With(AppVolumeRoutes.SkipLost, parsed.GetValue(skipsLost));
                 verbs.Report(parsed, await admin.CallAsync(route, cancel), "rescued");
-            }, app, at);
+            }, app, at, skipsLost);
     }
 
     static Command Import(CliContext context, HistoryVerbs verbs)

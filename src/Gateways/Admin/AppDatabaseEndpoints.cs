@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.WebUtilities;
+using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Os.Services;
@@ -37,8 +38,10 @@ sealed partial class AppDatabaseEndpoints(AdminContext context) : ICommandPalett
         Change(AppVolumeRoutes.Import, ImageKind.Volume, (http, apps, app) => apps.DatabaseTools.ImportVolumeAsync(
             app, FolderOf(http), http.Request.Body, apps.Databases.VolumeLimitOf(app), http.RequestAborted)),
         Restore(AppVolumeRoutes.Restore, ImageKind.Volume),
-        Change(AppVolumeRoutes.Rescue, ImageKind.Volume,
-            (http, apps, app) => apps.DatabaseTools.RescueAsync(app, TargetOf(http), http.RequestAborted)),
+        Change(AppVolumeRoutes.Rescue, ImageKind.Volume, (http, apps, app) => apps.DatabaseTools.RescueAsync(
+            app, TargetOf(http),
+            http.Flag(AppVolumeRoutes.SkipLost) ? RescueMode.LostChanges : RescueMode.WrongChecksum,
+            http.RequestAborted)),
         Branch(AppVolumeRoutes.Branch, ImageKind.Volume),
         Prune(AppVolumeRoutes.Prune, ImageKind.Volume),
     ];

@@ -41,8 +41,11 @@ sealed class NodeApps : IAsyncDisposable
         NodeSettings settings, StorageKey key, bool isEncrypted, Func<long> spareBytes, Action<string> warn)
     {
         (_settings, _isEncrypted, _spareBytes, _warn) = (settings, isEncrypted, spareBytes, warn);
-        _encrypted = new(FolderOf(EncryptedCopies.FolderName), key, () => SpareBytes(DiskUse.ExistingData), warn);
-        _encryptedVolumes = new(key, () => SpareBytes(DiskUse.ExistingData), warn) { OnNotice = warn };
+        var faults = new DiskFaults();
+        _encrypted = new(FolderOf(EncryptedCopies.FolderName), key, () => SpareBytes(DiskUse.ExistingData), warn)
+        { DiskFaults = faults };
+        _encryptedVolumes = new(key, () => SpareBytes(DiskUse.ExistingData), warn)
+        { OnNotice = warn, DiskFaults = faults };
         var databases = new DatabaseFiles(FolderOf("databases"))
         {
             SpareBytes = () => SpareBytes(DiskUse.NewData),
@@ -59,7 +62,6 @@ sealed class NodeApps : IAsyncDisposable
         (_runner, _taskRunner) = (new(() => NewRunner(warn)), new(() => NewRunner(text => warn($"jobs: {text}"))));
         _members = new(
             settings, () => Ports!.Directory.All(), FetchMembersAsync, Dns.GetHostAddressesAsync, TimeProvider.System);
-        var faults = new DiskFaults();
         _sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes"), _members, faults));
         _volumes = new(() => NodeSandbox.Volumes(
             _sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData), () => _level?.Level ?? 0,

@@ -10,6 +10,9 @@ static class AppVolumeRoutes
     public static readonly RouteParameter Path = new(
         "path", "The folder, as the app sees it, that is the root of the tar file; by default /, the whole volume.");
 
+    public static readonly FlagParameter SkipLost = new(
+        "skipLost", "Whether to leave out the changes that no member has any more.");
+
     public static readonly AdminRoute<AppDatabasePageView> List = new(
         "GET volumes", "List the volumes of apps", AppDatabaseJson.Default)
     { Commands = "quil app volume ls", Parameters = [AppRoutes.Cursor], Right = AdminRight.Read };
@@ -50,10 +53,10 @@ static class AppVolumeRoutes
     };
 
     public static readonly AdminRoute<AppDatabaseChangeView> Rescue = new(
-        "POST apps/{app}/volume/rescue", "Restart an app on files whose checksum is wrong", AppDatabaseJson.Default)
+        "POST apps/{app}/volume/rescue", "Restart an app on the end of a damaged history", AppDatabaseJson.Default)
     {
         Commands = "quil app volume rescue",
-        Parameters = [AppRoutes.App, AppDatabaseRoutes.At],
+        Parameters = [AppRoutes.App, AppDatabaseRoutes.At, SkipLost],
         IsLongRunning = true,
     };
 

@@ -1,4 +1,5 @@
 using QuilActors.Host.Apps;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox.Volumes;
 
@@ -14,7 +15,9 @@ public sealed class EncryptedVolumesTests : IDisposable
 
     string Folder => $"{_root}/volumes/1";
 
-    EncryptedVolumes Volumes => new(new(new byte[32]), () => _spareBytes, _warnings.Add);
+    EncryptedVolumes Volumes => new(new(new byte[32]), () => _spareBytes, _warnings.Add) { DiskFaults = Faults };
+
+    DiskFaults Faults { get; } = new();
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
@@ -49,10 +52,12 @@ public sealed class EncryptedVolumesTests : IDisposable
         foreach (var damaged in (byte[][])[stored[..^1], Flip(0), Flip(stored.Length / 2), Flip(stored.Length - 1)])
         {
             File.WriteAllBytes($"{Folder}/encrypted", damaged);
+            var before = Faults.Found.Count;
 
             Volumes.Decrypt(Folder);
 
             Assert.Empty(Directory.GetFileSystemEntries(Folder));
+            Assert.Equal(before + 1, Faults.Found.Count);
         }
 
         byte[] Flip(int at) => [.. stored[..at], (byte)(stored[at] ^ 1), .. stored[(at + 1)..]];

@@ -237,6 +237,12 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
                 await EmptyAsync();
                 return false;
             }
+            catch (DatabaseException damage) when (damage is { Fault: DatabaseFault.Damaged, IsOnlyChecksum: false }
+                && Extents?.Copy.Usage.SetAsideCopies > 0)
+            {
+                throw damage.FollowedBy(
+                    $"; first save {file.Folder}/replaced, which has this node's last files by number");
+            }
         }
     }
 

@@ -14,20 +14,20 @@ sealed class TemporaryExtents(IVolumeFile file)
     /// <inheritdoc cref="ManifestUpload.RepackBytes"/>
     public long RepackBytes { get; set; }
 
-    /// <summary>Whether the restore accepts a wrong checksum; see <see cref="RescueWriter"/>.</summary>
-    public bool IsRescue { get; set; }
+    public RescueMode Rescue { get; set; }
 
-    /// <summary>Null unless a rescue has met a wrong checksum.</summary>
-    public NamedFiles? Doubtful { get; private set; }
+    /// <summary>Null unless a rescue has met damage.</summary>
+    public RescueResult? Rescued { get; private set; }
 
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, long? sequence)
     {
         _state = plan.SharesFrom is null ? null : ExtentSource.Connect(file, store);
         _origin = (plan, sequence ?? plan.Database.Head.Sequence);
         ExtentSource.ConnectHistory(file, store, plan.Database.App, new(_origin.Value.Sequence));
-        await file.RestoreAsync(writer => IsRescue ? RescueAsync(store, plan, sequence, new(writer, file))
-            : DatabaseRestore.RunAsync(store, plan, new(sequence), writer));
-        _hasMetDamage = _state?.HasNewDamage == true && !IsRescue;
+        await file.RestoreAsync(writer => Rescue == RescueMode.None
+            ? DatabaseRestore.RunAsync(store, plan, new(sequence), writer)
+            : RescueAsync(store, plan, sequence, new(writer, file, Rescue)));
+        _hasMetDamage = _state?.HasNewDamage == true && Rescue == RescueMode.None;
     }
 
     /// <summary>Tells the table of lost objects that the tool has met, so that a copy which has them stores them.
@@ -61,8 +61,9 @@ sealed class TemporaryExtents(IVolumeFile file)
 
     async Task RescueAsync(DatabaseStore store, RestorePlan plan, long? sequence, RescueWriter writer)
     {
-        await file.JudgeWritesAsync(areInDoubt: false);
+        await file.JudgeWritesAsync(Doubt.None);
         await DatabaseRestore.RunAsync(store, plan, new(sequence), writer);
-        Doubtful = writer.HasMetMismatch ? await file.NameDoubtfulAsync() : null;
+        if (writer.HasMetDamage)
+            Rescued = new(await file.EndRescueAsync(mends: writer.Lost.Count > 0), [.. writer.Lost]);
     }
 }

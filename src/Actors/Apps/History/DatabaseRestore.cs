@@ -79,7 +79,7 @@ sealed class DatabaseRestore
                 return position;
             await store.ReportDamageAsync(plan);
             await file.CloseGapsAsync(position.Image);
-            return file.Image == position.Image ? position : throw Mismatch(position);
+            return await file.AcceptsAsync(position.Image) ? position : throw Mismatch(position);
         }
         catch (DatabaseException damage) when (damage.Fault == DatabaseFault.Damaged)
         {
@@ -101,7 +101,7 @@ sealed class DatabaseRestore
             await RestoreAsync(store, linked, new(source), file);
         }
         var restore = new DatabaseRestore(store, plan, target, file);
-        await restore.WriteAsync(plan.Snapshot.Position, [], plan.Snapshot.Objects);
+        await restore.WriteAsync(plan.Snapshot.Position, [], plan.Snapshot.Objects, tolerates: null);
         while (!restore.IsDone)
         {
             var before = restore._position.Sequence;
@@ -115,9 +115,33 @@ sealed class DatabaseRestore
 
     async Task ReplayAsync(LogPage page)
     {
-        await _store.DownloadAsync(page.Segments.TakeWhile(_ => !IsDone && !_isAtGap), static segment => segment.Key,
-            (segment, content) => ReplayAsync(content, segment.Last));
-        await ReplayAsync(page.Batches, long.MaxValue);
+        try
+        {
+            await _store.DownloadAsync(page.Segments.TakeWhile(_ => !IsDone && !_isAtGap), static one => one.Key,
+                (segment, content) => content.IsEmpty ? SkipAsync(segment) : ReplayAsync(content, segment.Last), Skips);
+            await ReplayAsync(page.Batches, long.MaxValue);
+        }
+        catch (DatabaseException lost) when (
+            lost is { Fault: DatabaseFault.Damaged, MayBeTemporary: false, IsOnlyChecksum: false })
+        {
+            throw lost.FollowedBy(
+                (_position.Sequence < _verifiedFrom ? "" : $"; position {_position.Sequence} is the last intact one")
+                + (_position.Image.IsVolume ? "; `quil app volume rescue --skip-lost` also keeps later writes" : ""));
+        }
+    }
+
+    bool Skips(DatabaseException damage) => _file.SkipsLost && !damage.MayBeTemporary;
+
+    Task SkipAsync(SegmentRow segment)
+    {
+        _isAtGap |= segment.First > _position.Sequence + 1;
+        if (!_isAtGap && !IsDone && segment.Last > _position.Sequence)
+        {
+            var last = Math.Min(segment.Last, _target.Sequence!.Value);
+            _file.OnSkipped(_position.Sequence + 1, last);
+            _position = _position with { Sequence = last };
+        }
+        return Task.CompletedTask;
     }
 
     async Task ReplayAsync(ReadOnlyMemory<byte> batches, long last)
@@ -129,7 +153,7 @@ sealed class DatabaseRestore
                 continue;
             _isPastTarget = !_target.Includes(batch.Position);
             if (!_isPastTarget)
-                await WriteAsync(batch.Position, batch.Inline, batch.Objects);
+                await WriteAsync(batch.Position, batch.Inline, batch.Objects, Skips);
         }
     }
 
@@ -143,11 +167,16 @@ sealed class DatabaseRestore
             throw DatabaseException.Damaged($"batch {next} is missing");
     }
 
-    async Task WriteAsync(DatabasePosition position, byte[] inline, ChunkObjects objects)
+    async Task WriteAsync(
+        DatabasePosition position, byte[] inline, ChunkObjects objects, Func<DatabaseException, bool>? tolerates)
     {
         await _file.WriteAsync(position.Image, inline);
-        await _store.DownloadAsync(
-            objects.Keys(), static key => key, (_, chunk) => _file.WriteAsync(position.Image, chunk));
+        await _store.DownloadAsync(objects.Keys(), static key => key, (_, chunk) =>
+        {
+            if (chunk.IsEmpty)
+                _file.OnSkipped(position.Sequence, position.Sequence);
+            return _file.WriteAsync(position.Image, chunk);
+        }, tolerates);
         _position = position.Sequence < _verifiedFrom || _file.HasGaps || await _file.AcceptsAsync(position.Image)
             ? position : throw Mismatch(position);
     }

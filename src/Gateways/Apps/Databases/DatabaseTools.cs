@@ -88,22 +88,22 @@ sealed class DatabaseTools(
         }
     }
 
-    /// <summary>Like a restore, of a state whose records are intact but do not lead to its checksum.</summary>
-    public Task<DataChange> RescueAsync(string app, RestoreTarget at, CancellationToken cancel)
+    /// <summary>Like a restore, of a state whose log is damaged.</summary>
+    public Task<DataChange> RescueAsync(string app, RestoreTarget at, RescueMode mode, CancellationToken cancel)
         => ChangeAsync(app, async history =>
         {
-            NamedFiles? doubtful = null;
-            history.IsRescue = true;
-            var replaced = at == new RestoreTarget() ? await history.ChangeVolumeAsync(RequireMismatchAsync)
+            RescueResult? result = null;
+            history.Rescue = mode;
+            var replaced = at == new RestoreTarget() ? await history.ChangeVolumeAsync(RequireDamageAsync)
                 : await history.UseAsync(at, async copy =>
                 {
-                    await RequireMismatchAsync(await history.AsVolumeAsync(copy));
+                    await RequireDamageAsync(await history.AsVolumeAsync(copy));
                     return await history.ReplaceAsync(copy);
                 });
-            return new(replaced) { Doubtful = doubtful };
+            return new(replaced, result!.Warning) { Doubtful = result.Doubtful };
 
-            Task RequireMismatchAsync(TemporaryVolume volume)
-                => (doubtful = volume.Extents.Doubtful) is not null ? Task.CompletedTask
+            Task RequireDamageAsync(TemporaryVolume volume)
+                => (result = volume.Extents.Rescued) is not null ? Task.CompletedTask
                     : throw new Refusal(AppCalls.Conflict, "nothing was changed: these files match their checksum, so "
                         + $"they need no rescue; `quil app volume show {app}` names any other problem");
         }, cancel);

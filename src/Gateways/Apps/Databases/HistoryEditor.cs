@@ -16,8 +16,7 @@ sealed class HistoryEditor(
 
     public DatabaseStore Store => store;
 
-    /// <inheritdoc cref="TemporaryExtents.IsRescue"/>
-    public bool IsRescue { get; set; }
+    public RescueMode Rescue { get; set; }
 
     public HistoryUndo Undo => new(store, app);
 
@@ -48,7 +47,7 @@ sealed class HistoryEditor(
         return await new HistoryReader(store, app, $"{Guid.NewGuid():N}").ReadAsync(sequence, async plan =>
         {
             var copy = Own(copies.CreateFor(plan));
-            (copy as TemporaryVolume)?.Extents.IsRescue = IsRescue;
+            (copy as TemporaryVolume)?.Extents.Rescue = Rescue;
             await copy.RestoreAsync(store, plan, sequence);
             return await use(copy);
         });
@@ -106,7 +105,7 @@ sealed class HistoryEditor(
         async Task<DatabaseReplaced> AttemptAsync()
         {
             var head = (await FindHeadAsync())?.Sequence;
-            using var attempt = new HistoryEditor(node, store, copies, app, cancel) { IsRescue = IsRescue };
+            using var attempt = new HistoryEditor(node, store, copies, app, cancel) { Rescue = Rescue };
             return await (head is null ? ChangeAsync(null) : attempt.UseAsync(new(head), ChangeAsync));
 
             async Task<DatabaseReplaced> ChangeAsync(ITemporaryCopy? copy)

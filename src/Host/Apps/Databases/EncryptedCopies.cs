@@ -1,5 +1,6 @@
 using System.Text;
 using QuilActors.Crypto.Files;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 using QuilActors.Storage.Encryption;
@@ -17,6 +18,8 @@ sealed class EncryptedCopies(string root, StorageKey key, Func<long> spareBytes,
     public const string FolderName = "encrypted";
 
     const int ChunkBytes = 64 << 10;
+
+    public DiskFaults? DiskFaults { get; init; }
 
     public IEnumerable<string> Files => Directory.Exists(root) ? Directory.GetFiles(root) : [];
 
@@ -59,7 +62,10 @@ sealed class EncryptedCopies(string root, StorageKey key, Func<long> spareBytes,
         if (!fits && LastCopies.IsMarked(folder))
             throw DatabaseException.DiskFull();
         if (fits && !TryLoad(folder))
+        {
+            DiskFaults?.Note("the encrypted copy of a database");
             DatabaseFiles.Empty(folder);
+        }
         stored.Delete();
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using QuilActors.Crypto.Linux;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 using QuilActors.Sandbox;
@@ -21,6 +22,8 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
 
     /// <summary>Is told of copies that stay plain on purpose.</summary>
     public Action<string>? OnNotice { get; init; }
+
+    public DiskFaults? DiskFaults { get; init; }
 
     public static bool IsEncrypted(string folder) => File.Exists(Path.Join(folder, FileName));
 
@@ -72,9 +75,14 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
         if (stored.Length > spareBytes())
             throw DatabaseException.DiskFull().FollowedBy($"; decrypting {stored} needs {stored.Length >> 20} MiB");
         if (TryLoad(folder))
+        {
             new SetAsideContent(folder).Protect();
+        }
         else
+        {
+            DiskFaults?.Note("the encrypted copy of a volume");
             DeletePlain(folder);
+        }
         stored.Delete();
     }
 

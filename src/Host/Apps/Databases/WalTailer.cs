@@ -109,7 +109,7 @@ sealed class WalTailer : IDisposable
         if (_main.Stamp() is not { } main || _log.Stamp() is not { } log || _shared.Stamp() is null)
         {
             throw DatabaseException.Unreplicable("the app deleted or replaced the file, its -wal or its -shm; "
-                + "do that in the release command, or use `quil app db import`");
+                + "do that in the release command, or use `quil app db import`; if it did not, check the disk");
         }
         _index.WatchReaders();
         IsMainFileTouched = _unpinnedAt is null && main != _mainStamp;

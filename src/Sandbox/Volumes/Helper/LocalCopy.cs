@@ -150,9 +150,16 @@ sealed class LocalCopy
     public void Distrust() => _checkpoint.Delete();
 
     /// <inheritdoc cref="IVolumeFile.JudgeWritesAsync"/>
-    public void JudgeWrites(bool areInDoubt) => (Store.Doubtful ??= new(Store)).Judge(areInDoubt);
+    public void JudgeWrites(Doubt doubt) => (Store.Doubtful ??= new(Store)).Judge(doubt);
 
-    public NamedFiles NameDoubtful() => new VolumeTree(Files).Name(Store.Doubtful?.Find() ?? [], DoubtfulNamesMax);
+    /// <inheritdoc cref="IVolumeFile.EndRescueAsync"/>
+    public NamedFiles EndRescue(bool mends)
+    {
+        var (tree, doubtful) = (new VolumeTree(Files), Store.Doubtful ??= new(Store));
+        if (mends)
+            new TreeMender(tree, doubtful).Run();
+        return tree.Name(doubtful.Find(), DoubtfulNamesMax);
+    }
 
     public bool TryReuse(DatabaseImage image) => _files is not null ? IsAt(image)
         : _checkpoint.IsExact && Load(checkpoint => checkpoint.Position.Image == image) is not null;

@@ -21,7 +21,7 @@ enum VolumeVerb
     DeleteFile,
     FileSize,
     JudgeWrites,
-    NameDoubtful,
+    EndRescue,
 
     // A descriptor comes with these: the FUSE device, or a socket for the content.
     Mount,

@@ -131,10 +131,10 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
                 return VolumeJson.Encode(TryTransfer(verb, PathOf(body)));
             case VolumeVerb.FileSize:
                 return VolumeJson.Encode(FindFile(PathOf(body))?.Attributes.Size ?? 0);
-            case VolumeVerb.NameDoubtful:
-                return VolumeJson.Encode(copy.NameDoubtful());
+            case VolumeVerb.EndRescue:
+                return VolumeJson.Encode(copy.EndRescue(mends: body is [1]));
             case VolumeVerb.JudgeWrites:
-                copy.JudgeWrites(areInDoubt: body is [1]);
+                copy.JudgeWrites((Doubt)body[0]);
                 break;
             case VolumeVerb.Clear:
                 copy.Clear();

@@ -138,10 +138,10 @@ sealed class VolumeFile : IVolumeFile
         ? _helper.CallAsync(VolumeVerb.DeleteFile, VolumeJson.Encode(path))
         : _helper.TransferAsync(VolumeVerb.WriteFile, path, content);
 
-    public Task JudgeWritesAsync(bool areInDoubt)
-        => _helper.CallAsync(VolumeVerb.JudgeWrites, new[] { Convert.ToByte(areInDoubt) });
+    public Task JudgeWritesAsync(Doubt doubt) => _helper.CallAsync(VolumeVerb.JudgeWrites, new[] { (byte)doubt });
 
-    public Task<NamedFiles> NameDoubtfulAsync() => AskAsync<NamedFiles>(VolumeVerb.NameDoubtful, []);
+    public Task<NamedFiles> EndRescueAsync(bool mends)
+        => AskAsync<NamedFiles>(VolumeVerb.EndRescue, [Convert.ToByte(mends)]);
 
     /// <returns>The shipped files that the volume hides.</returns>
     public Task<string[]> SeedAsync(SeedRequest seeds) => AskAsync<string[]>(VolumeVerb.Seed, VolumeJson.Encode(seeds));

@@ -4,16 +4,27 @@ namespace QuilActors.Sandbox.Volumes;
 /// files that a batch has written if its checksum is off by another amount than before. Not thread-safe.</summary>
 sealed class DoubtfulFiles(VolumeStore store)
 {
-    readonly HashSet<Inode> _written = [], _doubtful = [];
+    readonly HashSet<Inode> _written = [], _changed = [], _doubtful = [];
 
-    public void OnWritten(Inode inode) => _written.Add(inode);
-
-    /// <summary>Judges the files that were written since the last call.</summary>
-    public void Judge(bool areInDoubt)
+    public void OnReplayed(Inode inode, RecordKind kind)
     {
-        if (areInDoubt)
+        if (kind is RecordKind.Bytes or RecordKind.Zero)
+            _written.Add(inode);
+        else if (kind == RecordKind.Attributes)
+            _changed.Add(inode);
+    }
+
+    public void Add(Inode inode) => _doubtful.Add(inode);
+
+    /// <summary>Judges the files that were replayed since the last call.</summary>
+    public void Judge(Doubt doubt)
+    {
+        if (doubt >= Doubt.Written)
             _doubtful.UnionWith(_written);
+        if (doubt >= Doubt.Changed)
+            _doubtful.UnionWith(_changed.Where(static one => !one.IsDirectory));
         _written.Clear();
+        _changed.Clear();
     }
 
     /// <summary>Those that still exist.</summary>

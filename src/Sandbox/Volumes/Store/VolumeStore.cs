@@ -192,8 +192,7 @@ sealed class VolumeStore
             return;
         }
         var inode = ReadInode(ref reader) ?? throw RecordReader.Malformed();
-        if (kind is RecordKind.Bytes or RecordKind.Zero)
-            Doubtful?.OnWritten(inode);
+        Doubtful?.OnReplayed(inode, kind);
         switch (kind)
         {
             case RecordKind.Bytes:

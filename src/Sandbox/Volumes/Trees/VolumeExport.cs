@@ -23,14 +23,12 @@ sealed class VolumeExport(VolumeTree tree, string folder, Func<bool> hasRoom)
         using var objects = new ExportedObjects(tree.Store, all.Select(static one => one.Inode), hasRoom);
         if (!objects.FitIntoMemory)
         {
-            // Files then follow the order of their objects. Their folders come before them, so that any program can
-            // unpack them, and again after them, since that changes their times and needs the right to write.
-            var folders = all.Where(static one => one.Inode.IsDirectory);
-            foreach (var (path, own) in folders.Select(static one => (one.Path, one.Inode.Attributes)))
-                TarHeaders.Write(tar, new(path + '/', own with { Mode = own.Mode | OwnerRights }));
-            all = all.Where(static one => !one.Inode.IsDirectory)
-                .OrderBy(static one => MainObjectOf(one.Inode), StringComparer.Ordinal).ThenBy(one => one.Inode.Id)
-                .Concat(folders);
+            // Regular files then follow the order of their objects. The rest comes after them, since they change the
+            // times of their folders. Writable folders also come first, for programs that create no missing ones.
+            var files = all.Where(static one => one.Inode.Attributes.Kind == InodeKind.File)
+                .OrderBy(static one => MainObjectOf(one.Inode), StringComparer.Ordinal).ThenBy(one => one.Inode.Id);
+            all = all.Where(static one => one.Inode.IsDirectory && (~one.Inode.Attributes.Mode & OwnerRights) == 0)
+                .Concat(files).Concat(all.Where(static one => one.Inode.Attributes.Kind != InodeKind.File));
         }
         foreach (var (path, parent, inode) in all)
             Write(tar, path, parent, inode, objects);

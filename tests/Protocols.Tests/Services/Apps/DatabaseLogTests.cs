@@ -24,6 +24,23 @@ public sealed class DatabaseLogTests
         AssertRefused(AppLeases.Fenced, () => Append(lease, 3));
     }
 
+    [Theory]
+    [InlineData(200, 10, true), InlineData(200, 1, false), InlineData(20_000, 10, false)]
+    public void Dirty_content_with_a_short_log_is_stored_when_the_disk_fills(long spareMiB, int minutes, bool isDue)
+    {
+        var image = new VolumeState(Bytes: 1 << 30, Files: 164, Checksum: 1).ToImage();
+        var none = ChunkObjects.None;
+        var snapshot = new SnapshotRow(new(1, 0, image), none) { Shared = new(0, none, 0, 0) };
+        var log = new DatabaseRow("music", 1, new(2, 0, image), ReplayCost: 26_000);
+        var upkeep = new LogUpkeep(new(log, snapshot, 0), default)
+        {
+            SpareBytes = spareMiB << 20,
+            Extents = new() { DirtyBytes = 246 << 20, ManifestBytes = 10_000 },
+        };
+
+        Assert.Equal(isDue, upkeep.IsSnapshotDue(log, default, agreedTime: minutes * 60_000));
+    }
+
     [Fact]
     public void An_earlier_primary_can_neither_write_nor_confirm_a_read()
     {

@@ -132,9 +132,9 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
 
     public void Detach() => _copy.IsAttached = false;
 
-    public Task JudgeWritesAsync(bool areInDoubt) => UseAsync(_ => Copy.JudgeWrites(areInDoubt));
+    public Task JudgeWritesAsync(Doubt doubt) => UseAsync(_ => Copy.JudgeWrites(doubt));
 
-    public Task<NamedFiles> NameDoubtfulAsync() => Task.FromResult(Copy.NameDoubtful());
+    public Task<NamedFiles> EndRescueAsync(bool mends) => Task.FromResult(Copy.EndRescue(mends));
 
     public Task<string> SaveArchiveAsync() => Task.FromResult("saved.tar");
 

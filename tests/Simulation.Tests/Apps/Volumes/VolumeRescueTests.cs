@@ -54,16 +54,22 @@ public sealed class VolumeRescueTests : IDisposable
         DatabaseException RestoreFailure()
             => Assert.Throws<DatabaseException>(() => _site.WithTool(App, Head, (_, _) => { }, hasLease: false));
 
-        void Rescue() => _site.WithTool(App, Head, isRescue: true, use: (_, extents) =>
+        void Rescue() => _site.WithTool(App, Head, rescue: RescueMode.WrongChecksum, use: (_, extents) =>
         {
-            Assert.Equal(["/table"], extents.Doubtful!.Paths);
+            Assert.Equal(["/table"], extents.Rescued!.Doubtful.Paths);
             _site.Replace(App, extents);
         });
     }
 
     [LinuxFact]
+    public void A_lost_batch_costs_only_its_own_file() => LoseAndRescue(DatabaseObjects.Batch, bytes: 100_000);
+
+    [LinuxFact]
+    public void A_lost_segment_costs_only_its_own_file() => LoseAndRescue(DatabaseObjects.Segment, bytes: 5_000);
+
+    [LinuxFact]
     public void An_intact_volume_has_nothing_to_rescue()
-        => _site.WithTool(App, Head, (_, extents) => Assert.Null(extents.Doubtful), isRescue: true);
+        => _site.WithTool(App, Head, (_, extents) => Assert.Null(extents.Rescued), rescue: RescueMode.LostChanges);
 
     [LinuxFact]
     public void A_damaged_block_whose_batch_is_lost_comes_from_the_standby()
@@ -114,6 +120,34 @@ public sealed class VolumeRescueTests : IDisposable
 
             Assert.Equal((plan.Database.Head.Image, true), (file.Image, refused > 0));
         });
+    }
+
+    void LoseAndRescue(string kind, int bytes)
+    {
+        _site.Net.Run(70);
+        var intact = Head;
+        Put("lost", 3, bytes);
+        _site.Net.Run(70);
+        var key = _site.Objects(DatabaseObjects.PrefixOf(_site.Locate(App).Database.Id) + kind)[^1].Key;
+        Put("later", 4);
+        _site.Call(AppCalls.SetDisabled(App, true)).Open();
+        _site.Net.Run(5);
+        _site.Await(() => _site.Store.DeleteAsync([key]));
+
+        var refusal = Assert.Throws<DatabaseException>(
+            () => _site.WithTool(App, Head, (_, _) => { }, hasLease: false, RescueMode.WrongChecksum));
+        Assert.Contains($"position {intact} is the last intact one; `quil app volume rescue --skip-lost`",
+            refusal.Message);
+        _site.WithTool(App, Head, rescue: RescueMode.LostChanges, use: (_, extents) =>
+        {
+            Assert.Equal([(intact + 1, intact + 1)], extents.Rescued!.Lost);
+            _site.Replace(App, extents);
+        });
+
+        _site.Call(AppCalls.SetDisabled(App, false)).Open();
+        _site.InApp(App, tree => Assert.Null(tree.Find(["lost"])));
+        Assert.Equal([1, 2, 4], new[] { "table", "photo", "later" }.Select(FirstByteOf));
+        Assert.False(_site.Locate(App).HasDamage);
     }
 
     /// <returns>The file's inode.</returns>

@@ -88,13 +88,13 @@ sealed class VolumeSite : IDisposable
     /// <summary>Restores a position without any working copy.</summary>
     public void WithTool(
         string app, long sequence, Action<StoreVolumeFile, TemporaryExtents> use, bool hasLease = true,
-        bool isRescue = false)
+        RescueMode rescue = RescueMode.None)
     {
         var read = new HistoryRead(app, $"tool{++_tools}", From: 0);
         using var file = new StoreVolumeFile($"{_root}/{read.Reader}", isLogged: false, Via.System!);
         if (hasLease)
             Await(() => Store.RunAsync(DatabaseToolCalls.SetRead(read)));
-        var extents = new TemporaryExtents(file) { RepackBytes = 1 << 20, IsRescue = isRescue };
+        var extents = new TemporaryExtents(file) { RepackBytes = 1 << 20, Rescue = rescue };
         var plan = Locate(app, sequence);
         Await(() => extents.RestoreAsync(Store, plan, sequence));
         use(file, extents);

@@ -29,8 +29,8 @@ sealed class DatabaseException(
     DatabaseFault fault, Func<DataTerms, string> describe, ImageKind kind = ImageKind.Database)
     : IOException(describe(DataTerms.Of(kind)))
 {
-    public const string DamageWarning = "the stored history is damaged or unreachable, so the primary has the only "
-        + "intact copy; keep the app running until it has stored a new snapshot";
+    public const string DamageWarning = "the stored history is damaged or unreachable, and a running primary may "
+        + "have the only intact copy; keep the app running until it has stored a new snapshot";
 
     /// <summary>ENOSPC and EDQUOT.</summary>
     const int NoSpaceLeft = 28, OverDiskQuota = 122;
@@ -82,7 +82,7 @@ sealed class DatabaseException(
 
     public static DatabaseException WrittenDirectly() => Unreplicable(
         "the file was changed without SQLite's write-ahead log; use a native driver in WAL mode, and copy over the "
-        + "file only in the release command");
+        + "file only in the release command; if that is so already, check the node's disk");
 
     public static DatabaseException Damaged(string cause) => new(DatabaseFault.Damaged, terms
         => $"the {terms.Noun}'s history is damaged: {cause}; go back with `{terms.Command} restore`, or import a copy");

@@ -28,6 +28,14 @@ interface IPageWriter : IDisposable
     /// <summary>Ascribes to that content the whole difference from the log's image. Reading it then fails.</summary>
     Task CloseGapsAsync(DatabaseImage image) => Task.CompletedTask;
 
+    /// <summary>Whether a restore goes on without the objects of the log that are lost for good.</summary>
+    bool SkipsLost => false;
+
+    /// <summary>Is told that a part of the changes of these positions was left out.</summary>
+    void OnSkipped(long first, long last)
+    {
+    }
+
     /// <summary>Whether a restore may go on, given the image that the log has for what was written.</summary>
     Task<bool> AcceptsAsync(DatabaseImage logged) => Task.FromResult(Image == logged);
 

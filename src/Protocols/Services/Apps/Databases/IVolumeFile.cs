@@ -66,12 +66,24 @@ interface IVolumeFile : IDatabaseFile
 
     /// <summary>For a rescue: judges the files that were replayed since the last call. The first call only begins.
     /// </summary>
-    Task JudgeWritesAsync(bool areInDoubt) => throw new NotSupportedException();
+    Task JudgeWritesAsync(Doubt doubt) => throw new NotSupportedException();
 
-    Task<NamedFiles> NameDoubtfulAsync() => throw new NotSupportedException();
+    /// <summary>Ends a rescue, and names the files in doubt.</summary>
+    /// <param name="mends">Whether records were left out, so that names and attributes may not agree.</param>
+    Task<NamedFiles> EndRescueAsync(bool mends) => throw new NotSupportedException();
 
     /// <summary>Mounts the volume for a program of the node, such as a SQL session.</summary>
     Task<VolumeAccess> AccessAsync();
+}
+
+/// <summary>Which of the files that a batch has changed are in doubt.</summary>
+enum Doubt : byte
+{
+    None,
+    Written,
+
+    /// <summary>Also those whose attributes it has changed, since a part of it is lost.</summary>
+    Changed,
 }
 
 /// <summary>This node's copies of volumes. They are only a cache of the logs. Thread-safe.</summary>
