@@ -210,6 +210,19 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
     /// With extents, that content is set aside until their objects have been read too.</summary>
     public async Task RestoreAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
     {
+        try
+        {
+            await RestoreWithinAsync(store, plan, spareBytes);
+        }
+        catch (DatabaseException damage) when (
+            damage is { Fault: DatabaseFault.Damaged, IsOnlyChecksum: false } && Extents?.Copy.Usage.SetAsideCopies > 0)
+        {
+            throw damage.FollowedBy($"; first save {file.Folder}/replaced, which has this node's last files by number");
+        }
+    }
+
+    async Task RestoreWithinAsync(DatabaseStore store, RestorePlan plan, Func<long> spareBytes)
+    {
         if (NeedsRestore || file.State != default || plan.Database.DamagedUpTo is not null)
             await RequireIntactLogAsync(store, plan, spareBytes);
         var isShort = Extents?.Copy.Usage.SetAsideCopies >= SetAsideMax || !Fits();
@@ -236,12 +249,6 @@ sealed class VolumeCopy(IVolumeFile file) : IDisposable
             {
                 await EmptyAsync();
                 return false;
-            }
-            catch (DatabaseException damage) when (damage is { Fault: DatabaseFault.Damaged, IsOnlyChecksum: false }
-                && Extents?.Copy.Usage.SetAsideCopies > 0)
-            {
-                throw damage.FollowedBy(
-                    $"; first save {file.Folder}/replaced, which has this node's last files by number");
             }
         }
     }
