@@ -49,6 +49,22 @@ public sealed class SmallWriteTests : IDisposable
         Assert.Equal(ContentEditor.NeighboursMax, most);
     }
 
+    [Fact]
+    public void A_change_in_each_page_of_a_table_logs_few_whole_pages()
+    {
+        var file = _volume.Add("table", Extent.BytesMax);
+        _volume.Snapshot();
+        var stored = _volume.Objects.Values.Sum(static one => one.Length);
+        for (var offset = 0; offset < Extent.BytesMax; offset += 2 * Block)
+            _volume.Primary.Files.Write(file, offset + Block - 1, "row"u8);
+        _volume.Commit();
+
+        var logged = _volume.Objects.Values.Sum(static one => one.Length) - stored;
+
+        Assert.InRange(logged, ContentEditor.EditedBytesMax, Extent.BytesMax / 6);
+        Assert.Equal(MemoryVolume.Describe(_volume.Primary.Tree), MemoryVolume.Describe(_volume.Restore().Tree));
+    }
+
     [LinuxFact]
     public void The_parts_of_an_extent_that_is_cut_during_a_dissolution_are_dissolved_too()
     {

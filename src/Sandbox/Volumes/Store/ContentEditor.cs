@@ -9,7 +9,11 @@ sealed class ContentEditor(VolumeStore store)
     /// <summary>With more in one aligned MiB, a write makes the cached ones dirty. That bounds the manifest.</summary>
     public const int NeighboursMax = 32;
 
-    const int Block = VolumeState.BlockBytes;
+    /// <summary>When small writes have taken more from an extent, its cached rest becomes dirty. The log then has the
+    /// differences of a database's pages instead of whole pages.</summary>
+    public const int EditedBytesMax = NeighboursMax * Block;
+
+    const int Block = VolumeState.BlockBytes, SmallWriteBytesMax = 4 * Block;
 
     readonly BlockEditor _editor = new(store.Content);
 
@@ -176,8 +180,19 @@ sealed class ContentEditor(VolumeStore store)
                 Discard(extent);
         }
         store.SetContent(inode, _editor.Commit(store.ScanOf(inode)));
-        if (replaced is not [] && !store.IsReplaying)
-            LimitNeighbours(inode, _editor.From & -Extent.BytesMax);
+        if (replaced is [] || store.IsReplaying)
+            return;
+        LimitNeighbours(inode, _editor.From & -Extent.BytesMax);
+        LimitEdits(inode, (int)(_editor.To - _editor.From));
+    }
+
+    void LimitEdits(Inode inode, int bytes)
+    {
+        if (bytes > SmallWriteBytesMax || ExtentTable.At(inode, _editor.To) is not { } rest)
+            return;
+        rest.EditedBytes += bytes;
+        if (rest.EditedBytes > EditedBytesMax && rest.IsPresent && store.Blocks.TryLearn(rest))
+            store.Extents.Dissolve(rest);
     }
 
     void LimitNeighbours(Inode inode, long from)

@@ -69,6 +69,10 @@ sealed class Extent(Inode inode, long from, int length, ContentSum sum, ExtentOb
 
     public ExtentObject Source => source;
 
+    /// <summary>How many bytes the small writes in front of it have taken from the extent that it was cut from.
+    /// </summary>
+    public int EditedBytes { get; set; }
+
     /// <summary>Otherwise the local file has a hole there.</summary>
     public bool IsPresent { get; set; }
 

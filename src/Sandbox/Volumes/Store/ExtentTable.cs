@@ -132,7 +132,10 @@ sealed class ExtentTable(IVolumeContent content)
         {
             if (sum.Blocks == 0)
                 return;
-            var part = new Extent(extent.Inode, from, (int)(to - from), sum, extent.Source);
+            var part = new Extent(extent.Inode, from, (int)(to - from), sum, extent.Source)
+            {
+                EditedBytes = extent.EditedBytes,
+            };
             (part.IsPresent, part.HasSums, part.IsVerified) = (extent.IsPresent, extent.HasSums, extent.IsVerified);
             Add(part);
             if (isProvisional)
