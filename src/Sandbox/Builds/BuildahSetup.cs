@@ -22,7 +22,7 @@ sealed class BuildahSetup(string? chosen, string? idProblem, OutboundOrigin? mir
     /// <summary>Cache mounts lie in <c>TMPDIR</c>. The first call deletes the containers of killed builds, and the
     /// untagged images but for the newest, which include the earlier stages of the last build.</summary>
     string Script => Program is not { } program ? $"echo {Quote(idProblem ?? Missing)}; exit 1" : $"""
-        export BUILDAH_ISOLATION=chroot _CONTAINERS_USERNS_CONFIGURED=done
+        export BUILDAH_ISOLATION=chroot BUILDAH_NOPIVOT=true _CONTAINERS_USERNS_CONFIGURED=done
         export XDG_RUNTIME_DIR=/tmp/buildah TMPDIR=$HOME/buildah
         mkdir -p $XDG_RUNTIME_DIR $TMPDIR
         program={Quote(program)} driver=overlay
