@@ -12,11 +12,16 @@ static class PemCertificates
     public static SslStreamCertificateContext ContextOf(string chain, string key)
         => ContextOf(X509Certificate2.CreateFromPem(chain, key), Parse(chain));
 
-    /// <summary>Windows cannot use an in-memory key for TLS.</summary>
+    /// <summary>The context sends the whole chain. With the system's trust store, .NET would end it at the first root
+    /// that this machine knows, and leave out the cross-signed certificate that older clients need.</summary>
     public static SslStreamCertificateContext ContextOf(X509Certificate2 certificate, X509Certificate2Collection chain)
-        => SslStreamCertificateContext.Create(OperatingSystem.IsWindows()
-            ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null)
-            : certificate, chain, offline: true);
+    {
+        // Windows cannot use an in-memory key for TLS.
+        var own = OperatingSystem.IsWindows()
+            ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null) : certificate;
+        var trust = chain.Count > 1 ? SslCertificateTrust.CreateForX509Collection([chain[^1]]) : null;
+        return SslStreamCertificateContext.Create(own, chain, offline: true, trust);
+    }
 
     public static X509Certificate2Collection Parse(string pem)
     {
