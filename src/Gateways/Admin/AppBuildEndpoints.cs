@@ -20,7 +20,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     [
         AppBuildRoutes.Latest.Handle(context, LatestAsync),
         AppBuildRoutes.List.Handle(context, static async (http, apps)
-            => ListOf((await apps.Builds.DescribeAsync(AppRequests.Name(http), http.RequestAborted)).Builds.Reverse())),
+            => ListOf(await apps.Builds.DescribeAsync(AppRequests.Name(http), http.RequestAborted))),
         AppBuildRoutes.Submit.Handle(context, SubmitAsync),
         AppBuildRoutes.ReadLog.Handle(context, static (http, apps) => apps.Builds.ReadLogAsync(
             AppRequests.Name(http), NumberOf(http), (int)http.Number(AppBuildRoutes.After), http.RequestAborted)),
@@ -47,7 +47,11 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         Flags = http.Repeated(AppBuildRoutes.Flag),
     };
 
-    static ItemList<BuildView> ListOf(IEnumerable<BuildRow> builds) => new([.. builds.Select(BuildView.Of)]);
+    static ItemList<BuildView> ListOf(SourceState state) => new(
+    [
+        .. state.Builds.Reverse()
+            .Select(one => BuildView.Of(one) with { CanRepeat = !state.WithoutSource.Contains(one.Number) }),
+    ]);
 
     static async Task<ItemList<BuildView>> LatestAsync(HttpContext http, AppPlatform apps) => new(
     [
@@ -59,7 +63,9 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         => int.TryParse(http.PathValue(AppBuildRoutes.Build), CultureInfo.InvariantCulture, out var number)
             ? number : throw AdminException.BadRequest("a build is named by its number");
 
-    static string DomainOf(HttpContext http) => http.PathValue(AppBuildRoutes.Domain).TrimEnd('.').ToLowerInvariant();
+    /// <summary>Routing leaves the slashes of a URL escaped.</summary>
+    static string DomainOf(HttpContext http)
+        => AppDomains.HostOf(Uri.UnescapeDataString(http.PathValue(AppBuildRoutes.Domain)));
 
     static Task<BuildView> SubmitAsync(HttpContext http, AppPlatform apps) => apps.Uploads.UseAsync(
         http.Request, AdminCaller.Of(http).Name, async source => BuildView.Of(

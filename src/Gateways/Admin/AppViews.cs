@@ -20,14 +20,23 @@ static class AppViews
     public static AppDetailView DetailOf(
         AppDescription app, AppPlatform apps, IReadOnlyList<MemberApps> members) => new(
         Of(app.App, app.Manifest, apps, members), SettingsOf(app.Manifest),
-        [.. app.Versions.Reverse().Select(static version => new AppVersionView(version.Number,
-            Instant.FromUnixMilliseconds(version.Created), version.DeployedBy is "" ? "root" : version.DeployedBy))],
+        [.. app.Versions.Reverse().Select(VersionOf)],
         app.Secrets, app.DeadLetters, AppNames.DeadLetterQueue(app.App.Name));
 
     public static AppLogPageView LogOf(AppLogPage page) => new(
         [.. page.Lines.Select(static line => new AppLogLineView(
             Instant.FromUnixMilliseconds(line.Time), line.Node, line.CallId, line.Version, line.Text, line.Outcome))],
         page.Cursor, page.HasMore, page.Unreachable);
+
+    static AppVersionView VersionOf(AppVersionRow version) => new(version.Number,
+        Instant.FromUnixMilliseconds(version.Created), version.DeployedBy is "" ? "root" : version.DeployedBy)
+    {
+        Caller = version.Origin?.Caller,
+        Commit = version.Commit,
+        Branch = version.Origin?.Branch,
+        Author = version.Origin?.Author,
+        Subject = version.Origin?.Subject,
+    };
 
     static AppNodeView NodeOf(AppRow app, MemberApps member)
     {

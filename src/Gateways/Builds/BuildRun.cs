@@ -23,7 +23,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
     readonly BuildLog _log = new();
     long _renewed = context.Time.GetTimestamp();
     int _reported;
-    string? _subject;
+    CommitHeader? _header;
     bool _isPostponed;
 
     /// <summary>If it throws, the lease expires, and the build is repeated.</summary>
@@ -60,7 +60,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
             return;
         try
         {
-            await _apps.Builds.CallAsync(BuildCalls.Report(job.Claim, _reported, text, _subject), stop);
+            await _apps.Builds.CallAsync(BuildCalls.Report(job.Claim, _reported, text, _header), stop);
             (_reported, _renewed) = (_reported + text.Length, context.Time.GetTimestamp());
         }
         catch (Refusal away) when (away.Code == Refusal.Unavailable && context.Time.GetElapsedTime(_renewed) < Lease)
@@ -108,7 +108,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         var repository = job.Source.Repository ?? throw new Refusal(Refusal.Invalid, "its repository was disconnected");
         _log.Add($"fetching {job.Build.Commit} from {repository.Url}");
         var git = new GitSandbox(machine, _apps.Uploads);
-        (var fetched, _subject) = await git.FetchAsync(repository, job.Build.Commit!, cancel);
+        (var fetched, _header) = await git.FetchAsync(repository, job.Build.Commit!, cancel);
         using (fetched)
             await UnpackAsync(fetched.File, fetched, cancel);
         return fetched.File;

@@ -33,7 +33,7 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
           fail "this history lacks $2, which is live or being built; merge that, or push with -o force"
         """;
 
-    /// <summary>Writes the tree as it is, and the commit's subject as the last line of standard error.</summary>
+    /// <summary>Writes the tree as it is, and a <see cref="CommitHeader"/> last on standard error.</summary>
     const string Export = """
         ! git ls-tree -r "$1" | grep -q '^160000' || fail 'submodules are not supported; commit their files instead'
         ! git grep -qE '^[^#]*filter=lfs' "$1" -- .gitattributes '*/.gitattributes' ||
@@ -41,7 +41,7 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
         mkdir -p info
         echo '* -export-ignore -export-subst' >info/attributes
         git -c tar.umask=022 archive --format=tar.gz -1 "$1^{tree}"
-        git log -1 --format=:%s "$1" | head -c 800 >&2
+        git log -1 --format=':%an<%s' "$1" | head -c 1600 >&2
         """;
 
     static readonly TimeSpan ListMax = TimeSpan.FromSeconds(30), TransferMax = TimeSpan.FromMinutes(10);
@@ -60,12 +60,12 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
             .DistinctBy(static one => one[1]).ToDictionary(static one => one[1], static one => one[0]);
     }
 
-    public Task<(SourceFile Tree, string Subject)> FetchAsync(
+    public Task<(SourceFile Tree, CommitHeader Header)> FetchAsync(
         GitRepository repository, string commit, CancellationToken cancel)
         => ExportAsync(SpecOf($"{Fetch}\n{Export}", repository, [commit, repository.Url]), Stream.Null, cancel);
 
     /// <param name="ancestor">A commit that the history must have; null or empty for none.</param>
-    public Task<(SourceFile Tree, string Subject)> ReceiveAsync(
+    public Task<(SourceFile Tree, CommitHeader Header)> ReceiveAsync(
         GitPush push, Stream pack, string? ancestor, CancellationToken cancel)
     {
         string[] arguments =
@@ -101,14 +101,14 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
         return Encoding.UTF8.GetString(bytes, 0, length);
     }
 
-    async Task<(SourceFile, string)> ExportAsync(ProcessSpec spec, Stream input, CancellationToken cancel)
+    async Task<(SourceFile, CommitHeader)> ExportAsync(ProcessSpec spec, Stream input, CancellationToken cancel)
     {
         SourceFile? tree = null;
         try
         {
             var said = await RunAsync(
                 spec, input, async output => tree = await uploads.ReceiveAsync(output, cancel), TransferMax, cancel);
-            return (tree!, GitNames.LineOf(said.Split(':', 2)[^1]));
+            return (tree!, CommitHeader.Parse(said.Split(':', 2)[^1]));
         }
         catch
         {

@@ -72,9 +72,10 @@ sealed class PushExchange(AppPlatform apps, GitSandbox git, SemaphoreSlim turns,
         await turns.WaitAsync(_cancel);
         try
         {
-            var (tree, subject) = await git.ReceiveAsync(push, pack, head, _cancel);
+            var (tree, header) = await git.ReceiveAsync(push, pack, head, _cancel);
+            build = build with { Subject = header.Subject, Author = header.Author };
             using (tree)
-                return await apps.Builds.SubmitAsync(build with { Subject = subject }, tree, head, _cancel);
+                return await apps.Builds.SubmitAsync(build, tree, head, _cancel);
         }
         finally
         {

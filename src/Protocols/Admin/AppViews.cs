@@ -87,7 +87,23 @@ sealed record AppTriggerView(string Kind, string Source, string Prefix, bool IsD
 sealed record AppLimitsView(long Fuel, long MemoryBytes, double Seconds);
 
 /// <param name="User">Who deployed it.</param>
-sealed record AppVersionView(int Version, Instant Deployed, string User);
+sealed record AppVersionView(int Version, Instant Deployed, string User)
+{
+    /// <summary>Who started its build, if a member has built it.</summary>
+    public string? Caller { get; init; }
+
+    /// <summary>The Git commit from which a member has built it.</summary>
+    public string? Commit { get; init; }
+
+    /// <summary>The Git branch of that commit.</summary>
+    public string? Branch { get; init; }
+
+    /// <summary>The name of the commit's author.</summary>
+    public string? Author { get; init; }
+
+    /// <summary>The first line of the commit's message.</summary>
+    public string? Subject { get; init; }
+}
 
 /// <summary>An app after a change, which is committed even if some nodes are pending.</summary>
 /// <param name="Nodes">The members that have applied the change.</param>

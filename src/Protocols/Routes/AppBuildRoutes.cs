@@ -13,7 +13,7 @@ static class AppBuildRoutes
     public const string GitPath = "/.quil/git/", HookPath = "/.quil/hooks/";
 
     public static readonly RouteParameter Build = new("build", "The build's number.");
-    public static readonly RouteParameter Domain = new("domain", "A host name.");
+    public static readonly RouteParameter Domain = new("domain", "A host name, or a URL that has it.");
     public static readonly NumberParameter After = new("after", "`next` of the previous page.", 0, int.MaxValue, 0);
 
     public static readonly RouteParameter Flag = new(

@@ -17,10 +17,20 @@ sealed record BuildView(
     /// <summary>In the list of all apps: true if its app has never been deployed.</summary>
     public bool? IsDraft { get; init; }
 
+    /// <summary>The name of the commit's author.</summary>
+    public string? Author { get; init; }
+
+    /// <summary>True if it only shows what a deploy would do.</summary>
+    public bool? IsPlan { get; init; }
+
+    /// <summary>In the list of one app: false if its source is no longer kept.</summary>
+    public bool? CanRepeat { get; init; }
+
     public static BuildView Of(BuildRow build) => new(
         build.App, build.Number, build.State.ToString().ToLowerInvariant(), build.Caller, build.Branch, build.Commit,
         build.Subject, build.Attempt?.Node, Instant.FromUnixMilliseconds(build.Created),
-        build.Ended is { } ended ? Instant.FromUnixMilliseconds(ended) : null, build.Version, build.Error, build.Gains);
+        build.Ended is { } ended ? Instant.FromUnixMilliseconds(ended) : null, build.Version, build.Error, build.Gains)
+    { Author = build.Author, IsPlan = build.IsDryRun ? true : null };
 
     public string Summary() => string.Join("\n  ",
         (Gains?.Select(static one => one.Value == "" ? one.Key : $"{one.Key}: {one.Value}") ?? [])

@@ -53,9 +53,11 @@ static class BuildCalls
         => Of(nameof(Claim), new("") { Member = member, Text = node, Problem = problem });
 
     /// <summary>Renews the lease, and adds to the log unless this part is there already.</summary>
-    public static Call Report(BuildClaim claim, int offset, string text, string? subject = null)
-        => Of(nameof(Report), new(claim.App) { Claim = claim, Offset = offset, Text = text, Subject = subject })
-            .Idempotent();
+    public static Call Report(BuildClaim claim, int offset, string text, CommitHeader? commit = null) => Of(
+        nameof(Report),
+        new(claim.App)
+        { Claim = claim, Offset = offset, Text = text, Subject = commit?.Subject, Author = commit?.Author })
+        .Idempotent();
 
     /// <inheritdoc cref="BuildRights.Review"/>
     public static Call Review(BuildClaim claim, AppManifest manifest)
@@ -93,7 +95,7 @@ sealed record BuildRequest(
     string? Subject = null, string? Error = null, BuildRow? Build = null, BuildClaim? Claim = null,
     SourceChange? Change = null, AppManifest? Manifest = null, AppFile? File = null,
     Dictionary<string, string>? Heads = null, string? Head = null, BuildProblem? Problem = null,
-    string[]? Caches = null);
+    string[]? Caches = null, string? Author = null);
 
 /// <summary>Why a member takes no builds.</summary>
 /// <param name="Reason">With the remedy.</param>
@@ -111,7 +113,11 @@ sealed record CacheList(IReadOnlyList<string> Names);
 /// <param name="Problem">Of the last listing of its repository.</param>
 sealed record SourceState(
     AppSource? Source, IReadOnlyList<BuildRow> Builds, IReadOnlyList<AppSource> Previews, string? Head,
-    string? Problem);
+    string? Problem)
+{
+    /// <summary>The numbers of the builds that cannot be repeated. A leader of 0.6.0 names none.</summary>
+    public IReadOnlyList<int> WithoutSource { get => field ?? []; init; }
+}
 
 sealed record BuildList(IReadOnlyList<BuildRow> Items);
 

@@ -51,7 +51,8 @@ sealed class BuildLeases(TableTransaction tx)
         var added = text[Math.Clamp(length - report.Offset, 0, text.Length)..];
         if (length + added.Length <= BuildRows.LogCharsMax)
             build = BuildRows.Append(tx, build, added);
-        BuildRows.Save(tx, build with { Deadline = tx.Now + LeaseMs, Subject = report.Subject ?? build.Subject });
+        build = build with { Subject = report.Subject ?? build.Subject, Author = report.Author ?? build.Author };
+        BuildRows.Save(tx, build with { Deadline = tx.Now + LeaseMs });
     }
 
     public void Finish(BuildRow build, BuildRequest end)

@@ -45,6 +45,10 @@ sealed class BuildQueue(TableTransaction tx)
         return Add(build with { App = source.App }, compose);
     }
 
+    /// <summary>Whether a repetition would find what the build was made from.</summary>
+    public bool CanRepeat(BuildRow build) => HasSource(build) && (!build.IsFetched
+        || AppSource.Find(tx, AppSource.Find(tx, build.App)?.Preview?.Parent ?? build.App)?.Repository is not null);
+
     /// <summary>Repeating a token's build does not make it an administrator's.</summary>
     public BuildRow Repeat(BuildRow request, bool approves)
     {
@@ -53,8 +57,7 @@ sealed class BuildQueue(TableTransaction tx)
         if (approves && old.State != BuildState.Held)
             throw new Refusal(AppCalls.Conflict, $"build {old.Number} of '{old.App}' does not wait for approval");
         var compose = tx.Get<string>(BuildRows.ComposeKey(old));
-        if (old.Archive is not null ? tx.Rows[AppRows.ManifestKey(old.Id)] is null
-            : !old.IsFetched && !HasImage(old) && compose is null)
+        if (!HasSource(old))
             throw new Refusal(AppCalls.Conflict, $"the source of build {old.Number} is no longer kept; send it again");
         // The --public of an earlier build must not undo a later decision.
         var isPending = old.State != BuildState.Deployed && BuildRows.Newest(tx, old.App)!.Id == old.Id;
@@ -67,6 +70,7 @@ sealed class BuildQueue(TableTransaction tx)
             Branch = old.Branch,
             Commit = old.Commit,
             Subject = old.Subject,
+            Author = old.Author,
             Approved = approves ? old.Number : isPending && request.IsByAdmin ? old.Approved : null,
         }, compose);
     }
@@ -87,6 +91,9 @@ sealed class BuildQueue(TableTransaction tx)
 
     static bool HasImage(BuildRow build) => build.Flags.Select(BuildFlags.NameOf).Contains(BuildFlags.Image);
 
+    bool HasSource(BuildRow build) => build.Archive is not null ? tx.Rows[AppRows.ManifestKey(build.Id)] is not null
+        : build.IsFetched || HasImage(build) || tx.Rows[BuildRows.ComposeKey(build)] is not null;
+
     BuildRow Add(BuildRow build, string? compose)
     {
         var earlier = BuildRows.Of(tx, build.App);
@@ -106,7 +113,7 @@ sealed class BuildQueue(TableTransaction tx)
         var excess = earlier.Count + 1 - BuildRows.KeptCount;
         foreach (var old in earlier.Where(one => !one.IsOpen && one.Number != build.Approved).Take(excess))
             BuildRows.Remove(tx, old);
-        return build;
+        return BuildRows.Save(tx, BuildRows.Append(tx, build, BuildWaits.LineOf(tx, build)));
     }
 
     /// <summary>Only the newest build, a plan after it, and the last deployed one can be repeated.</summary>

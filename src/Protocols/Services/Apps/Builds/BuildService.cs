@@ -70,7 +70,10 @@ sealed class BuildService(TableTransaction tx, Input input)
         AppSource.Find(tx, App), BuildRows.Of(tx, App), PreviewRules.Of(tx, App), _queue.HeadOf(App),
         RepositoryPoll.IsPaused(tx, App)
             ? $"paused since the network was restored; `quil app source {App} --resume` deploys newer commits"
-            : RepositoryPoll.Find(tx, App)?.Problem);
+            : RepositoryPoll.Find(tx, App)?.Problem)
+    {
+        WithoutSource = [.. BuildRows.Of(tx, App).Where(one => !_queue.CanRepeat(one)).Select(one => one.Number)],
+    };
 
     BuildList Latest() => new(
     [

@@ -8,6 +8,14 @@ static class AppDomains
     const string DomainPrefix = "app-domain/";
     const int DomainsMax = 20;
 
+    /// <summary>Takes a host name, or a URL as a browser's address bar has it.</summary>
+    public static string HostOf(string typed)
+    {
+        var isUrl = Uri.TryCreate(typed.Contains("://", StringComparison.Ordinal) ? typed : $"https://{typed}",
+            UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "" };
+        return (isUrl && typed.Contains('/') ? url!.Host : typed).TrimEnd('.').ToLowerInvariant();
+    }
+
     public static void RequireFree(TableTransaction tx, AppRow app, string domain, string prefix = DomainPrefix)
     {
         if (tx.Get<string>(prefix + domain) is { } owner && owner != app.Name)

@@ -123,6 +123,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Previous = app.Version,
             Lease = lease,
             Commit = build?.Commit,
+            Origin = build is null ? null : new(build.Caller, build.Branch, build.Author, build.Subject),
         };
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
         var update = new ProcessRollouts(tx, app.Serial)

@@ -43,4 +43,10 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
 
     /// <summary>The Git commit from which a member has built it.</summary>
     public string? Commit { get; init; }
+
+    /// <summary>Null unless a member has built it.</summary>
+    public VersionOrigin? Origin { get; init; }
 }
+
+/// <summary>What a version keeps of its <see cref="BuildRow"/>, which may be dropped first.</summary>
+sealed record VersionOrigin(string Caller, string? Branch, string? Author, string? Subject);

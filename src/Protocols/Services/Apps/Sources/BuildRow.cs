@@ -47,6 +47,9 @@ sealed record BuildRow(string App, string Caller)
     /// <summary>The first line of the commit's message.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>The name of the commit's author.</summary>
+    public string? Author { get; init; }
+
     public long Created { get; init; }
 
     public long? Ended { get; init; }
