@@ -3,6 +3,18 @@ namespace QuilActors.Cli.Apps;
 /// <summary>The commands for those settings of an app that its deploys keep.</summary>
 static class AccessVerbs
 {
+    public static Command Access(CliContext context)
+    {
+        var (app, options) = (new AppArgument(), new AccessOptions());
+        return Verb.Ask(context, "access", "Make an app public or private, or change what it may reach",
+            async (parsed, admin, _, cancel) =>
+            {
+                var route = app.Route(parsed, AppBuildRoutes.ChangeAccess).With(AppRoutes.Detach, true);
+                var change = await admin.CallAsync(route, options.ChangeOf(parsed), cancel);
+                await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
+            }, [app, .. options.All]);
+    }
+
     public static Command Domain(CliContext context)
     {
         var domain = new Argument<string>("domain") { Description = "a host name, such as shop.example" };

@@ -12,6 +12,7 @@ static class AppCommand
         ChangeVerbs.Switch(context, "disable", AppRoutes.Disable, "Stop serving an app and pause its triggers"),
         ChangeVerbs.Switch(context, "enable", AppRoutes.Enable, "Resume a disabled app"),
         ChangeVerbs.Remove(context), SecretCommand.Build(context),
+        AccessVerbs.Access(context),
         AccessVerbs.Domain(context), AccessVerbs.Password(context), AccessVerbs.Unseal(context),
         BuildVerbs.Build(context), BuildVerbs.Approve(context), SourceVerbs.Source(context),
         SourceVerbs.Connect(context), SourceVerbs.Previews(context), AppActorCommand.Build(context),

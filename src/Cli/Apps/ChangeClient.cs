@@ -5,11 +5,14 @@ namespace QuilActors.Cli.Apps;
 /// <summary>Requests a change of an app, and reports which nodes have applied it.</summary>
 static class ChangeClient
 {
-    public static async Task<AppChangeView> DeployAsync(AdminClient admin, Stream zip, CancellationToken cancel)
+    public static async Task<AppChangeView> DeployAsync(
+        AdminClient admin, Stream zip, CancellationToken cancel, IReadOnlyList<string>? outbound = null)
     {
         zip.Position = 0;
         using var body = new StreamContent(zip) { Headers = { ContentType = new("application/zip") } };
-        return await admin.UploadAsync(AppRoutes.Deploy, body, cancel);
+        var route = AccessOptions.WordsOf(outbound)
+            .Aggregate(AppRoutes.Deploy, static (all, word) => all.With(AppRoutes.Outbound, word));
+        return await admin.UploadAsync(route, body, cancel);
     }
 
     /// <summary>Waits for the rollout of a change that was requested with <see cref="AppRoutes.Detach"/>.</summary>
@@ -32,8 +35,8 @@ static class ChangeClient
     {
         var isStack = manifest?.Process?.Stack is not null;
         var hasUrl = manifest is not { Process: { IsCompose: true, HasWeb: false }, Site: null };
-        var remedy = change.Rollout is null ? "app.conf has `http.public = true`" : "you deploy with --public";
-        remedy += context.IsInBuild && change.Rollout is not null ? ", or push with -o public" : "";
+        var remedy = change.Rollout is null ? "app.conf has `http.public = true`"
+            : $"you deploy with {context.Advice.Flag(BuildFlags.Public)}";
         change = await FollowAsync(context, parsed, admin, change, cancel, isDeploy, isStack);
         Report(context, parsed, change, $"{change.Name}, version {change.Version},", hasUrl ? change.Url : null);
         if (change.IsDisabled)

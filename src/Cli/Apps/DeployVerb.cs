@@ -31,8 +31,7 @@ static class DeployVerb
     {
         var (folder, name, database) = (FolderArgument(), NameOption(), DatabaseOption());
         var (volumes, stack) = (VolumeOption(), new StackOptions());
-        var isPublic = new Option<bool>("--public") { Description = "let anyone send requests" };
-        var isPrivate = new Option<bool>("--private") { Description = "require signed requests again" };
+        var access = new AccessOptions();
         var image = new Option<string?>("--image")
         { Description = "a registry's image, a Dockerfile, or an archive", HelpName = "image" };
         var noBuild = new Option<bool>("--no-build") { Description = "deploy the folder without building it" };
@@ -45,30 +44,28 @@ static class DeployVerb
         var local = new Option<bool>(BuildPlace.LocalOption) { Description = "build here, also on macOS and Windows" };
         Symbol[] all =
         [
-            folder, name, isPublic, isPrivate, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
+            folder, name, .. access.All, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
             showSecrets, reset, remote, local,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
         {
-            bool? access = (parsed.GetValue(isPublic), parsed.GetValue(isPrivate)) switch
-            {
-                (true, true) => throw new CliException(ExitCode.Usage, "Usage", "--private contradicts --public"),
-                (false, false) => null,
-                var (open, _) => open,
-            };
-            var flags = new DeployFlags(parsed.GetValue(name), access, parsed.GetValue(database),
+            var chosen = access.ChangeOf(parsed);
+            var flags = new DeployFlags(parsed.GetValue(name), chosen.IsPublic, parsed.GetValue(database),
                 parsed.GetValue(image), parsed.GetValue(noBuild), parsed.GetValue(volumes))
             {
                 With = stack.AddOnsOf(parsed),
                 Pulls = parsed.GetValue(pull),
                 IsForced = parsed.GetValue(force),
                 IsDryRun = parsed.GetValue(dryRun),
+                Outbound = chosen.Outbound,
+                IsOpenByDefault = context.Environment(OutboundChoice.OpenVariable) is [_, ..],
+                Advice = context.Advice,
             };
             if (parsed.GetValue(showSecrets) && !flags.IsDryRun)
                 throw new CliException(ExitCode.Usage, "Usage", "--show-secrets needs --dry-run");
             var (path, compose) = (parsed.GetValue(folder)!, stack.FlagsOf(parsed));
             var isCompose = DeployPlan.IsCompose(path, flags, compose);
-            if (parsed.GetValue(reset) && !isCompose)
+            if (parsed.GetValue(reset) && !isCompose && !context.IsInBuild)
                 throw new CliException(ExitCode.Usage, "Usage", $"{KeptFlags.ResetOption} is for a Compose file");
             if (parsed.GetValue(remote) && parsed.GetValue(local))
                 throw new CliException(ExitCode.Usage, "Usage", $"{BuildPlace.LocalOption} contradicts --remote");
@@ -151,7 +148,7 @@ static class DeployVerb
         if (!flags.SkipsBuild)
             await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
         await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
-        var change = await ChangeClient.DeployAsync(admin, zip, cancel);
+        var change = await ChangeClient.DeployAsync(admin, zip, cancel, flags.Outbound);
         await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true);
     }
 }

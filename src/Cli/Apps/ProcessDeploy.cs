@@ -23,6 +23,8 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         printer.SayRemarks(plan);
         // A build can take minutes, so what the network would refuse is found first.
         var check = await CheckDraftAsync(cancel);
+        if (Project.Flags.Outbound is not null && check.TakesOutbound != true)
+            throw NodeLacks(BuildFlags.Outbound);
         if (check.Problem is { } problem)
             context.Say(parsed, $"the app needs another node than this one: {problem}");
         using var stack = new StackBuilder(() => ImageImporter.For(context, parsed, check, Log), folder, Log);
@@ -120,7 +122,10 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
     {
         var services = compose.Services.Select(one => Project.Flags.Pulls ? one : one.PinnedTo(check.Digests)).ToList();
         if (services.Except(compose.Services).Select(static one => one.Name).ToList() is [_, ..] kept)
-            Log($"keeping the live images of {string.Join(", ", kept)}; --pull looks up their tags again");
+        {
+            Log($"keeping the live images of {string.Join(", ", kept)}; "
+                + $"{context.Advice.Flag("--pull")} looks up their tags again");
+        }
         return services;
     }
 

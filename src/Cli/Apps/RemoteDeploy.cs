@@ -54,6 +54,7 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
             .. Each("--volume", flags.Volumes ?? []), .. Each("--with", flags.With), .. Each("--web", compose.Web),
             .. Each("--file", DeployPlan.FilesOf(path, compose).Select(Relative)),
             .. Each("--profile", compose.Profiles),
+            .. Each(BuildFlags.Outbound, AccessOptions.WordsOf(flags.Outbound)),
         ];
     }
 

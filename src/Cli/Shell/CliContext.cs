@@ -59,6 +59,9 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     /// <summary>Whether a member runs this command as a build.</summary>
     public bool IsInBuild => Environment(GeneratedVariables.Seed) is not null;
 
+    /// <summary>How messages name the flags of a deploy.</summary>
+    public FlagAdvice Advice => FlagAdvice.Parse(Environment(FlagAdvice.Variable));
+
     /// <summary>The program as the user typed it, such as <c>./quil</c> in a checkout or an unpacked archive.</summary>
     public string Launcher => Environment("QUIL_LAUNCHER") is { Length: > 0 } script ? script
         // Shells set this to the command's path, which is absolute if they found it on the PATH.

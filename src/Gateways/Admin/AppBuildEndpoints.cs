@@ -31,6 +31,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
             context, static (http, apps) => SourceAsync(http, apps, BuildCalls.Describe(AppRequests.Name(http)))),
         AppBuildRoutes.ChangeSource.Handle(context, ChangeSourceAsync),
         _changes.Handle(AppBuildRoutes.SetSecrets, SetSecretsAsync),
+        _changes.Handle(AppBuildRoutes.ChangeAccess, ChangeAccessAsync),
         _changes.Handle(AppBuildRoutes.AddDomain, AddDomainAsync),
         _changes.Handle(AppBuildRoutes.RemoveDomain,
             (http, _) => EditAsync(http, app => AppCalls.RemoveDomain(app, DomainOf(http)))),
@@ -44,6 +45,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     public static BuildRow BuildOf(HttpContext http) => new(AppRequests.Name(http), AdminCaller.Of(http).Name)
     {
         IsByAdmin = AdminCaller.Of(http).Token is null or { Scope: AdminToken.All },
+        IsFromForm = AdminGuard.IsBrowser(http) ? true : null,
         Flags = http.Repeated(AppBuildRoutes.Flag),
     };
 
@@ -83,8 +85,8 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     static async Task<SourceView> ChangeSourceAsync(HttpContext http, AppPlatform apps)
     {
         var change = await ReadPrivateAsync(AppBuildRoutes.ChangeSource, http);
-        var view = await SourceAsync(
-            http, apps, BuildCalls.Configure(AppRequests.Name(http), change, AdminCaller.Of(http).Name));
+        var view = await SourceAsync(http, apps, BuildCalls.Configure(
+            AppRequests.Name(http), change, AdminCaller.Of(http).Name, AdminGuard.IsBrowser(http)));
         AuditedRequest.Of(http).Note(AuditFieldsOf(change));
         return view;
     }
@@ -135,6 +137,16 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
             throw AdminException.BadRequest($"values must have 1 to {CountMax} names, each with a text");
         await apps.Deployer.CheckSecretsAsync(AppRequests.Name(http), all, http.RequestAborted);
         return await EditAsync(http, app => AppCalls.SetSecrets(app, all));
+    }
+
+    async Task<AppUpdate> ChangeAccessAsync(HttpContext http, AppPlatform apps)
+    {
+        var change = await ReadPrivateAsync(AppBuildRoutes.ChangeAccess, http);
+        await context.Services!.RequireLevelAsync(ChainLevel.Integrity, "this change", http.RequestAborted);
+        var update = await EditAsync(http, app => AppCalls.ChangeAccess(app, change));
+        AuditedRequest.Of(http).Note($"public={(update.Manifest.Http.IsPublic ? "true" : "false")} "
+            + $"outbound={string.Join(',', update.Manifest.Outbound.DefaultIfEmpty(OutboundChoice.None))}");
+        return update;
     }
 
     Task<AppUpdate> AddDomainAsync(HttpContext http, AppPlatform apps)

@@ -7,6 +7,7 @@ using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
@@ -35,6 +36,9 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
             CallId = http.OptionalText(AppCallRoutes.Call) is { } id ? CallRules.ParseId(id) : null,
             Service = http.OptionalText(AppProcessRoutes.Service),
         };
+        var build = AdminCaller.Of(http).Build;
+        if (build is not null)
+            query = new(name) { Cursor = query.Cursor, Limit = query.Limit };
         var page = context.Actors.Logs is { IsEnabled: true } archive
             ? await new LogQueries(archive).ReadLinesAsync(serial, query)
             : await apps.Client.ReadLogsAsync(query, http.RequestAborted);
@@ -43,7 +47,18 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
         // A service of a failed deploy has lines, although the app does not have it.
         if (query is { Service: { } service, Cursor: null } && page is { Lines: [], HasMore: false })
             ServiceTargets.Require(service, ServiceTargets.SourcesOf(await AppRequests.FindAsync(context, http, apps)));
-        return AppViews.LogOf(page);
+        return build is null ? AppViews.LogOf(page) : await ReleaseLinesAsync(apps, build, AppViews.LogOf(page), http);
+    }
+
+    /// <summary>A build reads only what the release command of its own version has printed.</summary>
+    static async Task<AppLogPageView> ReleaseLinesAsync(
+        AppPlatform apps, BuildClaim claim, AppLogPageView page, HttpContext http)
+    {
+        var builds = (await apps.Builds.DescribeAsync(claim.App, http.RequestAborted)).Builds;
+        var version = builds.FirstOrDefault(one => one.Number == claim.Number)?.Version;
+        var lines = page.Items.Where(line => version is not null && line.Version == version
+            && line.Text.StartsWith($"[{AppProcess.ReleaseType}]", StringComparison.Ordinal));
+        return page with { Items = [.. lines] };
     }
 
     async Task<AppInvocationView> InvokeAsync(HttpContext http, AppPlatform apps)

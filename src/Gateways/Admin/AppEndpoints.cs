@@ -18,8 +18,8 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     [
         AppRoutes.List.Handle(context, ListAsync),
         AppRoutes.Get.Handle(context, ShowAsync),
-        Change(AppRoutes.Deploy,
-            (http, apps) => apps.Deployer.DeployAsync(http.Deployer(), http.Request.Body, http.RequestAborted)),
+        Change(AppRoutes.Deploy, (http, apps) => apps.Deployer.DeployAsync(http.Deployer(), http.Request.Body,
+            http.Repeated(AppRoutes.Outbound) is [_, ..] all ? OutboundChoice.Parse(all) : null, http.RequestAborted)),
         Change(AppRoutes.Rollback, RollbackAsync),
         Change(AppRoutes.Disable, (http, _) => SetDisabledAsync(http, true)),
         Change(AppRoutes.Enable, (http, _) => SetDisabledAsync(http, false)),

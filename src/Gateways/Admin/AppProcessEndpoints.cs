@@ -42,7 +42,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         var build = await AdminRequest.ReadJsonAsync(
             json, AppProcessRoutes.Check.Request, AppProcessRoutes.RequestBytesMax, http.RequestAborted);
         var manifest = build?.IsComplete() == true
-            ? await apps.ProcessDeployer.ResolveAsync(build, http.RequestAborted)
+            ? await apps.ProcessDeployer.ResolveAsync(build, http.RequestAborted, AdminCaller.Of(http).Build)
             : throw AdminException.BadRequest("a build is a JSON object with name and process, and without nulls");
         // A deploy token can add no port, and must not learn which are in use.
         if (AdminCaller.Of(http).Token?.App is null)
@@ -62,6 +62,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             TakesLayers = await apps.ProcessDeployer.TakesLayersAsync(http.RequestAborted),
             ImportsArchive = await apps.ProcessDeployer.ImportsArchiveAsync(manifest.Name, http.RequestAborted),
             LacksPythonPackage = support is null ? null : RuntimeMatch.LacksPythonPackage(manifest.Process, support),
+            TakesOutbound = true,
             Platform = support?.Platform,
             Warnings = await AppProcessViews.WarningsAsync(apps, manifest),
             Digests = manifest.Process.IsCompose

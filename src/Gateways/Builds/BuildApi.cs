@@ -12,13 +12,13 @@ sealed class BuildApi(AdminContext context, BuildClaim claim)
     static readonly AdminRoute[] Routes =
     [
         AppRoutes.Deploy, AppProcessRoutes.Check, AppProcessRoutes.Deploy, AppProcessRoutes.GetChoices,
-        AppProcessRoutes.GetRollout,
+        AppProcessRoutes.GetRollout, AppCallRoutes.ReadLog,
     ];
 
     readonly AdminHandler[] _handlers =
     [
         .. new AppEndpoints(context).Handlers.Concat(new AppProcessEndpoints(context).Handlers)
-            .Where(static one => Routes.Contains(one.Route)),
+            .Concat(new AppCallEndpoints(context).Handlers).Where(static one => Routes.Contains(one.Route)),
         ProbeEndpoints.Live,
     ];
 

@@ -24,7 +24,8 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
     long _renewed = context.Time.GetTimestamp();
     int _reported;
     CommitHeader? _header;
-    bool _isPostponed;
+    string? _inputs;
+    bool _isPostponed, _isSkipped;
 
     /// <summary>If it throws, the lease expires, and the build is repeated.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -49,6 +50,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         while (_reported < log.Length)
             await ReportAsync(stop);
         await (_isPostponed ? _apps.Builds.CallAsync(BuildCalls.Postpone(job.Claim, error!), stop)
+            : _isSkipped ? _apps.Builds.CallAsync(BuildCalls.Skip(job.Claim), stop)
             : _apps.Builds.FinishAsync(job.Claim, error, log, stop));
     }
 
@@ -60,7 +62,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
             return;
         try
         {
-            await _apps.Builds.CallAsync(BuildCalls.Report(job.Claim, _reported, text, _header), stop);
+            await _apps.Builds.CallAsync(BuildCalls.Report(job.Claim, _reported, text, _header, _inputs), stop);
             (_reported, _renewed) = (_reported + text.Length, context.Time.GetTimestamp());
         }
         catch (Refusal away) when (away.Code == Refusal.Unavailable && context.Time.GetElapsedTime(_renewed) < Lease)
@@ -75,6 +77,12 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         try
         {
             var source = await UnpackAsync(cancel);
+            if (_isSkipped)
+            {
+                _log.Add("nothing that the build reads has changed, so the live version stays; "
+                    + $"`quil app builds repeat {job.Build.App} {job.Build.Number}` builds this commit anyway");
+                return null;
+            }
             if (job.DataFrom is { } origin)
             {
                 _log.Add($"warning: this preview starts with the data of {origin}, including any secrets in it");
@@ -85,7 +93,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
             return BuildCommand.ErrorOf(await ExecuteAsync(spec with
             {
                 Archives = source is null ? [] : [source.Sha256],
-                OnOutput = line => _log.Add(BuildCommand.Reword(line)),
+                OnOutput = _log.Add,
             }, cancel), spec.Limits);
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
@@ -108,8 +116,11 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
         var repository = job.Source.Repository ?? throw new Refusal(Refusal.Invalid, "its repository was disconnected");
         _log.Add($"fetching {job.Build.Commit} from {repository.Url}");
         var git = new GitSandbox(machine, _apps.Uploads);
-        (var fetched, _header) = await git.FetchAsync(repository, job.Build.Commit!, cancel);
-        using (fetched)
+        var export = await git.FetchAsync(repository, job.Build.Commit!, SourceScope.Of(job.Source, job.Build), cancel);
+        using var fetched = export.Tree;
+        (_header, _inputs) = (export.Header, BuildInputs.Of(job, export.Inputs, _apps.UrlOf(job.Build.App)));
+        _isSkipped = _inputs == job.LiveInputs;
+        if (!_isSkipped)
             await UnpackAsync(fetched.File, fetched, cancel);
         return fetched.File;
     }

@@ -99,8 +99,10 @@ sealed class GitGateway(AdminContext context, AppPorts ports, IBuildMachine mach
         AuditedRequest.Of(http).Describe("git push", $"app={app}", AuditKinds.Data);
         if (!await AdmitAsync(http))
             return;
+        var state = await _apps.Builds.DescribeAsync(app, http.RequestAborted);
+        var branches = state.Previews.Select(static one => one.Preview!.Branch).Append(state.Source?.Branch ?? "main");
         http.Response.ContentType = $"application/x-{GitPush.Service}-advertisement";
-        await http.Response.Body.WriteAsync(GitPush.Advertisement, http.RequestAborted);
+        await http.Response.Body.WriteAsync(GitPush.Advertise(branches), http.RequestAborted);
     }
 
     async Task PushAsync(HttpContext http, string app)

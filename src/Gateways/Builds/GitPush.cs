@@ -13,17 +13,22 @@ sealed record GitPush(
     /// <summary>The channels of a response.</summary>
     public const byte Status = 1, Progress = 2;
 
-    const int LinesMax = 1_000, LineBytesMax = 1_024, PacketBytesMax = 65_000;
+    /// <summary>Since no tag is announced, a push that follows tags has a line for each.</summary>
+    const int LinesMax = 20_000;
+
+    const int LineBytesMax = 1_024, PacketBytesMax = 65_000;
 
     public static readonly byte[] Flush = [.. "0000"u8];
 
-    /// <summary>No repository is stored, so it has no refs.</summary>
-    public static byte[] Advertisement =>
-    [
-        .. Line($"# service={Service}"), .. Flush,
-        .. Line($"{new string('0', 40)} capabilities^{{}}\0report-status side-band-64k ofs-delta push-options"),
-        .. Flush,
-    ];
+    /// <summary>No repository is stored, so each branch is announced without a commit. Git then sends all objects, but
+    /// understands the short names in <c>--delete feature</c> and <c>v2:main</c>.</summary>
+    public static byte[] Advertise(IEnumerable<string> branches)
+    {
+        const string Capabilities = "\0report-status delete-refs side-band-64k ofs-delta push-options";
+        var refs = branches.Distinct().Order(StringComparer.Ordinal).SelectMany(static (branch, index)
+            => Line($"{GitNames.NoCommit} {GitNames.Heads}{branch}{(index == 0 ? Capabilities : "")}"));
+        return [.. Line($"# service={Service}"), .. Flush, .. refs, .. Flush];
+    }
 
     /// <summary>Leaves the stream at the pack.</summary>
     /// <exception cref="BadHttpRequestException">It is malformed.</exception>
@@ -48,9 +53,11 @@ sealed record GitPush(
         : [.. content.Chunk(PacketBytesMax).SelectMany(part => Packet([channel, .. part]))];
 
     /// <param name="error">Null accepts the push.</param>
-    public byte[] Report(string? error)
+    /// <param name="done">The refs that are accepted in any case.</param>
+    public byte[] Report(string? error, IReadOnlySet<string> done)
     {
-        var results = Updates.SelectMany(one => Line(error is null ? $"ok {one.Ref}" : $"ng {one.Ref} {error}"));
+        var results = Updates.SelectMany(
+            one => Line(error is null || done.Contains(one.Ref) ? $"ok {one.Ref}" : $"ng {one.Ref} {error}"));
         return [.. OnChannel(Status, [.. Line("unpack ok"), .. results, .. Flush]), .. Flush];
     }
 

@@ -6,43 +6,15 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Builds;
 
+/// <summary>The files of a commit, as an archive.</summary>
+/// <param name="Inputs">Changes with each file that the build may read.</param>
+sealed record GitExport(SourceFile Tree, string Commit, string Inputs, CommitHeader Header);
+
 /// <summary>Runs Git in a sandbox of its own, which alone has a repository's credential and runs none of its code.
 /// Names reach the scripts only as arguments. Failures are a <see cref="Refusal"/>.</summary>
 sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
 {
     const int TextBytesMax = 256 << 10;
-
-    /// <summary>The exit code after which another attempt may succeed.</summary>
-    const string TemporaryFailure = "75";
-
-    const string Begin = """
-        set -e
-        fail() { printf '%s\n' "$1" >&2; exit 1; }
-        command -v git >/dev/null || fail 'the member has no git; run `apt install git` on each member'
-        git init -q --bare --template= /tmp/git
-        cd /tmp/git
-        """;
-
-    const string Fetch = $"""git fetch -q --depth 1 --no-tags --no-auto-gc -- "$2" "$1" || exit {TemporaryFailure}""";
-
-    /// <summary>The raw format also names the parents that a shallow clone lacks.</summary>
-    const string Receive = """
-        printf %s "$3" >shallow
-        git index-pack --stdin >/dev/null
-        [ -z "$2" ] || git log --pretty=raw "$1" | grep -qxE "(commit|parent) $2" ||
-          fail "this history lacks $2, which is live or being built; merge that, or push with -o force"
-        """;
-
-    /// <summary>Writes the tree as it is, and a <see cref="CommitHeader"/> last on standard error.</summary>
-    const string Export = """
-        ! git ls-tree -r "$1" | grep -q '^160000' || fail 'submodules are not supported; commit their files instead'
-        ! git grep -qE '^[^#]*filter=lfs' "$1" -- .gitattributes '*/.gitattributes' ||
-          fail 'Git LFS is not supported; commit those files, or keep them in a bucket'
-        mkdir -p info
-        echo '* -export-ignore -export-subst' >info/attributes
-        git -c tar.umask=022 archive --format=tar.gz -1 "$1^{tree}"
-        git log -1 --format=':%an<%s' "$1" | head -c 1600 >&2
-        """;
 
     static readonly TimeSpan ListMax = TimeSpan.FromSeconds(30), TransferMax = TimeSpan.FromMinutes(10);
 
@@ -60,23 +32,25 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
             .DistinctBy(static one => one[1]).ToDictionary(static one => one[1], static one => one[0]);
     }
 
-    public Task<(SourceFile Tree, CommitHeader Header)> FetchAsync(
-        GitRepository repository, string commit, CancellationToken cancel)
-        => ExportAsync(SpecOf($"{Fetch}\n{Export}", repository, [commit, repository.Url]), Stream.Null, cancel);
+    public Task<GitExport> FetchAsync(
+        GitRepository repository, string commit, SourceScope scope, CancellationToken cancel) => ExportAsync(
+            SpecOf(GitScripts.Fetch, repository, [commit, .. WordsOf(scope), repository.Url]), Stream.Null, cancel);
 
     /// <param name="ancestor">A commit that the history must have; null or empty for none.</param>
-    public Task<(SourceFile Tree, CommitHeader Header)> ReceiveAsync(
-        GitPush push, Stream pack, string? ancestor, CancellationToken cancel)
+    public Task<GitExport> ReceiveAsync(
+        GitPush push, Stream pack, string commit, string? ancestor, SourceScope scope, CancellationToken cancel)
     {
         string[] arguments =
-            [push.Updates[0].Commit, ancestor ?? "", string.Concat(push.Shallow.Select(id => id + '\n'))];
-        return ExportAsync(SpecOf($"{Receive}\n{Export}", null, arguments), pack, cancel);
+            [commit, .. WordsOf(scope), ancestor ?? "", string.Concat(push.Shallow.Select(id => id + '\n'))];
+        return ExportAsync(SpecOf(GitScripts.Receive, null, arguments), pack, cancel);
     }
+
+    static string[] WordsOf(SourceScope scope) => [scope.Folder, scope.LeadsOutside ? "yes" : ""];
 
     static ProcessSpec SpecOf(string script, GitRepository? repository, string[] arguments)
     {
         var login = repository?.Token is { } token ? token.Contains(':') ? token : $"oauth2:{token}" : null;
-        return new([], [.. AppProcess.Shell($"{Begin}\n{script}"), "git", .. arguments])
+        return new([], [.. AppProcess.Shell($"{GitScripts.Begin}\n{script}"), "git", .. arguments])
         {
             Limits = new(1 << 30, DiskBytes: 4 * AppBuildRoutes.SourceBytesMax),
             Outbound = repository is null ? [] : [$"{OutboundOrigin.Of(new(repository.Url))}"],
@@ -101,14 +75,16 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
         return Encoding.UTF8.GetString(bytes, 0, length);
     }
 
-    async Task<(SourceFile, CommitHeader)> ExportAsync(ProcessSpec spec, Stream input, CancellationToken cancel)
+    async Task<GitExport> ExportAsync(ProcessSpec spec, Stream input, CancellationToken cancel)
     {
         SourceFile? tree = null;
         try
         {
             var said = await RunAsync(
                 spec, input, async output => tree = await uploads.ReceiveAsync(output, cancel), TransferMax, cancel);
-            return (tree!, CommitHeader.Parse(said.Split(':', 2)[^1]));
+            return said.Split(':', 3) is [var commit, var inputs, var header] && GitNames.IsCommit(commit)
+                ? new(tree!, commit, inputs, CommitHeader.Parse(header))
+                : throw new Refusal(Refusal.Invalid, $"git did not name the commit: {GitNames.LineOf(said)}");
         }
         catch
         {
@@ -126,7 +102,7 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
         await using var process = await machine.StartAsync(spec with
         {
             Console = new(input, output.Writer.AsStream(), errors.Writer.AsStream()),
-            OnOutput = line => note ??= BuildCommand.Reword(line),
+            OnOutput = line => note ??= line,
         }, cancel);
         limit.CancelAfter(timeMax);
         await using var killing = limit.Token.Register(process.Kill);
@@ -140,7 +116,8 @@ sealed class GitSandbox(IBuildMachine machine, SourceUploads uploads)
         await Task.WhenAll(reading, said);
         cancel.ThrowIfCancellationRequested();
         var last = (await said).TrimEnd().Split('\n')[^1];
-        var mayPass = exit.Cause is ExitCause.Stopped or ExitCause.MemoryLimit || $"{exit.Code}" == TemporaryFailure;
+        var mayPass = exit.Cause is ExitCause.Stopped or ExitCause.MemoryLimit
+            || $"{exit.Code}" == GitScripts.TemporaryFailure;
         return exit.IsSuccess ? last
             : throw new Refusal(mayPass ? Refusal.Unavailable : Refusal.Invalid, note ?? Cause());
 

@@ -9,7 +9,8 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Builds;
 
-/// <summary>Turns one authenticated push into a build, and relays its log. The push fails if the build does.</summary>
+/// <summary>Turns one authenticated push into a build, and relays its log. The push fails if the build does. It also
+/// removes the previews of the branches that the push deletes.</summary>
 /// <param name="turns">Limits the pushes that are unpacked at once.</param>
 sealed class PushExchange(AppPlatform apps, GitSandbox git, SemaphoreSlim turns, HttpContext http)
 {
@@ -19,19 +20,21 @@ sealed class PushExchange(AppPlatform apps, GitSandbox git, SemaphoreSlim turns,
 
     readonly CancellationToken _cancel = http.RequestAborted;
     readonly AuditedRequest _audit = AuditedRequest.Of(http);
+    readonly HashSet<string> _deleted = [];
     GitPush? _push;
 
     public async Task RunAsync()
     {
-        string? error;
+        string? error = null;
         try
         {
-            if (await apps.Uploads.UseAsync(http.Request, AdminCaller.Of(http).Name, ReceiveAsync) is not { } queued)
-                return;
-            _audit.Note($"build={queued.App}/{queued.Number}");
-            var build = await FollowAsync(queued);
-            (error, _audit.Error) = build.Error is null ? (null, null) : ($"build {build.State}", "BuildFailed");
-            await SayAsync(build.Summary() + '\n');
+            if (await apps.Uploads.UseAsync(http.Request, AdminCaller.Of(http).Name, ReceiveAsync) is { } queued)
+            {
+                _audit.Note($"build={queued.App}/{queued.Number}");
+                var build = await FollowAsync(queued);
+                (error, _audit.Error) = build.Error is null ? (null, null) : ($"build {build.State}", "BuildFailed");
+                await SayAsync(build.Summary() + '\n');
+            }
         }
         catch (Exception fault)
             when (_push is not null && fault is Refusal or FilesException or BadHttpRequestException)
@@ -39,41 +42,61 @@ sealed class PushExchange(AppPlatform apps, GitSandbox git, SemaphoreSlim turns,
             (error, _audit.Error) = ("see the message above", (fault as Refusal)?.Code ?? Refusal.Failed);
             await SayAsync(GitNames.Printable(fault.Message) + '\n');
         }
-        await http.Response.Body.WriteAsync(_push!.Report(error), _cancel);
+        if (_push!.Updates is [_, ..])
+            await http.Response.Body.WriteAsync(_push.Report(error, _deleted), _cancel);
     }
 
+    /// <returns>Null if the push deploys nothing.</returns>
     async Task<BuildRow?> ReceiveAsync(SourceFile request)
     {
         var pack = request.Rewind();
         _push = GitPush.Read(pack);
         http.Response.ContentType = $"application/x-{GitPush.Service}-result";
         // Before a large push, Git tries its credentials with an empty one.
-        return _push.Updates is [] ? null : await SubmitAsync(_push, pack);
-    }
-
-    async Task<BuildRow> SubmitAsync(GitPush push, Stream pack)
-    {
-        if (push.Updates is not [var (commit, name)] || !name.StartsWith(GitNames.Heads, StringComparison.Ordinal))
-            throw new Refusal(Refusal.Invalid, "push one branch at a time, without tags");
-        var build = AppBuildEndpoints.BuildOf(http) with
-        {
-            Branch = name[GitNames.Heads.Length..],
-            Commit = commit,
-            Flags = [.. push.Options.Where(static one => one != Force).Select(static one => $"--{one.TrimStart('-')}")],
-        };
-        var isForced = push.Options.Contains(Force);
-        _audit.Note($"branch={GitNames.LineOf(build.Branch)} commit={commit}{(isForced ? " force=true" : "")}");
+        if (_push.Updates is [])
+            return null;
+        var flags = _push.Options.Where(static one => one != Force).Select(static one => $"--{one.TrimStart('-')}");
+        var build = AppBuildEndpoints.BuildOf(http) with { Flags = [.. flags] };
         BuildFlags.Check(build.Flags);
         var state = await apps.Builds.DescribeAsync(build.App, _cancel);
+        var intent = PushIntent.Of(_push.Updates, state.Source ?? new(build.App, ""), build.IsByAdmin);
+        if (intent.Deletes is [_, ..] && build.IsDryRun)
+            throw new Refusal(Refusal.Invalid, "a dry run deletes no preview; push without -o dry-run");
+        foreach (var branch in intent.Deletes)
+            state = await DeleteAsync(build.App, branch, state);
+        if (intent.Ignored > 0)
+            await SayAsync("only branches are deployed, so the tags of this push are ignored\n");
+        return intent.Deploys is var (name, id)
+            ? await SubmitAsync(build with { Branch = name, Commit = id }, state, pack) : null;
+    }
+
+    async Task<SourceState> DeleteAsync(string app, string branch, SourceState state)
+    {
+        var preview = state.Previews.FirstOrDefault(one => one.Preview!.Branch == branch);
+        if (preview is not null)
+        {
+            state = await apps.Builds.CallAsync<SourceState>(BuildCalls.RemovePreview(app, branch), _cancel);
+            _audit.Note($"deleted={preview.App}");
+        }
+        _deleted.Add(GitNames.Heads + branch);
+        await SayAsync(
+            preview is null ? $"{branch} has no preview\n" : $"the preview {preview.App} is deleted with its data\n");
+        return state;
+    }
+
+    async Task<BuildRow> SubmitAsync(BuildRow build, SourceState state, Stream pack)
+    {
+        var (isForced, source) = (_push!.Options.Contains(Force), state.Source ?? new(build.App, ""));
+        _audit.Note($"branch={GitNames.LineOf(build.Branch!)} commit={build.Commit}{(isForced ? " force=true" : "")}");
         // The branch of a preview is often rebased.
-        var isProduction
-            = BuildQueue.TargetOf(state.Source ?? new(build.App, ""), build.Branch, state.Previews) == build.App;
+        var isProduction = BuildQueue.TargetOf(source, build.Branch!, state.Previews) == build.App;
         var head = isProduction && !isForced ? state.Head ?? "" : null;
         await turns.WaitAsync(_cancel);
         try
         {
-            var (tree, header) = await git.ReceiveAsync(push, pack, head, _cancel);
-            build = build with { Subject = header.Subject, Author = header.Author };
+            var (tree, commit, _, header)
+                = await git.ReceiveAsync(_push, pack, build.Commit!, head, SourceScope.Of(source, build), _cancel);
+            build = build with { Commit = commit, Subject = header.Subject, Author = header.Author };
             using (tree)
                 return await apps.Builds.SubmitAsync(build, tree, head, _cancel);
         }

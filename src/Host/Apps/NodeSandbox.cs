@@ -31,7 +31,8 @@ static class NodeSandbox
             IsAdminPort = (address, port)
                 => (port == node.Admin.Listen.Port || port == node.Admin.TlsListen?.Port) && IsThisMachine(address),
         };
-        var ofBuilds = new OutboundRules(node.Apps.Builds?.Outbound ?? []) { IsAdminPort = rules.IsAdminPort };
+        var ofBuilds = new OutboundRules(node.Apps.Builds?.Outbound ?? [])
+        { IsAdminPort = rules.IsAdminPort, Key = BuildCommand.OutboundSetting };
         return new ProcessSandbox(settings, new(rules, new OutboundSockets(members)))
         {
             BuildRules = ofBuilds,

@@ -65,6 +65,9 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     /// <summary>Whether an image may come as an archive for each layer, and exceed 2 GiB.</summary>
     public bool TakesLayers { get; init; }
 
+    /// <summary>True if this node knows the build's `outbound`.</summary>
+    public bool? TakesOutbound { get; init; }
+
     /// <summary>Whether an image from an archive is read like any other, with all its owners. It is false for an
     /// app whose archive 0.5.0 or an earlier release has deployed.</summary>
     public bool ImportsArchive { get; init; }

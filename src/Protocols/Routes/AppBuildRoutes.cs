@@ -73,6 +73,16 @@ static class AppBuildRoutes
         IsLongRunning = true,
     };
 
+    public static readonly AdminRoute<AccessChange, AppChangeView> ChangeAccess = new(
+        "POST apps/{app}/access", "Make an app public or private, or change its outbound access",
+        BuildViewJson.Default, AppViewJson.Default)
+    {
+        Commands = "quil app access",
+        Parameters = [AppRoutes.App, AppRoutes.Detach],
+        IsLongRunning = true,
+        Remark = "It adds a version with the files of the live one, and runs no release command.",
+    };
+
     public static readonly AdminRoute<AppChangeView> AddDomain = new(
         "PUT apps/{app}/domains/{domain}", "Serve an app under a further host name", AppViewJson.Default)
     { Commands = "quil app domain add", Parameters = [AppRoutes.App, Domain], IsLongRunning = true };

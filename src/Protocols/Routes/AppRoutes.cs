@@ -22,10 +22,15 @@ static class AppRoutes
     public static readonly AdminRoute<AppPageView> List = new("GET apps", "List apps", AppViewJson.Default)
     { Commands = "quil app ls", Parameters = [Cursor], Right = AdminRight.Read };
 
+    public static readonly RouteParameter Outbound = new(
+        "outbound", "An origin, `*`, `none` or `default`. It overrides app.conf, also in later deploys.")
+    { IsRepeated = true };
+
     public static readonly AdminRoute<AppChangeView> Deploy = new("POST apps", "Deploy an app", AppViewJson.Default)
     {
         Right = AdminRight.Deploy,
         Commands = "quil app deploy",
+        Parameters = [Outbound],
         Accepts = ["application/zip"],
         IsLongRunning = true,
         Remark = "The archive has `app.conf` at its root. The node does not run `build`.",

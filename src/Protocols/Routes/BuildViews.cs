@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Routes;
 
 /// <summary>One run of a deploy on a member.</summary>
-/// <param name="State">waiting, running, deployed, planned, held, failed, cancelled or replaced.</param>
+/// <param name="State">waiting, running, deployed, planned, held, failed, cancelled, replaced or skipped.</param>
 /// <param name="Subject">The first line of the commit's message.</param>
 /// <param name="Version">The version that it has added.</param>
 /// <param name="Gains">The settings for which it is held, with their values.</param>
@@ -27,8 +27,9 @@ sealed record BuildView(
     public bool? CanRepeat { get; init; }
 
     public static BuildView Of(BuildRow build) => new(
-        build.App, build.Number, build.State.ToString().ToLowerInvariant(), build.Caller, build.Branch, build.Commit,
-        build.Subject, build.Attempt?.Node, Instant.FromUnixMilliseconds(build.Created),
+        build.App, build.Number, build.IsSkipped == true ? "skipped" : build.State.ToString().ToLowerInvariant(),
+        build.Caller, build.Branch, build.Commit, build.Subject, build.Attempt?.Node,
+        Instant.FromUnixMilliseconds(build.Created),
         build.Ended is { } ended ? Instant.FromUnixMilliseconds(ended) : null, build.Version, build.Error, build.Gains)
     { Author = build.Author, IsPlan = build.IsDryRun ? true : null };
 
@@ -65,6 +66,7 @@ sealed record PasswordView(string Password);
 [JsonSerializable(typeof(BuildLogView))]
 [JsonSerializable(typeof(SourceView))]
 [JsonSerializable(typeof(SourceChange))]
+[JsonSerializable(typeof(AccessChange))]
 [JsonSerializable(typeof(SecretsRequest))]
 [JsonSerializable(typeof(PasswordView))]
 sealed partial class BuildViewJson : JsonSerializerContext;

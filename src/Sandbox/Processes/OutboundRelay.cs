@@ -19,7 +19,7 @@ sealed class OutboundRelay(
     BrokerClient broker, OutboundNames names, OutboundAccess access, ProcessSpec spec, Action<string> note)
     : IAsyncDisposable
 {
-    const int ConnectionsMax = 1_024;
+    const int ConnectionsMax = 1_024, SaidMax = 256;
 
     static readonly TimeSpan ConnectTimeMax = TimeSpan.FromSeconds(30), AcceptPause = TimeSpan.FromMilliseconds(100);
 
@@ -31,13 +31,14 @@ sealed class OutboundRelay(
     // After the start, it guards the listeners, the assigned names and the kernel's complaint.
     readonly SemaphoreSlim _assigning = new(1);
     readonly Dictionary<string, List<Socket>> _listeners = [];
+    readonly HashSet<string> _said = [];
     readonly List<Task> _tasks = [];
     readonly CancellationTokenSource _stop = new(), _abort = new();
     int _connections;
     bool _isRedirected;
     string? _complaint;
 
-    SandboxResolver Resolver => field ??= new(spec, names, access.Network, LookUpAsync, note);
+    SandboxResolver Resolver => field ??= new(spec, names, access.Network, LookUpAsync, Note);
 
     public async Task StartAsync(CancellationToken cancel)
     {
@@ -86,7 +87,18 @@ sealed class OutboundRelay(
         }
     }
 
-    void Refuse(string reason) => note($"OutboundDenied: {reason}");
+    void Refuse(string reason) => Note($"OutboundDenied: {reason}");
+
+    /// <summary>A package manager repeats each connection many times, so a build's log has each line once.</summary>
+    void Note(string line)
+    {
+        lock (_said)
+        {
+            if (spec.IsBuild && (_said.Count == SaidMax || !_said.Add(line)))
+                return;
+        }
+        note(line);
+    }
 
     void Own(Task task)
     {

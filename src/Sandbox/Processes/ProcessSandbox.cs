@@ -293,7 +293,7 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
     }
 
     OutboundAccess? OutboundOf(ProcessSpec spec) => spec.IsBuild && outbound is not null
-        ? outbound with { Rules = BuildRules.WithPrivate(spec.PrivateOrigins) } : outbound;
+        ? outbound with { Rules = BuildRules.WithPrivate(spec.PrivateOrigins, spec.PreviewOf) } : outbound;
 
     SandboxedProcess Launch(PreparedSandbox sandbox, ArchiveCache cache)
     {

@@ -24,6 +24,14 @@ sealed record DeployFlags(
     public bool IsForced { get; init; }
 
     public bool IsDryRun { get; init; }
+
+    /// <inheritdoc cref="ProcessBuild.Outbound"/>
+    public IReadOnlyList<string>? Outbound { get; init; }
+
+    /// <inheritdoc cref="BuildJob.IsOpenByDefault"/>
+    public bool IsOpenByDefault { get; init; }
+
+    public FlagAdvice Advice { get; init; } = FlagAdvice.Command;
 }
 
 /// <summary>What replaces the detection of a folder's commands: the services of a Compose file, or one image.</summary>
@@ -135,9 +143,10 @@ sealed partial record ProcessProject(
             ImageReference = origin?.ImageReference,
             ArchiveName = origin is null ? Path.GetFileName(flags.Image?.TrimEnd('/')) : null,
             IsForced = flags.IsForced,
+            Outbound = flags.Outbound,
         };
         string? build = null;
-        var manifest = draft.Resolve(live: null, Parse);
+        var manifest = Resolve();
         if (flags.HasDatabase && !manifest.Process!.HasDatabase)
             throw new Refusal(Refusal.Invalid, $"--database contradicts `database = off` in {file}; remove either");
         if (addOns.Find(one => manifest.Process!.Stack?.Find(one.Name) is null) is { } absent)
@@ -150,7 +159,9 @@ sealed partial record ProcessProject(
 
         var web = FindWeb(source, [.. process.Workers.Values]);
         draft = draft with { Process = draft.Process with { Web = web } };
-        return new(source, flags, draft, draft.Resolve(live: null, Parse), build, IsDetected: web is not null);
+        return new(source, flags, draft, Resolve(), build, IsDetected: web is not null);
+
+        AppManifest Resolve() => OutboundChoice.Apply(null, draft.Resolve(live: null, Parse, flags.IsOpenByDefault));
 
         AppManifest Parse(byte[] bytes, AppManifest defaults)
         {

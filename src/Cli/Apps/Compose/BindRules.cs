@@ -142,7 +142,7 @@ sealed class BindRules(ComposeFolder folder)
         var isServerFolder = isFolder && !mount.IsReadOnly && source[0] is '/' or '~';
         if (!isServerFolder || folder.Allows(path))
             return folder.Require(path, field.At);
-        field.Warn($"{source} starts empty; to upload your machine's, add --allow-path {ShellWord.Quote(real)}");
+        field.Warn($"{source} starts empty; {folder.RemedyFor(real, "your machine's")}");
         return false;
     }
 

@@ -37,13 +37,18 @@ sealed class ComposeFolder(string root, IEnumerable<string> allowed, Diagnostics
 
     public bool Allows(string path) => Array.Exists(_allowed, folder => IsWithin(Real(path), folder));
 
+    /// <summary>How a path outside the folder can become a part of the app.</summary>
+    public string RemedyFor(string path, string what) => report.Advice.IsOnMember
+        ? "a member builds only with the files in the folder of the Compose file, so put them there"
+        : $"to upload {what}, add --allow-path {ShellWord.Quote(path)}";
+
     /// <summary>Like <see cref="Allows"/>, but reports a refusal.</summary>
     public bool Require(string path, SourceLine at)
     {
         if (Allows(path))
             return true;
         report.Refuse(at, $"{NameOf(path)} {(IsWithin(path, root) ? "leads through a link out of" : "lies outside")} "
-            + $"the project's folder; to upload it, add --allow-path {ShellWord.Quote(Real(path))}");
+            + $"the project's folder; {RemedyFor(Real(path), "it")}");
         return false;
     }
 

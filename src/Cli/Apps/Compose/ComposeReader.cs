@@ -15,7 +15,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         "compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml",
     ];
 
-    readonly Diagnostics _report = new();
+    readonly Diagnostics _report = new() { Advice = deploy.Advice };
     readonly SortedSet<string> _fromShell = new(StringComparer.Ordinal);
 
     /// <summary>Null unless a member builds it.</summary>
@@ -47,7 +47,10 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         var configured = mountsConf ? null : ProcessProject.WebServiceIn(home);
         var chosen = flags.Web ?? configured;
         if (configured is not null && configured != chosen)
-            _report.Warn(new(AppConf.FileName, home), $"http.service has no effect, because of --web {chosen}");
+        {
+            _report.Warn(new(AppConf.FileName, home),
+                $"http.service has no effect, because of {deploy.Advice.Flag("--web", chosen)}");
+        }
         var web = WebChoice.Choose(services, chosen, root["services"]);
         var project = new ComposeProject(variables(ComposeLoader.ProjectNameVariable)!,
             files.ConvertAll(folder.NameOf), services, web, mountsConf, loader.Interpolator.Inserted, _report)
@@ -144,7 +147,11 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         }
         var files = Absolute(flags.Files, ".");
         if (extra is not null && files is [var only] && only == usual)
-            _report.Note(new(folder.NameOf(extra), folder.Root), "is not applied, unless you add it with --file");
+        {
+            var name = deploy.Advice.IsOnMember ? folder.NameOf(extra) : null;
+            _report.Note(new(folder.NameOf(extra), folder.Root),
+                $"is not applied, unless you add it with {deploy.Advice.Flag(BuildFlags.File, name)}");
+        }
         return files;
     }
 
@@ -162,7 +169,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
             else if (profiles is [] || chosen.Contains("*") || chosen.Overlaps(profiles))
                 active.Add(name);
             else
-                service.Note($"{name} runs only with --profile {profiles[0]}");
+                service.Note($"{name} runs only with {deploy.Advice.Flag("--profile", profiles[0])}");
         }
         foreach (var unknown in chosen.Except(known))
             services.Warn($"none has the profile '{unknown}'");
@@ -170,7 +177,8 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         {
             0 when services.IsOff || !services.IsMap => throw _report.Fatal(
                 services.At, "the file has no services; they belong under the top-level key services"),
-            0 => throw _report.Fatal(services.At, "every service needs a --profile, or has no replicas"),
+            0 => throw _report.Fatal(services.At, "every service needs a profile, or has no replicas; "
+                + $"choose one with {deploy.Advice.Flag("--profile", "NAME")}"),
             > AppStack.ServicesMax => throw _report.Fatal(
                 services.At, $"the stack has {active.Count} services, but may have at most {AppStack.ServicesMax}"),
             _ => active,

@@ -111,7 +111,10 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
         if (build.IsSet && !SkipsBuild && ReadBuild(build, canPull: name is not null) is { } built)
             return built;
         if (name is null)
-            service["image"].Refuse(SkipsBuild ? "needs a value with --no-build" : "the service needs image or build");
+        {
+            service["image"].Refuse(SkipsBuild ? $"needs a value with {service.Advice.Flag(BuildFlags.NoBuild)}"
+                : "the service needs image or build");
+        }
         else if (ImageName.TryParse(name) is null)
             service["image"].Refuse($"'{name}' is not the name of an image, such as postgres:17");
         return (name ?? "", new ImageSource.Registry(name ?? ""));

@@ -46,13 +46,17 @@ static class WebChoice
         {
             // Beside a site that a proxy serves, a port on loopback is often a tool for administrators.
             if (named.Count > 1 && Candidates(named, static port => port.IsLocal) is [_, ..])
-                field.Warn($"the URL leads to {only}, which Docker publishes only on loopback; confirm it with --web");
+            {
+                field.Warn($"the URL leads to {only}, which Docker publishes only on loopback; "
+                    + $"confirm it with {field.Advice.Flag("--web", $"{only}")}");
+            }
             return only;
         }
         var example = found.Concat(Candidates(named, static _ => true)).FirstOrDefault()?.ToString() ?? "SERVICE:PORT";
         var cause = found is [] ? "no published port is likely to serve a site"
             : $"several ports may serve the site ({string.Join(", ", found.Take(ShownMax))})";
-        field.Refuse($"{cause}; say where the app's URL leads with --web {example}, or --web none");
+        field.Refuse($"{cause}; say where the app's URL leads with {field.Advice.Flag("--web", example)}, "
+            + $"or {field.Advice.Flag("--web", "none")}");
         return null;
     }
 

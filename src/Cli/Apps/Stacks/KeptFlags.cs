@@ -34,7 +34,7 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
         if (Describe(kept) is [_, ..] line)
         {
             RequireUsable(name, kept, line);
-            say($"keeping {line} from the last deploy; {ResetOption} drops them");
+            say($"keeping {line} from the last deploy; {flags.Advice.Flag(ResetOption)} drops them");
             plan = LoadWith(name, kept);
         }
         plan ??= LoadAsTyped();
@@ -121,6 +121,6 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
         throw new CliException(ExitCode.Usage, "Usage", $"{name} was last deployed with {line}, but {cause}",
             IsInBuild && !kept.IsFromToken && kept.EnvFiles.Contains(unusable)
                 ? $"store its variables with `quil app source {name} --env-file FILE`"
-                : $"repeat or replace those flags, or drop them with {ResetOption}");
+                : $"repeat or replace those flags, or drop them with {flags.Advice.Flag(ResetOption)}");
     }
 }

@@ -35,7 +35,8 @@ sealed class PlanPrinter(CliContext context, ParseResult parsed)
         SayRemarks(plan);
         if (view.Services is [_, ..])
             context.Say(parsed, "note: the VOLUME paths of the images are kept too");
-        var hidesValues = !showsSecrets && view.Services.Any(static one => one.Environment.Count > 0);
+        var hidesValues = !showsSecrets && !context.IsInBuild
+            && view.Services.Any(static one => one.Environment.Count > 0);
         context.Say(parsed, $"nothing was deployed{(hidesValues ? "; --show-secrets adds the values" : "")}");
 
         void Section(IEnumerable<(string Name, string? Text)> lines)
@@ -87,7 +88,8 @@ sealed class PlanPrinter(CliContext context, ParseResult parsed)
     {
         { Web: null } => "none",
         { IsPublic: true } => $"leads to {view.Web}; public",
-        _ when flags.IsPublic is null => $"leads to {view.Web}; private, unless this or an earlier deploy has --public",
+        _ when flags.IsPublic is null => $"leads to {view.Web}; private, "
+            + $"unless this or an earlier deploy has {flags.Advice.Flag(BuildFlags.Public)}",
         _ => $"leads to {view.Web}; private",
     };
 

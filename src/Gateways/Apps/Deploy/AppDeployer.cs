@@ -27,13 +27,18 @@ sealed class AppDeployer(
     readonly AppFileSweeper _sweeper = new(services, appFiles, time, log);
 
     /// <summary>Deploys a zip file that has app.conf at its root.</summary>
-    public Task<AppUpdate> DeployAsync(Signer user, Stream zip, CancellationToken cancel) => GuardAsync(async () =>
+    public Task<AppUpdate> DeployAsync(Signer user, Stream zip, CancellationToken cancel)
+        => DeployAsync(user, zip, outbound: null, cancel);
+
+    /// <param name="outbound">An <see cref="OutboundChoice"/>; null keeps the live one.</param>
+    public Task<AppUpdate> DeployAsync(
+        Signer user, Stream zip, IReadOnlyList<string>? outbound, CancellationToken cancel) => GuardAsync(async () =>
     {
         using var archive = await AppArchive.ReadAsync(zip, tempFolder, cancel);
         var conf = archive.ReadConf() ?? throw new Refusal(Refusal.Invalid,
             "the archive has no app.conf at its root; zip the contents of the app's folder, not the folder itself");
         var manifest = parseConf(conf);
-        manifest = manifest with { Name = user.Build?.App ?? manifest.Name };
+        manifest = manifest with { Name = user.Build?.App ?? manifest.Name, OutboundFlag = outbound };
         return await DeployAsync(user, manifest, archive, new(), cancel);
     });
 
@@ -82,6 +87,8 @@ sealed class AppDeployer(
             await services.RequireLevelAsync(ChainLevel.Resilience, feature, cancel);
         if (manifest.Http.Targets is not null)
             await services.RequireLevelAsync(ChainLevel.Longevity, "http.services", cancel);
+        if (manifest.OutboundFlag is not null)
+            await services.RequireLevelAsync(ChainLevel.Integrity, OutboundChoice.Feature, cancel);
         if (user.Build is { } claim)
             (await services.AskAsync(BuildCalls.Review(claim, manifest), cancel)).Open();
         AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));

@@ -2,6 +2,7 @@ using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -20,7 +21,7 @@ sealed class ProcessDeployer(
     const long ArchiveBytesMax = (long)FilesLimits.ObjectBytesMax;
 
     /// <summary>The manifest that a deploy of this build would have now.</summary>
-    public async Task<AppManifest> ResolveAsync(ProcessBuild build, CancellationToken cancel)
+    public async Task<AppManifest> ResolveAsync(ProcessBuild build, CancellationToken cancel, BuildClaim? claim = null)
     {
         CheckArchives(build.Process.Archives);
         foreach (var service in build.Process.Stack?.Services ?? [])
@@ -29,7 +30,8 @@ sealed class ProcessDeployer(
             foreach (var archive in service.AllArchives())
                 CheckArchives([archive]);
         }
-        var manifest = build.Resolve(await FindLiveAsync(build.Name, cancel), parseConf);
+        var manifest = build.Resolve(
+            await FindLiveAsync(build.Name, cancel), parseConf, claim?.IsOpenByDefault == true, FlagAdvice.Of(claim));
         if (VolumeRules.IsUsedBy(manifest))
             await RequireVolumesAsync(cancel);
         return manifest;

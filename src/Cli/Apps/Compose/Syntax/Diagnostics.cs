@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Services.Apps;
+
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Collects what the user must learn about a Compose project, so that one run reports all of it.</summary>
@@ -7,6 +9,8 @@ sealed class Diagnostics
 
     readonly List<(SourceLine At, string Text)> _refusals = [], _warnings = [], _notes = [];
     readonly Dictionary<SourceLine, string> _unset = [];
+
+    public FlagAdvice Advice { get; init; } = FlagAdvice.Command;
 
     public bool HasRefusals => _refusals.Count > 0;
 

@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Text.RegularExpressions;
 using QuilActors.Hocon;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
 
@@ -14,6 +15,8 @@ sealed partial class Field(YamlValue? value, string path, SourceLine parent, Dia
     readonly Dictionary<string, Field> _known = [];
 
     public SourceLine At => value?.At ?? parent;
+
+    public FlagAdvice Advice => report.Advice;
 
     public bool IsSet => value is { IsNull: false };
 

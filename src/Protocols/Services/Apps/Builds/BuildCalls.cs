@@ -23,8 +23,12 @@ static class BuildCalls
     public static Call Latest() => Of(nameof(Latest), new("")).Idempotent();
 
     /// <summary>A <see cref="SourceState"/>.</summary>
-    public static Call Configure(string app, SourceChange change, string caller)
-        => Of(nameof(Configure), new(app) { Change = change, Text = caller });
+    public static Call Configure(string app, SourceChange change, string caller, bool isFromForm = false)
+        => Of(nameof(Configure), new(app) { Change = change, Text = caller, IsFromForm = isFromForm });
+
+    /// <summary>A <see cref="SourceState"/>, after the preview of a branch is gone with its data.</summary>
+    public static Call RemovePreview(string app, string branch)
+        => Of(nameof(RemovePreview), new(app) { Text = branch }).Idempotent();
 
     /// <summary>The new <see cref="BuildRow"/>, which is a preview's if its branch is not the app's.</summary>
     /// <param name="lease">The upload lease of its archive.</param>
@@ -53,11 +57,13 @@ static class BuildCalls
         => Of(nameof(Claim), new("") { Member = member, Text = node, Problem = problem });
 
     /// <summary>Renews the lease, and adds to the log unless this part is there already.</summary>
-    public static Call Report(BuildClaim claim, int offset, string text, CommitHeader? commit = null) => Of(
-        nameof(Report),
-        new(claim.App)
-        { Claim = claim, Offset = offset, Text = text, Subject = commit?.Subject, Author = commit?.Author })
-        .Idempotent();
+    public static Call Report(
+        BuildClaim claim, int offset, string text, CommitHeader? commit = null, string? inputs = null)
+        => Of(nameof(Report), new(claim.App, Offset: offset, Text: text, Claim: claim, Inputs: inputs)
+        { Subject = commit?.Subject, Author = commit?.Author }).Idempotent();
+
+    /// <summary>Ends a build whose inputs are <see cref="BuildJob.LiveInputs"/>.</summary>
+    public static Call Skip(BuildClaim claim) => Of(nameof(Skip), new(claim.App) { Claim = claim }).Idempotent();
 
     /// <inheritdoc cref="BuildRights.Review"/>
     public static Call Review(BuildClaim claim, AppManifest manifest)
@@ -95,7 +101,7 @@ sealed record BuildRequest(
     string? Subject = null, string? Error = null, BuildRow? Build = null, BuildClaim? Claim = null,
     SourceChange? Change = null, AppManifest? Manifest = null, AppFile? File = null,
     Dictionary<string, string>? Heads = null, string? Head = null, BuildProblem? Problem = null,
-    string[]? Caches = null, string? Author = null);
+    string[]? Caches = null, string? Author = null, string? Inputs = null, bool IsFromForm = false);
 
 /// <summary>Why a member takes no builds.</summary>
 /// <param name="Reason">With the remedy.</param>
@@ -132,7 +138,14 @@ sealed record BuildJob(BuildRow Build, AppSource Source, string? DataFrom)
     /// <summary>Null unless its source is a pasted file.</summary>
     public string? Compose { get; init; }
 
-    public BuildClaim Claim => new(Build.App, Build.Number, Build.Attempt!.Token, Source.Preview is not null);
+    /// <summary>Whether the app has <see cref="AppProcess.IsOpenByDefault"/>, or gets it from this build.</summary>
+    public bool IsOpenByDefault { get; init; }
+
+    /// <summary>The <see cref="BuildInputs"/> with which it is skipped; null if it must run.</summary>
+    public string? LiveInputs { get; init; }
+
+    public BuildClaim Claim => new(Build.App, Build.Number, Build.Attempt!.Token, Source.Preview is not null)
+    { Caller = Build.Via, IsOpenByDefault = IsOpenByDefault };
 }
 
 sealed record PollOffer(PollJob? Job);

@@ -35,10 +35,6 @@ sealed class BuildCommand(BuildJob job, string? url)
         $"--endpoint=http://127.0.0.1:{ApiPort}", "--timeout=60", .. BuildFlags.Of(Source, job.Build),
     ];
 
-    /// <summary>The sandbox words its refusals for apps.</summary>
-    public static string Reword(string line)
-        => line.Replace($"to {OutboundRules.Setting}", $"to {OutboundSetting}", StringComparison.Ordinal);
-
     public static string? ErrorOf(ProcessExit exit, ProcessLimits limits) => exit.IsSuccess ? null : exit.Cause switch
     {
         ExitCause.MemoryLimit => $"it needed more than {limits.MemoryBytes >> 20} MiB of memory, "
@@ -57,6 +53,8 @@ sealed class BuildCommand(BuildJob job, string? url)
             [GeneratedVariables.Seed] = Source.Seed,
             [GeneratedVariables.Url] = url ?? "",
             [GeneratedVariables.HasStored] = Source.Variables.Count > 0 ? "1" : "",
+            [FlagAdvice.Variable] = $"{FlagAdvice.Of(job.Claim)}",
+            [OutboundChoice.OpenVariable] = job.IsOpenByDefault ? "1" : "",
             ["REGISTRY_AUTH_FILE"] = LoginsFile,
         };
         var folder = $"./{(Source.ComposeFile is null ? Source.Path : Path.GetDirectoryName(Source.Path))}";
@@ -67,6 +65,7 @@ sealed class BuildCommand(BuildJob job, string? url)
             Files = spec.Files
                 .Concat(Files().ToDictionary(one => one.Path, one => Encoding.UTF8.GetBytes(one.Text))).ToDictionary(),
             Listeners = [ApiPort],
+            PreviewOf = Source.Preview?.Parent,
             PrivateOrigins = Source.Preview is null ? null : Source.Previews?.Outbound ?? [],
         };
     }

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -51,9 +52,16 @@ sealed class BuildLeases(TableTransaction tx)
         var added = text[Math.Clamp(length - report.Offset, 0, text.Length)..];
         if (length + added.Length <= BuildRows.LogCharsMax)
             build = BuildRows.Append(tx, build, added);
-        build = build with { Subject = report.Subject ?? build.Subject, Author = report.Author ?? build.Author };
-        BuildRows.Save(tx, build with { Deadline = tx.Now + LeaseMs });
+        BuildRows.Save(tx, build with
+        {
+            Deadline = tx.Now + LeaseMs,
+            Subject = report.Subject ?? build.Subject,
+            Author = report.Author ?? build.Author,
+            Inputs = report.Inputs ?? build.Inputs,
+        });
     }
+
+    public void Skip(BuildRow build) => _queue.End(build with { IsSkipped = true }, BuildState.Cancelled, null);
 
     public void Finish(BuildRow build, BuildRequest end)
     {
@@ -142,8 +150,15 @@ sealed class BuildLeases(TableTransaction tx)
             // Without them, the command might not take the source for a Compose project, and a plan would lack them.
             var flags = BuildFlags.Over(BuildFlags.Of(BuildChoices.TrustedOf(tx, build.App)), source)
                 .FindAll(one => build.HasFiles || BuildFlags.NameOf(one) != BuildFlags.File);
+            if (app is null && build.IsByAdmin)
+                flags.AddRange(source.FirstFlags ?? []);
             return new(build, source with { Flags = flags }, null)
-            { Compose = tx.Get<string>(BuildRows.ComposeKey(build)) };
+            {
+                Compose = tx.Get<string>(BuildRows.ComposeKey(build)),
+                IsOpenByDefault = app is null ? build.IsByAdmin && tx.Level >= ChainLevel.Integrity
+                    : AppRows.Manifest(tx, app).Process?.IsOpenByDefault == true,
+                LiveInputs = BuildInputs.ToSkip(tx, build),
+            };
         }
         var needsData = app is null && !build.IsDryRun && DatabaseRows.Find(tx, build.App) is null;
         var parent = AppSource.Require(tx, mark.Parent);

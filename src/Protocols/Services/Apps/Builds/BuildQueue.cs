@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -25,6 +26,10 @@ sealed class BuildQueue(TableTransaction tx)
                 + $"remove one, as with `quil app rm {previews[0].App}`");
     }
 
+    /// <summary>False until the processes of one of its versions have started.</summary>
+    public static bool HasRun(TableTransaction tx, AppRow app)
+        => AppRows.Manifest(tx, app).Process is null || ProcessRows.Plan(tx, app.Serial)?.Live is not null;
+
     /// <summary>The commit that is live once the open builds have succeeded; null if that is no commit.</summary>
     public string? HeadOf(string name)
         => BuildRows.Of(tx, name).FindLast(static one => one is { IsOpen: true, IsDryRun: false })?.Commit
@@ -34,7 +39,7 @@ sealed class BuildQueue(TableTransaction tx)
     /// <summary>It writes nothing before a refusal.</summary>
     public BuildRow Submit(BuildRow build, string? compose = null)
     {
-        BuildFlags.Check(build.Flags);
+        CheckFlags(build);
         var source = AppSource.FindOrNew(tx, build.App);
         if (!build.HasFiles && !HasImage(build) && compose is null)
             throw new Refusal(Refusal.Invalid, "a build needs a source, a Compose file or the flag --image");
@@ -42,7 +47,12 @@ sealed class BuildQueue(TableTransaction tx)
             && target != source.App)
             source = PreviewFor(build, target);
         source.Save(tx);
-        return Add(build with { App = source.App }, compose);
+        build = build with { App = source.App };
+        if (source.Preview is not null || UnusedFlags(build) is not (var number, [_, ..] kept))
+            return Add(build, compose);
+        var note = $"keeping {string.Join(' ', kept)} from build {number}, because the app has not run yet; "
+            + $"{new FlagAdvice(build.Via, build.App).Flag(BuildFlags.Reset)} drops them\n";
+        return Add(build with { Flags = [.. kept, .. build.Flags] }, compose, note);
     }
 
     /// <summary>Whether a repetition would find what the build was made from.</summary>
@@ -52,7 +62,7 @@ sealed class BuildQueue(TableTransaction tx)
     /// <summary>Repeating a token's build does not make it an administrator's.</summary>
     public BuildRow Repeat(BuildRow request, bool approves)
     {
-        BuildFlags.Check(request.Flags);
+        CheckFlags(request);
         var old = BuildRows.Require(tx, request.App, request.Number);
         if (approves && old.State != BuildState.Held)
             throw new Refusal(AppCalls.Conflict, $"build {old.Number} of '{old.App}' does not wait for approval");
@@ -65,6 +75,7 @@ sealed class BuildQueue(TableTransaction tx)
         return Add(new(old.App, request.Caller)
         {
             IsByAdmin = old.IsByAdmin && request.IsByAdmin,
+            IsFromForm = old.IsFromForm,
             Flags = BuildFlags.Merge(flags, request.Flags),
             Archive = old.Archive,
             Branch = old.Branch,
@@ -94,7 +105,29 @@ sealed class BuildQueue(TableTransaction tx)
     bool HasSource(BuildRow build) => build.Archive is not null ? tx.Rows[AppRows.ManifestKey(build.Id)] is not null
         : build.IsFetched || HasImage(build) || tx.Rows[BuildRows.ComposeKey(build)] is not null;
 
-    BuildRow Add(BuildRow build, string? compose)
+    void CheckFlags(BuildRow build)
+    {
+        BuildFlags.Check(build.Flags);
+        if (BuildFlags.OutboundIn(build.Flags) is not null)
+            tx.RequireLevel(ChainLevel.Integrity, OutboundChoice.Feature);
+    }
+
+    /// <summary>An administrator's push repairs the last one, until a version of the app has started.</summary>
+    (int Build, List<string> Flags)? UnusedFlags(BuildRow push)
+    {
+        var app = AppRows.Find(tx, push.App);
+        if (push is not { Via: DeployCaller.Push, IsByAdmin: true } || push.Flags.Contains(BuildFlags.Reset)
+            || (app is not null && HasRun(tx, app))
+            || BuildRows.Of(tx, push.App).FindLast(static one => one is { IsByAdmin: true, IsDryRun: false })
+                is not { HasFiles: true, State: not (BuildState.Cancelled or BuildState.Deployed) } last)
+            return null;
+        // A version passes its access on, and that may have been changed since.
+        var flags = last.Flags.Where(one => BuildFlags.IsLasting(one)
+            || (BuildFlags.IsAccess(one) && (app is null || BuildRows.OfLiveVersion(tx, app)?.Number < last.Number)));
+        return (last.Number, [.. BuildFlags.Merge(flags, push.Flags).SkipLast(push.Flags.Count)]);
+    }
+
+    BuildRow Add(BuildRow build, string? compose, string note = "")
     {
         var earlier = BuildRows.Of(tx, build.App);
         build = BuildRows.Save(tx, build with
@@ -111,9 +144,13 @@ sealed class BuildQueue(TableTransaction tx)
         foreach (var old in earlier.Where(one => one.State == BuildState.Waiting && one.IsDryRun == build.IsDryRun))
             End(old, BuildState.Replaced, $"build {build.Number} has replaced it");
         var excess = earlier.Count + 1 - BuildRows.KeptCount;
-        foreach (var old in earlier.Where(one => !one.IsOpen && one.Number != build.Approved).Take(excess))
+        // Skipped builds are compared with the live one, so they must not displace it.
+        var live = AppRows.Find(tx, build.App) is { } app ? BuildRows.OfLiveVersion(tx, app) : null;
+        var ended = earlier.Where(
+            one => !one.IsOpen && one.Number != build.Approved && (one.Id != live?.Id || one.Inputs is null));
+        foreach (var old in ended.Take(excess))
             BuildRows.Remove(tx, old);
-        return BuildRows.Save(tx, BuildRows.Append(tx, build, BuildWaits.LineOf(tx, build)));
+        return BuildRows.Save(tx, BuildRows.Append(tx, build, note + BuildWaits.LineOf(tx, build)));
     }
 
     /// <summary>Only the newest build, a plan after it, and the last deployed one can be repeated.</summary>
@@ -128,6 +165,8 @@ sealed class BuildQueue(TableTransaction tx)
 
     AppSource PreviewFor(BuildRow build, string name)
     {
+        if (BuildFlags.OutboundIn(build.Flags) is not null)
+            throw PreviewRules.NoOwnAccess(build.App);
         var mark = new PreviewMark(build.App, build.Branch!, tx.Now + PreviewRules.LifetimeMs, build.IsFetched);
         var source = AppSource.FindOrNew(tx, name);
         var isTaken = source.Preview is { } known ? (known.Parent, known.Branch) != (mark.Parent, mark.Branch)

@@ -33,6 +33,7 @@ sealed class BuildService(TableTransaction tx, Input input)
             nameof(BuildCalls.Links) => Reply(LinksOf(AppSource.Find(tx, App))),
             nameof(BuildCalls.FindUnused) => Reply(new CacheList([.. _request.Caches!.Where(one => !IsUsed(one))])),
             nameof(BuildCalls.Configure) => Reply(Configure()),
+            nameof(BuildCalls.RemovePreview) => Reply(RemovePreview()),
             nameof(BuildCalls.Submit) => Reply(Submit()),
             nameof(BuildCalls.Repeat) => Reply(_queue.Repeat(_request.Build!, approves: false)),
             nameof(BuildCalls.Approve) => Reply(_queue.Repeat(_request.Build!, approves: true)),
@@ -44,6 +45,7 @@ sealed class BuildService(TableTransaction tx, Input input)
             nameof(BuildCalls.Report) => Do(() => _leases.Renew(Held, _request)),
             nameof(BuildCalls.Review) => Do(() => BuildRights.Review(tx, _request.Claim!, _request.Manifest!)),
             nameof(BuildCalls.Finish) => Do(() => _leases.Finish(Held, _request)),
+            nameof(BuildCalls.Skip) => Do(() => _leases.Skip(Held)),
             nameof(BuildCalls.Postpone) => Do(() => _leases.Postpone(Held, _request.Error!)),
             nameof(BuildCalls.RequestPoll) => Do(() => RepositoryPoll.Request(tx, App)),
             nameof(BuildCalls.ClaimPoll) => Reply(ClaimPoll()),
@@ -84,6 +86,15 @@ sealed class BuildService(TableTransaction tx, Input input)
     SourceState Configure()
     {
         SourceEditor.Apply(tx, App, _request.Change!, _request.Text!);
+        if (_request is { IsFromForm: true, Change.Repository: not null })
+            RepositoryPolls.NoteForm(tx, App);
+        return Describe();
+    }
+
+    SourceState RemovePreview()
+    {
+        if (PreviewRules.Of(tx, App).Find(one => one.Preview!.Branch == _request.Text) is { } preview)
+            AppCopies.RemovePreview(tx, preview.App, "a push has deleted its branch");
         return Describe();
     }
 

@@ -9,6 +9,8 @@ static class BuildWaits
         var ahead = BuildRows.Queue(tx).Where(one => one.Id < build.Id).ToList();
         if (ahead.FindLast(one => one.App == build.App) is { } own)
             return $"the build waits for build {own.Number} of this app\n";
+        if (AppRows.Find(tx, build.App) is { } app && ProcessRows.Plan(tx, app.Serial)?.Rollout is { } rollout)
+            return $"the build waits for the rollout of version {rollout.Generation.Version}\n";
         var running = ahead.FindAll(static one => one.State == BuildState.Running);
         if (running is [] || tx.Members.Reachable.Except(running.Select(static one => one.Attempt!.Member)).Any())
             return "";

@@ -54,6 +54,13 @@ static class RepositoryPolls
         }
     }
 
+    /// <summary>The advice of the first builds then names the form's fields.</summary>
+    public static void NoteForm(TableTransaction tx, string app)
+    {
+        if (RepositoryPoll.Find(tx, app) is { ConnectedBy: not null } poll)
+            tx.Put(RepositoryPoll.Prefix + app, poll with { IsFromForm = true });
+    }
+
     static List<string> MainOf(AppSource source) => source.Branch is { } branch ? [branch] : ["main", "master"];
 
     /// <summary>Otherwise whoever creates a branch with the other name would deploy the app.</summary>
@@ -113,7 +120,14 @@ static class RepositoryPolls
         try
         {
             new BuildQueue(tx).Submit(new(source.App, admin ?? "repository")
-            { Branch = branch, Commit = commit, IsByAdmin = admin is not null, Flags = isMain ? poll.Flags : [] });
+            {
+                Branch = branch,
+                Commit = commit,
+                IsByAdmin = admin is not null,
+                IsFromForm = admin is null ? null : poll.IsFromForm,
+                IsOptional = isMain && admin is null && poll.Flags is [] ? true : null,
+                Flags = isMain ? poll.Flags : [],
+            });
             return null;
         }
         catch (Refusal refusal)

@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -16,13 +17,18 @@ static class SourceEditor
         // A new token for a repository in use must not build a commit again that was held or rolled back.
         var isNew = change.Repository is not null && (change.Repository != old.Repository?.Url
             || AppRows.Find(tx, app) is null || tx.Rows[RepositoryPoll.HeadsKey(app)] is null);
-        Check(change, startsBuild: isNew && change.Repository != "");
+        var startsBuild = isNew && change.Repository != "";
+        var first = startsBuild || AppRows.Find(tx, app) is not null ? null : change.Flags?.Where(BuildFlags.IsAccess);
+        Check(change, startsBuild, takesAccess: first is not null);
+        if (first?.Any() == true || BuildFlags.OutboundIn(change.Flags ?? []) is not null)
+            tx.RequireLevel(ChainLevel.Integrity, "choosing access before the first build");
         tx.RequireAdminSpace();
         if (change.EndsPreviews)
             PreviewRules.Of(tx, app).ForEach(one => AppCopies.RemovePreview(tx, one.App, "previews were switched off"));
         var source = old with
         {
             Flags = change.Flags?.Where(BuildFlags.IsLasting).ToList() ?? old.Flags,
+            FirstFlags = change.Flags is null ? old.FirstFlags : first?.ToList() is [_, ..] given ? given : null,
             Path = Changed(old.Path, change.Path),
             Branch = Changed(old.Branch, change.Branch),
             Variables = Merged(old.Variables, change.Variables, ManifestRules.IsIdentifier),
@@ -65,11 +71,17 @@ static class SourceEditor
 
     static bool IsLine(string? text) => text is { Length: <= LineCharsMax } && !text.Any(char.IsControl);
 
-    static void Check(SourceChange change, bool startsBuild)
+    static void Check(SourceChange change, bool startsBuild, bool takesAccess)
     {
         BuildFlags.Check(change.Flags ?? []);
-        if (!startsBuild && change.Flags?.FirstOrDefault(one => !BuildFlags.IsLasting(one)) is { } odd)
-            throw new Refusal(Refusal.Invalid, $"{odd} is not kept for later builds; pass it to one build");
+        var odd = change.Flags?.FirstOrDefault(
+            one => !BuildFlags.IsLasting(one) && !(takesAccess && BuildFlags.IsAccess(one)));
+        if (!startsBuild && odd is not null)
+        {
+            throw new Refusal(Refusal.Invalid, BuildFlags.IsAccess(odd)
+                ? $"{BuildFlags.NameOf(odd)} belongs to the app; use `quil app access APP`, or the app's settings"
+                : $"{odd} is not kept for later builds; pass it to one build");
+        }
         if (change.Branch is [_, ..] branch)
             GitNames.RequireBranch(branch);
         if (change.Path is [_, ..] path && (!IsLine(path) || AppPaths.Normalize(path) is null))

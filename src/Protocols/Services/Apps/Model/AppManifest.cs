@@ -28,6 +28,9 @@ sealed record AppManifest
     /// <summary>The origins that the app may fetch, provided that the operator allows them too.</summary>
     public IReadOnlyList<string> Outbound { get => field ?? []; init; }
 
+    /// <summary>The <see cref="OutboundChoice"/>, which later deploys keep; null for none.</summary>
+    public IReadOnlyList<string>? OutboundFlag { get; init; }
+
     public AppLimits Limits { get => field ?? AppLimits.Default; init; }
 
     public bool HasReceipts { get; init; }

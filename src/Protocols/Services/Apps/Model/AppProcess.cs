@@ -61,6 +61,10 @@ sealed record AppProcess
     /// </summary>
     public bool? PublicFlag { get; init; }
 
+    /// <summary>True if it has the outbound access of a stack unless app.conf or a flag says otherwise, because an
+    /// administrator's build has created it. Later deploys keep it.</summary>
+    public bool? IsOpenByDefault { get; init; }
+
     /// <summary>The services of a Compose file, or those beside the app's own processes; null for none.</summary>
     public AppStack? Stack { get; init; }
 

@@ -19,6 +19,9 @@ sealed record ProcessBuild(string Name, AppProcess Process)
     /// <summary>Accepts changes after which a service may start without its data.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>The values of <c>--outbound</c>; absent keeps those of the live version.</summary>
+    public IReadOnlyList<string>? Outbound { get; init; }
+
     /// <summary>False if a client's JSON has left out a field, or has a null in a list.</summary>
     public bool IsComplete() => this is { Name: not null, Process: not null }
         && HasNoNull([.. Process.Workers.Values, .. Process.Defaults.Values, .. Process.Volumes ?? []])
@@ -32,8 +35,11 @@ sealed record ProcessBuild(string Name, AppProcess Process)
     /// <summary>Combines the build, its app.conf and the flags of earlier deploys.</summary>
     /// <param name="live">Null for a new app.</param>
     /// <param name="parse">Reads app.conf, with a manifest that supplies absent values.</param>
-    public AppManifest Resolve(AppManifest? live, Func<byte[], AppManifest, AppManifest> parse)
+    /// <param name="opens">Whether a new app gets <see cref="AppProcess.IsOpenByDefault"/>.</param>
+    public AppManifest Resolve(
+        AppManifest? live, Func<byte[], AppManifest, AppManifest> parse, bool opens = false, FlagAdvice? advice = null)
     {
+        var isOpen = live is null ? opens && !Process.IsCompose : live.Process?.IsOpenByDefault == true;
         var flag = Process.PublicFlag ?? live?.Process?.PublicFlag;
         var memory = Process.IsCompose ? AppStack.DefaultMemoryBytes : AppProcess.DefaultMemoryBytes;
         var manifest = parse(Conf ?? [], new()
@@ -41,11 +47,13 @@ sealed record ProcessBuild(string Name, AppProcess Process)
             Name = Name,
             Http = AppHttp.Private with { IsPublic = flag ?? false },
             Limits = AppLimits.Default with { MemoryBytes = memory },
-            Outbound = Process.IsCompose ? ["*"] : [],
+            Outbound = Process.IsCompose || isOpen ? ["*"] : [],
+            OutboundFlag = Outbound is null ? null : OutboundChoice.Parse(Outbound),
             Process = (Process.IsCompose ? Process : Inheriting(live?.Process)) with { PublicFlag = flag },
         });
         var isStrict = manifest.Process!.IsStrict ?? (live?.Process is { } earlier ? earlier.IsStrict : true);
-        manifest = manifest with { Process = manifest.Process with { IsStrict = isStrict } };
+        manifest = manifest with
+        { Process = manifest.Process with { IsStrict = isStrict, IsOpenByDefault = isOpen ? true : null } };
         if (!Process.IsCompose)
         {
             var process = AddOns.Complete(manifest.Process!, manifest.Limits);
@@ -54,7 +62,7 @@ sealed record ProcessBuild(string Name, AppProcess Process)
             manifest = manifest with { Process = process };
         }
         if (!IsForced && live?.Process?.Stack is { } running && manifest.Process!.Stack is { } next)
-            StackHazards.RequireNone(Name, running, next);
+            StackHazards.RequireNone(Name, running, next, advice);
         // Where an earlier flag and app.conf disagree, the app is private.
         var isPublic = Process.PublicFlag ?? (flag != false && manifest.Http.IsPublic);
         return manifest with { Name = Name, Http = manifest.Http with { IsPublic = isPublic } };

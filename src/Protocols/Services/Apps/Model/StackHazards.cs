@@ -8,13 +8,16 @@ static partial class StackHazards
 {
     /// <param name="live">With its commands.</param>
     /// <exception cref="Refusal">With a line for each such change.</exception>
-    public static void RequireNone(string app, AppStack live, AppStack next)
+    public static void RequireNone(string app, AppStack live, AppStack next, FlagAdvice? advice = null)
     {
-        var hazards = next.Services.SelectMany(one => live.Find(one.Name) is { } had ? Of(app, had, one) : []).ToList();
+        advice ??= FlagAdvice.Command;
+        var hazards = next.Services
+            .SelectMany(one => live.Find(one.Name) is { } had ? Of(app, had, one, advice) : []).ToList();
         if (MovesUrl(live, next))
         {
             hazards.Add($"the app's URL would now lead to {next.Web}; keep it as it is with "
-                + $"--web {live.Web?.ToString() ?? "none"}, or confirm the change with --web {next.Web}");
+                + $"{advice.Flag("--web", live.Web?.ToString() ?? "none")}, "
+                + $"or confirm the change with {advice.Flag("--web", $"{next.Web}")}");
         }
         if (hazards is [_, ..])
             throw new Refusal(Refusal.Invalid, string.Join('\n', hazards));
@@ -47,18 +50,18 @@ static partial class StackHazards
     [GeneratedRegex(@"--appendonly\W+yes", RegexOptions.IgnoreCase)]
     private static partial Regex RedisLog();
 
-    static IEnumerable<string> Of(string app, StackService live, StackService next)
+    static IEnumerable<string> Of(string app, StackService live, StackService next, FlagAdvice advice)
     {
         var moves =
             from before in ServiceRules.MountsOf(live)
             join after in ServiceRules.MountsOf(next) on before.Path equals after.Path
             where before is { Source: not null, IsReadOnly: false } && (after.Source ?? before.Source) != before.Source
             select $"{next.Name} keeps {after.Path} in {before.Source}, but would now get {after.Source}, without "
-                + "those files; give the mount its old source, or deploy with --force";
+                + $"those files; give the mount its old source, or deploy with {advice.Flag(BuildFlags.Force)}";
         return !HasRedisLog(next) || HasRedisLog(live) ? moves
             : moves.Append($"{next.Name} would now load only its append-only log, and start empty if it has none; run "
                 + $"`quil app run {app} --service {next.Name} -- redis-cli config set appendonly yes`, wait until "
-                + "`info persistence` shows no rewrite in progress, and deploy with --force");
+                + $"`info persistence` shows no rewrite in progress, and deploy with {advice.Flag(BuildFlags.Force)}");
     }
 
     static bool HasRedisLog(StackService service)

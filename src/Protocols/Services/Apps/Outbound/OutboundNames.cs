@@ -16,12 +16,13 @@ sealed class OutboundNames
 
     readonly OrderedDictionary<string, OutboundRoute> _routes = [];
     readonly OutboundOrigin[] _wanted, _allowed, _listed;
+    readonly OutboundRules _rules;
     readonly StackHost? _host;
     int _assigned;
 
     public OutboundNames(OutboundRules rules, IReadOnlyList<string> ofApp, StackHost? host = null)
     {
-        _host = host;
+        (_rules, _host) = (rules, host);
         _wanted = [.. ofApp.Select(OutboundOrigin.Parse).OfType<OutboundOrigin>()];
         _allowed = [.. _wanted.SelectMany(rules.Narrow)];
         _listed = [.. _wanted.SelectMany(rules.WithoutPublic.Narrow)];
@@ -101,8 +102,9 @@ sealed class OutboundNames
     IPAddress AddressOf(int number) => _host?.OutboundAddress(number)
         ?? new([127, (byte)(64 | ((number >> 16) & 63)), (byte)(number >> 8), (byte)number]);
 
-    static string NeedsOperator(OutboundOrigin entry) => $"connections to {entry} are not allowed; "
-        + $"the node's operator must add \"{entry}\" to {OutboundRules.Setting}"
+    string NeedsOperator(OutboundOrigin entry) => $"connections to {entry} are not allowed; "
+        + (_rules.RemedyOfPreview(entry.Address, entry.Port)
+            ?? $"the node's operator must add \"{entry}\" to {_rules.Key}")
         + (entry.Address is { } address && !OutboundRules.IsPublic(address) ? ""
             : $", or \"{OutboundOrigin.Public}\" for all public addresses");
 }

@@ -25,16 +25,32 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
     /// <summary>Recognizes the node's own admin API, which no list can allow.</summary>
     public Func<IPAddress, int, bool> IsAdminPort { get; init; } = (_, _) => false;
 
+    /// <summary>The setting that has the operator's list.</summary>
+    public string Key { get; init; } = Setting;
+
+    /// <summary>For a preview's build: its app, and the entries of the operator's list that it does not get.</summary>
+    (string? App, OutboundOrigin[] Entries) Withheld { get; init; } = (null, []);
+
     /// <summary>The rules of the other entries, which may open the ports of members.</summary>
     public OutboundRules WithoutPublic => field ??= new([.. allowed.Where(entry => entry != OutboundOrigin.Public)]);
 
     /// <summary>Without the entries for private addresses, unless they are named. Null keeps all.</summary>
-    public OutboundRules WithPrivate(IReadOnlyList<string>? named) => named is null ? this : new(
-    [
-        .. allowed.Where(entry => entry.Address is not { } address || IsPublic(address)
-            || named.Any(text => OutboundOrigin.Parse(text)?.Covers(entry) == true)),
-    ])
-    { IsAdminPort = IsAdminPort };
+    /// <param name="previewOf">The app whose settings name them.</param>
+    public OutboundRules WithPrivate(IReadOnlyList<string>? named, string? previewOf = null)
+    {
+        if (named is null)
+            return this;
+        var kept = allowed.Where(entry => entry.Address is not { } address || IsPublic(address)
+            || named.Any(text => OutboundOrigin.Parse(text)?.Covers(entry) == true)).ToList();
+        return new(kept) { IsAdminPort = IsAdminPort, Key = Key, Withheld = (previewOf, [.. allowed.Except(kept)]) };
+    }
+
+    /// <returns>Null unless the operator allows it, but not to this preview's build.</returns>
+    public string? RemedyOfPreview(IPAddress? address, int port)
+        => Array.Find(Withheld.Entries, one => one.Port == port && one.Address!.Equals(address)) is { } entry
+            ? "a preview's build reaches that private address only after "
+                + $"`quil app previews {Withheld.App ?? "APP"} on --outbound {entry}`, with its other options"
+            : null;
 
     public bool Covers(OutboundOrigin origin) => allowed.Any(entry => entry.Covers(origin));
 
@@ -51,7 +67,7 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
     {
         var origin = OutboundOrigin.Of(url)
             ?? throw Input.Wrong("the URL", "HTTP or HTTPS, with a valid host and without a user name or password");
-        var operatorNeeds = Covers(origin) ? "" : $"; the node's operator must add \"{origin}\" to {Setting}";
+        var operatorNeeds = Covers(origin) ? "" : $"; the node's operator must add \"{origin}\" to {Key}";
         var appNeeds = ofApp.Any(entry => OutboundOrigin.Parse(entry)?.Covers(origin) == true)
             ? "" : $"; app.conf needs: outbound = [\"{origin}\"]";
         return appNeeds + operatorNeeds is { Length: > 0 } needs
@@ -61,7 +77,8 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
 
     /// <summary>The addresses of a host to which the node may connect.</summary>
     /// <param name="members">Null unless the host is allowed only as a public one.</param>
-    /// <exception cref="Refusal">There is none. The message does not reveal what the name resolves to.</exception>
+    /// <exception cref="Refusal">There is none. The message reveals no address that the operator has not listed.
+    /// </exception>
     public IPAddress[] RequireAddresses(
         string host, int port, IEnumerable<IPAddress> found, MemberPorts? members = null)
     {
@@ -71,12 +88,13 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
         if (plain.Exists(address => members?.Contains(Translated(address), port) == true && !IsListed(address, port)))
         {
             throw new Refusal(Refusal.Denied, $"{host}:{port} is a member's port that serves no app; the node's "
-                + $"operator must add its IP address and port to {Setting}, as in \"tcp://ADDRESS:{port}\"");
+                + $"operator must add its IP address and port to {Key}, as in \"tcp://ADDRESS:{port}\"");
         }
-        return plain.Where(address => IsPublic(address) || IsListed(address, port)).ToArray() is [_, ..] usable
-            ? usable
-            : throw new Refusal(Refusal.Denied, $"{host} has no public address; the node's operator must add its IP "
-                + $"address and port to {Setting}, as in \"http://ADDRESS:{port}\"");
+        if (plain.Where(address => IsPublic(address) || IsListed(address, port)).ToArray() is [_, ..] usable)
+            return usable;
+        var remedy = plain.Select(address => RemedyOfPreview(address, port)).FirstOrDefault(one => one is not null)
+            ?? $"the node's operator must add its IP address and port to {Key}, as in \"http://ADDRESS:{port}\"";
+        throw new Refusal(Refusal.Denied, $"{host} has no public address; {remedy}");
     }
 
     bool IsListed(IPAddress address, int port)

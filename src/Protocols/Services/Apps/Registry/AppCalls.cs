@@ -65,6 +65,10 @@ static class AppCalls
     public static Call SetSecrets(string name, IReadOnlyDictionary<string, string> secrets)
         => Of(nameof(SetSecrets), new() { ["Name"] = name, ["Secrets"] = secrets.ToJson() });
 
+    /// <summary>Adds a version that differs from the live one only by this change.</summary>
+    public static Call ChangeAccess(string name, AccessChange change)
+        => Of(nameof(ChangeAccess), new() { ["Name"] = name, ["Change"] = RegistryJson.ToNode(change) });
+
     public static Call AddDomain(string name, string domain)
         => Of(nameof(AddDomain), new() { ["Name"] = name, ["Domain"] = domain });
 

@@ -45,6 +45,15 @@ static class AppCopies
             throw new Refusal(Refusal.Denied, "that version has outbound access that previews no longer get; push it");
     }
 
+    /// <exception cref="Refusal">The change would open a preview or a sealed branch.</exception>
+    public static void RequireOwnAccess(TableTransaction tx, AppRow app, AccessChange change)
+    {
+        if (AppSource.Find(tx, app.Name)?.Preview is { } mark)
+            throw PreviewRules.NoOwnAccess(mark.Parent);
+        if (app.IsClosed == true && change.Outbound is not null)
+            throw new Refusal(Refusal.Invalid, $"a branch has no outbound access until `quil app unseal {app.Name}`");
+    }
+
     /// <summary>Replaces an app's webhook secret, and the password of its previews, also of existing ones.</summary>
     public static void ReplaceSecrets(TableTransaction tx, string parent)
     {

@@ -25,6 +25,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         nameof(AppCalls.SetDisabled) => SetDisabled(App(UpdateSettings), input.Flag("IsDisabled")),
         nameof(AppCalls.SetSecret) => SetSecret(App(UpdateSettings)),
         nameof(AppCalls.SetSecrets) => SetSecrets(App(UpdateSettings)),
+        nameof(AppCalls.ChangeAccess) when tx.User == Call.Root
+            => RegistryJson.ToNode(ChangeAccess(App(UpdateSettings))),
         nameof(AppCalls.AddDomain) => Edit(app => AppDomains.AddDomain(tx, app, input.Required("Domain"))),
         nameof(AppCalls.RemoveDomain) => Edit(app => AppDomains.RemoveDomain(tx, app, input.Required("Domain"))),
         nameof(AppCalls.SetPassword) => Edit(app => app with { PasswordHash = input.Text("Hash") }),
@@ -38,6 +40,10 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         nameof(AppCalls.Get) when tx.User == Call.Root => Get(App("GetFunction")),
         _ => throw Refusal.UnknownAction(action),
     };
+
+    /// <summary>A deploy's manifest with what the app keeps, and without what a copy may not have.</summary>
+    public static AppManifest Complete(TableTransaction tx, AppManifest sent) => AppCopies.Confine(
+        tx, OutboundChoice.Apply(AppRows.Find(tx, sent.Name) is { } app ? AppRows.Manifest(tx, app) : null, sent));
 
     static void RequireRevision(AppRow app, long? expected)
     {
@@ -77,7 +83,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     AppUpdate Deploy()
     {
-        var manifest = AppCopies.Confine(tx, RegistryJson.From<AppManifest>(input.Object("Manifest")));
+        var manifest = Complete(tx, RegistryJson.From<AppManifest>(input.Object("Manifest")));
         var options = RegistryJson.From<DeployOptions>(input.Object("Options"));
         var (old, lease) = (AppRows.Find(tx, manifest.Name), input.Number("Lease", 1, long.MaxValue));
         if (lease is { } id && !UploadLeases.TryEnd(tx, id))
@@ -102,6 +108,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             tx.RequireLevel(ChainLevel.Longevity, excess);
         if (manifest.Http.Targets is not null)
             tx.RequireLevel(ChainLevel.Longevity, "http.services");
+        if (manifest.OutboundFlag is not null)
+            tx.RequireLevel(ChainLevel.Integrity, OutboundChoice.Feature);
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)
@@ -117,6 +125,11 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var notes = AppCopies.NotesOn(tx, app);
         if (options.IsBranch && tx.Level >= ChainLevel.Longevity)
             (app, manifest) = (app with { IsClosed = true }, manifest with { Outbound = [] });
+        if (notes is [] && !options.IsBranch)
+        {
+            var live = app.Version == 0 ? null : AppRows.Manifest(tx, app);
+            notes = [.. OutboundChoice.Notes(live, manifest, FlagAdvice.Of(options.Build))];
+        }
         VersionRetention.RequireRoom(tx, app);
         var version = new AppVersionRow(app.LastVersion + 1, tx.NextNumber(), tx.Now, tx.User, manifest.HasReceipts)
         {
@@ -131,6 +144,34 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         if (build is not null)
             BuildRows.Save(tx, build with { Version = version.Number, Rollout = update.Rollout, Gains = null });
         return update with { Notes = [.. update.Notes, .. notes] };
+    }
+
+    AppUpdate ChangeAccess(AppRow app)
+    {
+        tx.RequireLevel(ChainLevel.Integrity, "this change");
+        var change = RegistryJson.From<AccessChange>(input.Object("Change"));
+        AppCopies.RequireOwnAccess(tx, app, change);
+        var manifest = change.ApplyTo(AppRows.WholeManifest(tx, app));
+        ManifestRules.Check(manifest);
+        VersionRetention.RequireRoom(tx, app);
+        var live = AppRows.Version(tx, app.Serial, app.Version);
+        var version = live with
+        {
+            Number = app.LastVersion + 1,
+            ManifestId = tx.NextNumber(),
+            Created = tx.Now,
+            DeployedBy = tx.User,
+            Previous = app.Version,
+            Retired = 0,
+            Lease = null,
+            CopyOf = live.CopyOf ?? live.Number,
+        };
+        manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
+        var rollouts = new ProcessRollouts(tx, app.Serial);
+        // Until a version has started, its release command is still due.
+        var update = rollouts.Activate(
+            app with { LastVersion = version.Number }, version, manifest, new(), rollouts.Plan.Live is null);
+        return update with { Notes = [.. update.Notes, .. change.NotesOn(manifest)] };
     }
 
     AppManifest WithGrants(AppRow? old, AppManifest manifest, bool isByToken)
@@ -179,7 +220,9 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var number = Version ?? VersionRetention.RollbackTarget(app, AppRows.Versions(tx, app.Serial));
         var (version, manifest) = (AppRows.Version(tx, app.Serial, number), AppRows.Manifest(tx, app.Serial, number));
         AppCopies.RequireConfined(tx, manifest);
-        return new ProcessRollouts(tx, app.Serial).Activate(app, version, manifest, deploy: null);
+        var notes = AccessChange.NotesOnRollback(AppRows.Manifest(tx, app), manifest).ToList();
+        var update = new ProcessRollouts(tx, app.Serial).Activate(app, version, manifest, deploy: null);
+        return update with { Notes = [.. update.Notes, .. notes] };
     }
 
     JsonObject SetSecret(AppRow app)

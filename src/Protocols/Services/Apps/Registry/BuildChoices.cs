@@ -29,7 +29,7 @@ static class BuildChoices
         if (next.Process is not { IsCompose: true, Stack: { } stack } || build.Flags.Contains(BuildFlags.Force)
             || AppRows.Find(tx, build.App) is not { } app
             || AppRows.Version(tx, app.Serial, app.Version).Commit is not null
-            || BuildRows.Of(tx, build.App).Exists(one => one.Version == app.Version))
+            || BuildRows.OfLiveVersion(tx, app) is not null)
             return;
         var changed =
             from had in AppRows.WholeManifest(tx, app).Process?.Stack?.Services ?? []

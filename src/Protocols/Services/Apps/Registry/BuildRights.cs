@@ -30,7 +30,7 @@ static class BuildRights
     public static void Review(TableTransaction tx, BuildClaim claim, AppManifest next)
     {
         var build = BuildRows.RequireHeld(tx, claim);
-        next = AppCopies.Confine(tx, next);
+        next = AppRegistry.Complete(tx, next);
         if (next.Name != build.App || Unapproved(tx, build, next) is [])
             return;
         if (next.Process is { Stack: { } stack } process)

@@ -32,7 +32,7 @@ static class DeployTokenRules
             (next.Http.IsPublic && !live.Http.IsPublic, "http.public"),
             (next.Http.Hosts.Except(live.Http.Hosts).Any(), "http.hosts"),
             (next.Http.Targets?.Except(live.Http.Targets ?? []).Any() == true, "http.services"),
-            (next.Outbound.Except(live.Outbound).Any(), "outbound"),
+            (next.Outbound.Except(live.Outbound).Any() || OutboundChoice.Widens(live, next), "outbound"),
             (next.Site is { Bucket: not null } site && !Covers(live.Site, site), "site.bucket"),
             (next.Triggers.Any(one => one.Kind != TriggerKind.Schedule && !live.Triggers.Any(had => Covers(had, one))),
                 "triggers"),

@@ -58,7 +58,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     /// <summary>Makes a version live: at once, or by a rollout if it runs as processes.</summary>
     /// <param name="app">With the version counted, if that is new. It need not be stored yet.</param>
     /// <param name="deploy">Null for a rollback.</param>
-    public AppUpdate Activate(AppRow app, AppVersionRow version, AppManifest manifest, DeployOptions? deploy)
+    /// <param name="releases">Whether a deploy runs the release command.</param>
+    public AppUpdate Activate(
+        AppRow app, AppVersionRow version, AppManifest manifest, DeployOptions? deploy, bool releases = true)
     {
         if (manifest.Process is not null || manifest.IsProcessFunction)
             ProcessRules.RequireMayDeploy(tx);
@@ -73,7 +75,8 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
             : change.Stage(version, manifest);
         foreach (var worker in deploy is { IsBranch: true } ? process.Types().Except([AppProcess.WebType]) : [])
             Plan = Plan with { Scale = Plan.Scale.SetItem(worker, 0) };
-        update = Begin(update, deploy is null ? tx.NextNumber() : version.ManifestId, deploy is { IsBranch: false });
+        update = Begin(
+            update, deploy is null ? tx.NextNumber() : version.ManifestId, releases && deploy is { IsBranch: false });
         // A branch must not repeat its origin's work, not even to show that it starts.
         if (deploy is { IsBranch: true } && Plan.Rollout?.Generation.MainWorker is not null)
         {

@@ -68,6 +68,7 @@ sealed record AppChanges(long Revision, IReadOnlyList<DeployedApp> Changed, IRea
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, IgnoreReadOnlyProperties = true,
     UseStringEnumConverter = true, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(DeployOptions))]
+[JsonSerializable(typeof(AccessChange))]
 [JsonSerializable(typeof(AppSummaryPage))]
 [JsonSerializable(typeof(AppDescription))]
 [JsonSerializable(typeof(AppUpdate))]

@@ -46,6 +46,9 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
 
     /// <summary>Null unless a member has built it.</summary>
     public VersionOrigin? Origin { get; init; }
+
+    /// <summary>The deployed version from which it differs only by an <see cref="AccessChange"/>.</summary>
+    public int? CopyOf { get; init; }
 }
 
 /// <summary>What a version keeps of its <see cref="BuildRow"/>, which may be dropped first.</summary>

@@ -41,6 +41,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>For a build: the only private addresses of the operator's list that it reaches; null for all.</summary>
     public IReadOnlyList<string>? PrivateOrigins { get; init; }
 
+    /// <summary>The app whose previews have those <see cref="PrivateOrigins"/>.</summary>
+    public string? PreviewOf { get; init; }
+
     /// <summary>Whether it is root in namespaces of its own, with all users, and so can build an image.</summary>
     public bool AllowsNesting { get; init; }
 

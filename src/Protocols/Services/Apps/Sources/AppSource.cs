@@ -12,6 +12,9 @@ sealed record AppSource(string App, string Seed)
     /// <summary>See <see cref="BuildFlags"/>.</summary>
     public IReadOnlyList<string> Flags { get => field ?? []; init; }
 
+    /// <summary>The flags of its access, for an administrator's build that creates the app.</summary>
+    public IReadOnlyList<string>? FirstFlags { get; init; }
+
     /// <summary>The folder or Compose file within the source; null for its root.</summary>
     public string? Path { get; init; }
 

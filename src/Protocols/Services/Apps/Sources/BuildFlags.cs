@@ -8,17 +8,26 @@ static class BuildFlags
 {
     public const string DryRun = "--dry-run", Public = "--public", Private = "--private", Image = "--image";
     public const string Reset = "--reset-flags", NoBuild = "--no-build", Force = "--force", File = "--file";
+    public const string Outbound = "--outbound";
     const int CountMax = 32, CharsMax = 300;
 
     /// <summary>These are not kept with the source. Repeating one could undo a later decision.</summary>
     static readonly string[] ForOneBuild = [Public, Private, DryRun, "--pull", Force, Reset];
 
     static readonly string[] Switches = [.. ForOneBuild, "--database", NoBuild];
-    static readonly string[] WithValue = [Image, "--volume", "--with", "--web", File, "--profile"];
+    static readonly string[] WithValue = [Image, "--volume", "--with", "--web", File, "--profile", Outbound];
 
     public static string NameOf(string flag) => flag.Split('=')[0];
 
-    public static bool IsLasting(string flag) => !ForOneBuild.Contains(flag);
+    public static bool IsLasting(string flag) => !ForOneBuild.Contains(flag) && !IsAccess(flag);
+
+    /// <summary>Whether it is a part of an <see cref="AccessChange"/>, which each version passes on.</summary>
+    public static bool IsAccess(string flag) => NameOf(flag) is Public or Private or Outbound;
+
+    /// <returns>Null if there is no such flag.</returns>
+    public static List<string>? OutboundIn(IEnumerable<string> flags)
+        => flags.Where(static one => NameOf(one) == Outbound).ToList() is [_, ..] all
+            ? OutboundChoice.Parse(all.Select(static one => one[(Outbound.Length + 1)..])) : null;
 
     /// <summary>Whether a version passes it on to the app's next deploy.</summary>
     public static bool IsRecorded(string flag) => IsLasting(flag) && NameOf(flag) is not (Image or NoBuild);
@@ -36,10 +45,11 @@ static class BuildFlags
             throw Input.Wrong("the flags of a build",
                 $"up to {CountMax} of {string.Join(", ", Switches.Concat(WithValue.Select(one => $"{one}=VALUE")))}");
         }
+        OutboundIn(flags);
     }
 
     public static List<string> Merge(IEnumerable<string> earlier, IReadOnlyList<string> later)
-        => [.. earlier.Where(one => !later.Select(NameOf).Contains(NameOf(one))), .. later];
+        => [.. earlier.Where(one => !later.Select(SettingOf).Contains(SettingOf(one))), .. later];
 
     public static List<string> Of(AppSource source, BuildRow build)
         => Merge(build.Flags.Contains(Reset) ? [] : source.Flags, build.Flags);
@@ -67,6 +77,8 @@ static class BuildFlags
         .. Each(File, choices.Files),
         .. Each("--profile", choices.Profiles),
     ];
+
+    static string SettingOf(string flag) => flag == Private ? Public : NameOf(flag);
 
     static IEnumerable<string> Each(string name, IEnumerable<string>? values)
         => values?.Select(value => $"{name}={value}") ?? [];

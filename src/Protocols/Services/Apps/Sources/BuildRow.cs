@@ -33,6 +33,19 @@ sealed record BuildRow(string App, string Caller)
     /// <summary>Whether a caller with the scope <c>all</c> chose its source.</summary>
     public bool IsByAdmin { get; init; }
 
+    /// <summary>True if a form of the dashboard has asked for it.</summary>
+    public bool? IsFromForm { get; init; }
+
+    /// <summary>True if only a new commit has caused it, so that it is skipped if its inputs are the live ones.
+    /// </summary>
+    public bool? IsOptional { get; init; }
+
+    /// <summary>True if it has been. Its state is <see cref="BuildState.Cancelled"/>.</summary>
+    public bool? IsSkipped { get; init; }
+
+    /// <summary>See <see cref="BuildInputs"/>; null unless its commit was fetched.</summary>
+    public string? Inputs { get; init; }
+
     /// <summary>They replace those of the same name in <see cref="AppSource.Flags"/>.</summary>
     public IReadOnlyList<string> Flags { get => field ?? []; init; }
 
@@ -92,6 +105,9 @@ sealed record BuildRow(string App, string Caller)
     public bool HasFiles => Commit is not null || Archive is not null;
 
     public bool IsFetched => Commit is not null && Archive is null;
+
+    public DeployCaller Via => IsFromForm == true ? DeployCaller.Form
+        : IsFetched ? DeployCaller.Repository : Commit is null ? DeployCaller.Command : DeployCaller.Push;
 
     public bool IsDryRun => Flags.Contains(BuildFlags.DryRun);
 }

@@ -27,6 +27,13 @@ static class BuildRows
     public static BuildRow? Newest(TableTransaction tx, string app)
         => tx.Rows.Under(PrefixOf(app)).LastOrDefault() is { } row ? tx.Read<BuildRow>(row) : null;
 
+    /// <summary>Null if it was not built on a member, or too long ago.</summary>
+    public static BuildRow? OfLiveVersion(TableTransaction tx, AppRow app)
+    {
+        var number = AppRows.Version(tx, app.Serial, app.Version).CopyOf ?? app.Version;
+        return Of(tx, app.Name).FindLast(one => one.Version == number);
+    }
+
     public static BuildRow? Find(TableTransaction tx, string app, int number) => tx.Get<BuildRow>(KeyOf(app, number));
 
     public static BuildRow Require(TableTransaction tx, string app, int number) => Find(tx, app, number)

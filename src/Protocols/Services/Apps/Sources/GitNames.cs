@@ -7,7 +7,11 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The texts that come from a repository.</summary>
 static class GitNames
 {
-    public const string Heads = "refs/heads/";
+    public const string Heads = "refs/heads/", Tags = "refs/tags/";
+
+    /// <summary>The new commit of a ref that a push deletes.</summary>
+    public const string NoCommit = "0000000000000000000000000000000000000000";
+
     const int CharsMax = 200;
 
     public static bool IsCommit(string text) => text.Length == 40 && text.All(char.IsAsciiHexDigitLower);

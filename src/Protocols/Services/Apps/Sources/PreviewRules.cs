@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -25,6 +26,9 @@ static class PreviewRules
 
     public static List<AppSource> Of(TableTransaction tx, string parent)
         => [.. tx.All<string>(IndexOf(parent)).Select(name => AppSource.Require(tx, name))];
+
+    public static Refusal NoOwnAccess(string parent) => new(Refusal.Invalid, "a preview is private, and reaches only "
+        + $"the origins of `quil app previews {parent} on --outbound ORIGIN`");
 
     /// <summary>Removes all that reaches beyond the app's own data.</summary>
     public static AppManifest Close(AppManifest manifest, IReadOnlyList<string> outbound) => manifest with

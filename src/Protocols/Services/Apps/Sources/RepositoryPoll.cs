@@ -14,6 +14,9 @@ sealed record RepositoryPoll(long Due, long Applied)
     /// <summary>A later commit is not the one that this administrator has chosen.</summary>
     public long ConnectedUntil { get; init; }
 
+    /// <summary>True if a form of the dashboard has connected it.</summary>
+    public bool? IsFromForm { get; init; }
+
     /// <summary>For the first build.</summary>
     public IReadOnlyList<string> Flags { get => field ?? []; init; }
 

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Services.Apps;
 sealed record SourceChange
 {
     /// <summary>Options of <c>quil app deploy</c>, such as <c>--volume=/data</c>. Those that a build does not keep,
-    /// such as <c>--public</c>, apply to the first build of a new repository.</summary>
+    /// such as <c>--public</c>, apply to the first build of a new repository or a new app.</summary>
     public IReadOnlyList<string>? Flags { get; init; }
 
     /// <summary>The folder or Compose file within the source.</summary>
