@@ -16,7 +16,7 @@ sealed class LogStoreActor : ReceiveActor, IWithTimers
     readonly NetworkTime _time = NetworkTime.Of(Context.System);
     readonly NodePorts _ports;
     readonly LogArchive _archive;
-    readonly IActorRef _os;
+    readonly IActorRef _os, _self = Context.Self;
     bool _isOpen, _isFlushQueued;
 
     LogStoreActor(NodePorts ports, LogArchive archive, IActorRef os)
@@ -29,6 +29,8 @@ sealed class LogStoreActor : ReceiveActor, IWithTimers
             var isStored = await TryChangeAsync(FlushAsync);
             _isFlushQueued = false;
             parent.Tell(new Flushed());
+            if (isStored && _archive.Own.HasBacklog)
+                self.Tell(new Tick());
             if (!sender.Equals(self))
                 sender.Tell(isStored);
         }));
@@ -57,7 +59,7 @@ sealed class LogStoreActor : ReceiveActor, IWithTimers
     async Task FlushAsync(LogStore? store)
     {
         if (LacksApps && await _os.TryAsk(new GetAppRuntime(HasApp: false), Deadlines.Replica) is AppRuntime runtime)
-            _archive.Own.Attach(runtime);
+            _archive.Own.Attach(runtime, () => _self.Tell(new Tick()));
         await _archive.Own.FlushAsync(store, _archive.Now);
     }
 
@@ -88,5 +90,5 @@ sealed class LogStoreActor : ReceiveActor, IWithTimers
     /// <summary>To the parent, at least once a minute.</summary>
     public sealed record Flushed : IDeadLetterSuppression;
 
-    sealed record Tick;
+    sealed record Tick : IDeadLetterSuppression;
 }

@@ -27,7 +27,11 @@ sealed class OwnLogs(NodePorts ports)
 
     public bool HasApps => _apps is not null;
 
-    public void Attach(AppRuntime runtime) => (_sampler, _apps) = (new(runtime), runtime.Activity.Logs);
+    public bool HasBacklog => _apps?.HasBacklog == true;
+
+    /// <param name="onBacklog">See <see cref="AppLogs.OnBacklog"/>.</param>
+    public void Attach(AppRuntime runtime, Action onBacklog)
+        => (runtime.Activity.Logs.OnBacklog, _sampler, _apps) = (onBacklog, new(runtime), runtime.Activity.Logs);
 
     /// <summary>Makes this run's sequence numbers exceed the stored ones. After the loss of the disk, the time makes
     /// them exceed those of the copies.</summary>

@@ -29,7 +29,7 @@ sealed class StandardStreams : IDisposable
         {
             ReportedFullHeap |= MemoryHints.ReportsFullHeap(line);
             spec.OnOutput(line);
-        });
+        }, spec.LineBytesMax);
         // One pipe for both keeps the lines of a log in order.
         _error = _console is null ? _output : new(PipeDirection.In);
         SandboxEnds = [_input.ClientSafePipeHandle, _output.ClientSafePipeHandle, _error.ClientSafePipeHandle];

@@ -84,7 +84,7 @@ public sealed class LogStoreTests
     {
         var (logs, stored) = (new AppLogs(0), new List<AppLogEntry>());
         for (var i = 0; i < 1_000; i++)
-            logs.Add(1, 0, new string('x', 8_000));
+            logs.Add(1, 0, new string('x', 32_000));
         while (logs.Unstored(1 << 20) is [var lines])
         {
             stored.AddRange(lines.Entries);

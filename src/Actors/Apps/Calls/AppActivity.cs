@@ -10,6 +10,9 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
 {
     const int TextCharsMax = 8_192, LabelCharsMax = 200;
 
+    /// <summary>A process's line, which belongs to no call, with room for its source and its mark.</summary>
+    const int OutputCharsMax = OutputLines.LogLineBytesMax + 512;
+
     readonly Lock _lock = new();
     readonly NetworkTime _time = NetworkTime.Of(system);
     readonly Dictionary<long, Counters> _counters = [];
@@ -40,7 +43,8 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         lock (_lock)
         {
             _ = CountersOf(app);
-            Logs.Add(app, _time.Now.UnixMilliseconds, callId, Cut(text, TextCharsMax), null);
+            var kept = Cut(text, callId == "" ? OutputCharsMax : TextCharsMax);
+            Logs.Add(app, _time.Now.UnixMilliseconds, callId, kept, null);
         }
     }
 

@@ -21,6 +21,7 @@ sealed class SandboxRun(IInstanceLink link, ChangeSignal changes, Action<string>
     {
         spec = spec with
         {
+            LineBytesMax = OutputLines.LogLineBytesMax,
             OnOutput = line =>
             {
                 output.Add(line);

@@ -50,7 +50,7 @@ sealed class ScheduledRun(AppScope scope, LocalInstance instance, AppTrigger sch
 
     async Task LogAsync(InstanceOperation read)
     {
-        var lines = new OutputLines(line => Log(ColorCodes.Remove(line)));
+        var lines = new OutputLines(line => Log(ColorCodes.Remove(line)), OutputLines.LogLineBytesMax);
         InstanceResponse response;
         do
         {

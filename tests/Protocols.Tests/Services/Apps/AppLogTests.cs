@@ -70,10 +70,41 @@ public sealed class AppLogTests
     public void A_flood_is_bounded_and_a_follower_is_told_of_the_gap()
     {
         var cursor = Read(Query).Cursor;
-        for (var i = 0; i < 100; i++)
+        for (var i = 0; i < 400; i++)
             Add(0, Large);
-        Assert.InRange(_members[0].Bytes, AppLogs.BytesPerAppMax / 2, AppLogs.BytesPerAppMax);
+        Assert.InRange(_members[0].Bytes, AppLogs.WaitingBytesMax / 2, AppLogs.WaitingBytesMax);
+        Assert.Matches(@"^\d+ entries were dropped", TextOf(Query with { Cursor = cursor, Limit = 1 }));
+        StoreAll();
+        Assert.InRange(_members[0].Bytes, AppLogs.StoredBytesMax / 2, AppLogs.StoredBytesMax);
         Assert.StartsWith("earlier lines were dropped", TextOf(Query with { Cursor = cursor, Limit = 1 }));
+    }
+
+    [Fact]
+    public void The_largest_bursts_of_three_services_are_stored_early_and_whole()
+    {
+        const int Burst = OutputLines.BurstBytes / OutputLines.LineCostMin;
+        var calls = 0;
+        _members[0].OnBacklog = () => calls++;
+        for (var i = 0; i < 3 * Burst; i++)
+            Add(0, $"[service.{i % 3}] {Large[..OutputLines.LineCostMin]}");
+        Assert.Equal((1, true), (calls, _members[0].HasBacklog));
+        Assert.Equal(3 * Burst, StoreAll().Count);
+    }
+
+    [Fact]
+    public void A_flood_costs_only_its_own_service_lines_and_each_is_counted_once()
+    {
+        Add(0, "[noisy] first");
+        var taken = Assert.Single(_members[0].Unstored(1));
+        Add(0, "[db] fatal");
+        for (var i = 0; i < 1_000; i++)
+            Add(0, $"[noisy] {Large}");
+        _members[0].MarkStored(taken);
+
+        var stored = StoreAll();
+
+        Assert.Equal("[db] fatal", stored[0].Text);
+        Assert.StartsWith($"[noisy] {1_000 - (stored.Count - 2)} entries were dropped", stored[1].Text);
     }
 
     [Fact]
@@ -106,6 +137,17 @@ public sealed class AppLogTests
 
     void Add(int member, string text, long time = Now, string call = "")
         => _members[member].Add(App(), time, call, text, null);
+
+    List<AppLogEntry> StoreAll()
+    {
+        var stored = new List<AppLogEntry>();
+        while (_members[0].Unstored(1 << 20) is [var lines])
+        {
+            stored.AddRange(lines.Entries);
+            _members[0].MarkStored(lines);
+        }
+        return stored;
+    }
 
     string TextOf(AppLogQuery query) => string.Join(' ', Read(query).Lines.Select(line => line.Text));
 

@@ -22,7 +22,17 @@ public sealed class OutputLinesTests
     {
         var line = new string('€', OutputLines.LineBytesMax / 2);
         Write(line + '\n', pieceBytes: 1_000);
-        Assert.Equal((2, line), (_log.Count, string.Concat(_log)));
+        Assert.Equal((2, line), (_log.Count, string.Concat(_log).Replace(OutputLines.Mark, "")));
+        Assert.EndsWith(OutputLines.Mark, _log[0]);
+    }
+
+    [Fact]
+    public void A_log_keeps_a_long_line_whole_and_splits_a_longer_one_between_words()
+    {
+        var lines = new OutputLines(_log.Add, OutputLines.LogLineBytesMax);
+        var longest = new string('x', OutputLines.LogLineBytesMax);
+        lines.Add(Encoding.UTF8.GetBytes($"{longest}\n{longest[5..]} order-4711\n"), TimeSpan.Zero);
+        Assert.Equal([longest, $"{longest[5..]} {OutputLines.Mark}", "order-4711"], _log);
     }
 
     [Fact]

@@ -1,33 +1,36 @@
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>The next entries of an app's log that are not stored yet.</summary>
-/// <param name="Count">How many entries the log has had up to the last of them.</param>
-sealed record UnstoredLines(long App, IReadOnlyList<AppLogEntry> Entries, long Count);
+sealed record UnstoredLines(long App, IReadOnlyList<AppLogEntry> Entries);
 
 /// <summary>The recent log entries of a node's apps, by serial. When a limit is reached, the oldest entries of the
-/// largest logs are dropped. Thread-safe.</summary>
+/// largest logs and services are dropped. Thread-safe.</summary>
 /// <param name="origin">A random number at which sequence numbers start, so that a cursor from before a restart is
 /// recognized.</param>
 sealed class AppLogs(long origin)
 {
-    public const int BytesPerAppMax = 4 << 20, BytesMax = 64 << 20;
+    /// <summary>For each app. The largest burst that <see cref="OutputLines"/> admits takes about 9 MiB.</summary>
+    public const int StoredBytesMax = 4 << 20, WaitingBytesMax = 32 << 20;
+
+    /// <summary>An app with this much waiting should be stored at once.</summary>
+    public const int BacklogBytes = 2 << 20;
+
+    public const int BytesMax = 64 << 20;
 
     readonly Lock _lock = new();
-    readonly Dictionary<long, Log> _logs = [];
+    readonly Dictionary<long, LogBuffer> _logs = [];
     long _count;
 
     public long Bytes { get; private set; }
 
     public long Origin => origin;
 
-    public bool HasUnstored
-    {
-        get
-        {
-            lock (_lock)
-                return _logs.Values.Any(static log => log.HasUnstored);
-        }
-    }
+    /// <summary>Is called when an app reaches <see cref="BacklogBytes"/>, on any thread. It must not block.</summary>
+    public Action? OnBacklog { get; set; }
+
+    public bool HasUnstored => HasWaiting(1);
+
+    public bool HasBacklog => HasWaiting(BacklogBytes);
 
     public void Add(DeployedApp app, long time, string callId, string text, CallSummary? summary)
     {
@@ -55,91 +58,73 @@ sealed class AppLogs(long origin)
     {
         lock (_lock)
         {
-            var (log, last) = (_logs.GetValueOrDefault(serial) ?? new Log(), origin + _count);
+            var (log, last) = (_logs.GetValueOrDefault(serial) ?? new(), origin + _count);
             var after = position is { } known && known >= origin && known <= last ? known : origin;
             return new AppLogSlice([.. log.Entries.SkipWhile(entry => entry.Sequence <= after)], last,
                 HasMore: false, HasGap: position is not null && after < log.LastDropped);
         }
     }
 
-    /// <summary>A note takes the place of the entries that were dropped before they could be stored.</summary>
     /// <param name="bytesMax">For each app. The entry that reaches it is the last.</param>
     public List<UnstoredLines> Unstored(int bytesMax)
     {
         lock (_lock)
-            return [.. _logs.Where(static one => one.Value.HasUnstored).Select(one => Next(one.Key, one.Value))];
-
-        UnstoredLines Next(long serial, Log log)
         {
-            var (lost, bytes) = (log.Dropped - log.Stored, 0);
-            var entries = log.Entries.Skip((int)Math.Max(0, -lost))
-                .TakeWhile(entry => (bytes += entry.Bytes) - entry.Bytes < bytesMax).ToList();
-            var count = Math.Max(log.Dropped, log.Stored) + entries.Count;
-            if (lost > 0)
-            {
-                entries.Insert(0, new(log.LastDropped, entries[0].Time, "", entries[0].Version,
-                    $"{lost} entries were dropped: they came too fast, or the disk was nearly full", null));
-            }
-            return new(serial, entries, count);
+            return [.. _logs.Where(static one => one.Value.WaitingBytes > 0)
+                .Select(one => new UnstoredLines(one.Key, one.Value.Take(bytesMax)))];
         }
     }
 
     public void MarkStored(UnstoredLines lines)
     {
         lock (_lock)
-            _logs.GetValueOrDefault(lines.App)?.Stored = lines.Count;
+        {
+            if (_logs.GetValueOrDefault(lines.App) is not { } log)
+                return;
+            Bytes -= log.Bytes;
+            log.MarkStored(lines.Entries[^1].Sequence);
+            log.TrimStored(StoredBytesMax);
+            Bytes += log.Bytes;
+        }
+    }
+
+    bool HasWaiting(int bytes)
+    {
+        lock (_lock)
+            return _logs.Values.Any(log => log.WaitingBytes >= bytes);
     }
 
     void Enqueue(long serial, AppLogEntry entry)
     {
         if (!_logs.TryGetValue(serial, out var log))
-            _logs[serial] = log = new Log();
-        log.Entries.Enqueue(entry);
-        log.Bytes += entry.Bytes;
-        Bytes += entry.Bytes;
-        Trim(log, BytesPerAppMax);
+            _logs[serial] = log = new();
+        Bytes -= log.Bytes;
+        log.Add(entry);
+        if (log.WaitingBytes >= BacklogBytes && log.WaitingBytes - entry.Bytes < BacklogBytes)
+            OnBacklog?.Invoke();
+        // Each trim frees an eighth, so that it runs rarely.
+        if (log.WaitingBytes > WaitingBytesMax)
+            log.TrimWaiting(WaitingBytesMax - (WaitingBytesMax / 8), sparesTaken: true);
+        Bytes += log.Bytes;
         if (Bytes > BytesMax)
-            TrimLargest();
+            TrimLargest(BytesMax - (BytesMax / 8));
     }
 
-    // It frees an eighth of the total, so that it runs rarely.
-    void TrimLargest()
+    /// <summary>Stored entries go first, since they are not lost.</summary>
+    void TrimLargest(int bytesMax)
     {
-        for (var cap = BytesPerAppMax; Bytes > BytesMax - BytesMax / 8; cap = cap * 7 / 8)
+        Shrink(StoredBytesMax, static (log, cap) => log.TrimStored(cap));
+        Shrink(WaitingBytesMax, static (log, cap) => log.TrimWaiting(cap, sparesTaken: cap > 2 * BacklogBytes));
+
+        void Shrink(int cap, Action<LogBuffer, int> trim)
         {
-            foreach (var log in _logs.Values)
-                Trim(log, cap);
+            while (Bytes > bytesMax && cap > 0)
+            {
+                cap = cap * 7 / 8;
+                foreach (var log in _logs.Values)
+                    trim(log, cap);
+                Bytes = _logs.Values.Sum(static log => (long)log.Bytes);
+            }
         }
-        foreach (var log in _logs.Values)
-            log.Entries.TrimExcess();
-    }
-
-    void Trim(Log log, int bytesMax)
-    {
-        while (log.Bytes > bytesMax)
-        {
-            var entry = log.Entries.Dequeue();
-            log.LastDropped = entry.Sequence;
-            log.Dropped++;
-            log.Bytes -= entry.Bytes;
-            Bytes -= entry.Bytes;
-        }
-    }
-
-    sealed class Log
-    {
-        public Queue<AppLogEntry> Entries { get; } = [];
-
-        public int Bytes { get; set; }
-
-        public long LastDropped { get; set; }
-
-        /// <summary>How many entries have left the queue.</summary>
-        public long Dropped { get; set; }
-
-        /// <summary>How many of all its entries are stored, or counted in a note.</summary>
-        public long Stored { get; set; }
-
-        public bool HasUnstored => Entries.Count > 0 && Dropped + Entries.Count > Stored;
     }
 }

@@ -3,10 +3,13 @@ using System.Text;
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Splits a process's output into lines, and limits their rate with a token bucket.</summary>
-sealed class OutputLines(Action<string> deliver)
+/// <param name="lineBytesMax">A longer line is split, and each part but the last ends with <see cref="Mark"/>.</param>
+sealed class OutputLines(Action<string> deliver, int lineBytesMax = OutputLines.LineBytesMax)
 {
-    /// <summary>A longer line is split.</summary>
-    public const int LineBytesMax = 16 << 10;
+    /// <summary>The default, and the limit for an app's log.</summary>
+    public const int LineBytesMax = 16 << 10, LogLineBytesMax = 256 << 10;
+
+    public const string Mark = " [continued on the next line]";
 
     /// <summary>Each line counts as at least <see cref="LineCostMin"/> bytes.</summary>
     public const int BytesPerSecond = 256 << 10, BurstBytes = 10 * BytesPerSecond, LineCostMin = 256;
@@ -14,9 +17,11 @@ sealed class OutputLines(Action<string> deliver)
     /// <summary>The last dropped lines are delivered at the end, since they may tell why the process failed.</summary>
     public const int TailLines = 50;
 
-    readonly byte[] _line = new byte[LineBytesMax];
+    const int TailCharsMax = 1 << 20, WordBytesMax = 256;
+
     readonly Queue<string> _tail = [];
-    int _length;
+    byte[] _line = new byte[Math.Min(LineBytesMax, lineBytesMax)];
+    int _length, _tailChars;
     long _dropped;
     double _allowance = BurstBytes;
     TimeSpan _refilled;
@@ -30,11 +35,16 @@ sealed class OutputLines(Action<string> deliver)
             output = SkipToTail(output, now);
         foreach (var next in output)
         {
-            // A line is split between characters, unless the output is not UTF-8.
-            if (next == '\n' || _length == LineBytesMax || (_length > LineBytesMax - 4 && next >= 0xC0))
+            if (next == '\n')
+            {
                 EndLine(now);
-            if (next != '\n')
-                _line[_length++] = next;
+                continue;
+            }
+            if (_length == lineBytesMax)
+                Split(now);
+            else if (_length == _line.Length)
+                Array.Resize(ref _line, Math.Min(2 * _length, lineBytesMax));
+            _line[_length++] = next;
         }
     }
 
@@ -50,8 +60,9 @@ sealed class OutputLines(Action<string> deliver)
         }
         _dropped++;
         _tail.Enqueue(line);
-        if (_tail.Count > TailLines)
-            _tail.Dequeue();
+        _tailChars += line.Length;
+        while (_tail.Count > TailLines || _tailChars > TailCharsMax)
+            _tailChars -= _tail.Dequeue().Length;
     }
 
     /// <summary>Dropping ends once a second's allowance has accrued, so it is reported at most that often.</summary>
@@ -82,6 +93,17 @@ sealed class OutputLines(Action<string> deliver)
         return output[(end + 1)..];
     }
 
+    /// <summary>It cuts between words, so that a search finds them, or else between characters.</summary>
+    void Split(TimeSpan now)
+    {
+        var end = _line.AsSpan(_length - WordBytesMax, WordBytesMax);
+        var cut = _length - WordBytesMax + (end.LastIndexOfAny(" \t,\""u8) is >= 0 and var gap ? gap + 1
+            : Math.Max(0, end.LastIndexOfAnyExceptInRange((byte)0x80, (byte)0xBF)));
+        AddLine(Encoding.UTF8.GetString(_line, 0, cut) + Mark, now);
+        _line.AsSpan(cut.._length).CopyTo(_line);
+        _length -= cut;
+    }
+
     void EndLine(TimeSpan now)
     {
         AddLine(Encoding.UTF8.GetString(_line.AsSpan(0, _length).TrimEnd((byte)'\r')), now);
@@ -95,6 +117,7 @@ sealed class OutputLines(Action<string> deliver)
             deliver($"LogLimit: dropped {_dropped - _tail.Count} lines, because the log takes at most "
                 + $"{BytesPerSecond / LineCostMin} lines or {BytesPerSecond >> 10} KiB per second");
         }
+        _tailChars = 0;
         for (_dropped = 0; _tail.TryDequeue(out var line); _allowance -= Math.Max(line.Length, LineCostMin))
             deliver(line);
     }

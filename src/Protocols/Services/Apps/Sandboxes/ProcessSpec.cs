@@ -92,6 +92,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// It is called on any thread, for one line at a time, and must not block.</summary>
     public Action<string> OnOutput { get; init; } = _ => { };
 
+    /// <summary>A longer line of output is split.</summary>
+    public int LineBytesMax { get; init; } = OutputLines.LineBytesMax;
+
     /// <summary>Is called after the end, on any thread, if data is deleted with the sandbox.</summary>
     public Action<IReadOnlyList<WrittenFolder>>? OnDiscarded { get; init; }
 
