@@ -13,6 +13,7 @@ using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Builds;
+using QuilActors.Gateways.Certificates;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
@@ -222,7 +223,9 @@ sealed class NodeGateways(
 
     NodeTls OpenTls(NodeServices node, NodeApps apps)
     {
-        var tls = new NodeTls(settings, node.Services, apps.Ports.Directory, node.Time, node.Logs);
+        var folder = new CertificateFolder(DataFolder.CertificatesOf(settings.Node.Data),
+            new(ports.Identity.Seed.Span), line => system.Log.Warning("{0}", line));
+        var tls = new NodeTls(settings, node.Services, apps.Ports.Directory, node.Time, node.Logs, folder);
         tls.Certificates?.Warn = line => system.Log.Warning("{0}", line);
         cluster?.Gateway.Certificates.Table = node.Services;
         onStop(() =>

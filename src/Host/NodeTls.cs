@@ -15,15 +15,17 @@ sealed class NodeTls : IAsyncDisposable
     readonly AppsSettings _settings;
     readonly AppDirectory _apps;
 
+    /// <param name="folder">Null keeps ACME certificates only in memory.</param>
     public NodeTls(
-        NodeSettings settings, ServicesClient services, AppDirectory apps, TimeProvider time, ILoggerFactory logs)
+        NodeSettings settings, ServicesClient services, AppDirectory apps, TimeProvider time, ILoggerFactory logs,
+        CertificateFolder? folder = null)
     {
         (_settings, _apps) = (settings.Apps, apps);
         Certificates = ServerCertificates.Of(settings);
         Certificates?.IsAppHost = host => new AppHosts(_settings.Domain).Find(apps, host) is not null;
         if (settings.Acme is not { } acme)
             return;
-        Renewer = new(acme, services, () => Certificates!.NotInFile(acme.Names.Union(HostsOfApps())), time,
+        Renewer = new(acme, services, () => Certificates!.NotInFile(acme.Names.Union(HostsOfApps())), folder, time,
             logs.CreateLogger<CertificateRenewer>());
         Certificates!.Shared = Renewer.Shared;
     }

@@ -14,8 +14,8 @@ namespace QuilActors.Gateways.Certificates;
 /// <param name="wanted">The host names that need a certificate. Clients have no influence on them.</param>
 /// <param name="time">The network's time.</param>
 sealed class CertificateRenewer(
-    AcmeSettings settings, ServicesClient services, Func<IEnumerable<string>> wanted, TimeProvider time, ILogger log)
-    : IAsyncDisposable
+    AcmeSettings settings, ServicesClient services, Func<IEnumerable<string>> wanted, CertificateFolder? folder,
+    TimeProvider time, ILogger log) : IAsyncDisposable
 {
     const int OrdersMax = 4, IssuesMax = 5;
 
@@ -34,7 +34,7 @@ sealed class CertificateRenewer(
     volatile string? _refusal;
 
     public SharedCertificates Shared { get; }
-        = new((revision, cancel) => services.AskAsync(CertificateCalls.Watch(revision), cancel), time);
+        = new((revision, cancel) => services.AskAsync(CertificateCalls.Watch(revision), cancel), folder, time);
 
     long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -8,7 +8,8 @@ using QuilActors.Storage.Ports;
 namespace QuilActors.Gateways.Certificates;
 
 /// <summary>This machine's copy of the network's ACME certificates and challenges. It follows the service table, so
-/// that clients cause no calls, and certificates stay in use without a majority. Thread-safe.</summary>
+/// that clients cause no calls, and certificates stay in use without a majority, also across a
+/// restart. Thread-safe.</summary>
 sealed class SharedCertificates : IAsyncDisposable
 {
     const string ChallengePath = "/.well-known/acme-challenge";
@@ -19,7 +20,9 @@ sealed class SharedCertificates : IAsyncDisposable
     static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1), LagMax = TimeSpan.FromSeconds(5);
     static readonly TimeSpan StartupMax = TimeSpan.FromSeconds(30);
 
-    readonly ConcurrentDictionary<string, Entry> _hosts = new(StringComparer.OrdinalIgnoreCase);
+    readonly ConcurrentDictionary<string, CertificateRow> _hosts = new(StringComparer.OrdinalIgnoreCase);
+    readonly ConcurrentDictionary<string, Served> _served = new(StringComparer.OrdinalIgnoreCase);
+    readonly CertificateFolder? _folder;
     readonly BackgroundWork _work = new();
     readonly TimeProvider _time;
     readonly long _started;
@@ -28,13 +31,20 @@ sealed class SharedCertificates : IAsyncDisposable
     int _waiting;
 
     /// <param name="watch">Sends <see cref="CertificateCalls.Watch"/>.</param>
-    public SharedCertificates(Func<long?, CancellationToken, Task<Answer>> watch, TimeProvider time)
+    /// <param name="folder">Null keeps the certificates only in memory.</param>
+    public SharedCertificates(
+        Func<long?, CancellationToken, Task<Answer>> watch, CertificateFolder? folder, TimeProvider time)
     {
-        (_time, _started) = (time, time.GetTimestamp());
+        (_folder, _time, _started) = (folder, time, time.GetTimestamp());
+        foreach (var row in folder?.Read() ?? [])
+            _served[row.Host] = new(row);
         _work.Run(() => FollowAsync(watch, _work.Stopping));
     }
 
     public bool IsLoaded => _isLoaded;
+
+    /// <summary>Otherwise a host may have a certificate that this machine does not know.</summary>
+    public bool IsCurrent => _isLoaded && Problem is null;
 
     /// <summary>Why the last read of the table failed; null if it succeeded.</summary>
     public string? Problem { get; private set; }
@@ -42,14 +52,18 @@ sealed class SharedCertificates : IAsyncDisposable
     /// <summary>Null if no stolen key is left to revoke.</summary>
     public RevocationStatus? Revocations { get; private set; }
 
-    public CertificateRow? Find(string host) => _hosts.GetValueOrDefault(host)?.Row;
+    public CertificateRow? Find(string host) => _hosts.GetValueOrDefault(host);
 
-    /// <summary>Waits briefly after a start, when a client would otherwise get a certificate that it rejects.</summary>
+    /// <summary>Whether the host has a certificate, even an expired one.</summary>
+    public bool IsCertified(string host) => _served.ContainsKey(host);
+
+    /// <summary>Null unless the host has a certificate that has not expired. After a start, it waits briefly for one.
+    /// </summary>
     public async ValueTask<SslStreamCertificateContext?> ContextOfAsync(string host, CancellationToken cancel)
     {
         if (_time.GetElapsedTime(_started) < StartupMax)
-            await WaitAsync(() => _isLoaded, LagMax, cancel);
-        return _hosts.GetValueOrDefault(host)?.Context;
+            await WaitAsync(() => _isLoaded || Unexpired(host) is not null, LagMax, cancel);
+        return Unexpired(host)?.Context;
     }
 
     /// <summary>Middleware that answers HTTP-01 challenges, whichever node placed the order.</summary>
@@ -75,6 +89,9 @@ sealed class SharedCertificates : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _work.DisposeAsync();
 
+    Served? Unexpired(string host) => _served.GetValueOrDefault(host) is { } served
+        && _time.GetUtcNow().ToUnixTimeMilliseconds() < served.Row.Certificate!.NotAfter ? served : null;
+
     async Task AnswerAsync(HttpContext http, string token, RequestDelegate next)
     {
         // HttpRequest.Host would decode an international name.
@@ -98,6 +115,8 @@ sealed class SharedCertificates : IAsyncDisposable
                 var changes = CertificateCalls.Read<CertificateChanges>(await watch(revision, stop));
                 (revision, Problem, Revocations) = (changes.Revision, null, changes.Revocations);
                 Apply(changes);
+                if (!changes.HasMore)
+                    _folder?.Save(_served.Values.Select(static one => one.Row));
             }
             catch (Refusal refusal)
             {
@@ -110,14 +129,25 @@ sealed class SharedCertificates : IAsyncDisposable
     void Apply(CertificateChanges changes)
     {
         foreach (var row in changes.Changed)
-            _hosts[row.Host] = new(row);
-        foreach (var deleted in _hosts.Where(one => one.Value.Row.DeleteAt <= changes.Now))
+        {
+            _hosts[row.Host] = row;
+            // A restored table can lack a certificate that this machine has, or have only an expired one.
+            if (row.Certificate is { } issued && (changes.Now < issued.NotAfter || Unexpired(row.Host) is null))
+                _served[row.Host] = new(new(row.Host) { Certificate = issued });
+        }
+        foreach (var deleted in _hosts.Where(one => one.Value.DeleteAt <= changes.Now))
             _hosts.TryRemove(deleted);
         _isLoaded |= !changes.HasMore;
+        foreach (var ended in _served.Where(one => one.Value.Row.DeleteAt <= changes.Now))
+        {
+            if (_isLoaded && Find(ended.Key)?.Certificate is null)
+                _served.TryRemove(ended);
+        }
         Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 
-    sealed record Entry(CertificateRow Row)
+    /// <param name="Row">It has only the host and the certificate.</param>
+    sealed record Served(CertificateRow Row)
     {
         /// <summary>Built at the first handshake, so that a start with many hosts stays fast.</summary>
         public SslStreamCertificateContext? Context => field ??= Row.Certificate is { } issued

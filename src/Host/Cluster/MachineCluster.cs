@@ -245,7 +245,11 @@ public sealed class MachineCluster : IAsyncDisposable
                 settings.Gateway.PlainListen, settings.Cluster, View, Certificate, Disk, NullLoggerFactory.Instance,
                 GatewayTls.At(settings.Gateway.Tls?.Listen, Tls));
             if (settings.Acme is not null)
-                Tls!.Shared = Gateway.FollowCertificates();
+            {
+                // Not every machine has the node's key, so the machine's own key protects its copies.
+                Tls!.Shared = Gateway.FollowCertificates(new(DataFolder.CertificatesOf(settings.Node.Data) + "-machine",
+                    new(SecretFile.Read(settings.Cluster.Certificate)), _log.Warning));
+            }
             await Gateway.OpenAppsAsync(settings.Apps, Tls, _log.Info);
             if (settings.Journal.Store == JournalStoreSetting.Postgres
                 && settings.Cluster.Roles.HasFlag(MachineRoles.Worker))

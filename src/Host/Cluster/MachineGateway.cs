@@ -104,7 +104,8 @@ sealed class MachineGateway : IAsyncDisposable
         }, NullLoggerFactory.Instance, warn);
 
     /// <summary>Keeps a copy of the ACME certificates for the life of this gateway.</summary>
-    public SharedCertificates FollowCertificates() => _shared ??= new(Certificates.WatchAsync, TimeProvider.System);
+    public SharedCertificates FollowCertificates(CertificateFolder? folder = null)
+        => _shared ??= new(Certificates.WatchAsync, folder, TimeProvider.System);
 
     /// <summary>Serves requests locally until the result is disposed, which drains those in flight.</summary>
     /// <param name="answer">Answers a request.</param>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using QuilActors.Gateways.Certificates;
 using QuilActors.Host.Settings;
@@ -18,6 +19,8 @@ sealed class ServerCertificates
 
     readonly CertificateSettings _settings;
     readonly string _keys;
+    readonly string? _domain;
+    readonly IReadOnlyList<string> _acmeNames;
     readonly Func<Loaded> _load;
     readonly ConcurrentDictionary<string, SslStreamCertificateContext> _local = new(StringComparer.Ordinal);
     readonly Lock _renewing = new();
@@ -28,6 +31,7 @@ sealed class ServerCertificates
     ServerCertificates(NodeSettings node)
     {
         (_settings, _keys) = (node.Gateway.Certificate, Path.GetDirectoryName(node.Node.ClusterKeyFile)!);
+        (_domain, _acmeNames) = (node.Apps.Domain, node.Acme?.Names ?? []);
         _load = () => IsFromFile ? Read(_settings) : Certify(node, _keys);
         (_digest, _certificate) = (DigestOfFiles(), _load());
     }
@@ -48,6 +52,8 @@ sealed class ServerCertificates
     public static ServerCertificates? Of(NodeSettings settings) => settings.TlsListeners.Any() ? new(settings) : null;
 
     /// <param name="serverName">Empty if the client sent none.</param>
+    /// <exception cref="AuthenticationException">The name needs an ACME certificate that this machine lacks. The
+    /// connection must be closed: a client may then try another server, but not after a bad certificate.</exception>
     public async ValueTask<SslServerAuthenticationOptions> SelectAsync(string serverName, CancellationToken cancel)
         => new() { ServerCertificateContext = await FindAsync(AsciiNameOf(serverName), cancel) ?? Newest() };
 
@@ -174,13 +180,23 @@ sealed class ServerCertificates
         }
     }
 
+    /// <summary>Whether the settings leave a name to the local CA. Any other may be an app's.</summary>
+    bool IsLocalName(string host) => $".{host}".EndsWith(".localhost", StringComparison.Ordinal)
+        || (!_acmeNames.Contains(host) && !host.EndsWith($".{_domain}", StringComparison.Ordinal) && !IsAppHost(host)
+            && Newest().TargetCertificate.MatchesHostname(host));
+
     /// <summary>Null for the node's own certificate.</summary>
     async ValueTask<SslStreamCertificateContext?> FindAsync(string? host, CancellationToken cancel)
     {
         if (host is null || !NotInFile([host]).Any())
             return null;
-        if (Shared is not null && await Shared.ContextOfAsync(host, cancel) is { } issued)
-            return issued;
+        if (Shared is not null)
+        {
+            if (await Shared.ContextOfAsync(host, cancel) is { } issued)
+                return issued;
+            if (Shared.IsCertified(host) || (!Shared.IsCurrent && !IsLocalName(host)))
+                throw new AuthenticationException($"this machine has no valid certificate for {host}");
+        }
         if (IsFromFile || !IsAppHost(host))
             return null;
         // This discards those of a replaced authority.

@@ -13,6 +13,8 @@ static class DataFolder
 
     public static string BlobsOf(string data) => Path.Combine(data, "blobs");
 
+    public static string CertificatesOf(string data) => Path.Combine(data, "certificates");
+
     /// <exception cref="IOException">The folder is locked by another process or cannot be read.</exception>
     public static BlobFolder OpenBlobs(string data) => new(BlobsOf(data), new BlobDisk());
 
