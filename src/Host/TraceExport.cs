@@ -3,6 +3,7 @@ using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using QuilActors.Crypto.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Storage.Ports;
 
@@ -13,6 +14,9 @@ static class TraceExport
 {
     /// <summary>Further spans are dropped, so that a slow collector costs no more memory.</summary>
     const int QueuedSpansMax = 16_384, DelayMilliseconds = 1_000;
+
+    static readonly string[] CertificateVariables =
+        ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE"];
 
     /// <summary>Call it before the node starts. Disposal sends the remaining spans.</summary>
     public static IDisposable? Start(NodeSettings settings, TextWriter log)
@@ -27,6 +31,12 @@ static class TraceExport
             Protocol = tracing.Protocol == TracingProtocol.Grpc
                 ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
         };
+        // Only the SDK's own client uses the certificates that these variables name.
+        if (!Array.Exists(CertificateVariables, static name => Environment.GetEnvironmentVariable(name) is not null))
+        {
+            options.HttpClientFactory = () => new(new SocketsHttpHandler { ConnectCallback = Connector.OpenAsync })
+            { Timeout = TimeSpan.FromMilliseconds(options.TimeoutMilliseconds) };
+        }
         return new(Sdk.CreateTracerProviderBuilder().AddSource(TraceSpan.SourceName)
             .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddTelemetrySdk()
                 .AddService("quil", serviceVersion: Node.Version(), serviceInstanceId: node)

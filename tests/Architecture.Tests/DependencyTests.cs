@@ -18,10 +18,10 @@ public sealed partial class DependencyTests
         ["Sandbox"] = ["Protocols", "Crypto"],
         ["Storage"] = ["Query", "Protocols", "Crypto"],
         ["Actors"] = ["Protocols", "Storage"],
-        ["Gateways"] = ["Actors", "Protocols", "Storage", "Query"],
+        ["Gateways"] = ["Actors", "Protocols", "Storage", "Query", "Crypto"],
         ["Host"] = ["Gateways", "Sandbox", "Actors", "Storage", "Query", "Protocols", "Crypto", "Hocon"],
-        ["Client"] = ["Query", "Protocols"],
-        ["Cli"] = ["Host", "Sandbox", "Client", "Hocon", "Protocols", "TestKit"],
+        ["Client"] = ["Query", "Protocols", "Crypto"],
+        ["Cli"] = ["Host", "Sandbox", "Client", "Hocon", "Protocols", "Crypto", "TestKit"],
         ["TestKit"] = ["Actors", "Storage", "Protocols", "Hocon"],
     };
 

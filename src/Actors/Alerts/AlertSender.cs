@@ -39,7 +39,10 @@ sealed class AlertSender(TableClient table, IAlertPorts ports)
         await CallAsync(AlertCalls.EndDns(plan.Revision, failure));
     }
 
-    /// <summary>Only this one needs no table.</summary>
+    /// <summary>It needs no table.</summary>
+    public Task<DnsRecord[]?> ReadDnsAsync(DnsHook hook) => ports.ReadDnsAsync(hook, Background.Stopping);
+
+    /// <summary>It needs no table.</summary>
     public Task<SendFailure?> SendAsync(AlertChannel channel, AlertMessage message)
         => ports.SendAsync(channel, message, Background.Stopping);
 

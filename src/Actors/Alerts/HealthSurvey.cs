@@ -26,7 +26,8 @@ sealed class HealthSurvey(ServicesSettings node)
 
     public ServerHealth Own() => new(
         [.. Feed.Status?.Health?.Issues.Take(ServerHealth.IssuesMax) ?? [Starting]],
-        node.Ports.Alerts!.Addresses ?? PublicAddress(), node.Ports.Alerts.HasProgram, HasTable, HasChannels);
+        node.Ports.Alerts!.Addresses ?? PublicAddress(), node.Ports.Alerts.HasProgram, HasTable, HasChannels)
+    { IPv6Candidates = node.Ports.Alerts.IPv6Candidates };
 
     /// <returns>Sorted by name.</returns>
     public async Task<SurveyedServer[]> RunAsync(AlertRows rows) => await Task.WhenAll((await _members.FetchAsync())

@@ -15,7 +15,7 @@ namespace QuilActors.Actors.Alerts;
 /// messages and runs the DNS hook. Elsewhere it only answers surveys, unless the table is out.</summary>
 sealed class ReporterActor : ReceiveActor, IWithTimers
 {
-    const string SurveyJob = "/survey", RecordJob = "/record", DnsJob = "/dns";
+    const string SurveyJob = "/survey", RecordJob = "/record", DnsJob = "/dns", ReadDnsJob = "/read-dns";
 
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     static readonly TimeSpan BeatInterval = TimeSpan.FromMinutes(1), DnsInterval = TimeSpan.FromMinutes(5);
@@ -100,7 +100,13 @@ sealed class ReporterActor : ReceiveActor, IWithTimers
             BeginCalls(RecordJob, () => _sender.RecordAsync(events));
         if (_rows.Dns is not { } plan)
             return;
-        var wanted = tenure.Serving.Observe(servers, plan.Servers);
+        if (Steady >= tenure.NextDnsRead && plan.Retry is null
+            && servers.Any(static one => one.Health?.IPv6Candidates is [_, ..]))
+        {
+            tenure.NextDnsRead = Steady + DnsInterval;
+            Begin(ReadDnsJob, () => _sender.ReadDnsAsync(plan.Hook), records => tenure.Records = records);
+        }
+        var wanted = tenure.Serving.Observe(servers, plan.Servers, _rows.Claimable(tenure.Records));
         var next = plan.With(wanted);
         var isDue = next.Retry is { } retry ? !retry.Waits(Now) : next.AppliedAt == 0 || Steady >= tenure.NextDnsRun;
         if (isDue)
@@ -206,6 +212,10 @@ sealed class ReporterActor : ReceiveActor, IWithTimers
         public TimeSpan NextBeat { get; set; }
 
         public TimeSpan NextDnsRun { get; set; }
+
+        public TimeSpan NextDnsRead { get; set; }
+
+        public DnsRecord[]? Records { get; set; }
     }
 
     sealed record Tick;

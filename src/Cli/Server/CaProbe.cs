@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Doctor;
+using QuilActors.Crypto.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
@@ -19,7 +20,7 @@ sealed record CaProbe(string? Terms, params Finding[] Findings)
     public static async Task<CaProbe> RunAsync(ServerSettings settings, TimeSpan timeout, CancellationToken cancel)
     {
         var (host, isOutOfPeriod) = (settings.AcmeDirectory.Host, false);
-        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false };
+        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, ConnectCallback = Connector.OpenAsync };
         if (settings.AcmeRoots is { } roots)
             handler.SslOptions.CertificateChainPolicy = TrustedRoots.PolicyOf(roots);
         handler.SslOptions.RemoteCertificateValidationCallback = (_, _, chain, errors) =>

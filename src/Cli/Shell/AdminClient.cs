@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using QuilActors.Crypto.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 
@@ -68,7 +69,7 @@ sealed class AdminClient : IDisposable
         {
             UseProxy = !address.IsLoopback,
             SslOptions = { CertificateChainPolicy = trust },
-            ConnectCallback = ConnectionRace.ConnectAsync,
+            ConnectCallback = Connector.OpenAsync,
         };
         var client = new AdminClient(handler, address, url, timeout);
         if (token is not null)

@@ -1,4 +1,5 @@
 using System.Net;
+using QuilActors.Crypto.Net;
 using QuilActors.Hocon;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Market;
@@ -41,6 +42,7 @@ static class MarketSource
             MaxAutomaticRedirections = RedirectsMax,
             AutomaticDecompression = DecompressionMethods.All,
             UseProxy = !url.IsLoopback,
+            ConnectCallback = Connector.OpenAsync,
         };
         // Leaves room for a file that was saved as UTF-16.
         using var http = new HttpClient(handler)

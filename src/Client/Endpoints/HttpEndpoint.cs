@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using QuilActors.Crypto.Net;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Lookups;
@@ -32,8 +33,9 @@ sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
         if (node is not { IsAbsoluteUri: true, Scheme: "http" or "https" })
             throw new ArgumentException("expected a node's admin URL, like http://127.0.0.1:8601", nameof(node));
         _where = $"{node.Scheme}://{node.Authority}";
-        _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !node.IsLoopback })
-        { BaseAddress = new Uri(_where), Timeout = RequestTimeout };
+        var handler = new SocketsHttpHandler
+        { AllowAutoRedirect = false, UseProxy = !node.IsLoopback, ConnectCallback = Connector.OpenAsync };
+        _http = new HttpClient(handler) { BaseAddress = new Uri(_where), Timeout = RequestTimeout };
         _http.DefaultRequestHeaders.Authorization = credentials;
     }
 

@@ -24,7 +24,7 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
         Bind(AlertRoutes.AddChannel, AddChannelAsync),
         Bind(AlertRoutes.TestChannel, TestChannelAsync),
         Bind(AlertRoutes.RemoveChannel, RemoveChannelAsync),
-        Bind(AlertRoutes.GetDns, async _ => DnsView.Of((await ReadAsync(context)).Dns)),
+        Bind(AlertRoutes.GetDns, GetDnsAsync),
         Bind(AlertRoutes.EnableDns, EnableDnsAsync),
         Bind(AlertRoutes.DisableDns, DisableDnsAsync),
     ];
@@ -37,7 +37,8 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
         var local = await context.Actors.Files.Ask<LocalTable>(new GetLocalTable(), context.AskTimeout);
         var current = local.Leader is null ? null : (await new TableClient(context.Actors.Files).ReadAsync()).View;
         return new(new(current?.Rows ?? local.Rows?.Rows ?? Protocols.Os.Table.Rows.Empty, context.Services!.Account,
-            null, RandomNumberGenerator.GetBytes, RowJson.Of));
+            null, RandomNumberGenerator.GetBytes, RowJson.Of)
+        { Level = local.Rows?.Level ?? 0 });
     }
 
     static AdminHandler Bind<T>(AdminRoute<T> route, Func<HttpContext, Task<T>> handle) => route.Handle(async http =>
@@ -80,7 +81,8 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
         if (await AlertRoutes.AddChannel.ReadAsync(http) is not ({ } name, { } kind, { } url, var from, var to))
             throw AdminException.BadRequest("""the body must be like {"name":"ops","kind":"slack","url":"..."}""");
         var key = kind == AlertChannel.Webhook ? RandomNumberGenerator.GetHexString(64, lowercase: true) : null;
-        await CallAsync(http, AlertCalls.AddChannel(new(name, kind, url) { From = from, To = to, SigningKey = key }));
+        await CallAsync(http, AlertCalls.AddChannel(
+            new(name, kind, AlertChannel.EncodeLogin(kind, url)) { From = from, To = to, SigningKey = key }));
         return new(name, kind) { SigningKey = key };
     }
 
@@ -103,9 +105,21 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
         return new(channel.Name, channel.Kind);
     }
 
+    /// <summary>A provider that has asked for a pause gets no request.</summary>
+    async Task<DnsView> GetDnsAsync(HttpContext http) => (await ReadAsync(context)).Dns is var plan
+        && plan is { Retry: null or { AskedMs: 0 } } && context.Ports?.Alerts is { } outside
+            ? DnsView.Of(plan, await outside.ReadDnsAsync(plan.Hook, http.RequestAborted)) : DnsView.Of(plan);
+
     async Task<DnsView> EnableDnsAsync(HttpContext http)
     {
         var hook = HookOf(await AlertRoutes.EnableDns.ReadAsync(http));
+        if (hook is { Provider: DnsHook.Rfc2136, Zone: null })
+        {
+            var zone = await Outside.FindZoneAsync(hook, http.RequestAborted);
+            hook = hook with { Zone = Normalize(zone ?? Outside.Domain) };
+            if (hook.FindFault() is { } fault)
+                throw AdminException.BadRequest($"{fault}; name the zone of all names with --zone");
+        }
         // A member without a majority would take all others out of the records.
         await CallAsync(http, AlertCalls.Raise());
         var rows = await ReadAsync(context);
@@ -113,13 +127,15 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
         if (hook.Provider == DnsHook.Program
             && Array.Find(surveyed, one => one.Health?.HasProgram == false) is { } bare)
             throw Failed("the hook", new($"{bare.Name} has no program"), "set quil.dns.hook on each server");
-        var servers = ServingTracker.AtOnce(surveyed, rows.Dns?.Servers ?? []);
+        var records = await Outside.ReadDnsAsync(hook, http.RequestAborted);
+        var servers = ServingTracker.AtOnce(surveyed, rows.Dns?.Servers ?? [], rows.Claimable(records));
         var update = (rows.Dns ?? new(hook, 0, [], [])).With(servers).ToUpdate()
             ?? throw Failed("the hook", DnsPlan.NoAddress, "see `quil server ls`, or set quil.dns.addresses on each");
         var trial = update with { Hook = hook, IsTrial = true };
         if (await Outside.UpdateDnsAsync(trial, http.RequestAborted) is { } failure)
             throw Failed("the hook", failure, "it was not stored; correct that, and repeat this command");
-        return DnsView.Of(AlertCalls.Read<DnsPlan>(await CallAsync(http, AlertCalls.EnableDns(hook, servers))));
+        var plan = AlertCalls.Read<DnsPlan>(await CallAsync(http, AlertCalls.EnableDns(hook, servers)));
+        return DnsView.Of(plan, records);
     }
 
     async Task<DnsView> DisableDnsAsync(HttpContext http)
@@ -136,8 +152,7 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
         var ttl = request.TtlSeconds ?? (provider == DnsHook.Cloudflare ? CloudflareTtlSeconds : TtlSeconds);
         var hook = new DnsHook(provider, [.. names.Select(Normalize).Distinct()], ttl, request.Credential ?? "")
         {
-            Zone = request.Zone is null && provider != DnsHook.Rfc2136 ? null
-                : Normalize(request.Zone ?? Outside.Domain),
+            Zone = request.Zone is null ? null : Normalize(request.Zone),
             Server = request.Server,
         };
         return hook.FindFault() is { } fault ? throw AdminException.BadRequest(fault) : hook;

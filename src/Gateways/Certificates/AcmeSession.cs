@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using QuilActors.Crypto.Net;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Certificates;
@@ -50,6 +51,7 @@ sealed class AcmeSession(AcmeSettings settings, ECDsa key, TimeProvider time) : 
     readonly HttpClient _http = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
+        ConnectCallback = Connector.OpenAsync,
         SslOptions = { CertificateChainPolicy = settings.Trust?.Clone() },
     })
     {

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Alerts;
 
-/// <summary>The parts of a DNS message (RFC 1035) that an update needs.</summary>
+/// <summary>The parts of a DNS message (RFC 1035) that updates and their queries need.</summary>
 static class DnsWire
 {
     public const int HeaderBytes = 12;
@@ -35,21 +35,41 @@ static class DnsWire
             reader.U8();
     }
 
-    /// <returns>Its offset and its data; null if the message is malformed or has no record.</returns>
-    public static (int Offset, byte[] Data)? LastRecord(byte[] message)
+    /// <returns>Those of all sections; null if the message is malformed.</returns>
+    public static List<ResourceRecord>? Records(byte[] message)
     {
         var reader = new CanonicalReader(message);
         reader.U32();
-        var (questions, records) = (reader.U16(), reader.U16() + reader.U16() + reader.U16());
-        (int, byte[])? last = null;
-        for (var index = 0; index < questions + records && !reader.Failed; index++)
+        var (questions, count) = (reader.U16(), reader.U16() + reader.U16() + reader.U16());
+        var records = new List<ResourceRecord>();
+        for (var index = 0; index < questions + count && !reader.Failed; index++)
         {
             var offset = message.Length - reader.Remaining;
             SkipName(ref reader);
-            reader.Raw(index < questions ? 4 : 8);
+            var type = reader.U16();
+            reader.Raw(index < questions ? 2 : 6);
             if (index >= questions)
-                last = (offset, reader.Raw(reader.U16()).ToArray());
+                records.Add(new(offset, type, reader.Raw(reader.U16()).ToArray()));
         }
-        return reader.Complete ? last : null;
+        return reader.Complete ? records : null;
+    }
+
+    /// <returns>In lower case; null if it is malformed.</returns>
+    public static string? NameAt(byte[] message, int offset)
+    {
+        var labels = new List<string>();
+        for (var steps = 0; steps < byte.MaxValue && offset < message.Length - 1; steps++)
+        {
+            var length = message[offset++];
+            if (length == 0)
+                return string.Join('.', labels).ToLowerInvariant();
+            if (length < Pointer)
+                labels.Add(Encoding.ASCII.GetString(message, offset, Math.Min(length, message.Length - offset)));
+            offset = length < Pointer ? offset + length : ((length - Pointer) << 8) | message[offset];
+        }
+        return null;
     }
 }
+
+/// <param name="Offset">Where it begins in its message, with its name.</param>
+readonly record struct ResourceRecord(int Offset, ushort Type, byte[] Data);

@@ -1,7 +1,9 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using QuilActors.Protocols.Alerts;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Alerts;
@@ -10,7 +12,7 @@ namespace QuilActors.Host.Alerts;
 
 /// <summary>Sends messages to Slack, Discord, ntfy and webhooks, and requests heartbeat URLs. Each service gets the
 /// text in a form that it does not interpret.</summary>
-static class HttpChannels
+static partial class HttpChannels
 {
     const int SlackSectionMax = 3_000, DiscordContentMax = 2_000, NtfyMessageMax = 4_096, WebhookTextMax = 64 << 10;
     const int DiscordSuppressEmbeds = 1 << 2, ErrorCodeCharsMax = 64;
@@ -21,6 +23,22 @@ static class HttpChannels
         AlertChannel channel, string network, AlertMessage message, TimeProvider time, CancellationToken cancel)
     {
         var url = new Uri(channel.Url);
+        var versioned = channel.Kind == AlertChannel.Discord ? WithDiscordVersion(url) : url;
+        try
+        {
+            await SendAsync(channel, versioned, network, message, time, cancel);
+        }
+        // A service that only imitates Discord may lack that version.
+        catch (SendException e) when (versioned != url && e.Status == HttpStatusCode.NotFound)
+        {
+            await SendAsync(channel, url, network, message, time, cancel);
+        }
+    }
+
+    static async Task SendAsync(
+        AlertChannel channel, Uri url, string network, AlertMessage message, TimeProvider time,
+        CancellationToken cancel)
+    {
         using var request = channel.Kind switch
         {
             AlertChannel.Slack => Slack(url, network, message),
@@ -33,9 +51,29 @@ static class HttpChannels
             request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
         using var client = ServiceHttp.ClientFor(url);
         using var response = await client.SendAsync(request, cancel);
+        var body = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancel));
         if (!response.IsSuccessStatusCode)
-            throw FailureOf(channel, response, await response.Content.ReadAsStringAsync(cancel), time);
+            throw FailureOf(channel, response, body, time);
+        if (HiddenRefusal(channel, body.TrimStart()) is { } refusal)
+            throw new SendException($"the service answered {(int)response.StatusCode}, but {refusal}");
     }
+
+    /// <summary>Healthchecks.io, among others, reports success for a request that it has ignored.</summary>
+    static string? HiddenRefusal(AlertChannel channel, string body)
+        => body.StartsWith("OK (not found)", StringComparison.Ordinal)
+            ? "it has not found the check; the URL is wrong, or no longer valid"
+            : body.StartsWith("OK (rate limited)", StringComparison.Ordinal)
+            ? "it has ignored the request; its rate limit is reached"
+            : channel.Kind is AlertChannel.Heartbeat or AlertChannel.Slack
+                && ServiceHttp.ObjectIn(body)?["ok"]?.GetValueKind() == JsonValueKind.False
+            ? "its reply reports a failure; check the URL" : null;
+
+    /// <summary>Without a version, and before version 8, Discord counts its pauses in milliseconds.</summary>
+    static Uri WithDiscordVersion(Uri url) => new(url.GetLeftPart(UriPartial.Authority)
+        + OldDiscordApi.Replace(url.PathAndQuery, "/api/v10/webhooks/"));
+
+    [GeneratedRegex("^/api(/v[1-7])?/webhooks/")]
+    private static partial Regex OldDiscordApi { get; }
 
     static HttpRequestMessage Slack(Uri url, string network, AlertMessage message)
     {
@@ -110,6 +148,7 @@ static class HttpChannels
         };
         var seconds = json?["retry_after"] is JsonValue value && value.TryGetValue(out double asked) ? asked : 0;
         return new($"the service answered {status}{(Input.IsName(code, ErrorCodeCharsMax, "_") ? $" ({code})" : "")}"
-            + advice, ServiceHttp.RetryAfter(response, time) ?? TimeSpan.FromSeconds(seconds));
+            + advice, ServiceHttp.RetryAfter(response, time) ?? TimeSpan.FromSeconds(seconds))
+        { Status = response.StatusCode };
     }
 }

@@ -1,6 +1,7 @@
 using MailKit.Net.Smtp;
 using MailKit.Security;
 using MimeKit;
+using QuilActors.Crypto.Net;
 using QuilActors.Protocols.Alerts;
 using QuilActors.Protocols.Services.Alerts;
 
@@ -21,11 +22,37 @@ static class MailChannel
         using var client = message.Events is [{ Kind: NetworkEvent.Test }] ? new SmtpClient() : new LenientClient();
         // As for HTTPS: a revocation list that cannot be fetched must not hold back an alarm.
         (client.CheckCertificateRevocation, client.LocalDomain) = (false, network);
-        await client.ConnectAsync(url.IdnHost, url.Port > 0 ? url.Port : port, security, cancel);
+        port = url.Port > 0 ? url.Port : port;
+        await ConnectAsync(client, url.IdnHost, port, security, cancel);
         if (url.UserInfo.Split(':', 2) is [var user, var password])
+        {
+            if (!client.IsSecure && client.Capabilities.HasFlag(SmtpCapabilities.StartTLS)
+                && !client.Capabilities.HasFlag(SmtpCapabilities.Authentication))
+            {
+                await client.DisconnectAsync(quit: true, cancel);
+                // Loopback is trusted even without TLS, and its servers often have self-signed certificates.
+                client.ServerCertificateValidationCallback = (_, _, _, _) => url.IsLoopback;
+                await ConnectAsync(client, url.IdnHost, port, SecureSocketOptions.StartTls, cancel);
+            }
             await client.AuthenticateAsync(Uri.UnescapeDataString(user), Uri.UnescapeDataString(password), cancel);
+        }
         await client.SendAsync(mail, cancel);
         await client.DisconnectAsync(quit: true, cancel);
+    }
+
+    static async Task ConnectAsync(
+        SmtpClient client, string host, int port, SecureSocketOptions security, CancellationToken cancel)
+    {
+        var socket = await Connector.ConnectAsync(host, port, cancel);
+        try
+        {
+            await client.ConnectAsync(socket, host, port, security, cancel);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     static MimeMessage Compose(AlertChannel channel, string network, AlertMessage message)
@@ -42,16 +69,16 @@ static class MailChannel
         return mail;
     }
 
-    /// <summary>A deleted mailbox must not keep the message from the other recipients.</summary>
+    /// <summary>A full or deleted mailbox must not keep the message from the other recipients.</summary>
     sealed class LenientClient : SmtpClient
     {
-        const int PermanentFailure = 500;
+        string? _refusal;
 
         protected override void OnRecipientNotAccepted(
             MimeMessage message, MailboxAddress mailbox, SmtpResponse response)
-        {
-            if ((int)response.StatusCode < PermanentFailure)
-                base.OnRecipientNotAccepted(message, mailbox, response);
-        }
+            => _refusal ??= $"{mailbox.Address}: {(int)response.StatusCode} {response.Response}";
+
+        protected override void OnNoRecipientsAccepted(MimeMessage message)
+            => throw new SendException($"the mail server accepts no recipient; {_refusal}");
     }
 }

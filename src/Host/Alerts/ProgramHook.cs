@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using QuilActors.Protocols.Services.Alerts;
 
 namespace QuilActors.Host.Alerts;
@@ -35,6 +37,25 @@ static class ProgramHook
         finally
         {
             process.Kill(entireProcessTree: true);
+        }
+    }
+
+    /// <summary>A program cannot list its records, so this asks the machine's resolver.</summary>
+    public static async Task<DnsRecord[]> ReadAsync(DnsHook hook, CancellationToken cancel)
+    {
+        return [.. (await Task.WhenAll(hook.Names.Select(ResolveAsync))).SelectMany(static records => records)];
+
+        async Task<IEnumerable<DnsRecord>> ResolveAsync(string name)
+        {
+            try
+            {
+                var found = await Dns.GetHostAddressesAsync(name.Replace("*", "quil-wildcard-probe"), cancel);
+                return found.Select(address => new DnsRecord(name, $"{address}"));
+            }
+            catch (SocketException e) when (e.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData)
+            {
+                return [];
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using QuilActors.Crypto.Net;
 
 namespace QuilActors.Host.Alerts;
 
@@ -13,6 +14,7 @@ static class ServiceHttp
     public static HttpClient ClientFor(Uri url) => new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
+        ConnectCallback = Connector.OpenAsync,
         UseCookies = false,
         UseProxy = !url.IsLoopback,
         ActivityHeadersPropagator = null,

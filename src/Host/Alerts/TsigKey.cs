@@ -50,7 +50,7 @@ sealed partial class TsigKey(string name, string algorithm, byte[] secret)
     /// <summary>The MAC of a response covers that of its request, so an old one cannot be replayed.</summary>
     public bool HasSigned(byte[] response, byte[] requestMac)
     {
-        if (DnsWire.LastRecord(response) is not var (offset, data))
+        if (DnsWire.Records(response) is not [.., var (offset, _, data)])
             return false;
         var unsigned = response[..offset];
         unsigned[AdditionalCountAt]--;

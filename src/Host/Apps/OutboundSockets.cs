@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using QuilActors.Host.Net;
+using QuilActors.Crypto.Net;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Host.Apps;
@@ -21,10 +21,16 @@ sealed class OutboundSockets(MemberAddresses? members = null) : IOutboundNetwork
 
     public async Task<Stream> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancel)
     {
-        var socket = await HappyEyeballs.ConnectAsync(
-            [.. HappyEyeballs.Interleave(addresses).Take(AddressesMax).Select(one => new IPEndPoint(one, port))],
-            TimeSpan.FromMilliseconds(250), TimeProvider.System, cancel);
-        socket.NoDelay = true;
+        Socket socket;
+        try
+        {
+            socket = await Connector.ConnectAsync(Connector.Interleave(addresses).Take(AddressesMax), port,
+                Connector.Stagger, TimeProvider.System, cancel);
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        {
+            throw new IOException(e is SocketException ? e.Message : "no connection in time");
+        }
         // A process's own keepalives end at the relay, so routers would drop its idle connections.
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Xml;
 using System.Xml.Linq;
+using QuilActors.Crypto.Net;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Storage.Ports;
@@ -33,10 +34,9 @@ sealed class BucketStore : IBackupStore
         (_target, _cancel, _region) = (target, cancel, target.Region ?? CredentialScope.FirstRegion);
         (_origin, _bucket) = (url.GetLeftPart(UriPartial.Authority), path[0]);
         _prefix = string.Concat(path[1..].Select(static folder => folder + '/'));
-        _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !url.IsLoopback })
-        {
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
+        var handler = new SocketsHttpHandler
+        { AllowAutoRedirect = false, UseProxy = !url.IsLoopback, ConnectCallback = Connector.OpenAsync };
+        _http = new(handler) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     /// <summary>Times the retries.</summary>

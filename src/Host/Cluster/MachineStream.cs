@@ -1,7 +1,7 @@
 using System.Net;
-using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using QuilActors.Crypto.Net;
 
 namespace QuilActors.Host.Cluster;
 
@@ -24,10 +24,9 @@ static class MachineStream
     public static async ValueTask<Stream> ConnectAsync(
         DnsEndPoint machine, ClusterCertificate certificate, string purpose, CancellationToken cancel)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = await Connector.ConnectAsync(machine.Host, machine.Port, cancel);
         try
         {
-            await socket.ConnectAsync(machine, cancel);
             var stream = new BulkTlsStream(socket);
             var options = certificate.ForClient();
             options.TargetHost = purpose;

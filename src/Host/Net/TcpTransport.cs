@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using QuilActors.Actors.Net;
+using QuilActors.Crypto.Net;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
@@ -269,25 +270,22 @@ public sealed class TcpTransport : ITransport
 
     async Task<(IWire Wire, Multiaddr Remote)> ConnectAsync(Multiaddr address, CancellationToken cancel)
     {
-        var socket = await HappyEyeballs.ConnectAsync(
-            await EndPointsAsync(address, cancel), Settings.HeadStart, Time, cancel);
+        var socket = await Connector.ConnectAsync(
+            await ResolveAsync(address, cancel), address.Port, Settings.HeadStart, Time, cancel);
         return (new SocketWire(socket), AddressOf((IPEndPoint)socket.RemoteEndPoint!));
     }
 
-    static async Task<IReadOnlyList<IPEndPoint>> EndPointsAsync(Multiaddr address, CancellationToken cancel)
+    static async Task<IPAddress[]> ResolveAsync(Multiaddr address, CancellationToken cancel)
     {
         if (IPAddress.TryParse(address.Host, out var ip))
-            return [new IPEndPoint(ip, address.Port)];
+            return [ip];
         var family = address.Kind switch
         {
             HostKind.Dns4 => AddressFamily.InterNetwork,
             HostKind.Dns6 => AddressFamily.InterNetworkV6,
             _ => AddressFamily.Unspecified,
         };
-        var found = await Dns.GetHostAddressesAsync(address.Host, family, cancel);
-        return found.Length > 0
-            ? [.. HappyEyeballs.Interleave(found).Select(one => new IPEndPoint(one, address.Port))]
-            : throw new SocketException((int)SocketError.HostNotFound);
+        return await Dns.GetHostAddressesAsync(address.Host, family, cancel);
     }
 
     TcpConnection NewConnection(

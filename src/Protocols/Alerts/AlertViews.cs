@@ -41,7 +41,7 @@ sealed record AddChannelRequest(string? Name, string? Kind, string? Url, string?
 /// <param name="Provider">cloudflare, rfc2136 or program.</param>
 /// <param name="Credential">An API token, a TSIG key, or any text for a program.</param>
 /// <param name="Names">By default, the apps' domain and its wildcard.</param>
-/// <param name="Zone">Only for rfc2136; by default, the apps' domain.</param>
+/// <param name="Zone">Only for rfc2136; by default, the server is asked for the zone of the first name.</param>
 /// <param name="Server">The primary name server, or another URL for Cloudflare's API.</param>
 /// <param name="TtlSeconds">By default 30, and 60 for Cloudflare.</param>
 sealed record EnableDnsRequest(
@@ -55,10 +55,22 @@ sealed record DnsView(
     string? Provider, IReadOnlyList<string> Names, int? TtlSeconds, IReadOnlyList<DnsServerView> Servers,
     Instant? Updated, string? Error)
 {
-    public static DnsView Of(DnsPlan? plan) => new(plan?.Hook.Provider, plan?.Hook.Names ?? [], plan?.Hook.TtlSeconds,
+    /// <summary>The A and AAAA records of the names that the hook leaves alone, because no server has reported their
+    /// address. Absent if the records cannot be read.</summary>
+    public IReadOnlyList<DnsRecordView>? Unmanaged { get; init; }
+
+    public static DnsView Of(DnsPlan? plan, DnsRecord[]? records = null) => new(
+        plan?.Hook.Provider, plan?.Hook.Names ?? [], plan?.Hook.TtlSeconds,
         [.. plan?.Servers.Select(static one => new DnsServerView(one.Name, one.Addresses ?? [], one.IsServing)) ?? []],
-        plan?.AppliedAt > 0 ? Instant.FromUnixMilliseconds(plan.AppliedAt) : null, plan?.Retry?.Error);
+        plan?.AppliedAt > 0 ? Instant.FromUnixMilliseconds(plan.AppliedAt) : null, plan?.Retry?.Error)
+    {
+        Unmanaged = plan is null || records is null ? null
+            : [.. plan.Unmanaged(records).Select(static one => new DnsRecordView(one.Name, one.Address))],
+    };
 }
+
+/// <summary>An A or AAAA record.</summary>
+sealed record DnsRecordView(string Name, string Address);
 
 /// <summary>A server's addresses for visitors.</summary>
 /// <param name="IsServing">Whether they belong in the records.</param>

@@ -11,29 +11,41 @@ sealed class ServingTracker
     Dictionary<string, (bool IsReady, int Count)> _streaks = [];
 
     /// <summary>From a single survey.</summary>
-    public static DnsServer[] AtOnce(IReadOnlyList<SurveyedServer> servers, DnsServer[] known)
-        => Decide(servers, known, static _ => true);
+    public static DnsServer[] AtOnce(
+        IReadOnlyList<SurveyedServer> servers, DnsServer[] known, params string[] claimable)
+        => Decide(servers, known, claimable, static _ => true);
 
     /// <param name="known">As the table has them.</param>
-    public DnsServer[] Observe(IReadOnlyList<SurveyedServer> servers, DnsServer[] known)
+    /// <param name="claimable">See <see cref="AlertRows.Claimable"/>.</param>
+    public DnsServer[] Observe(IReadOnlyList<SurveyedServer> servers, DnsServer[] known, params string[] claimable)
     {
         if (!servers.Any(static one => one is { IsReady: true, IsDrained: false }))
             servers = [.. servers.Select(WithoutIssues)];
         _streaks = servers.DistinctBy(static one => one.Name).ToDictionary(static one => one.Name, one => (one.IsReady,
             _streaks.TryGetValue(one.Name, out var last) && last.IsReady == one.IsReady ? last.Count + 1 : 1));
-        return Decide(servers, known, one => _streaks[one.Name].Count >= (one.IsReady ? GoodAnswers : BadAnswers));
+        return Decide(
+            servers, known, claimable, one => _streaks[one.Name].Count >= (one.IsReady ? GoodAnswers : BadAnswers));
     }
 
     static SurveyedServer WithoutIssues(SurveyedServer server)
         => server.Health is { } health ? server with { Health = health with { Issues = [] } } : server;
 
+    /// <summary>A server keeps a claimed address while it has it, so that the record returns after an outage.</summary>
+    static string[]? AddressesOf(ServerHealth? health, string[]? before, string[] claimable)
+    {
+        var reported = health?.Addresses ?? before;
+        var claimed = health?.IPv6Candidates?.Intersect(claimable.Concat(before ?? [])).ToList();
+        return claimed is null or [] ? reported : [.. (reported ?? []).Union(claimed)];
+    }
+
     static DnsServer[] Decide(
-        IReadOnlyList<SurveyedServer> servers, DnsServer[] known, Func<SurveyedServer, bool> isSteady) =>
+        IReadOnlyList<SurveyedServer> servers, DnsServer[] known, string[] claimable,
+        Func<SurveyedServer, bool> isSteady) =>
     [
         .. from server in servers
            let before = Array.Find(known, one => one.Name == server.Name)
            let isServing = isSteady(server) ? server.IsReady : before?.IsServing == true
            select new DnsServer(
-               server.Name, server.Health?.Addresses ?? before?.Addresses, isServing && !server.IsDrained),
+               server.Name, AddressesOf(server.Health, before?.Addresses, claimable), isServing && !server.IsDrained),
     ];
 }

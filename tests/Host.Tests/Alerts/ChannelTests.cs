@@ -14,6 +14,7 @@ public sealed class ChannelTests : MockService
         [.. Enumerable.Repeat(new NetworkEvent("apps", "shop", Markup, "remedy") { State = EventState.Opened }, 100)]);
 
     readonly List<(string Query, Dictionary<string, string> Headers, string Body)> _requests = [];
+    readonly List<string> _paths = [];
     (int Status, string? RetryAfter, string Body) _answer = (200, null, "ok");
 
     JsonNode Json => JsonNode.Parse(_requests[0].Body)!;
@@ -36,6 +37,18 @@ public sealed class ChannelTests : MockService
         Assert.Matches("^```\n[^`]{1500,1992}\n```$", $"{Json["content"]}");
         Assert.Empty(Json["allowed_mentions"]!["parse"]!.AsArray());
         Assert.Equal("?thread_id=1&wait=true", _requests[0].Query);
+    }
+
+    [Theory]
+    [InlineData("/api", 200, "/api/v10")]
+    [InlineData("/api/v6", 200, "/api/v10")]
+    [InlineData("/api/v11", 404, "/api/v11")]
+    [InlineData("/api", 404, "/api/v10 /api")]
+    public async Task Discord_is_asked_in_a_version_that_counts_seconds(string api, int status, string asked)
+    {
+        _answer = (status, null, "");
+        await Ports.SendAsync(new("ops", AlertChannel.Discord, $"{Url}{api}/webhooks/1/a"), Large, default);
+        Assert.Equal(asked.Split(' ').Select(one => $"{one}/webhooks/1/a"), _paths);
     }
 
     [Fact]
@@ -65,6 +78,9 @@ public sealed class ChannelTests : MockService
     [InlineData("discord", 404, null, """{"code":10015}""", "404 (10015)", 0)]
     [InlineData("slack", 404, null, "no page /canary", "404", 0)]
     [InlineData("heartbeat", 307, null, "", "307", 0)]
+    [InlineData("heartbeat", 200, null, "OK (not found)", "not found the check", 0)]
+    [InlineData("heartbeat", 200, null, "OK (rate limited)", "rate limit", 0)]
+    [InlineData("heartbeat", 200, null, """{"ok":false,"msg":"canary"}""", "reports a failure", 0)]
     public async Task A_refusal_has_the_code_and_the_pause_but_not_the_URL(
         string kind, int status, string? retryAfter, string body, string error, long pause)
     {
@@ -78,6 +94,7 @@ public sealed class ChannelTests : MockService
     protected override string Respond(HttpContext http, string body)
     {
         var headers = http.Request.Headers.ToDictionary(one => one.Key, one => $"{one.Value}");
+        _paths.Add(http.Request.Path);
         _requests.Add(($"{http.Request.QueryString}", headers, body));
         (http.Response.StatusCode, http.Response.Headers.RetryAfter) = (_answer.Status, _answer.RetryAfter);
         http.Response.Headers.Location = "/elsewhere";

@@ -13,6 +13,7 @@ public sealed class CloudflareHookTests : MockService
     const int PageSize = 2;
 
     readonly List<JsonObject> _records = [];
+    readonly List<JsonObject> _zones = [new() { ["id"] = "z", ["name"] = "example.org", ["status"] = "active" }];
     int _ids, _writes, _callsLeft = int.MaxValue;
     bool _mayWrite = true;
 
@@ -61,6 +62,27 @@ public sealed class CloudflareHookTests : MockService
         Assert.Contains("403: refused (10000)", (await RunAsync(isTrial: true))!.Error);
     }
 
+    [Fact]
+    public async Task Only_an_active_zone_is_used()
+    {
+        _zones.Add(new() { ["id"] = "other", ["name"] = "apps.example.org", ["status"] = "pending" });
+        Assert.Null(await RunAsync());
+        _zones.RemoveAt(0);
+        Assert.Contains("apps.example.org is pending", (await RunAsync())!.Error);
+    }
+
+    [Fact]
+    public async Task An_international_zone_is_found_and_its_address_records_are_read()
+    {
+        const string International = "*.xn--bcher-kva.test";
+        _zones[0]["name"] = "bücher.test";
+        Add("AAAA", International, "2001:DB8:0::7");
+        Add("TXT", International, "text");
+        var hook = new DnsHook(DnsHook.Cloudflare, [International], 60, "token") { Server = $"{Url}/client/v4" };
+        Assert.Equal([new(International, "2001:db8::7")], (await Ports.ReadDnsAsync(hook, default))!);
+        Assert.Null(await Ports.ReadDnsAsync(hook with { Credential = "wrong" }, default));
+    }
+
     protected override string Respond(HttpContext http, string body)
     {
         var (request, sent) = (http.Request, body == "" ? null : JsonNode.Parse(body)!.AsObject());
@@ -77,7 +99,7 @@ public sealed class CloudflareHookTests : MockService
         switch (request.Method, request.Path.Value!.Split('/')[3..])
         {
             case ("GET", ["zones"]):
-                return List(request, "name", [new() { ["id"] = "z", ["name"] = "example.org" }]);
+                return List(request, "name", _zones);
             case ("GET", ["zones", "z", "dns_records"]):
                 return List(request, "name.exact", _records);
             case ("POST", ["zones", "z", "dns_records"]) when !Addresses.Split(' ').Contains($"{sent!["content"]}"):

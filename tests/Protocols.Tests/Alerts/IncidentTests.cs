@@ -1,5 +1,8 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Alerts;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
 
 namespace QuilActors.Protocols.Tests.Alerts;
@@ -96,6 +99,25 @@ public sealed class IncidentTests
 
         var drained = plan.With([first, second with { IsServing = false }]).After(null, 1_000);
         Assert.Equal((true, false), (drained.MayLeadTo("n2", 30_999), drained.MayLeadTo("n2", 31_000)));
+    }
+
+    [Fact]
+    public void An_IPv6_address_that_the_domain_has_is_managed_and_returns_after_an_outage()
+    {
+        var up = Up("n2") with { Health = Up("n2").Health! with { IPv6Candidates = ["2001:db8::1", "2001:db8::2"] } };
+        DnsRecord[] records = [new("example.org", "2001:db8::2"), new("example.org", "2001:db8::9")];
+        Assert.Equal(["192.0.2.1"], ServingTracker.AtOnce([up], [], Claimable(ChainLevel.Longevity))[0].Addresses!);
+
+        var claimed = ServingTracker.AtOnce([up], [], Claimable(ChainLevel.Integrity));
+        var returned = ServingTracker.AtOnce([up], ServingTracker.AtOnce([Silent], claimed));
+
+        var plan = new DnsPlan(new(DnsHook.Program, ["example.org"], 30, ""), 1, returned, []);
+        Assert.Equal(["192.0.2.1", "2001:db8::2"], plan.ToUpdate()!.Add);
+        Assert.Equal([new("example.org", "2001:db8::9")], DnsView.Of(plan, records).Unmanaged!);
+
+        string[] Claimable(int level) => new AlertRows(
+            new(Rows.Empty, new(default, new byte[32]), null, size => new byte[size], RowJson.Of) { Level = level })
+            .Claimable(records);
     }
 
     static HealthIssue Warning(string check) => new(check, false, "cause", "remedy");

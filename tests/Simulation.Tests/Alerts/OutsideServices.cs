@@ -31,6 +31,8 @@ sealed class OutsideServices
 
         public string[] Addresses => [node.Name];
 
+        public string[]? IPv6Candidates => null;
+
         public bool HasProgram => outside.BrokenSurveyor == node ? throw new IOException("a read error") : true;
 
         public Task<SendFailure?> SendAsync(AlertChannel channel, AlertMessage message, CancellationToken cancel)
@@ -52,5 +54,10 @@ sealed class OutsideServices
             }
             return Task.FromResult(outside.DnsFailure);
         }
+
+        public Task<DnsRecord[]?> ReadDnsAsync(DnsHook hook, CancellationToken cancel)
+            => Task.FromResult<DnsRecord[]?>([.. outside.Records.Select(one => new DnsRecord(Domain, one))]);
+
+        public Task<string?> FindZoneAsync(DnsHook hook, CancellationToken cancel) => Task.FromResult<string?>(Domain);
     }
 }

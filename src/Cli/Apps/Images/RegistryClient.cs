@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using OrasProject.Oras.Registry.Remote.Exceptions;
+using QuilActors.Crypto.Net;
 
 namespace QuilActors.Cli.Apps;
 
@@ -28,7 +29,7 @@ sealed class RegistryClient : IDisposable
         (_name, _address, _logins) = (name, address, logins);
         _trust = new(Host, logins.DockerFolder);
         var handler = new SocketsHttpHandler { UseProxy = !address.Url.IsLoopback, ConnectTimeout = SilenceMax / 4 };
-        handler.AllowAutoRedirect = false;
+        (handler.AllowAutoRedirect, handler.ConnectCallback) = (false, Connector.OpenAsync);
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
             _isUntrusted = !_trust.Accepts(certificate, chain, errors);

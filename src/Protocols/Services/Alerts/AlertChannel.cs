@@ -26,6 +26,18 @@ sealed record AlertChannel(string Name, string Kind, string Url)
 
     public override string ToString() => Name;
 
+    /// <summary>Percent-encodes a login as it was typed, such as a mail address. It ends at the last <c>@</c>, which
+    /// only for HTTP must come before the path.</summary>
+    public static string EncodeLogin(string kind, string url)
+    {
+        if (url.Split("://", 2) is not [var scheme, var rest])
+            return url;
+        var authority = kind != Smtp && rest.IndexOfAny(['/', '?', '#']) is >= 0 and var path ? rest[..path] : rest;
+        var end = Math.Max(authority.LastIndexOf('@'), 0);
+        var login = rest[..end].Select(static c => @"@/\?#[] ".Contains(c) ? $"%{(int)c:X2}" : $"{c}");
+        return $"{scheme}://{string.Concat(login)}{rest[end..]}";
+    }
+
     /// <summary>It never quotes the URL.</summary>
     public string? FindFault()
     {
@@ -36,7 +48,7 @@ sealed record AlertChannel(string Name, string Kind, string Url)
         var scheme = Kind == Smtp ? "smtp" : "http";
         if (Url.Length > UrlCharsMax || Url.Any(char.IsWhiteSpace) || !Uri.TryCreate(Url, UriKind.Absolute, out var url)
             || url.Host.Length == 0 || (url.Scheme != scheme && url.Scheme != scheme + "s"))
-            return $"the URL must be like {scheme}s://HOST or {scheme}://HOST; percent-encode a password in it";
+            return $"the URL must be like {scheme}s://HOST or {scheme}://HOST; percent-encode a login in it";
         if (Kind == Ntfy && url.AbsolutePath == "/")
             return "the URL must end with the topic";
         if (Kind != Smtp)

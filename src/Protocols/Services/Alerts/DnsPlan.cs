@@ -35,7 +35,7 @@ sealed record DnsHook(string Provider, string[] Names, int TtlSeconds, string Cr
         { Credential.Length: > CredentialCharsMax } => $"the credential may have {CredentialCharsMax} characters",
         { Provider: not Rfc2136, Zone: not null } => "only rfc2136 takes --zone",
         { Provider: Program, Server: not null } => "a program takes no --server",
-        { Provider: Rfc2136, Server: null } or { Provider: Rfc2136, Zone: null } => "rfc2136 needs --server and --zone",
+        { Provider: Rfc2136, Server: null } => "rfc2136 needs --server",
         { Zone: { } zone } when Array.Find(Names, name => !$".{name}".EndsWith($".{zone}", StringComparison.Ordinal))
             is { } outside => $"{outside} is not in the zone {zone}",
         _ => null,
@@ -48,6 +48,9 @@ sealed record DnsServer(string Name, string[]? Addresses, bool IsServing)
     public bool Matches(DnsServer other) => (Name, IsServing) == (other.Name, other.IsServing)
         && (Addresses is null ? other.Addresses is null : other.Addresses?.SequenceEqual(Addresses) == true);
 }
+
+/// <summary>An A or AAAA record that exists.</summary>
+sealed record DnsRecord(string Name, string Address);
 
 /// <summary>What a hook has to do for each name, in this order. Other addresses are not the network's, and stay.
 /// </summary>
@@ -84,6 +87,11 @@ sealed record DnsPlan(DnsHook Hook, long Revision, DnsServer[] Servers, string[]
 
         static bool IsIPv6(string address) => address.Contains(':');
     }
+
+    /// <summary>The records that stay even if their server fails, because no server has reported their address.
+    /// </summary>
+    public IEnumerable<DnsRecord> Unmanaged(IEnumerable<DnsRecord> records)
+        => records.Where(one => !AddressesOf(Servers).Contains(one.Address) && !Former.Contains(one.Address));
 
     public bool Has(DnsServer[] servers)
         => servers.Length == Servers.Length && servers.Zip(Servers).All(static two => two.First.Matches(two.Second));

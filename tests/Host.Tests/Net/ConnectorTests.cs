@@ -1,17 +1,18 @@
 using System.Net;
 using System.Net.Sockets;
-using QuilActors.Host.Net;
+using QuilActors.Crypto.Net;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Net;
 
 [Collection("sockets")]
-public sealed class HappyEyeballsTests
+public sealed class ConnectorTests
 {
     static readonly TimeSpan Never = TimeSpan.FromHours(1);
 
     [Fact]
     public void Both_families_are_tried_in_turn()
-        => Assert.Equal(["::1", "1.1.1.1", "::2", "1.1.1.2", "::3"], HappyEyeballs.Interleave(
+        => Assert.Equal(["::1", "1.1.1.1", "::2", "1.1.1.2", "::3"], Connector.Interleave(
             "::1 ::2 ::3 1.1.1.1 1.1.1.2".Split(' ').Select(IPAddress.Parse)).Select(address => $"{address}"));
 
     [Fact]
@@ -19,8 +20,8 @@ public sealed class HappyEyeballsTests
     {
         using var listener = Listen("127.0.0.2");
         var end = (IPEndPoint)listener.LocalEndPoint!;
-        using var socket = await HappyEyeballs.ConnectAsync(
-            [new IPEndPoint(IPAddress.Parse("127.0.0.3"), end.Port), end], Never, TimeProvider.System, default);
+        using var socket = await Connector.ConnectAsync(
+            [IPAddress.Parse("127.0.0.3"), end.Address], end.Port, Never, TimeProvider.System, default);
         Assert.Equal(end.Port, ((IPEndPoint)socket.RemoteEndPoint!).Port);
     }
 
@@ -29,12 +30,12 @@ public sealed class HappyEyeballsTests
     {
         // Its queue is full: the system leaves further connections without an answer.
         using var mute = Listen("127.0.0.2", backlog: 0);
-        using var good = Listen("127.0.0.3");
         var end = (IPEndPoint)mute.LocalEndPoint!;
+        using var good = Listen("127.0.0.3", port: end.Port);
         using var first = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await first.ConnectAsync(end);
-        using var socket = await HappyEyeballs.ConnectAsync(
-            [end, (IPEndPoint)good.LocalEndPoint!], TimeSpan.FromMilliseconds(1), TimeProvider.System, default);
+        using var socket = await Connector.ConnectAsync([end.Address, IPAddress.Parse("127.0.0.3")], end.Port,
+            TimeSpan.FromMilliseconds(1), TimeProvider.System, default).WaitAsync(Hang.Limit);
         Assert.Equal(good.LocalEndPoint, Plain(socket.RemoteEndPoint!));
     }
 
@@ -44,15 +45,15 @@ public sealed class HappyEyeballsTests
         using var refusing = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         refusing.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.2"), 0));
         var end = (IPEndPoint)refusing.LocalEndPoint!;
-        var fault = await Assert.ThrowsAsync<IOException>(
-            () => HappyEyeballs.ConnectAsync([end, end], Never, TimeProvider.System, default));
-        Assert.Contains("refused", fault.Message, StringComparison.Ordinal);
+        var fault = await Assert.ThrowsAsync<SocketException>(
+            () => Connector.ConnectAsync([end.Address, end.Address], end.Port, Never, TimeProvider.System, default));
+        Assert.Equal(SocketError.ConnectionRefused, fault.SocketErrorCode);
     }
 
-    static Socket Listen(string address, int backlog = 8)
+    static Socket Listen(string address, int backlog = 8, int port = 0)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Parse(address), 0));
+        socket.Bind(new IPEndPoint(IPAddress.Parse(address), port));
         socket.Listen(backlog);
         return socket;
     }
